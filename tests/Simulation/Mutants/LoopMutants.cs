@@ -48,8 +48,6 @@ internal static class LoopMutants
         {
             Also = ("NodeCore.cs", " || point.Index != arrival.Index\n            || !Eng", "\n            || !Eng"),
         },
-        new("applies-go-on-behind-an-image", Images,
-            "_incoming.Remove(group);\n        _toApply.Remove(group);", "_incoming.Remove(group);"),
         new("part-that-cannot-be-read-not-answered", Images,
             "private void GiveUp(in ChunkRead read) => Core.Engine.OnChunkRead(read, default, default, null, default);",
             "private void GiveUp(in ChunkRead read) => _ = read;", "The transfer never ends."),

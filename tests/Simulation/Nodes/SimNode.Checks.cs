@@ -263,6 +263,7 @@ public sealed partial class SimNode
         _committedAtRead.Clear();
         _clockHeardAt.Clear();
         _paced.Clear();
+        _probings.Clear();
         _openSends.Clear();
         _armed.Clear();
         _apartSince.Clear();

@@ -58,6 +58,7 @@ public sealed partial class SimNode
                 loop.AskToWrite((Attempt)payload!);
                 break;
             case RefusedWork:
+                NoteFailure(((Attempt)payload!).Request.Route.Key.ToString(), asksForTime: false);
                 EndUnwritten(loop.Core, (Attempt)payload!, AttemptResult.NotConnected(1));
                 break;
             case ClosedWork:
@@ -167,6 +168,7 @@ public sealed partial class SimNode
         };
         var openMs = saw == SenderSaw.Status ? Math.Min(record.Plan.OpenMs, info.TimeoutMs - durationMs) : 0;
         _core!.Trigger.OnAttemptEnded(info.Group, info.Claim, result with { IsResponseOpen = openMs > 0 }, Now);
+        CheckHold(record);
         if (openMs > 0)
         {
             Host.Work(openMs * 1_000, CloseWork, 0, record);
