@@ -15,31 +15,21 @@ public sealed partial class NodeLoop
     /// <summary>The most entries of one group that are applied before the next group's.</summary>
     private const int SliceEntriesMax = 32;
 
-    private readonly Dictionary<GroupId, ApplyRange> _toApply = [];
-    private readonly Queue<GroupId> _applyOrder = new();
+    private readonly ApplyQueue _toApply = new();
 
-    private bool MayApply => _applyOrder.Count > 0 && !Core.IsApplyHeld;
+    private bool MayApply => !_toApply.IsEmpty && !Core.IsApplyHeld;
 
     private void Apply(EngineOutput engine)
     {
         foreach (var range in engine.Applies)
         {
-            var isWaiting = _toApply.TryGetValue(range.Group, out var waiting);
-            _toApply[range.Group] = isWaiting ? range with { First = waiting.First } : range;
-            if (!isWaiting)
-            {
-                _applyOrder.Enqueue(range.Group);
-            }
+            _toApply.Add(range);
         }
 
         var (entriesLeft, bytesLeft) = (AppliedEntriesMax, AppliedBytesMax);
         while (entriesLeft > 0 && bytesLeft > 0 && MayApply)
         {
-            // The replica may have ended since.
-            if (_toApply.Remove(_applyOrder.Dequeue(), out var range))
-            {
-                ApplySlice(range, ref entriesLeft, ref bytesLeft);
-            }
+            ApplySlice(_toApply.Take(), ref entriesLeft, ref bytesLeft);
         }
     }
 
@@ -60,8 +50,7 @@ public sealed partial class NodeLoop
         Core.Apply(range with { Last = last }, Now, _output);
         if (last < range.Last)
         {
-            _toApply.Add(range.Group, range with { First = last + 1 });
-            _applyOrder.Enqueue(range.Group);
+            _toApply.Add(range with { First = last + 1 });
         }
     }
 }

@@ -218,7 +218,7 @@ public sealed partial class NodeLoop
         }
 
         _incoming.Remove(group);
-        _toApply.Remove(group);
+        _toApply.SkipThrough(group, image.Last.Value.Index);
         EndOutgoing(group);
         _stores[group].Dispose();
         _stores[group] = store;

@@ -20,8 +20,8 @@ internal static class LoopMutants
     private static IEnumerable<Mutant> OfApplies =>
     [
         new("rest-of-a-range-forgotten", Applies, "if (last < range.Last)", "if (last < range.First)"),
-        new("waiting-range-replaced", Applies, "isWaiting ? range with { First = waiting.First } : range;", "range;",
-            "What waits is skipped when more is committed."),
+        new("waiting-range-replaced", "ApplyQueue.cs", "continues ? range with { First = waiting.First } : range;",
+            "range;", "Waiting entries are skipped when more are committed."),
     ];
 
     private static IEnumerable<Mutant> OfCheckpoints =>

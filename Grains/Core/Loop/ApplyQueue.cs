@@ -1,0 +1,50 @@
+using TimeMachine.Core.Engine;
+
+namespace TimeMachine.Core.Loop;
+
+/// <summary>Committed entries that wait to be applied: one range for each group, and the groups take turns.</summary>
+/// <remarks>Raft reports each committed entry once. An entry that is dropped here is never applied.</remarks>
+internal sealed class ApplyQueue
+{
+    private readonly Dictionary<GroupId, ApplyRange> _ranges = [];
+    private readonly Queue<GroupId> _order = new();
+
+    /// <summary>Whether no range waits.</summary>
+    public bool IsEmpty => _ranges.Count == 0;
+
+    /// <summary>Extends the range of a replica. A range of the group's previous replica is dropped.</summary>
+    public void Add(in ApplyRange range)
+    {
+        var isWaiting = _ranges.TryGetValue(range.Group, out var waiting);
+        var continues = isWaiting && waiting.Replica == range.Replica;
+        _ranges[range.Group] = continues ? range with { First = waiting.First } : range;
+        if (!isWaiting)
+        {
+            _order.Enqueue(range.Group);
+        }
+    }
+
+    /// <summary>Removes and returns the range of the next group. The queue must not be empty.</summary>
+    public ApplyRange Take()
+    {
+        while (true)
+        {
+            if (_ranges.Remove(_order.Dequeue(), out var range))
+            {
+                return range;
+            }
+        }
+    }
+
+    /// <summary>Drops a group's entries up to the index of an installed image. Later entries stay.</summary>
+    public void SkipThrough(GroupId group, LogIndex index)
+    {
+        if (_ranges.Remove(group, out var range) && range.Last > index)
+        {
+            _ranges.Add(group, range with { First = index + 1 });
+        }
+    }
+
+    /// <summary>Drops all entries of a group whose replica has ended.</summary>
+    public void Remove(GroupId group) => _ranges.Remove(group);
+}
