@@ -14,8 +14,10 @@ public sealed partial class SimNode
 
     private readonly Dictionary<string, Probing> _probings = [];
 
+    private long NowUs => _observer.Violations.NowUs;
+
     private void NoteFailure(string route, bool asksForTime) => _probings[route] = new Probing(
-        AcceptedCount: 0, _run.World.NowUs, asksForTime || _probings.GetValueOrDefault(route).MayBePaced);
+        AcceptedCount: 0, NowUs, asksForTime || _probings.GetValueOrDefault(route).MayBePaced);
 
     private void CheckHold(SendRecord send)
     {
@@ -38,7 +40,7 @@ public sealed partial class SimNode
         }
 
         var count = probing.AcceptedCount + 1;
-        _probings[route] = probing with { AcceptedCount = count, LastEndUs = _run.World.NowUs };
+        _probings[route] = probing with { AcceptedCount = count, LastEndUs = NowUs };
         if (count > AcceptedProbesMax + (probing.MayBePaced ? PacedJobs : 0))
         {
             _run.World.Violate("hold-kept", $"node {Id} holds {route} after {count} accepted probes");
