@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Node;
@@ -19,6 +20,7 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
     public const int Size = 3;
 
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(3);
     private readonly NodeHost[] _nodes = new NodeHost[Size];
     private uint _serial = 1_000;
 
@@ -74,6 +76,7 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
     /// <summary>Asks the leader of a group until one answers.</summary>
     public async Task CallAsync(GroupId group, Func<NodeHost, Task<CallAnswer>> ask)
     {
+        var begun = Stopwatch.GetTimestamp();
         for (var at = group.Value % Size; ; at = (at + 1) % Size)
         {
             var code = (await ask(_nodes[at])).Answer.Code;
@@ -88,7 +91,7 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
                 throw new InvalidOperationException($"group {group} refuses: {code}");
             }
 
-            await Task.Delay(PollPause);
+            await PauseAsync(group, begun);
         }
     }
 
@@ -127,51 +130,67 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
     private static void Fail(Exception error) => Environment.FailFast("A node failed.", error);
 
     /// <summary>Gives the second and third node a replica, and the leadership to the one whose turn it is.</summary>
+    /// <remarks>On a busy machine any voter may win an election meanwhile, so each step is offered to all nodes.
+    /// </remarks>
     private async Task GrowAsync(GroupId group)
     {
         var replicas = new ReplicaId[Size];
         for (var node = 1; node < Size; node++)
         {
-            var (replica, home) = (_nodes[node].Identity.Replica(Interlocked.Increment(ref _serial)), _nodes[node]);
-            replicas[node] = replica;
+            var home = new NodeId(node + 1);
+            replicas[node] = _nodes[node].Identity.Replica(Interlocked.Increment(ref _serial));
             foreach (var kind in (ConfigurationChangeKind[])
                 [ConfigurationChangeKind.AddLearner, ConfigurationChangeKind.Promote])
             {
-                var change = new ConfigurationChange(kind, replica, new NodeId(node + 1));
-                await UntilAsync(_nodes[0], machine => IsChanged(machine.Core.Engine, group, change));
+                var change = new ConfigurationChange(kind, replicas[node], home);
+                await UntilAnyAsync(group, (machine, raft) => IsChanged(machine.Core.Engine, raft, change));
+                await UntilAnyAsync(group, (machine, _) => machine.Core.Self == home);
             }
-
-            await UntilAsync(home, machine => machine.Core.Engine.Find(group) is not null);
         }
 
-        var leader = group.Value % Size;
-        if (leader > 0)
+        if (group.Value % Size is > 0 and var leader)
         {
-            await UntilAsync(_nodes[0], machine => machine.Core.Engine.TransferLeadership(
-                group, replicas[leader], machine.Now) == TransferStatus.NotLeader);
+            await UntilAnyAsync(group, (machine, raft) => IsLedBy(machine, raft, replicas[leader]));
         }
     }
 
-    private static bool IsChanged(NodeEngine engine, GroupId group, in ConfigurationChange change)
+    private static bool IsChanged(NodeEngine engine, RaftCore raft, in ConfigurationChange change)
     {
-        var raft = engine.Find(group)!;
         if (raft.ConfigurationIndex <= raft.CommitIndex && raft.Configuration.TryGet(change.Replica, out var member)
             && (change.Kind == ConfigurationChangeKind.AddLearner || member.Kind == MemberKind.Voter))
         {
             return true;
         }
 
-        engine.ProposeConfiguration(group, change, out _);
+        engine.ProposeConfiguration(raft.Group, change, out _);
         return false;
     }
 
-    private static async Task UntilAsync(NodeHost node, Func<NodeMachine, bool> isSo)
+    private static bool IsLedBy(NodeMachine machine, RaftCore raft, ReplicaId leader)
     {
-        while (!await node.AskAsync(isSo))
+        if (raft.Self == leader)
         {
-            await Task.Delay(PollPause);
+            return raft.Role == RaftRole.Leader;
+        }
+
+        machine.Core.Engine.TransferLeadership(raft.Group, leader, machine.Now);
+        return false;
+    }
+
+    /// <summary>Waits until a condition holds for any replica of a group.</summary>
+    private async Task UntilAnyAsync(GroupId group, Func<NodeMachine, RaftCore, bool> holds)
+    {
+        var begun = Stopwatch.GetTimestamp();
+        while (!(await AskAllAsync(machine => machine.Core.Engine.Find(group) is { } raft && holds(machine, raft)))
+            .Contains(true))
+        {
+            await PauseAsync(group, begun);
         }
     }
+
+    private static Task PauseAsync(GroupId group, long begun) => Stopwatch.GetElapsedTime(begun) < WaitMax
+        ? Task.Delay(PollPause)
+        : throw new TimeoutException($"Group {group} made no progress in {WaitMax}.");
 
     /// <summary>The way from a node to the others.</summary>
     private sealed class Links(NodeHost?[] nodes) : IPeerLinks
