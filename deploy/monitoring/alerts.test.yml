@@ -72,3 +72,14 @@ tests:
             exp_annotations:
               summary: "75% of the attempts of route shop/mail fail"
               description: "timemachine_attempts_total has the outcome and the status of the failed attempts."
+  - interval: 1m
+    input_series:
+      - { series: 'timemachine_certificate_days_left{instance="node1", certificate="cluster"}', values: '13x5' }
+      - { series: 'timemachine_certificate_days_left{instance="node1", certificate="rest"}', values: '15x5' }
+    alert_rule_test:
+      - alertname: TimeMachineCertificateExpires
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: node1, certificate: cluster }
+            exp_annotations:
+              summary: "The cluster certificate of node1 has less than 14 days left"

@@ -74,3 +74,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.instance }} differs by {{ $value }} s from the others"
+      - alert: TimeMachineCertificateExpires
+        expr: timemachine_certificate_days_left < 14
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has less than 14 days left"

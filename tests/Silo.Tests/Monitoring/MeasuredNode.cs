@@ -22,7 +22,14 @@ public sealed partial class MeasuredNode : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         using var place = new NodePlace();
-        await using var node = new RunningNode(place, "--Webhooks:AllowLoopback=true");
+        using var authority = new TestAuthority("cluster");
+        var tls = authority.Certify("node", 1);
+        await using var node = new RunningNode(
+            place,
+            "--Webhooks:AllowLoopback=true",
+            $"--Tls:AuthorityFile={tls.AuthorityFile}",
+            $"--Tls:CertificateFile={tls.CertificateFile}",
+            $"--Tls:KeyFile={tls.KeyFile}");
         await using var recipient = await Recipient.StartAsync(port: 0, AnswerAsync);
         await node.WaitUntilReadyAsync();
         foreach (var route in new[] { "good", "bad" })
