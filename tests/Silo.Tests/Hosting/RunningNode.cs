@@ -1,3 +1,4 @@
+using TimeMachine.Core.Primitives;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Hosting;
 
@@ -22,6 +23,14 @@ internal sealed class RunningNode : IAsyncDisposable
 
     /// <summary>Waits until it is ready.</summary>
     public Task WaitUntilReadyAsync() => Probe.WaitForAsync("/readyz", () => _run.IsCompleted);
+
+    /// <summary>Waits until it is ready, and its cluster has reached the newest feature level.</summary>
+    public async Task WaitForNewestLevelAsync()
+    {
+        await WaitUntilReadyAsync();
+        await Probe.WaitForAsync(
+            "/metrics", () => _run.IsCompleted, $"timemachine_feature_level {FeatureLevel.Newest.Value}\n");
+    }
 
     /// <summary>Its exit status, when it ends by itself.</summary>
     public Task<int> StatusAsync() => _run.WaitAsync(TimeSpan.FromMinutes(5));

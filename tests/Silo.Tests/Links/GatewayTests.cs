@@ -36,7 +36,7 @@ public sealed class GatewayTests : IAsyncLifetime
         await owner.StartAsync();
         var route = new RouteSpec { Id = "hook", WebhookUrl = "https://shop.example/hook" };
         (await owner.Grains.Routes("shop").PutAsync(route)).OrThrow();
-        await using var stranger = new TestClient(_place.Ports[1], key: null);
+        await using var stranger = new TestClient(_place.Ports[1], key: null, expectsSilence: true);
 
         await Assert.ThrowsAnyAsync<Exception>(stranger.StartAsync);
         await Assert.ThrowsAnyAsync<Exception>(() => stranger.Grains.Routes("shop").GetAsync("hook"));
@@ -72,15 +72,9 @@ public sealed class GatewayTests : IAsyncLifetime
             Name = "guest",
             Scopes = ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"],
         };
-        var created = await owner.Grains.Keys().CreateAsync(spec);
-        while (created.Error?.Code == ErrorCodes.Unavailable)
-        {
-            // The new cluster has not agreed on its feature level yet.
-            created = await owner.Grains.Keys().CreateAsync(spec);
-        }
-
-        created.OrThrow();
-        await using var guest = new TestClient(_place.Ports[1], created.Secret);
+        await _node.WaitForNewestLevelAsync();
+        var created = (await owner.Grains.Keys().CreateAsync(spec)).OrThrow();
+        await using var guest = new TestClient(_place.Ports[1], created.Secret, expectsSilence: true);
         await guest.StartAsync();
         Assert.True((await guest.Grains.Keys().GetAsync(created.Key!.Id)).IsOk);
 

@@ -14,15 +14,17 @@ internal sealed class TestClient : IAsyncDisposable
     /// <summary>Prepares it.</summary>
     /// <param name="gatewayPort">The node's port for clients.</param>
     /// <param name="key">The API key; null for none.</param>
-    public TestClient(int gatewayPort, string? key)
+    /// <param name="expectsSilence">Whether the test waits for a call that gets no response.</param>
+    public TestClient(int gatewayPort, string? key, bool expectsSilence = false)
     {
+        var timeout = expectsSilence ? TimeSpan.FromSeconds(1) : TimeSpan.FromMinutes(5);
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.UseOrleansClient(client =>
         {
             client.UseStaticClustering(new IPEndPoint(IPAddress.Loopback, gatewayPort));
             client.Configure<ClusterOptions>(
                 cluster => (cluster.ClusterId, cluster.ServiceId) = ("time-machine", "timemachine"));
-            client.Configure<ClientMessagingOptions>(options => options.ResponseTimeout = TimeSpan.FromSeconds(1));
+            client.Configure<ClientMessagingOptions>(options => options.ResponseTimeout = timeout);
             client.UseConnectionRetryFilter((_, _) => Task.FromResult(false));
             if (key is not null)
             {
