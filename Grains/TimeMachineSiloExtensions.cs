@@ -39,6 +39,7 @@ public static class TimeMachineSiloExtensions
             provider => provider.GetRequiredService<NodeService>());
         silo.AddOutgoingGrainCallFilter<NodeCallFilter>();
         silo.AddIncomingGrainCallFilter<ClientFilter>();
+        silo.AddIncomingGrainCallFilter<ClientAudit>();
         services.AddSingleton<SystemDesk>();
         services.AddSingleton<RouteTests>();
         services.AddSingleton<JobLister>();

@@ -40,6 +40,9 @@ public sealed record NodeServiceOptions
     /// can pretend to be a node.</summary>
     public string CallToken { get; init; } = "";
 
+    /// <summary>The log category of audit lines.</summary>
+    public string AuditCategory { get; init; } = "";
+
     /// <summary>The keys for the credentials of routes, 32 bytes each. The first one encrypts; each can decrypt.
     /// </summary>
     public IReadOnlyList<byte[]> RouteKeys { get; init; } = [];

@@ -2,7 +2,7 @@ using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Marks the calls of this node to other nodes, for their <see cref="ClientFilter"/>.</summary>
+/// <summary>Marks the calls of this node for <see cref="ClientFilter"/> and <see cref="ClientAudit"/>.</summary>
 /// <param name="options">The node's options.</param>
 internal sealed class NodeCallFilter(NodeServiceOptions options) : IOutgoingGrainCallFilter
 {
@@ -10,7 +10,9 @@ internal sealed class NodeCallFilter(NodeServiceOptions options) : IOutgoingGrai
     public Task Invoke(IOutgoingGrainCallContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        if (ClientAccess.IsOpen(context.Request.GetInterfaceType(), options) || ClientAccess.IsClient(context.TargetId))
+        var needsMark = !ClientAccess.IsOpen(context.Request.GetInterfaceType(), options)
+            || ClientAudit.Covers(context.Request);
+        if (!needsMark || ClientAccess.IsClient(context.TargetId))
         {
             ClientAccess.RemoveMark();
         }

@@ -51,6 +51,7 @@ internal static class SiloHost
             {
                 RestAddress = settings.Api.Enabled ? settings.RestUrl : "",
                 CallToken = secret.CallToken,
+                AuditCategory = ApiOptions.AuditCategory,
                 RouteKeys = secret.RouteKeys,
                 CannotStart = cannotStart,
             });
