@@ -1,9 +1,7 @@
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Raft;
-using TimeMachine.Core.Routes;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Placement;
-using TimeMachine.Grains.Sealing;
 
 namespace TimeMachine.Grains.Cluster;
 
@@ -11,32 +9,31 @@ namespace TimeMachine.Grains.Cluster;
 /// </content>
 internal sealed partial class NodeService
 {
-    private const int RoundMs = 500;
-
     /// <summary>After a step, rounds follow each other quickly until this many in a row take no step. Forming a cluster
     /// takes many steps.</summary>
     private const int QuickRounds = 10;
 
-    private const int QuickRoundMs = 50;
+    private const int StepsAtOnceMax = 16;
     private const int HandoverMsMax = 12_000;
+    private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan QuickRoundPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan HandoverPoll = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ReportWait = TimeSpan.FromSeconds(1);
 
     private async Task KeepAsync()
     {
         var keeper = new ClusterKeeper(new ReconcilerOptions());
-        var stale = new StaleRoutes(new RouteSeal(_options.RouteKeys));
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(RoundMs), _time);
+        using var timer = new PeriodicTimer(PauseOf(RoundPause), _time);
         var calmRounds = QuickRounds;
         while (await timer.WaitForNextTickAsync(_stopping.Token))
         {
-            calmRounds = await KeepRoundAsync(keeper, stale) ? 0 : Math.Min(calmRounds + 1, QuickRounds);
-            timer.Period = TimeSpan.FromMilliseconds(calmRounds < QuickRounds ? QuickRoundMs : RoundMs);
+            calmRounds = await KeepRoundAsync(keeper) ? 0 : Math.Min(calmRounds + 1, QuickRounds);
+            timer.Period = calmRounds < QuickRounds ? QuickRoundPause : PauseOf(RoundPause);
         }
     }
 
     /// <summary>Returns whether a step was taken.</summary>
-    private async Task<bool> KeepRoundAsync(ClusterKeeper keeper, StaleRoutes stale)
+    private async Task<bool> KeepRoundAsync(ClusterKeeper keeper)
     {
         var hasStepped = false;
         try
@@ -57,16 +54,11 @@ internal sealed partial class NodeService
 
             var (reports, now) = await host.AskAsync(machine =>
                 (ClusterKeeper.AdmittedOf(all, machine.Core.SystemMachine!.Nodes), machine.Now));
-            foreach (var (leader, step) in keeper.Reconcile(plan, reports, now))
-            {
-                hasStepped |= await TakeStepAsync(keeper, leader, step);
-            }
-
+            hasStepped = !ExpectsNode(plan) && await TakeStepsAsync(keeper, keeper.Reconcile(plan, reports, now));
             await Task.WhenAll(
                 ClusterKeeper.LeftoversOf(reports).Select(found => found.Node).Distinct().Select(TryDropAsync));
 
             await TellLevelAsync();
-            await EncryptAgainAsync(host, stale);
         }
         catch (Exception error) when (error is not OutOfMemoryException && !_stopping.IsCancellationRequested)
         {
@@ -76,30 +68,30 @@ internal sealed partial class NodeService
         return hasStepped;
     }
 
-    /// <summary>Encrypts credentials with the first key if that has changed.</summary>
-    private async Task EncryptAgainAsync(NodeHost host, StaleRoutes stale)
+    /// <summary>Requests the steps together, so that they share the syncs of the logs. Each is for another group.
+    /// </summary>
+    /// <returns>Whether any was accepted.</returns>
+    private async Task<bool> TakeStepsAsync(ClusterKeeper keeper, List<(NodeId Leader, GroupStep Step)> steps)
     {
-        var routes = new RouteTable();
-        await host.AskAsync(machine =>
+        var hasStepped = false;
+        foreach (var chunk in steps.Chunk(StepsAtOnceMax))
         {
-            routes.Follow(machine.Core.SystemMachine!.Routes);
-            return true;
-        });
-        var count = 0;
-        foreach (var command in stale.Next(routes))
-        {
-            var call = await host.CallSystemAsync(command);
-            count += call.Answer.IsOk ? 1 : 0;
+            var answers = await Task.WhenAll(chunk.Select(next => TakeStepAsync(next.Leader, next.Step)));
+            foreach (var ((_, step), isAccepted) in chunk.Zip(answers))
+            {
+                hasStepped |= isAccepted;
+                if (!isAccepted)
+                {
+                    keeper.OnRefused(step);
+                }
+            }
         }
 
-        if (count > 0)
-        {
-            LogEncrypted(count);
-        }
+        return hasStepped;
     }
 
     /// <summary>Returns whether the group's leader has accepted the step.</summary>
-    private async Task<bool> TakeStepAsync(ClusterKeeper keeper, NodeId leader, GroupStep step)
+    private async Task<bool> TakeStepAsync(NodeId leader, GroupStep step)
     {
         try
         {
@@ -114,7 +106,6 @@ internal sealed partial class NodeService
             LogNotAsked(NameOf(leader), error.Message);
         }
 
-        keeper.OnRefused(step);
         return false;
     }
 

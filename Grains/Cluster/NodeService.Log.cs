@@ -34,6 +34,9 @@ internal sealed partial class NodeService
     [LoggerMessage(LogLevel.Warning, "A round of the cluster's keeper failed; the next comes soon.")]
     private partial void LogRoundFailed(Exception error);
 
+    [LoggerMessage(LogLevel.Warning, "Credentials were not encrypted with the new key. The node tries again.")]
+    private partial void LogNotEncrypted(Exception error);
+
     [LoggerMessage(LogLevel.Debug, "{Kind} of replica {Replica:x} of group {Group} on node {NodeId}.")]
     private partial void LogStep(Core.Cluster.ReconcileKind kind, ulong replica, int group, int nodeId);
 

@@ -29,6 +29,7 @@ internal sealed partial class NodeService
         using var timer = new PeriodicTimer(LookPause, _time);
         do
         {
+            timer.Period = PauseOf(LookPause);
             var askedAt = _time.GetTimestamp();
             var (reason, figures, keys, routes) = await _host!
                 .AskAsync(machine => (

@@ -139,7 +139,7 @@ internal sealed partial class NodeService
         Task[] loops =
         [
             Task.Run(WatchAsync), Task.Run(RefreshAllAsync), Task.Run(KeepAsync), Task.Run(WatchLostLogAsync),
-            Task.Run(NoteDiskAlwaysAsync),
+            Task.Run(NoteDiskAlwaysAsync), Task.Run(EncryptAgainAsync),
         ];
         await foreach (var ended in Task.WhenEach(loops))
         {
@@ -149,10 +149,11 @@ internal sealed partial class NodeService
 
     private async Task RefreshAllAsync()
     {
-        using var timer = new PeriodicTimer(PlanRefresh, _time);
+        using var timer = new PeriodicTimer(PauseOf(PlanRefresh), _time);
         while (await timer.WaitForNextTickAsync(_stopping.Token))
         {
             await RefreshAsync();
+            timer.Period = PauseOf(PlanRefresh);
         }
     }
 
@@ -200,7 +201,7 @@ internal sealed partial class NodeService
         while (!plan.IsFormed && !forms)
         {
             _notReady = $"'{plan.FormedBy}' has not formed the cluster yet";
-            await Task.Delay(PlanRetry, _time, token);
+            await Task.Delay(StartingPause, _time, token);
             plan = await RegisterAsync(token);
         }
 
@@ -229,6 +230,7 @@ internal sealed partial class NodeService
         _plan = plan;
         _peers.Learn(plan);
         _host = host;
+        _openedAt = _time.GetTimestamp();
         _notReady = "the node waits for the cluster";
         LogOpened(Name, self.Id, plan.Revision);
     }

@@ -57,6 +57,12 @@ internal static class OrleansSetup
         PortGuardSetup.Add(silo.Services, settings, secret);
         PeerLimits.AddBehindTls(silo.Services);
 
+        if (sql.FilePath is { } file)
+        {
+            silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
+                _ => new JoinLock(file + "-join", TimeProvider.System));
+        }
+
         if (Telemetry.IsOn)
         {
             silo.AddActivityPropagation();

@@ -32,6 +32,9 @@ internal sealed class SqlDatabase
     /// <summary>The connection string; a secret.</summary>
     public string ConnectionString { get; }
 
+    /// <summary>The path of the SQLite file; null for a database server.</summary>
+    public string? FilePath => _isSqlite ? new SqliteConnectionStringBuilder(ConnectionString).DataSource : null;
+
     /// <summary>The embedded script.</summary>
     public string Script => ReadScript(_isSqlite ? "sqlite.sql" : "postgresql.sql");
 

@@ -8,7 +8,7 @@ internal sealed class ClusterCommands(RestClient rest, TimeProvider time, TextWr
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan ProgressPause = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(150);
 
     /// <summary>Prints a table of the nodes.</summary>
     /// <param name="nodes">The nodes, each as NAME=URL of its REST interface.</param>

@@ -1,0 +1,48 @@
+namespace TimeMachine.Silo.Hosting;
+
+/// <summary>
+/// Lets the nodes of one machine become active members one after the other. If two update the membership table at the
+/// same moment, Orleans makes one of them wait for several seconds.
+/// </summary>
+/// <remarks>The lock only saves time. A node that does not get it within a second continues without it.</remarks>
+/// <param name="path">The lock file that the nodes share.</param>
+/// <param name="time">Measures the pauses.</param>
+internal sealed class JoinLock(string path, TimeProvider time) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+{
+    private const int TriesMax = 50;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private FileStream? _file;
+
+    /// <inheritdoc/>
+    public void Participate(ISiloLifecycle observer)
+    {
+        observer.Subscribe(nameof(JoinLock), ServiceLifecycleStage.BecomeActive - 1, TryTakeAsync);
+        observer.Subscribe(nameof(JoinLock), ServiceLifecycleStage.Active, _ =>
+        {
+            Dispose();
+            return Task.CompletedTask;
+        });
+    }
+
+    /// <summary>Waits for the lock, and returns whether this node has it.</summary>
+    public async Task<bool> TryTakeAsync(CancellationToken cancellation)
+    {
+        for (var tries = 0; tries < TriesMax; tries++)
+        {
+            try
+            {
+                _file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+                return true;
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                await Task.Delay(Pause, time, cancellation);
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Releases the lock.</summary>
+    public void Dispose() => _file?.Dispose();
+}
