@@ -284,7 +284,7 @@ public sealed partial class NodeCore
 
         if (refusal.IsOk && pending.List is { } list)
         {
-            _lists.Enqueue(new OpenList(pending.Token, pending.Group, list));
+            _lists.Enqueue(new OpenList(pending.Token, pending.Group, Find(pending.Group)!.Id, list));
             return;
         }
 

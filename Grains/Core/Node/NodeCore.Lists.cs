@@ -36,7 +36,8 @@ public sealed partial class NodeCore
     /// <returns>The answer, if that was the last of it.</returns>
     private JobAnswer? ReadOn(OpenList list, MonoMs now, NodeOutput output)
     {
-        if (Find(list.Group) is not { Machine: JobStateMachine machine } replica)
+        // The group's next replica begins without rows, so the list would seem to be complete.
+        if (Find(list.Group) is not { Machine: JobStateMachine machine } replica || replica.Id != list.Replica)
         {
             return new JobAnswer(ErrorCode.NotLeader);
         }
@@ -61,13 +62,15 @@ public sealed partial class NodeCore
         }
     }
 
-    private sealed class OpenList(ulong token, GroupId group, JobListRequest request)
+    private sealed class OpenList(ulong token, GroupId group, ReplicaId replica, JobListRequest request)
     {
         private readonly List<JobView> _jobs = [];
 
         public ulong Token => token;
 
         public GroupId Group => group;
+
+        public ReplicaId Replica => replica;
 
         /// <summary>What is still to be read.</summary>
         public JobListRequest Rest { get; private set; } = request;

@@ -172,6 +172,9 @@ public sealed partial class NodeCore
         LoseAll(replica, now, output);
         _order.Remove(replica);
         _checkpoints.Remove(group);
+
+        // The group may get its next replica in this turn, and the request is not for that one.
+        output.Checkpoints.Remove(group);
         return true;
     }
 

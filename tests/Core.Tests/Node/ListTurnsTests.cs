@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Tests.Node;
 
@@ -54,6 +55,23 @@ public sealed class ListTurnsTests
 
         Assert.Equal(40, page.Jobs.Count);
         Assert.Equal("job-039", page.Next.Id);
+    }
+
+    [Fact]
+    public void A_list_whose_replica_is_replaced_is_refused_and_not_cut_short()
+    {
+        _world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1)));
+        var created = Enumerable.Range(0, JobCount).Select(number => _world.Create(Node, 0, $"job-{number}")).ToList();
+        created.ForEach(token => Assert.True(_world.Answer(token).IsOk));
+        var list = List(new JobListRequest { Database = "shop", Collection = "carts" });
+        Node.Turn(_world.Now);
+        Node.Turn(_world.Now);
+
+        Node.Core.Remove(NodeWorld.VNode(0), _world.Now, Node.Output);
+        Node.Create(NodeWorld.VNode(0), replica: 999, Configuration.Empty);
+
+        Assert.Empty(Node.Output.Answers);
+        Assert.Equal(ErrorCode.NotLeader, _world.Answer(list).Code);
     }
 
     private ulong List(JobListRequest request)

@@ -33,4 +33,12 @@ public sealed class FixedBugTests
 
         Assert.True(totals.Violations.Count == 0, $"{what}\n{string.Join('\n', lines)}");
     }
+
+    [Fact]
+    public void A_replica_that_installs_an_image_while_applies_are_held_back_applies_the_later_entries()
+    {
+        var result = SeedRunner.RunOne(30280, new NodeSetup(isMixed: true));
+
+        Assert.Empty(result.Violations);
+    }
 }

@@ -55,7 +55,10 @@ internal static class RecipientMutants
             Rule = "stampede",
         },
         new("hold-never-ends", Window, "if (_isDoubt || probe == _hold)", "if (probe < 0)",
-            "One probe at a time is all that its jobs get."),
+            "The route sends only one job at a time.")
+        {
+            Rule = "hold-kept",
+        },
         new("lost-probe-blocks-its-route", Window, "_probing = probe == _probing ? 0 : _probing;",
             "_probing = probe < 0 ? 0 : _probing;"),
         new("slot-freed-at-the-status-line", Claims, "if (!claim.HoldsGate || claim.IsResponseOpen)",
