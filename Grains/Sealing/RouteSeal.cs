@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using TimeMachine.Grains.Interfaces;
 using Route = TimeMachine.Core.Routes.Route;
 
 namespace TimeMachine.Grains.Sealing;
@@ -109,16 +108,7 @@ public sealed class RouteSeal
             : null;
     }
 
-    // A secret from before encryption begins like a sealed one only by chance (2^-72).
-    private byte[]? OpenBytes(ReadOnlyMemory<byte> secret)
-    {
-        if (KeyOf(secret.Span) is { } key)
-        {
-            return key.Open(secret.Span);
-        }
-
-        return secret.Length > Limits.SecretBytesMax ? null : secret.ToArray();
-    }
+    private byte[]? OpenBytes(ReadOnlyMemory<byte> secret) => KeyOf(secret.Span)?.Open(secret.Span);
 
     private SealingKey? KeyOf(ReadOnlySpan<byte> value)
     {

@@ -54,7 +54,7 @@ public sealed class RequestTests : IDisposable
     [Fact]
     public async Task A_test_request_is_signed_and_tells_the_status()
     {
-        var route = SenderBench.RouteTo(Url + "/hook") with { Secrets = [new byte[32]] };
+        var route = _bench.Seal.Seal(SenderBench.RouteTo(Url + "/hook") with { Secrets = [new byte[32]] });
 
         var result = await _bench.Sender.TestAsync(
             route, Encoding.UTF8.GetBytes("{\"test\":true}"), TestContext.Current.CancellationToken);

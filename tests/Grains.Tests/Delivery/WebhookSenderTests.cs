@@ -13,6 +13,7 @@ namespace TimeMachine.Grains.Tests.Delivery;
 public sealed class WebhookSenderTests : IDisposable
 {
     private const string Asked = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    private static readonly RouteSeal Seal = new([new byte[32]]);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private readonly WebhookSender _sender = SenderOf(new WebhookOptions { Cluster = "test", AllowLoopback = true });
 
@@ -219,7 +220,7 @@ public sealed class WebhookSenderTests : IDisposable
         new(
             options,
             new WebhookTargets(options, new StubNames(), TimeProvider.System),
-            new RouteSeal([new byte[32]]),
+            Seal,
             TimeProvider.System,
             NullLogger<WebhookSender>.Instance);
 
@@ -244,7 +245,7 @@ public sealed class WebhookSenderTests : IDisposable
             new CommandNumber(10 << 16),
             2,
             DeliveryMode.AtLeastOnce,
-            target,
+            Seal.Seal(target),
             new UnixMs(1_800_000_000_000),
             new UnixMs(1_800_000_000_000),
             Encoding.UTF8.GetBytes(body),

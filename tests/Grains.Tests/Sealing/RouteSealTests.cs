@@ -74,17 +74,31 @@ public sealed class RouteSealTests
     }
 
     [Fact]
-    public void Routes_of_an_old_key_and_of_none_get_the_new_key()
+    public void No_credential_of_any_kind_or_length_opens_without_its_key()
+    {
+        var bare = ARoute() with { Headers = [], Secrets = [], ClientCertificate = "" };
+        Route[] routes =
+        [
+            bare with { Headers = ARoute().Headers },
+            bare with { ClientCertificate = Certificate + PrivateKey },
+            .. Enumerable.Range(1, 64).Select(length => bare with { Secrets = [new byte[length]] }),
+        ];
+
+        Assert.All(routes, route => Assert.Null(new RouteSeal([Second]).Open(new RouteSeal([First]).Seal(route))));
+    }
+
+    [Fact]
+    public void Routes_of_an_old_key_get_the_new_key_and_those_of_an_unknown_key_stay()
     {
         var seal = new RouteSeal([Second, First]);
         var routes = new RouteTable();
         routes.Put(new RouteSeal([First]).Seal(ARoute("old")) with { Revision = new CommandNumber(1) });
-        routes.Put(ARoute("plain") with { Revision = new CommandNumber(2) });
+        routes.Put(new RouteSeal([new byte[32]]).Seal(ARoute("foreign")) with { Revision = new CommandNumber(2) });
         routes.Put(seal.Seal(ARoute("new")) with { Revision = new CommandNumber(3) });
 
         var commands = new StaleRoutes(seal).Next(routes);
 
-        Assert.Equal(["old", "plain"], commands.Select(command => command.Key.Id));
+        Assert.Equal(["old"], commands.Select(command => command.Key.Id));
         foreach (var command in commands)
         {
             Assert.True(routes.TryGet(command.Key, out var present));
