@@ -44,7 +44,7 @@ public sealed class ApiOptions
     public int ConnectionsPerAddressMax { get; set; }
 
     /// <summary>The addresses or networks (10.0.0.0/8) of reverse proxies, which <see cref="ConnectionsPerAddressMax"/>
-    /// does not limit. This machine's own addresses never are.</summary>
+    /// does not limit. Only their X-Forwarded-For headers are trusted.</summary>
     public IList<string> Proxies { get; } = [];
 
     /// <summary>The PEM file of the certificate for HTTPS, followed by the certificates between it and its authority.

@@ -9,8 +9,8 @@ internal sealed class ClientAddresses(ApiOptions options)
     private const string ForwardedFor = "X-Forwarded-For";
     private readonly IReadOnlyList<IPNetwork> _proxies = options.ConnectionLimits.Proxies;
 
-    /// <summary>Returns the client's address. Only what a proxy of the settings or a program of this machine wrote into
-    /// X-Forwarded-For counts, and each proxy adds its client at the end.</summary>
+    /// <summary>Returns the client's address. X-Forwarded-For counts only from the proxies in the settings: by
+    /// default, nginx passes on the header that its client sent. Each proxy adds its client at the end.</summary>
     public IPAddress Of(HttpContext http)
     {
         var address = Plain(http.Connection.RemoteIpAddress ?? IPAddress.None);
@@ -38,11 +38,6 @@ internal sealed class ClientAddresses(ApiOptions options)
 
     private bool IsProxy(IPAddress address)
     {
-        if (IPAddress.IsLoopback(address))
-        {
-            return true;
-        }
-
         foreach (var network in _proxies)
         {
             if (network.Contains(address))

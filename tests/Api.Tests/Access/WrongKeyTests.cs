@@ -10,9 +10,26 @@ public sealed class WrongKeyTests : IAsyncLifetime
     private static readonly (string, string) Other = ("X-Forwarded-For", "203.0.113.9, 198.51.100.7");
     private ApiHost _host = null!;
 
-    public async ValueTask InitializeAsync() => _host = await ApiHost.StartAsync(Keys.Options());
+    public async ValueTask InitializeAsync()
+    {
+        var options = Keys.Options();
+        options.Proxies.Add("127.0.0.1");
+        _host = await ApiHost.StartAsync(options);
+    }
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();
+
+    [Fact]
+    public async Task A_client_cannot_choose_its_address_behind_a_proxy_that_is_not_in_the_settings()
+    {
+        await _host.DisposeAsync();
+        _host = await ApiHost.StartAsync(Keys.Options());
+        await GuessAsync();
+
+        var disguised = await SendAsync("another", Other);
+
+        Assert.Equal(429, disguised.Status);
+    }
 
     [Fact]
     public async Task After_twenty_wrong_keys_an_address_has_one_try_a_second()
