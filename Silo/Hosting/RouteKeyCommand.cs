@@ -25,10 +25,9 @@ internal static class RouteKeyCommand
         try
         {
             var settings = SettingsReader.Read(args);
-            var sql = new SqlDatabase(settings.Sql);
-            await sql.EnsureSchemaAsync(CancellationToken.None);
-            var stored = await new SqlSecrets(sql).ReadOrMakeAsync(
-                settings.Cluster.Id, ClusterSecret.RouteKeyName, CancellationToken.None);
+            var stored = await new SqlSecrets(new SqlDatabase(settings.Sql)).ReadAsync(
+                settings.Cluster.Id, ClusterSecret.RouteKeyName, CancellationToken.None)
+                ?? throw new BadSettingsException($"The SQL database has no cluster '{settings.Cluster.Id}'.");
             foreach (var key in (byte[][])[.. settings.Encryption.ReadKeys(), stored])
             {
                 await output.WriteLineAsync(Convert.ToBase64String(key));

@@ -20,6 +20,16 @@ internal sealed class SqlSecrets(SqlDatabase database)
     private const string Insert =
         "INSERT INTO TimeMachineSecrets (Cluster, Name, Value) VALUES (@cluster, @name, @value)";
 
+    /// <summary>Returns a secret; null if the cluster has none of this name.</summary>
+    /// <exception cref="DbException">The database refuses, does not answer, or has no table of secrets.</exception>
+    public async Task<byte[]?> ReadAsync(string cluster, string name, CancellationToken cancellation)
+    {
+        await using var connection = database.CreateConnection();
+        await connection.OpenAsync(cancellation);
+        await using var read = Command(connection, transaction: null, Read, ("cluster", cluster), ("name", name));
+        return await read.ExecuteScalarAsync(cancellation) is string found ? Convert.FromBase64String(found) : null;
+    }
+
     /// <summary>Returns a secret, and makes it if it does not exist.</summary>
     /// <param name="cluster">The cluster's name.</param>
     /// <param name="name">The secret's name.</param>
@@ -47,7 +57,7 @@ internal sealed class SqlSecrets(SqlDatabase database)
     }
 
     private static DbCommand Command(
-        DbConnection connection, DbTransaction transaction, string text, params (string Name, string Value)[] values)
+        DbConnection connection, DbTransaction? transaction, string text, params (string Name, string Value)[] values)
     {
         var command = connection.CreateCommand();
         command.Transaction = transaction;

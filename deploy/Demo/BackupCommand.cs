@@ -19,10 +19,11 @@ internal sealed class BackupCommand(ClusterCalls cluster, TimeProvider time, Tex
             return 0;
         }
 
-        var partial = path + ".partial";
+        // The file is new and has its own name: an existing one could be readable by others, or belong to another run.
+        var partial = $"{path}.{Path.GetRandomFileName()}.partial";
         var options = new FileStreamOptions
         {
-            Mode = FileMode.Create,
+            Mode = FileMode.CreateNew,
             Access = FileAccess.Write,
             // Each write reports an error of the disk. A later flush would hide it.
             Options = FileOptions.WriteThrough,
@@ -33,13 +34,20 @@ internal sealed class BackupCommand(ClusterCalls cluster, TimeProvider time, Tex
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        await using (var file = new FileStream(partial, options))
+        try
         {
-            await WriteAsync(file, database);
-        }
+            await using (var file = new FileStream(partial, options))
+            {
+                await WriteAsync(file, database);
+            }
 
-        File.Move(partial, path, overwrite: true);
-        return 0;
+            File.Move(partial, path, overwrite: true);
+            return 0;
+        }
+        finally
+        {
+            File.Delete(partial);
+        }
     }
 
     private async Task WriteAsync(Stream output, string? database)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.Json.Nodes;
 
 namespace TimeMachine.Demo;
@@ -15,13 +16,15 @@ internal sealed class RestoreCommand(
     /// <summary>Checks the file, asks what to do with overdue jobs, and restores all or one database.</summary>
     public async Task<int> RunAsync(RestoreOptions options)
     {
-        var file = await BackupFile.OpenAsync(options.Path);
+        await using var content = File.OpenRead(options.Path);
+        var file = await BackupFile.CheckAsync(content, options.Path);
         if (options.IsResume)
         {
             return await ResumeAsync(file, options.Database);
         }
 
-        if (!options.MayMerge && options.Database is null && await HasDatabasesAsync())
+        var isInUse = await HasDatabasesAsync();
+        if (!options.MayMerge && options.Database is null && isInUse)
         {
             throw new InvalidDataException(
                 "The cluster is not empty. To restore into it all the same, add --merge. Jobs that exist stay as they "
@@ -37,13 +40,17 @@ internal sealed class RestoreCommand(
             ["db"] = options.Database,
         };
         await cluster.SendAsync(HttpMethod.Post, "/restore", common.DeepClone());
-        await RestoreAsync(file, "databases", common);
-        if (!options.MayMerge && options.Database is null)
+        if (!isInUse && options.Database is null)
         {
-            // In a cluster that is in use, keys that were revoked after the backup would work again.
+            // Keys come first: if the command is interrupted here, the cluster still counts as empty.
             await RestoreAsync(file, "keys", common);
         }
+        else
+        {
+            await output.WriteLineAsync("API keys are skipped, because revoked keys would work again.");
+        }
 
+        await RestoreAsync(file, "databases", common);
         var routes = await RestoreAsync(file, "routes", common);
         var jobs = await RestoreAsync(file, "jobs", common);
         if (options.Database is { } name && routes.Restored + jobs.Restored + jobs.Skipped == 0)
@@ -127,14 +134,29 @@ internal sealed class RestoreCommand(
     private async Task<int> ResumeAsync(BackupFile file, string? database)
     {
         var routes = file.ActiveRoutes.Where(route => database is null || route.Db == database).ToList();
+        if (database is not null && routes.Count == 0)
+        {
+            throw new InvalidDataException($"The backup has no active route of a database '{database}'.");
+        }
+
+        var resumed = 0;
         foreach (var (db, id) in routes)
         {
             var path = $"/route/{Uri.EscapeDataString(db)}/{Uri.EscapeDataString(id)}/resume";
-            await cluster.SendAsync(HttpMethod.Post, path, null);
+            try
+            {
+                await cluster.SendAsync(HttpMethod.Post, path, null);
+                resumed++;
+            }
+            catch (HttpRequestException error) when (error.StatusCode is HttpStatusCode.NotFound
+                or HttpStatusCode.Conflict)
+            {
+                await output.WriteLineAsync($"Route {db}/{id} was not resumed: {error.Message}");
+            }
         }
 
-        await output.WriteLineAsync($"resumed: {routes.Count} routes");
-        return 0;
+        await output.WriteLineAsync($"resumed: {resumed} routes");
+        return resumed == routes.Count ? 0 : 1;
     }
 
     private static string TextOf(long ms) => DateTimeOffset.FromUnixTimeMilliseconds(ms)

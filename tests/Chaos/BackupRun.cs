@@ -82,7 +82,9 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
         await _clock.WaitAsync(startMs + halfMs);
         using (var killed = StartTool(cluster, "backup", _file, ""))
         {
-            await _clock.WaitAsync(() => killed.HasEnded || File.Exists(_file + ".partial"), WaitMsMax);
+            await _clock.WaitAsync(
+                () => killed.HasEnded || Directory.EnumerateFiles(Path.GetDirectoryName(_file)!, "*.partial").Any(),
+                WaitMsMax);
             killed.Kill();
         }
 
@@ -158,7 +160,8 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
     {
         try
         {
-            _ = await BackupFile.OpenAsync(_file);
+            await using var content = File.OpenRead(_file);
+            _ = await BackupFile.CheckAsync(content, _file);
             return true;
         }
         catch (InvalidDataException)

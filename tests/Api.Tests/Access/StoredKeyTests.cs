@@ -51,6 +51,19 @@ public sealed class StoredKeyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_restore_limits_the_restored_keys_to_the_expiry_of_its_own_key()
+    {
+        var created = await CreateAsync("""
+            {"name":"guest","scopes":["read:*","write:*","admin:*","cluster:read","cluster:admin"],
+            "expires_at":1893456060000}
+            """);
+
+        await _host.SendAsync("POST", "/restore", """{"data":"AQID"}""", Keys.Header((string)created.Json["key"]!));
+
+        Assert.Equal(1_893_456_060_000, Assert.Single(_host.Cluster.Backups.Restored).KeysExpireAtMs);
+    }
+
+    [Fact]
     public async Task An_expired_key_is_refused()
     {
         var created = await CreateAsync("""{"name":"till","scopes":["read:shop"],"expires_at":1893456060000}""");

@@ -49,6 +49,11 @@ public sealed class ClusterTests : IDisposable
         AssertSays(
             "restored: 0 jobs, 3 routes", await RunAsync("restore.sh", 0, file, "--db", "demo", "--overdue", "send"));
         AssertSays("resumed: 3 routes", await RunAsync("restore.sh", 0, "--resume", file));
+        AssertSays("no active route", await RunAsync("restore.sh", 1, "--resume", file, "--db", "typo"));
+        await ShellAsync(0, $"curl -fH @{_data}/key -X DELETE localhost:28001/route/demo/hook?force=true");
+        AssertSays("resumed: 2 routes", await RunAsync("restore.sh", 1, "--resume", file));
+        AssertSays("is a pipe", await ShellAsync(1, $"'{Repository.Root}/deploy/restore.sh' <(cat {file}) --merge"));
+        Assert.Equal(32, Convert.FromBase64String(await RunAsync("backup.sh", 0, "--encryption-key")).Length);
         await File.AppendAllTextAsync(file, "{}");
         AssertSays("is incomplete or was changed", await RunAsync("restore.sh", 1, file, "--merge"));
     }
@@ -65,8 +70,14 @@ public sealed class ClusterTests : IDisposable
         var readme = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "README.md"));
         Assert.Contains(readme.Split("```")[3].Trim(), withDefaultPorts, StringComparison.Ordinal);
         var wait = $"until grep 'signature valid, body {{\"order\":42}}' {_data}/recipient.log; do sleep 0.1; done";
-        using var shell = new ChildProcess("bash", ["-ec", string.Join('\n', [.. commands, wait])], Variables());
-        Assert.True(await shell.StatusAsync() == 0, shell.Output);
+        await ShellAsync(0, string.Join('\n', [.. commands, wait]));
+    }
+
+    private async Task<string> ShellAsync(int status, string commands)
+    {
+        using var shell = new ChildProcess("bash", ["-ec", commands], Variables());
+        Assert.True(await shell.StatusAsync() == status, shell.Output);
+        return shell.Output;
     }
 
     /// <summary>Checks that no other user of the machine can read what a node wrote.</summary>

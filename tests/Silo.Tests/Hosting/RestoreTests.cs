@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using TimeMachine.Demo;
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Silo.Hosting;
 using TimeMachine.Silo.Tests.Links;
 
 namespace TimeMachine.Silo.Tests.Hosting;
@@ -41,7 +42,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public async Task A_restored_API_key_expires_no_later_than_the_key_that_restores_it()
+    public async Task A_restored_API_key_gets_the_expiry_that_the_restore_demands()
     {
         var backup = await BackUpAsync(HttpMethod.Post, "/key", """{"name":"till","scopes":["read:shop"]}""");
         using var place = new NodePlace();
@@ -51,6 +52,17 @@ public sealed class RestoreTests
 
         var keys = JsonNode.Parse((await node.Probe.GetAsync("/key")).Text)!["keys"]!.AsArray();
         Assert.Equal(Year2100Ms, (long?)Assert.Single(keys)!["expires_at"]);
+    }
+
+    [Fact]
+    public async Task No_encryption_key_is_printed_for_a_cluster_that_does_not_exist()
+    {
+        using var place = new NodePlace();
+        var printed = new StringWriter();
+
+        var status = await RouteKeyCommand.RunAsync(place.Args(), printed, TextWriter.Null);
+
+        Assert.Equal((SiloProcess.Failed, ""), (status, printed.ToString()));
     }
 
     /// <summary>Backs up a new cluster with encryption key 1, after one request.</summary>
