@@ -23,6 +23,7 @@ public static class TimeMachineSiloExtensions
         ArgumentNullException.ThrowIfNull(silo);
         ArgumentNullException.ThrowIfNull(options);
         ArgumentException.ThrowIfNullOrEmpty(options.CallToken);
+        ArgumentException.ThrowIfNullOrEmpty(options.AuditCategory);
         var services = silo.Services;
         services.AddSingleton(options);
         services.AddSingleton(options.Webhooks);

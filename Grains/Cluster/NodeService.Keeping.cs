@@ -68,8 +68,8 @@ internal sealed partial class NodeService
         return hasStepped;
     }
 
-    /// <summary>Requests the steps together, so that they share the syncs of the logs. Each is for another group.
-    /// </summary>
+    /// <summary>Requests the steps together, so that they share the syncs of the logs. Each is for a different
+    /// group.</summary>
     /// <returns>Whether any was accepted.</returns>
     private async Task<bool> TakeStepsAsync(ClusterKeeper keeper, List<(NodeId Leader, GroupStep Step)> steps)
     {

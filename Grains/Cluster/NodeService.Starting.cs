@@ -1,20 +1,20 @@
 namespace TimeMachine.Grains.Cluster;
 
-/// <content>The first seconds after the node has opened its disk. Other nodes often start at the same time, so the
-/// plan and the node's readiness change quickly.</content>
+/// <content>The first seconds after the node has registered, and after it has opened its disk. Other nodes often
+/// start at the same time, so the plan and the node's readiness change quickly.</content>
 internal sealed partial class NodeService
 {
     private static readonly TimeSpan StartingMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StartingPause = TimeSpan.FromMilliseconds(100);
-    private long _openedAt;
+    private long _startingSince;
 
-    private bool IsStarting => _time.GetElapsedTime(_openedAt) < StartingMax;
+    private bool IsStarting => _time.GetElapsedTime(_startingSince) < StartingMax;
 
     /// <summary>Returns the pause of a background loop, which is shorter while the node is starting.</summary>
     private TimeSpan PauseOf(TimeSpan usual) => IsStarting ? StartingPause : usual;
 
-    /// <summary>Returns whether a silo is about to enter the plan. Replicas that moved now would have to move again.
-    /// </summary>
+    /// <summary>Returns whether a silo is about to enter the plan. If replicas moved now, they would soon have to
+    /// move again.</summary>
     private bool ExpectsNode(ClusterPlan plan) => IsStarting && Membership.CurrentSnapshot.Members.Values.Any(
         member => member.Status is SiloStatus.Joining or SiloStatus.Active && plan.Find(member.Name) is null);
 }

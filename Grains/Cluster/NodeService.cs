@@ -197,11 +197,12 @@ internal sealed partial class NodeService
     {
         await WaitForNameAsync(token);
         var plan = await RegisterAsync(token);
+        _startingSince = _time.GetTimestamp();
         var forms = !plan.IsFormed && plan.FormedBy == Name;
         while (!plan.IsFormed && !forms)
         {
             _notReady = $"'{plan.FormedBy}' has not formed the cluster yet";
-            await Task.Delay(StartingPause, _time, token);
+            await Task.Delay(PauseOf(PlanRetry), _time, token);
             plan = await RegisterAsync(token);
         }
 
@@ -230,7 +231,7 @@ internal sealed partial class NodeService
         _plan = plan;
         _peers.Learn(plan);
         _host = host;
-        _openedAt = _time.GetTimestamp();
+        _startingSince = _time.GetTimestamp();
         _notReady = "the node waits for the cluster";
         LogOpened(Name, self.Id, plan.Revision);
     }

@@ -117,6 +117,7 @@ internal sealed class SiloCluster : IAsyncDisposable
         Webhooks = new WebhookOptions { AllowLoopback = true },
         ClientInterface = "ITestHooks",
         CallToken = "the nodes of the test",
+        AuditCategory = "audit",
         RouteKeys = [new byte[32]],
         Log = new NodeLogSettings { SegmentMib = 1, SegmentsMax = 32, ReserveMib = 4, RetainMib = 8, BatchMib = 1 },
         Checkpoints = new CheckpointSettings { MemoryMib = 16 },
