@@ -51,6 +51,7 @@ write_config() {
         provider=postgresql connection=$postgres
     fi
     # Webhooks to this machine itself are allowed: this is where the recipients of a first try are.
+    # The logs reserve little space. With the defaults, three nodes write a gigabyte to one disk, which delays the first jobs.
     (
         umask 077
         echo "Authorization: Bearer $key" > "$data/key"
@@ -61,6 +62,7 @@ write_config() {
     "Sql": { "Provider": "$provider", "ConnectionString": $(json_text "$connection") },
     "Api": { "Keys": [{ "Name": "first", "Sha256": "$hash", "Scopes": ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"] }] },
     "Client": { "KeyFile": $(json_text "$data/key") },
+    "Log": { "SegmentMib": 16, "SegmentsMax": 192, "ReserveMib": 32 },
     "Webhooks": { "AllowLoopback": true }
   }
 }
