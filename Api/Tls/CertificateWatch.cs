@@ -27,7 +27,7 @@ public sealed partial class CertificateWatch : BackgroundService
         if (_all.Count > 0)
         {
             meters.Create(ApiMeter.Name).CreateObservableGauge(
-                "certificate_days_left", Measure, description: "The days until the certificate expires.");
+                "certificate_remaining_seconds", Measure, "s", "The time until the certificate expires.");
         }
     }
 
@@ -77,7 +77,7 @@ public sealed partial class CertificateWatch : BackgroundService
     private void WarnIfOld(Watched watched)
     {
         var now = _clock.GetUtcNow();
-        var daysLeft = DaysLeft(watched.Files, now);
+        var daysLeft = (watched.Files.Current.ExpiresAt - now).TotalDays;
         if (daysLeft < WarningDays && !(now - watched.WarnedAt < WarnEvery))
         {
             watched.WarnedAt = now;
@@ -86,10 +86,8 @@ public sealed partial class CertificateWatch : BackgroundService
     }
 
     private IEnumerable<Measurement<double>> Measure() => _all.Select(watched => new Measurement<double>(
-        DaysLeft(watched.Files, _clock.GetUtcNow()),
+        (watched.Files.Current.ExpiresAt - _clock.GetUtcNow()).TotalSeconds,
         new KeyValuePair<string, object?>("certificate", watched.Files.Name)));
-
-    private static double DaysLeft(TlsFiles files, DateTimeOffset now) => (files.Current.ExpiresAt - now).TotalDays;
 
     private sealed class Watched(TlsFiles files)
     {

@@ -74,8 +74,8 @@ tests:
               description: "timemachine_attempts_total has the outcome and the status of the failed attempts."
   - interval: 1m
     input_series:
-      - { series: 'timemachine_certificate_days_left{instance="node1", certificate="cluster"}', values: '13x5' }
-      - { series: 'timemachine_certificate_days_left{instance="node1", certificate="rest"}', values: '15x5' }
+      - { series: 'timemachine_certificate_remaining_seconds{instance="node1", certificate="cluster"}', values: '1123200x5' }
+      - { series: 'timemachine_certificate_remaining_seconds{instance="node1", certificate="rest"}', values: '1296000x5' }
     alert_rule_test:
       - alertname: TimeMachineCertificateExpires
         eval_time: 5m

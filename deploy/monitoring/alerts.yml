@@ -75,7 +75,7 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} differs by {{ $value }} s from the others"
       - alert: TimeMachineCertificateExpires
-        expr: timemachine_certificate_days_left < 14
+        expr: timemachine_certificate_remaining_seconds < 14 * 86400
         labels: { severity: warning }
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has less than 14 days left"

@@ -103,13 +103,13 @@ public sealed class CertificateWatchTests : IDisposable
         {
             InstrumentPublished = (instrument, self) =>
             {
-                if (instrument.Name == "certificate_days_left" && instrument.Meter.Scope == Meters)
+                if (instrument.Name == "certificate_remaining_seconds" && instrument.Meter.Scope == Meters)
                 {
                     self.EnableMeasurementEvents(instrument);
                 }
             },
         };
-        listener.SetMeasurementEventCallback<double>((_, value, _, _) => daysLeft = value);
+        listener.SetMeasurementEventCallback<double>((_, value, _, _) => daysLeft = value / TimeSpan.SecondsPerDay);
         listener.Start();
 
         watch.Look();
