@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# usage: create-cluster.sh COUNT [--postgres CONNECTION_STRING] [--no-build]
+# usage: create-cluster.sh COUNT [--postgres CONNECTION_STRING] [--encryption-key FILE] [--no-build]
 #
 # Builds the node, makes data/node1 to data/nodeCOUNT and starts the nodes on this machine, each under supervise.sh:
 # REST on ports 8001 and up, silos on 11111 and up, gateways on 30001 and up, all on loopback. Waits until the cluster
@@ -7,7 +7,8 @@
 #
 # data/key contains the API key, as a header: curl -H @data/key. Members and plan are in SQLite (data/cluster.db), or in
 # a PostgreSQL database: --postgres, or the variable TIME_MACHINE_POSTGRES, which other users of the machine do not see.
-# TIME_MACHINE_DATA names another directory than data.
+# TIME_MACHINE_DATA names another directory than data. --encryption-key gives a new cluster the saved key of another one,
+# so that it can use the credentials in a backup.
 
 set -euo pipefail
 # shellcheck source=deploy/lib.sh
@@ -15,12 +16,18 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 count=
 postgres=${TIME_MACHINE_POSTGRES:-}
+encryption_key=
 must_build=yes
 while [[ $# -gt 0 ]]; do
     case $1 in
         --postgres)
             [[ $# -ge 2 && -n $2 ]] || usage '--postgres has no connection string'
             postgres=$2
+            shift
+            ;;
+        --encryption-key)
+            [[ $# -ge 2 && -f $2 && -s $2 ]] || usage '--encryption-key needs a file that contains a key'
+            encryption_key=$2
             shift
             ;;
         --no-build) must_build= ;;
@@ -43,7 +50,7 @@ if [[ -f $data/cluster.json && $there -gt 0 && $there -ne $count ]]; then
 fi
 
 write_config() {
-    local provider=sqlite connection="Data Source=$data/cluster.db" key hash
+    local provider=sqlite connection="Data Source=$data/cluster.db" key hash key_file=${encryption_key:+$data/encryption.key}
     key=$(dotnet "$(silo_dll)" new-key)
     [[ $key =~ ^key:\ ([^[:space:]]+).*\"Sha256\":\ \"([0-9a-f]+)\" ]] || fail "there is no key in '$key'"
     key=${BASH_REMATCH[1]} hash=${BASH_REMATCH[2]}
@@ -55,6 +62,7 @@ write_config() {
     (
         umask 077
         echo "Authorization: Bearer $key" > "$data/key"
+        [[ -z $key_file || $encryption_key -ef $key_file ]] || cat "$encryption_key" > "$key_file"
         cat > "$data/cluster.json" << JSON
 {
   "TimeMachine": {
@@ -62,6 +70,7 @@ write_config() {
     "Sql": { "Provider": "$provider", "ConnectionString": $(json_text "$connection") },
     "Api": { "Keys": [{ "Name": "first", "Sha256": "$hash", "Scopes": ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"] }] },
     "Client": { "KeyFile": $(json_text "$data/key") },
+    "Encryption": { "KeyFile": $(json_text "$key_file") },
     "Log": { "SegmentMib": 16, "SegmentsMax": 192, "ReserveMib": 32 },
     "Webhooks": { "AllowLoopback": true }
   }
@@ -72,6 +81,9 @@ JSON
 
 if [[ -f $data/cluster.json && -n $postgres && $(< "$data/cluster.json") != *"$(json_text "$postgres")"* ]]; then
     fail "$data/cluster.json has another database: change the connection string in it, or remove $data"
+fi
+if [[ -f $data/cluster.json && -n $encryption_key ]]; then
+    fail "--encryption-key is only for a new cluster, and $data already has one: see Encryption:KeyFile in cluster.json"
 fi
 [[ -z $must_build && -f $(silo_dll) && -f $demo_dll ]] || build
 mkdir -p "$data"

@@ -5,6 +5,7 @@ namespace TimeMachine.Silo.Tests.Deploy;
 /// <summary>The scripts on a cluster of three processes, as a reader of README runs them.</summary>
 public sealed class ClusterTests : IDisposable
 {
+    private static readonly string EncryptionKey = Convert.ToBase64String(new byte[32]);
     private static readonly string Configuration =
         new DirectoryInfo(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar)).Name;
 
@@ -19,7 +20,11 @@ public sealed class ClusterTests : IDisposable
     {
         try
         {
-            AssertSays("3 nodes are ready:", await RunAsync("create-cluster.sh", 0, "3", "--no-build"));
+            var saved = Path.Combine(_data, "saved.key");
+            await File.WriteAllTextAsync(saved, EncryptionKey, TestContext.Current.CancellationToken);
+            var created = await RunAsync("create-cluster.sh", 0, "3", "--no-build", "--encryption-key", saved);
+            File.Delete(saved);
+            AssertSays("3 nodes are ready:", created);
             var demo = await RunAsync("demo.sh", 0, "--jobs", "200", "--within-seconds", "4");
             AssertSays("200 of 200 delivered once", demo);
             await PasteCommandsAsync(demo);
@@ -53,7 +58,7 @@ public sealed class ClusterTests : IDisposable
         await ShellAsync(0, $"curl -fH @{_data}/key -X DELETE localhost:28001/route/demo/hook?force=true");
         AssertSays("resumed: 2 routes", await RunAsync("restore.sh", 1, "--resume", file));
         AssertSays("is a pipe", await ShellAsync(1, $"'{Repository.Root}/deploy/restore.sh' <(cat {file}) --merge"));
-        Assert.Equal(32, Convert.FromBase64String(await RunAsync("backup.sh", 0, "--encryption-key")).Length);
+        AssertSays(EncryptionKey, await RunAsync("backup.sh", 0, "--encryption-key"));
         await File.AppendAllTextAsync(file, "{}");
         AssertSays("is incomplete or was changed", await RunAsync("restore.sh", 1, file, "--merge"));
     }
