@@ -12,12 +12,16 @@ public sealed partial class SimLogDisk
     private readonly HashSet<int> _flipped = [];
     private readonly List<(int Slot, int Offset)> _badSectors = [];
     private bool _failNextSync;
+    private long _lastSlowSyncEndUs;
 
     /// <summary>Whether no new slot can be allocated.</summary>
     public bool IsFull { get; set; }
 
     /// <summary>The mean additional time of each sync, in microseconds.</summary>
     public long SlowSyncUs { get; set; }
+
+    /// <summary>Whether syncs are slow, or still wait behind slow ones after the fault has ended.</summary>
+    public bool IsSlow => SlowSyncUs > 0 || (_syncs.Count > 0 && _lastSlowSyncEndUs > _world.NowUs);
 
     /// <summary>No sync that is requested from now on ends before this time, in microseconds.</summary>
     public long StalledUntilUs { get; set; }

@@ -115,6 +115,7 @@ public sealed partial class SimLogDisk : IEventTarget
         var tookUs = _options.SyncUs + draws.LongTail(_options.SyncJitterUs) + draws.LongTail(SlowSyncUs);
         var endUs = Math.Max(Math.Max(_lastSyncEndUs, StalledUntilUs), _world.NowUs) + tookUs;
         _lastSyncEndUs = endUs;
+        _lastSlowSyncEndUs = SlowSyncUs > 0 ? endUs : _lastSlowSyncEndUs;
         _syncs.Enqueue(new PendingSync(token, ++_syncsAsked, _pieces.Count + _piecesDone, _host.Life));
         _world.ScheduleEvent(this, new SimEvent(endUs, 0, _life, token, null));
     }

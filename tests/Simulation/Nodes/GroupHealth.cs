@@ -49,11 +49,20 @@ public sealed class GroupHealth : IEventTarget
         _run.World.Schedule(_run.World.NowUs + EveryUs, this, 0);
     }
 
+    /// <summary>Called when a node has responded to one try of a write. If it refuses the write while an earlier try
+    /// at a dead node is open, the router reports an unknown outcome although the group has answered.</summary>
+    public void Responded(GroupId group, ErrorCode code)
+    {
+        if (code != ErrorCode.None && IsAnswer(code))
+        {
+            _unanswered.Remove(group);
+        }
+    }
+
     /// <summary>Called when a client's router has answered a write or given it up.</summary>
     public void Ended(GroupId group, long askedUs, ErrorCode code)
     {
-        if (code is not (ErrorCode.OutcomeUnknown or ErrorCode.Unavailable or ErrorCode.Overloaded
-            or ErrorCode.NotLeader or ErrorCode.ProposalLost or ErrorCode.StorageFull))
+        if (IsAnswer(code))
         {
             _unanswered.Remove(group);
             return;
@@ -71,6 +80,9 @@ public sealed class GroupHealth : IEventTarget
                 + $"healthy for {(nowUs - majority.SinceUs) / 1_000} ms");
         }
     }
+
+    private static bool IsAnswer(ErrorCode code) => code is not (ErrorCode.OutcomeUnknown or ErrorCode.Unavailable
+        or ErrorCode.Overloaded or ErrorCode.NotLeader or ErrorCode.ProposalLost or ErrorCode.StorageFull);
 
     /// <summary>New jobs wait until the system group has confirmed the routes. So it must be healthy and within reach,
     /// too.</summary>

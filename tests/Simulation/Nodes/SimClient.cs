@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routing;
 using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Kernel;
@@ -48,6 +49,11 @@ public sealed class SimClient : ISimProcess
     public void OnMessage(in SimMessage message)
     {
         var answer = (ClientAnswer)message.Attachment!;
+        if (answer.Call.Request.Kind != JobRequestKind.Get)
+        {
+            Health?.Responded(answer.Call.Group, answer.Answer.Code);
+        }
+
         if (answer.Call.Epoch == _epoch)
         {
             _router.OnAnswer(answer.Call.TryId, new RouterAnswer(answer.Answer, answer.Leader), Host.Clock.Mono);

@@ -49,7 +49,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
 
     /// <summary>Whether no fault strikes its process, clock or disks.</summary>
     public bool IsHealthy => Core is not null && !Host.Clock.IsBad && !IsDueClockBad
-        && Host.LogDisk is { IsFull: false, SlowSyncUs: 0 } && Host.LogDisk.StalledUntilUs <= _run.World.NowUs
+        && Host.LogDisk is { IsFull: false, IsSlow: false } && Host.LogDisk.StalledUntilUs <= _run.World.NowUs
         && !Host.CheckpointDisk.IsFull && Host.CheckpointDisk.StalledUntilUs <= _run.World.NowUs;
 
     /// <summary>The machine.</summary>
