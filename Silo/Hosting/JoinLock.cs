@@ -16,12 +16,17 @@ internal sealed class JoinLock(string path, TimeProvider time) : ILifecycleParti
     /// <inheritdoc/>
     public void Participate(ISiloLifecycle observer)
     {
-        observer.Subscribe(nameof(JoinLock), ServiceLifecycleStage.BecomeActive - 1, TryTakeAsync);
-        observer.Subscribe(nameof(JoinLock), ServiceLifecycleStage.Active, _ =>
+        // A silo writes its row in two stages: as joining, and as active.
+        int[] stages = [ServiceLifecycleStage.AfterRuntimeGrainServices, ServiceLifecycleStage.BecomeActive];
+        foreach (var stage in stages)
         {
-            Dispose();
-            return Task.CompletedTask;
-        });
+            observer.Subscribe(nameof(JoinLock), stage - 1, TryTakeAsync);
+            observer.Subscribe(nameof(JoinLock), stage + 1, _ =>
+            {
+                Dispose();
+                return Task.CompletedTask;
+            });
+        }
     }
 
     /// <summary>Waits for the lock, and returns whether this node has it.</summary>
