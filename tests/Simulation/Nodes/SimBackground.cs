@@ -1,4 +1,5 @@
 using TimeMachine.Core.Loop;
+using TimeMachine.Simulation.Disk;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Runner;
 
@@ -60,6 +61,11 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
             {
                 lane.Work.Dequeue()();
             }
+        }
+
+        if (_checkpoints.Work.Count > 0)
+        {
+            run.World.Count(DiskCounters.CheckpointLost);
         }
 
         // The process is gone as soon as work is cut short, so the work that was done comes first.
