@@ -75,10 +75,11 @@ public interface IJobReader
     /// <param name="toExclusive">The due time to stop before.</param>
     /// <param name="rowsMax">The most rows to look at.</param>
     /// <param name="into">Takes the jobs found.</param>
+    /// <param name="rowCount">The rows that were read, with those of claimed jobs.</param>
     /// <returns>Where to go on; its due time is <paramref name="toExclusive"/> if all was seen.</returns>
-    public DuePosition ScanDue(DuePosition from, UnixMs toExclusive, int rowsMax, List<DueJob> into);
+    public DuePosition ScanDue(DuePosition from, UnixMs toExclusive, int rowsMax, List<DueJob> into, out int rowCount);
 
     /// <summary>Finds the waiting jobs of a route's backlog in due order.</summary>
     /// <returns>Where to go on; null if all was seen.</returns>
-    public DuePosition? ScanBacklog(RouteKey route, DuePosition from, int rowsMax, List<DueJob> into);
+    public DuePosition? ScanBacklog(RouteKey route, DuePosition from, int rowsMax, List<DueJob> into, out int rowCount);
 }

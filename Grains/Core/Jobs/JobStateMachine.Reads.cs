@@ -146,11 +146,12 @@ public sealed partial class JobStateMachine
     }
 
     /// <inheritdoc/>
-    public DuePosition ScanDue(DuePosition from, UnixMs toExclusive, int rowsMax, List<DueJob> into)
+    public DuePosition ScanDue(DuePosition from, UnixMs toExclusive, int rowsMax, List<DueJob> into, out int rowCount)
     {
         var rows = new List<StoredRow>();
         var end = RowKeys.DueFrom(new DuePosition(toExclusive, default));
         _store.Scan(RowKeys.DueFrom(from), end, rowsMax, rows);
+        rowCount = rows.Count;
         foreach (var stored in rows)
         {
             AddWaiting(RowKeys.ReadPosition(stored.Key.Span, 1).Key, stored.Value, into);
@@ -160,7 +161,7 @@ public sealed partial class JobStateMachine
     }
 
     /// <inheritdoc/>
-    public DuePosition? ScanBacklog(RouteKey route, DuePosition from, int rowsMax, List<DueJob> into)
+    public DuePosition? ScanBacklog(RouteKey route, DuePosition from, int rowsMax, List<DueJob> into, out int rowCount)
     {
         var prefix = RowKeys.BacklogPrefix(route);
         var rows = new List<StoredRow>();
@@ -168,6 +169,7 @@ public sealed partial class JobStateMachine
             ? prefix
             : [.. prefix, .. RowKeys.DueFrom(from).AsSpan(1)];
         _store.Scan(first, RowKeys.After(prefix), rowsMax, rows);
+        rowCount = rows.Count;
         foreach (var stored in rows)
         {
             AddWaiting(RowKeys.ReadPosition(stored.Key.Span, prefix.Length).Key, stored.Value, into);

@@ -157,16 +157,16 @@ public sealed partial class NodeCore
             }
 
             _scanned.Clear();
-            Scan(scan, now, output);
-            rowsLeft -= Math.Max(1, _scanned.Count);
+            rowsLeft -= Math.Max(1, Scan(scan, now, output));
         }
     }
 
-    private void Scan(in ScanRequest scan, MonoMs now, NodeOutput output)
+    /// <returns>The number of rows that were read.</returns>
+    private int Scan(in ScanRequest scan, MonoMs now, NodeOutput output)
     {
         if (Find(scan.Group) is not { IsDamaged: false, Machine: JobStateMachine jobs } replica)
         {
-            return;
+            return 0;
         }
 
         ScanAnswer answer;
@@ -177,10 +177,11 @@ public sealed partial class NodeCore
         catch (RowsDamagedException)
         {
             MarkDamaged(replica, now, output);
-            return;
+            return 0;
         }
 
         Trigger.OnScanned(answer, now);
+        return answer.RowCount;
     }
 
     /// <summary>Half of an entry may be in the rows: they are not to become a checkpoint, and nothing of them is

@@ -36,15 +36,19 @@ public readonly record struct ScanRequest(
     {
         if (Kind == ScanKind.Due)
         {
-            var next = reader.ScanDue(From, ToExclusive, RowsMax, jobs);
+            var next = reader.ScanDue(From, ToExclusive, RowsMax, jobs, out var dueRows);
             return new ScanAnswer(Group, Id, reader.Applied, jobs, next, next.Due >= ToExclusive)
             {
                 NumbersAhead = reader.NumbersAhead,
+                RowCount = dueRows,
             };
         }
 
-        var rest = reader.ScanBacklog(Route, From, RowsMax, jobs);
-        return new ScanAnswer(Group, Id, reader.Applied, jobs, rest ?? default, rest is null);
+        var rest = reader.ScanBacklog(Route, From, RowsMax, jobs, out var backlogRows);
+        return new ScanAnswer(Group, Id, reader.Applied, jobs, rest ?? default, rest is null)
+        {
+            RowCount = backlogRows,
+        };
     }
 }
 
@@ -65,4 +69,7 @@ public readonly record struct ScanAnswer(
 {
     /// <summary>See <see cref="IJobReader.NumbersAhead"/>.</summary>
     public long NumbersAhead { get; init; }
+
+    /// <summary>The rows that were read. Rows of claimed jobs count here, but are not in <see cref="Jobs"/>.</summary>
+    public int RowCount { get; init; }
 }

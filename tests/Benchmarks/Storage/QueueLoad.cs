@@ -21,7 +21,7 @@ internal sealed class QueueLoad(JobTree tree, JobSource source, UnixMs start, lo
     {
         _due.Clear();
         var begun = Stopwatch.GetTimestamp();
-        tree.Machine.ScanDue(_watermark, start + (1_000 * spanMs), step, _due);
+        tree.Machine.ScanDue(_watermark, start + (1_000 * spanMs), step, _due, out _);
         scans.Add(Stopwatch.GetElapsedTime(begun).TotalMilliseconds);
         var now = _due[^1].Due;
         _watermark = new DuePosition(now, default);

@@ -185,7 +185,7 @@ internal sealed class AVnode
         var to = before ?? (Now + 1_000_000_000);
         while (from.Due < to)
         {
-            from = Machine.ScanDue(from, to, 3, found);
+            from = Machine.ScanDue(from, to, 3, found, out _);
         }
 
         return found.ConvertAll(job => job.Key.Id);
@@ -196,7 +196,7 @@ internal sealed class AVnode
         var found = new List<DueJob>();
         for (DuePosition? from = default(DuePosition); from is { } position;)
         {
-            from = Machine.ScanBacklog(route, position, 3, found);
+            from = Machine.ScanBacklog(route, position, 3, found, out _);
         }
 
         return found.ConvertAll(job => job.Key.Id);

@@ -212,7 +212,7 @@ public sealed partial class ModelTests
         var found = new List<DueJob>();
         for (DuePosition? from = default(DuePosition); from is { } position;)
         {
-            from = _machine.ScanBacklog(route, position, 2, found);
+            from = _machine.ScanBacklog(route, position, 2, found, out _);
         }
 
         Assert.Equal(
@@ -243,7 +243,7 @@ public sealed partial class ModelTests
         var to = new UnixMs(long.MaxValue);
         for (var from = new DuePosition(_machine.DueFloor, default); from.Due < to;)
         {
-            from = _machine.ScanDue(from, to, 3, found);
+            from = _machine.ScanDue(from, to, 3, found, out _);
         }
 
         return found.ConvertAll(job => (job.Due, job.Key));

@@ -21,7 +21,7 @@ public sealed class RowReadsTests
         Apply(Create("a"));
         _store.ReadsById = 0;
         var due = new List<DueJob>();
-        _machine.ScanDue(default, new UnixMs(2_000_000), 10, due);
+        _machine.ScanDue(default, new UnixMs(2_000_000), 10, due, out _);
 
         Apply(Claim(Assert.Single(due)));
         Apply(Complete(due[0], _last));
@@ -35,11 +35,25 @@ public sealed class RowReadsTests
     {
         Apply(Create("a"));
         var due = new List<DueJob>();
-        _machine.ScanDue(default, new UnixMs(2_000_000), 10, due);
+        _machine.ScanDue(default, new UnixMs(2_000_000), 10, due, out _);
 
         Apply(Claim(due[0] with { Due = due[0].Due - 1 }));
 
         Assert.Equal(JobState.Claimed, _output.Answers[0].Answer.State);
+    }
+
+    [Fact]
+    public void A_scan_counts_the_row_of_a_claimed_job()
+    {
+        Apply(Create("a"));
+        var due = new List<DueJob>();
+        _machine.ScanDue(default, new UnixMs(2_000_000), 10, due, out _);
+        Apply(Claim(due[0]));
+        due.Clear();
+
+        _machine.ScanDue(default, new UnixMs(2_000_000), 10, due, out var rowCount);
+
+        Assert.Equal((0, 1), (due.Count, rowCount));
     }
 
     [Fact]
@@ -51,7 +65,7 @@ public sealed class RowReadsTests
         Apply(new JobCommand { Kind = JobCommandKind.Cancel, Time = new UnixMs(1_000), Key = Key("b") });
 
         var due = new List<DueJob>();
-        _machine.ScanDue(default, new UnixMs(2_000_000), 10, due);
+        _machine.ScanDue(default, new UnixMs(2_000_000), 10, due, out _);
 
         Assert.Equal(new UnixMs(1_500_000), Assert.Single(due).Due);
         Assert.Equal(_machine.ContentHash, _machine.RecomputeContentHash());

@@ -133,7 +133,7 @@ public sealed class TriggerChaosTests
         private void CheckWatermark()
         {
             var waiting = new List<DueJob>();
-            _rig.Machine.ScanDue(default, new UnixMs(long.MaxValue), int.MaxValue, waiting);
+            _rig.Machine.ScanDue(default, new UnixMs(long.MaxValue), int.MaxValue, waiting, out _);
             var lowest = waiting.Count == 0 ? long.MaxValue : waiting[0].Due.Value;
             var watermark = _rig.Engine.WatermarkOf(TriggerRig.Group).Value;
             Assert.True(watermark <= lowest);

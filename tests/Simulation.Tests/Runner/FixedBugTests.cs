@@ -43,4 +43,12 @@ public sealed class FixedBugTests
 
         Assert.Empty(result.Violations);
     }
+
+    [Fact]
+    public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
+    {
+        var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));
+
+        Assert.Empty(result.Violations);
+    }
 }
