@@ -70,7 +70,7 @@ public sealed partial class SimLogDisk
         Invariant.Require(_host.State == Kernel.HostState.Down);
         _life++;
         _syncs.Clear();
-        _lastSyncEndUs = 0;
+        (_lastSyncEndUs, _lastSlowSyncEndUs) = (0, 0);
         MakeDurable(_pieces.Count);
     }
 

@@ -54,7 +54,7 @@ public sealed partial class SimLogDisk
     {
         _life++;
         _syncs.Clear();
-        _lastSyncEndUs = 0;
+        (_lastSyncEndUs, _lastSlowSyncEndUs) = (0, 0);
         files.Crash(_hasFailed ? CrashKind.OutOfOrder : kind);
         _hasFailed = false;
         _world.Count(SimHostCounters.UnsyncedLost, files.LastCrash.Lost > 0 ? 1 : 0);

@@ -28,7 +28,7 @@ public sealed partial class SimLogDisk
 
         _life++;
         _syncs.Clear();
-        _lastSyncEndUs = 0;
+        (_lastSyncEndUs, _lastSlowSyncEndUs) = (0, 0);
         LoseUnsynced(kind);
     }
 
@@ -36,7 +36,7 @@ public sealed partial class SimLogDisk
     {
         _life++;
         _syncs.Clear();
-        _lastSyncEndUs = 0;
+        (_lastSyncEndUs, _lastSlowSyncEndUs) = (0, 0);
         _failNextSync = false;
         _files?.Wipe();
         _begun.Clear();
