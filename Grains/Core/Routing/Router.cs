@@ -68,7 +68,8 @@ public sealed partial class Router
     /// <param name="output">Is appended to.</param>
     public void Advance(MonoMs now, RouterOutput output)
     {
-        while (_deadlines.TryPeek(out var request, out var due) && due.DeadlineMs <= now.Value)
+        // The deadline of an answered request would keep it in memory, and wake the owner for nothing.
+        while (_deadlines.TryPeek(out var request, out var due) && (request.IsOver || due.DeadlineMs <= now.Value))
         {
             _deadlines.Dequeue();
             var isCurrent = !request.IsOver && request.Wake == due.Order;

@@ -22,6 +22,17 @@ public sealed class RouterTests
     }
 
     [Fact]
+    public void An_answered_request_leaves_no_deadline()
+    {
+        var desk = new RouterDesk();
+        desk.Submit();
+
+        desk.Answer(desk.Sends[0], ErrorCode.None);
+
+        Assert.Equal(long.MaxValue, desk.Router.NextDeadline.Value);
+    }
+
+    [Fact]
     public void A_hint_is_followed_at_once_and_remembered()
     {
         var desk = new RouterDesk();
