@@ -28,16 +28,16 @@ internal sealed class RequestMemory
     /// <summary>The most processes that a job keeps a mark of; the oldest mark goes first.</summary>
     private const int MarksMax = 64;
 
-    private RequestMemory(IReadOnlyList<RememberedRequest> requests, IReadOnlyList<ForgottenRequests> forgotten) =>
+    private RequestMemory(RememberedRequest[] requests, ForgottenRequests[] forgotten) =>
         (Requests, Forgotten) = (requests, forgotten);
 
     /// <summary>Remembers nothing.</summary>
     public static RequestMemory Empty { get; } = new([], []);
 
     /// <summary>The requests, oldest first.</summary>
-    public IReadOnlyList<RememberedRequest> Requests { get; }
+    private RememberedRequest[] Requests { get; }
 
-    private IReadOnlyList<ForgottenRequests> Forgotten { get; }
+    private ForgottenRequests[] Forgotten { get; }
 
     /// <summary>What is known of a request.</summary>
     /// <returns>Its first answer; a refusal if its key came with another content, or if it may have been answered and
@@ -64,7 +64,7 @@ internal sealed class RequestMemory
     public bool IsFull(MonoMs now, JobOptions options, int reserve)
     {
         var (named, kept) = (0, 0);
-        for (var i = Requests.Count - 1; i >= 0; i--)
+        for (var i = Requests.Length - 1; i >= 0; i--)
         {
             if (!Requests[i].Id.IsDrawn)
             {
@@ -76,13 +76,18 @@ internal sealed class RequestMemory
     }
 
     /// <summary>The memory with one request more, and without those that are old.</summary>
-    public RequestMemory With(RequestId id, MonoMs now, JobAnswer answer, JobOptions options)
+    public RequestMemory With(RequestId id, MonoMs now, JobAnswer answer, JobOptions options) =>
+        this == Empty && id != RequestId.None
+            ? new RequestMemory([new RememberedRequest(id, now, answer)], [])
+            : PruneAndAdd(id, now, answer, options);
+
+    private RequestMemory PruneAndAdd(RequestId id, MonoMs now, JobAnswer answer, JobOptions options)
     {
-        var kept = new List<RememberedRequest>(Requests.Count + 1);
+        var kept = new List<RememberedRequest>(Requests.Length + 1);
         var marks = new List<ForgottenRequests>(Forgotten);
         marks.RemoveAll(mark => now - mark.Time > options.MarkAgeMs);
         var (named, drawn) = (0, 0);
-        for (var i = Requests.Count - 1; i >= 0; i--)
+        for (var i = Requests.Length - 1; i >= 0; i--)
         {
             var request = Requests[i];
             var newer = request.Id.IsDrawn ? drawn++ : named++;
@@ -103,31 +108,31 @@ internal sealed class RequestMemory
         }
 
         marks.RemoveRange(0, Math.Max(0, marks.Count - MarksMax));
-        return new RequestMemory(kept, marks);
+        return new RequestMemory([.. kept], [.. marks]);
     }
 
     /// <summary>The same memory in another vnode, whose clock shows another time: everything counts as new.</summary>
     public RequestMemory At(MonoMs now, JobOptions options)
     {
         var countMax = options.RequestsMax + JobOptions.CancelsReserve + options.DrawnMax;
-        var requests = new List<RememberedRequest>(Requests.Count);
-        for (var i = Math.Max(0, Requests.Count - countMax); i < Requests.Count; i++)
+        var requests = new List<RememberedRequest>(Requests.Length);
+        for (var i = Math.Max(0, Requests.Length - countMax); i < Requests.Length; i++)
         {
             requests.Add(Requests[i] with { Time = now });
         }
 
-        var forgotten = new List<ForgottenRequests>(Forgotten.Count);
+        var forgotten = new List<ForgottenRequests>(Forgotten.Length);
         foreach (var mark in Forgotten)
         {
             forgotten.Add(mark with { Time = now });
         }
 
-        return requests.Count + forgotten.Count == 0 ? Empty : new RequestMemory(requests, forgotten);
+        return requests.Count + forgotten.Count == 0 ? Empty : new RequestMemory([.. requests], [.. forgotten]);
     }
 
     public void Write(ByteWriter writer)
     {
-        writer.VarInt(Requests.Count);
+        writer.VarInt(Requests.Length);
         foreach (var request in Requests)
         {
             writer.U128(request.Id.Value);
@@ -135,7 +140,7 @@ internal sealed class RequestMemory
             request.Answer.WriteKept(writer);
         }
 
-        writer.VarInt(Forgotten.Count);
+        writer.VarInt(Forgotten.Length);
         foreach (var mark in Forgotten)
         {
             writer.U64(mark.Process);
@@ -146,20 +151,20 @@ internal sealed class RequestMemory
 
     public static RequestMemory Read(ref ByteReader reader)
     {
-        var requests = new List<RememberedRequest>();
-        for (var count = reader.VarInt(StoredMax); count > 0 && !reader.Failed; count--)
+        var requests = new RememberedRequest[reader.VarInt(StoredMax)];
+        for (var i = 0; i < requests.Length && !reader.Failed; i++)
         {
-            requests.Add(new RememberedRequest(
-                new RequestId(reader.U128()), new MonoMs(reader.VarI64()), JobAnswer.ReadKept(ref reader)));
+            requests[i] = new RememberedRequest(
+                new RequestId(reader.U128()), new MonoMs(reader.VarI64()), JobAnswer.ReadKept(ref reader));
         }
 
-        var marks = new List<ForgottenRequests>();
-        for (var count = reader.VarInt(MarksMax); count > 0 && !reader.Failed; count--)
+        var marks = new ForgottenRequests[reader.VarInt(MarksMax)];
+        for (var i = 0; i < marks.Length && !reader.Failed; i++)
         {
-            marks.Add(new ForgottenRequests(reader.U64(), reader.VarU64(), new MonoMs(reader.VarI64())));
+            marks[i] = new ForgottenRequests(reader.U64(), reader.VarU64(), new MonoMs(reader.VarI64()));
         }
 
-        return requests.Count + marks.Count == 0 ? Empty : new RequestMemory(requests, marks);
+        return requests.Length + marks.Length == 0 ? Empty : new RequestMemory(requests, marks);
     }
 
     private bool MayBeForgotten(RequestId id)
