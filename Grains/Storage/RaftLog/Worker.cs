@@ -4,7 +4,9 @@ namespace TimeMachine.Storage.RaftLog;
 internal sealed class Worker<T> : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _news = new(0);
+
+    // A SemaphoreSlim would spin before each wait.
+    private readonly AutoResetEvent _news = new(initialState: false);
     private readonly Action<List<T>> _work;
     private readonly Action<Exception> _failed;
     private readonly Thread _thread;
@@ -33,7 +35,7 @@ internal sealed class Worker<T> : IDisposable
             _isWoken = true;
         }
 
-        _news.Release();
+        _news.Set();
     }
 
     public void Dispose()
@@ -48,7 +50,7 @@ internal sealed class Worker<T> : IDisposable
             _isEnding = true;
         }
 
-        _news.Release();
+        _news.Set();
         _thread.Join();
         _news.Dispose();
     }
@@ -90,7 +92,7 @@ internal sealed class Worker<T> : IDisposable
                 }
             }
 
-            _news.Wait();
+            _news.WaitOne();
         }
     }
 }
