@@ -15,6 +15,7 @@ internal sealed partial class NodeService
 
     private const int StepsAtOnceMax = 16;
     private const int HandoverMsMax = 12_000;
+    private const int FinishMsMax = 3_000;
     private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan QuickRoundPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan HandoverPoll = TimeSpan.FromMilliseconds(20);
@@ -183,6 +184,7 @@ internal sealed partial class NodeService
         }
 
         await HandOverAsync(host, cancellationToken);
+        await FinishClaimsAsync(host, cancellationToken);
         await NoteDiskAsync(host, CancellationToken.None);
         _host = null;
         await Task.Run(host.Dispose, CancellationToken.None);
@@ -202,6 +204,20 @@ internal sealed partial class NodeService
         if (left > 0)
         {
             LogLeftLeading(Name, left);
+        }
+    }
+
+    /// <summary>Waits for the outcomes of vnodes that no other node could take. Without them, the jobs would be sent
+    /// again after the restart.</summary>
+    private async Task FinishClaimsAsync(NodeHost host, CancellationToken cancellationToken)
+    {
+        var begun = _time.GetTimestamp();
+        await host.AskAsync(static machine => machine.Core.Trigger.IsStopping = true);
+        while (await host.AskAsync(static machine => machine.Core.Trigger.ClaimCount) > 0
+            && _time.GetElapsedTime(begun).TotalMilliseconds < FinishMsMax
+            && !cancellationToken.IsCancellationRequested)
+        {
+            await Task.Delay(HandoverPoll, _time, CancellationToken.None);
         }
     }
 

@@ -60,7 +60,7 @@ public sealed record JobOptions
     public int RequestsNewerMin { get; init; } = 4;
 
     /// <summary>How far ahead of its due time a job may be claimed, in ms of the claim's own time.</summary>
-    public int ClaimLeadMs { get; init; } = 20;
+    public int ClaimLeadMs { get; init; } = 32;
 
     /// <summary>Names the first setting that is out of its range; null if all are fine.</summary>
     public string? Check() => this switch

@@ -37,8 +37,9 @@ public sealed record LogOptions
     /// </summary>
     public long ReserveBytes { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>An idle marker follows the last sync after so many milliseconds; at most 10 by the promise.</summary>
-    public long IdleMarkerMs { get; init; } = 5;
+    /// <summary>An idle marker follows the last sync after so many milliseconds: 0 to 20. The default is a little
+    /// more than one step of the claims, so steady triggering needs no markers.</summary>
+    public long IdleMarkerMs { get; init; } = 20;
 
     /// <summary>
     /// The most bytes of one batch; never more than a segment holds. A fuller batch must be sealed first.
@@ -78,7 +79,7 @@ public sealed record LogOptions
         Invariant.Require(SlotsMax is >= 4 and <= 65_536);
         Invariant.Require(FreeSlotsTarget >= 2 && FreeSlotsTarget <= SlotsMax - 2);
         Invariant.Require(ReserveBytes >= 0 && ReserveBytes <= (SlotsMax - 2L) * SegmentBytes);
-        Invariant.Require(IdleMarkerMs is >= 0 and <= 10);
+        Invariant.Require(IdleMarkerMs is >= 0 and <= 20);
         Invariant.Require(BatchBytesMax >= 4096);
         Invariant.Require(RewriteBytesMax > 0);
         Invariant.Require(DeadReplicasMax > 0);

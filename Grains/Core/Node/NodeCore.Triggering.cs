@@ -95,6 +95,11 @@ public sealed partial class NodeCore
     {
         _triggered.Clear();
         Trigger.Level = Engine.Level;
+        if (_open.Count > 0)
+        {
+            Trigger.HastenOutcomes();
+        }
+
         Trigger.Advance(now, _triggered);
         foreach (var proposal in _triggered.Proposals)
         {

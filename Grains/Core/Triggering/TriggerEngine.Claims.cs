@@ -6,10 +6,17 @@ namespace TimeMachine.Core.Triggering;
 /// <content>Claims: proposed, committed, refused, and the slots that they hold meanwhile.</content>
 public sealed partial class TriggerEngine
 {
+    /// <summary>Fewer stale timers are not worth a pass over all timers.</summary>
+    private const int StaleTimersMin = 256;
+
     private readonly PriorityQueue<ClaimRecord, (long At, long Order)> _claimTimers = new();
 
     /// <summary>Committed claims, each with the time from which it counts as long.</summary>
     private readonly Queue<(ClaimRecord Claim, MonoMs LongAt)> _aging = new();
+    private int _claimTimersMax = StaleTimersMin;
+
+    /// <summary>The timers of claims in memory, including stale ones.</summary>
+    internal int ClaimTimerCount => _claimTimers.Count;
 
     /// <summary>A proposal was refused, or another leader's entry took its place: nothing of it takes effect.</summary>
     /// <param name="groupId">The group.</param>
@@ -243,7 +250,7 @@ public sealed partial class TriggerEngine
     /// </summary>
     private void NoteLongClaims()
     {
-        while (_aging.TryPeek(out var next) && next.LongAt <= _now)
+        while (_aging.TryPeek(out var next) && (next.LongAt <= _now || !next.Claim.HoldsSlot))
         {
             _aging.Dequeue();
             if (next.Claim.HoldsSlot)
@@ -299,14 +306,38 @@ public sealed partial class TriggerEngine
 
     private void RunClaimTimers()
     {
-        while (_claimTimers.TryPeek(out var claim, out var due) && due.At <= _now.Value)
+        while (_claimTimers.TryPeek(out var claim, out var due) && (due.At <= _now.Value || IsStale(claim, due.At)))
         {
             _claimTimers.Dequeue();
-            if (claim.TimerAt.Value == due.At)
+            if (!IsStale(claim, due.At))
             {
                 OnClaimTimer(claim);
             }
         }
+
+        if (_claimTimers.Count > _claimTimersMax)
+        {
+            DropStaleTimers();
+        }
+    }
+
+    private static bool IsStale(ClaimRecord claim, long timerAt) => claim.TimerAt.Value != timerAt;
+
+    /// <summary>A stale timer behind a valid one would keep its claim and the meta in memory for a minute.</summary>
+    private void DropStaleTimers()
+    {
+        var valid = new List<(ClaimRecord, (long, long))>();
+        foreach (var (claim, due) in _claimTimers.UnorderedItems)
+        {
+            if (!IsStale(claim, due.At))
+            {
+                valid.Add((claim, due));
+            }
+        }
+
+        _claimTimers.Clear();
+        _claimTimers.EnqueueRange(valid);
+        _claimTimersMax = (2 * valid.Count) + StaleTimersMin;
     }
 
     private void OnClaimTimer(ClaimRecord claim)

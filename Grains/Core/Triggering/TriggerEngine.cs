@@ -47,6 +47,10 @@ public sealed partial class TriggerEngine
     /// <summary>What was done since the start.</summary>
     public TriggerCounters Counters { get; } = new();
 
+    /// <summary>Whether the node is about to close. It then claims no more jobs, and finishes the open claims.
+    /// </summary>
+    public bool IsStopping { get; set; }
+
     /// <summary>Waiting jobs in memory.</summary>
     public int PendingCount => _pending.Count;
 
@@ -137,7 +141,11 @@ public sealed partial class TriggerEngine
         RunClaimTimers();
         RunGroupTimers();
         TurnWheel();
-        AdmitAll();
+        if (!IsStopping)
+        {
+            AdmitAll();
+        }
+
         Flush(output);
         _nextDeadline = FindNextDeadline();
     }
@@ -226,7 +234,7 @@ public sealed partial class TriggerEngine
 
     private MonoMs FindNextDeadline()
     {
-        var next = _now + _options.QuietSweepMs;
+        var next = _proposeAt ?? _now + _options.QuietSweepMs;
         if (_groupTimers.TryPeek(out _, out var group))
         {
             next = Earlier(next, new MonoMs(group.At));

@@ -57,10 +57,11 @@ public sealed record TriggerOptions
     public int TurnRowsMax { get; init; } = 4_000;
 
     /// <summary>How far ahead of its due time a job is claimed, in ms. The state machine refuses more.</summary>
-    public int ClaimLeadMs { get; init; } = 20;
+    public int ClaimLeadMs { get; init; } = 32;
 
-    /// <summary>Jobs are taken up in steps of so many ms, so that one entry carries many claims.</summary>
-    public int ClaimStepMs { get; init; } = 4;
+    /// <summary>Jobs are taken up in steps of so many ms, and the outcomes of delivered jobs wait for the next step.
+    /// All nodes follow the due clock, so the claims and outcomes of one step share a few syncs.</summary>
+    public int ClaimStepMs { get; init; } = 16;
 
     /// <summary>The most claims of one route in a turn, before the next route has its turn.</summary>
     public int RouteQuantum { get; init; } = 64;

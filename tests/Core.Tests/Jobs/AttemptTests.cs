@@ -51,7 +51,7 @@ public sealed class AttemptTests
     [Fact]
     public void A_refused_claim_arms_the_job_again_if_it_still_waits()
     {
-        _vnode.Create("a", delayMs: 21);
+        _vnode.Create("a", delayMs: 33);
 
         Assert.Equal(ErrorCode.InvalidRequest, _vnode.Apply(_vnode.ClaimOf("a")).Code);
 

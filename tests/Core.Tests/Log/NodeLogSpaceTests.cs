@@ -230,7 +230,7 @@ public sealed class NodeLogSpaceTests
         world.HardState(One, 1, 1, 0);
         world.Turn();
         world.Recover();
-        world.Now += 10;
+        world.Now += world.Options.IdleMarkerMs;
         world.Sync(world.Marker()!.Number);
 
         world.Disk.Bytes(0)[LogFormat.BlockBytes + LogFormat.BatchHeaderBytes + 10] ^= 4;

@@ -162,10 +162,10 @@ public sealed class AdmissionTests
             rig.Create("j" + i, 2_000);
         }
 
-        rig.RunTo(1_975);
+        rig.RunTo(1_950);
         var most = 0;
         var before = 0L;
-        for (var at = 1_976; at < 2_200; at++)
+        for (var at = 1_951; at < 2_200; at++)
         {
             rig.RunTo(at);
             var queued = rig.Engine.QueuedCount;

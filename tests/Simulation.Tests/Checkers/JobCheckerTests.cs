@@ -94,7 +94,7 @@ public sealed class JobCheckerTests
     [Fact]
     public void A_claim_too_far_ahead_is_found()
     {
-        _stage.Claim(_stage.Create(), fact => fact with { DueMs = fact.TimeMs + 21 });
+        _stage.Claim(_stage.Create(), fact => fact with { DueMs = fact.TimeMs + 33 });
 
         _stage.ShouldHaveFound("claim-lead");
     }

@@ -8,7 +8,7 @@ public sealed record JobCheckOptions
     /// <summary>
     /// How far ahead of its due time a job may be claimed by the proposer's due clock, in milliseconds.
     /// </summary>
-    public long ClaimLeadMsMax { get; init; } = 20;
+    public long ClaimLeadMsMax { get; init; } = 32;
 
     /// <summary>The error of the good clocks, in microseconds: a send may be that much early by true time.</summary>
     public long ClockErrorUs { get; init; } = 50_000;
