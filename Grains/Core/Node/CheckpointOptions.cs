@@ -6,8 +6,9 @@ public sealed record CheckpointOptions
     /// <summary>Entries applied since the last checkpoint that make the next one due: 1 to 10,000,000.</summary>
     public long EntriesMax { get; init; } = 100_000;
 
-    /// <summary>The time since the first entry behind the last checkpoint that makes the next one due, in ms.</summary>
-    public long AgeMsMax { get; init; } = 45_000;
+    /// <summary>The time since the first entry behind the last checkpoint that makes the next one due, in ms. From a
+    /// quarter of it on, the checkpoint begins if the node has no other to write.</summary>
+    public long AgeMsMax { get; init; } = 180_000;
 
     /// <summary>The memory of all rows of a node that are not on disk yet, in bytes: 16 MiB to 64 GiB. At half of it
     /// the replica with the most is checkpointed; at all of it the node applies nothing while one runs, and refuses

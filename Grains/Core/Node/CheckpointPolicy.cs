@@ -5,10 +5,20 @@ namespace TimeMachine.Core.Node;
 /// too many, else the one with the most entries behind its checkpoint; and never more than a few at a time, so that
 /// merges do not crowd out applies.
 /// </summary>
+/// <remarks>Under load, all replicas of all nodes reach their age limit in the same second, and their merges would
+/// delay requests and jobs. So the node begins earlier, with one replica at a time and pauses in between.</remarks>
 /// <param name="options">The limits.</param>
 public sealed class CheckpointPolicy(CheckpointOptions options)
 {
+    /// <summary>A checkpoint may begin early once it has the age limit divided by this number.</summary>
+    private const int EarlyPart = 4;
+
+    /// <summary>The pause before an early checkpoint, as a multiple of the duration of the last checkpoint.</summary>
+    private const int PauseFactor = 19;
+
     private readonly List<Progress> _groups = [];
+    private readonly Dictionary<GroupId, Progress> _byGroup = [];
+    private MonoMs _pauseEnd;
     private int _running;
     private long _freshBytes;
     private long _endingBytes;
@@ -31,7 +41,11 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     private bool IsOverBudget => _freshBytes + _endingBytes >= options.FreshBytesMax;
 
     /// <summary>Begins to watch a group whose last checkpoint is at <paramref name="checkpoint"/>.</summary>
-    public void Add(GroupId group, LogIndex checkpoint) => _groups.Add(new Progress(group, checkpoint));
+    public void Add(GroupId group, LogIndex checkpoint)
+    {
+        _groups.Add(new Progress(group, checkpoint));
+        _byGroup[group] = _groups[^1];
+    }
 
     /// <summary>Ends the watch.</summary>
     public void Remove(GroupId group)
@@ -44,6 +58,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
             SetFailed(_groups[at], false);
             _running -= _groups[at].IsRunning ? 1 : 0;
             _groups.RemoveAt(at);
+            _byGroup.Remove(group);
         }
     }
 
@@ -66,7 +81,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>Notes that a checkpoint ended, well or not.</summary>
     public void OnEnded(GroupId group, LogIndex checkpoint, MonoMs now)
     {
-        var progress = _groups.Find(candidate => candidate.Group == group);
+        var progress = _byGroup.GetValueOrDefault(group);
         if (progress is null || !progress.IsRunning)
         {
             return;
@@ -74,6 +89,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
         progress.IsRunning = false;
         _running--;
+        _pauseEnd = EndOfPause(progress.BegunAt, now);
         SetEnding(progress, 0);
         var isDone = checkpoint > progress.Checkpoint;
         SetFailed(progress, !isDone);
@@ -91,7 +107,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>Ends the hold of an image; that of a newer image goes on.</summary>
     public void Release(GroupId group, ulong imageId)
     {
-        var progress = _groups.Find(candidate => candidate.Group == group);
+        var progress = _byGroup.GetValueOrDefault(group);
         if (progress is not null && progress.HeldFor == imageId)
         {
             progress.HeldFor = null;
@@ -101,9 +117,10 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>Gives out the groups to checkpoint now; each until <see cref="OnEnded"/>.</summary>
     public void Take(MonoMs now, List<GroupId> into)
     {
-        while (_running < options.AtOnceMax && FindDue(now) is { } due)
+        while (_running < options.AtOnceMax && (FindDue(now) ?? FindEarly(now)) is { } due)
         {
             due.IsRunning = true;
+            due.BegunAt = now;
             _running++;
             SetEnding(due, due.FreshBytes);
             SetFresh(due, 0);
@@ -117,8 +134,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         Progress? first = null;
         foreach (var progress in _groups)
         {
-            var isFree = !progress.IsRunning && progress.HeldFor is null && now >= progress.NotBefore;
-            if (isFree && (isHalfFull ? progress.FreshBytes > 0 : IsDue(progress, now))
+            if (progress.IsFree(now) && (isHalfFull ? progress.FreshBytes > 0 : IsDue(progress, now))
                 && (first is null || Weight(progress, isHalfFull) > Weight(first, isHalfFull)))
             {
                 first = progress;
@@ -126,6 +142,35 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         }
 
         return first;
+    }
+
+    /// <summary>Returns the replica that has waited longest, if the pause is over and it may begin early.</summary>
+    private Progress? FindEarly(MonoMs now)
+    {
+        if (_running > 0 || now < _pauseEnd)
+        {
+            return null;
+        }
+
+        Progress? first = null;
+        var earlyMs = options.AgeMsMax / EarlyPart;
+        foreach (var progress in _groups)
+        {
+            if (progress.IsFree(now) && progress.DirtySince is { } since && now - since >= earlyMs
+                && (first is null || since < first.DirtySince))
+            {
+                first = progress;
+            }
+        }
+
+        return first;
+    }
+
+    /// <summary>The pause is short enough for each replica to get its turn before its age limit.</summary>
+    private MonoMs EndOfPause(MonoMs begunAt, MonoMs now)
+    {
+        var turnMs = (options.AgeMsMax - (options.AgeMsMax / EarlyPart)) / _groups.Count;
+        return begunAt + Math.Min((1 + PauseFactor) * (now - begunAt), turnMs);
     }
 
     private static long Weight(Progress progress, bool isHalfFull) =>
@@ -156,7 +201,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
     private Progress Find(GroupId group)
     {
-        var progress = _groups.Find(candidate => candidate.Group == group);
+        var progress = _byGroup.GetValueOrDefault(group);
         Invariant.Require(progress is not null);
         return progress;
     }
@@ -175,6 +220,8 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
         public MonoMs NotBefore { get; set; }
 
+        public MonoMs BegunAt { get; set; }
+
         public bool IsRunning { get; set; }
 
         public bool HasFailed { get; set; }
@@ -186,5 +233,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         public long EndingBytes { get; set; }
 
         public long Behind => Applied - Checkpoint;
+
+        public bool IsFree(MonoMs now) => !IsRunning && HeldFor is null && now >= NotBefore;
     }
 }

@@ -15,9 +15,10 @@ public sealed class CheckpointSettings
     public int EntriesMax { get; set; } = 100_000;
 
     /// <summary>A replica's next checkpoint is due when the first entry after the last one is this old, in seconds: 1
-    /// to 3,600. A restart replays about this much time at most.</summary>
+    /// to 3,600. A restart replays about this much time at most. From a quarter of this age on, the node writes
+    /// checkpoints one at a time, with pauses.</summary>
     [Range(1, 3_600)]
-    public int AgeSecondsMax { get; set; } = 45;
+    public int AgeSecondsMax { get; set; } = 180;
 
     /// <summary>The memory limit for all rows of the node that are not yet on disk, in MiB: 16 to 65,536. A larger
     /// value gives fewer and larger merges. At the limit, the node applies nothing until a merge has ended.</summary>

@@ -321,7 +321,7 @@ public sealed partial class SimNode
                 Checkpoints = new CheckpointOptions
                 {
                     EntriesMax = 200,
-                    AgeMsMax = 20_000,
+                    AgeMsMax = 80_000,
                     FreshBytesMax = _run.World.Seed % SmallMemoryEvery == 0 ? SmallMemoryBytes : LargeMemoryBytes,
                 },
                 Trigger = new TriggerOptions

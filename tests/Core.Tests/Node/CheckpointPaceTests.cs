@@ -1,0 +1,61 @@
+using TimeMachine.Core.Node;
+
+namespace TimeMachine.Core.Tests.Node;
+
+/// <summary>64 replicas that all change at time 0.</summary>
+public sealed class CheckpointPaceTests
+{
+    private const int ReplicaCount = 64;
+    private const int StepMs = 10;
+    private static readonly CheckpointOptions Options = new();
+
+    [Fact]
+    public void Quick_checkpoints_begin_early_and_take_a_twentieth_of_the_time()
+    {
+        var starts = StartsOf(takesMs: 20);
+
+        Assert.Equal(Enumerable.Range(0, ReplicaCount).Select(static i => 45_000L + (i * 400)), starts);
+    }
+
+    [Fact]
+    public void Slow_checkpoints_are_spread_until_the_age_limit()
+    {
+        var starts = StartsOf(takesMs: 1_000);
+
+        Assert.All(starts.Zip(starts.Skip(1)), static pair => Assert.InRange(pair.Second - pair.First, 2_000, 2_200));
+        Assert.InRange(starts[^1], 0, Options.AgeMsMax);
+    }
+
+    [Fact]
+    public void At_the_age_limit_a_second_checkpoint_begins_beside_the_running_one()
+    {
+        var starts = StartsOf(takesMs: 7_000);
+
+        Assert.Contains(Options.AgeMsMax, starts);
+    }
+
+    private static List<long> StartsOf(int takesMs)
+    {
+        var policy = new CheckpointPolicy(Options);
+        for (var group = 1; group <= ReplicaCount; group++)
+        {
+            policy.Add(new GroupId(group), default);
+            policy.OnApplied(new GroupId(group), new LogIndex(1), freshBytes: 100, default);
+        }
+
+        var (taken, starts, ended) = (new List<GroupId>(), new List<long>(), 0);
+        for (var now = 0L; now < 4 * Options.AgeMsMax; now += StepMs)
+        {
+            while (ended < starts.Count && starts[ended] + takesMs <= now)
+            {
+                policy.OnEnded(taken[ended++], new LogIndex(1), new MonoMs(now));
+            }
+
+            policy.Take(new MonoMs(now), taken);
+            starts.AddRange(Enumerable.Repeat(now, taken.Count - starts.Count));
+        }
+
+        Assert.Equal(ReplicaCount, starts.Count);
+        return starts;
+    }
+}
