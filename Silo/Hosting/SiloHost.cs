@@ -90,6 +90,14 @@ internal static class SiloHost
 
         // At each start it warns of a check that has not ended since the machine was booted.
         logging.AddFilter("Orleans.Runtime.Watchdog", LogLevel.Error);
+        if (LevelOf(settings.LibraryLevel) is >= LogLevel.Warning and var level)
+        {
+            // Orleans recommends the server's garbage collector at each start. Its pauses would make jobs late.
+            logging.AddFilter("Orleans.Runtime.Silo", level == LogLevel.Warning ? LogLevel.Error : level);
+
+            // While this category is enabled, each request gets an activity and a logging scope.
+            logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
+        }
     }
 
     private static void Stamp(ConsoleFormatterOptions console, string format)
