@@ -12,6 +12,7 @@ using TimeMachine.Api.Documents;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Api.Http;
 using TimeMachine.Api.Operations;
+using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api;
 
@@ -57,6 +58,7 @@ public static class TimeMachineApi
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IReadiness, ClusterReadiness>();
+        services.TryAddSingleton<IJobCalls, GrainJobCalls>();
         services.TryAddSingleton<ApiServices>();
         services.TryAddSingleton(options);
         services.TryAddSingleton<IKeySource, ClusterKeys>();

@@ -4,6 +4,7 @@ using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Delivery.Names;
 using TimeMachine.Grains.Front;
+using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Placement;
 using TimeMachine.Grains.Routing;
 using TimeMachine.Grains.Sealing;
@@ -44,6 +45,8 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<SystemDesk>();
         services.AddSingleton<RouteTests>();
         services.AddSingleton<JobLister>();
+        services.AddSingleton<NodeJobs>();
+        services.AddSingleton<IJobCalls>(provider => provider.GetRequiredService<NodeJobs>());
         services.AddPlacementDirector<NodePinnedStrategy, NodePinnedDirector>();
         services.AddGrainDirectory(EmptyDirectory.Name, (_, _) => new EmptyDirectory());
         return silo;

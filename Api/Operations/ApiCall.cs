@@ -35,6 +35,12 @@ internal sealed class ApiCall(ApiServices services, Operation operation, HttpCon
     /// <summary>The jobs of the path's collection.</summary>
     public IJobsGrain Jobs => services.Grains.Jobs(Database, Collection);
 
+    /// <summary>The most frequent calls for jobs.</summary>
+    public IJobCalls JobCalls => services.Jobs;
+
+    /// <summary>The path's collection.</summary>
+    public CollectionName Name => new(Database, Collection);
+
     /// <summary>The routes of the path's database.</summary>
     public IRoutesGrain Routes => services.Grains.Routes(Database);
 

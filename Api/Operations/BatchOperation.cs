@@ -41,7 +41,7 @@ internal static class BatchOperation
         if (Array.Exists(batch.Refusals, refusal => refusal is null))
         {
             // A refused job keeps its place: an item's number is part of its request's id.
-            var reply = await call.Jobs.CreateManyAsync(batch.Jobs!, call.Options);
+            var reply = await call.JobCalls.CreateManyAsync(call.Name, batch.Jobs!, call.Options);
             if (reply.Error is { } error)
             {
                 return Answer.Refused(error);

@@ -14,15 +14,15 @@ internal static class JobOperations
 
     public static Task<Answer> CreateAsync(ApiCall call) => call.WithBodyAsync(
         (body, out refusal) => JobJson.Read(body, pathId: null, call.NowMs, out refusal),
-        async job => Written(await call.Jobs.CreateAsync(job, call.Options)));
+        async job => Written(await call.JobCalls.CreateAsync(call.Name, job, call.Options)));
 
     public static Task<Answer> PutAsync(ApiCall call) => call.WithBodyAsync(
         (body, out refusal) => JobJson.Read(body, call.Id, call.NowMs, out refusal),
-        async job => Written(await call.Jobs.PutAsync(job, call.Options)));
+        async job => Written(await call.JobCalls.PutAsync(call.Name, job, call.Options)));
 
     public static async Task<Answer> GetAsync(ApiCall call)
     {
-        var reply = await call.Jobs.GetAsync(call.Id);
+        var reply = await call.JobCalls.GetAsync(call.Name, call.Id);
         if (reply.Error is { } error)
         {
             return Answer.Refused(error);
@@ -34,7 +34,7 @@ internal static class JobOperations
 
     public static async Task<Answer> DeleteAsync(ApiCall call)
     {
-        var reply = await call.Jobs.DeleteAsync(call.Id, call.Options);
+        var reply = await call.JobCalls.DeleteAsync(call.Name, call.Id, call.Options);
         return reply.Error is { } error
             ? Answer.Refused(error)
             : Answer.Ok(StatusCodes.Status200OK, writer => JobJson.WriteDelete(writer, reply));

@@ -18,7 +18,7 @@ internal static class ContractText
         var types = typeof(IJobsGrain).Assembly.GetExportedTypes()
             .Where(static type => type.Namespace == typeof(IJobsGrain).Namespace)
             .OrderBy(NameOf, StringComparer.Ordinal).ToList();
-        foreach (var type in types.Where(static type => type.IsInterface))
+        foreach (var type in types.Where(static type => type.IsAssignableTo(typeof(IGrain))))
         {
             WriteGrain(text, type);
         }

@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using TimeMachine.Grains.Interfaces;
+
+namespace TimeMachine.Api.Operations;
+
+/// <summary>Calls the grains, for a REST interface that does not run inside a node.</summary>
+internal sealed class GrainJobCalls(IGrainFactory grains) : IJobCalls
+{
+    /// <inheritdoc/>
+    public Task<JobReply> CreateAsync(CollectionName name, JobSpec job, RequestOptions? options) =>
+        Of(name).CreateAsync(job, options);
+
+    /// <inheritdoc/>
+    public Task<JobReply> PutAsync(CollectionName name, JobSpec job, RequestOptions? options) =>
+        Of(name).PutAsync(job, options);
+
+    /// <inheritdoc/>
+    public Task<JobReply> GetAsync(CollectionName name, string id) => Of(name).GetAsync(id);
+
+    /// <inheritdoc/>
+    public Task<JobReply> DeleteAsync(CollectionName name, string id, RequestOptions? options) =>
+        Of(name).DeleteAsync(id, options);
+
+    /// <inheritdoc/>
+    public Task<BatchReply> CreateManyAsync(
+        CollectionName name, ImmutableArray<JobSpec> jobs, RequestOptions? options) =>
+        Of(name).CreateManyAsync(jobs, options);
+
+    private IJobsGrain Of(CollectionName name) => grains.Jobs(name.Database, name.Collection);
+}

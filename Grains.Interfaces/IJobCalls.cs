@@ -1,0 +1,24 @@
+using System.Collections.Immutable;
+
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>The most frequent calls of <see cref="IJobsGrain"/>. A node offers them as a service, so that code in its
+/// process avoids the cost of a grain call.</summary>
+public interface IJobCalls
+{
+    /// <inheritdoc cref="IJobsGrain.CreateAsync"/>
+    public Task<JobReply> CreateAsync(CollectionName name, JobSpec job, RequestOptions? options);
+
+    /// <inheritdoc cref="IJobsGrain.PutAsync"/>
+    public Task<JobReply> PutAsync(CollectionName name, JobSpec job, RequestOptions? options);
+
+    /// <inheritdoc cref="IJobsGrain.GetAsync"/>
+    public Task<JobReply> GetAsync(CollectionName name, string id);
+
+    /// <inheritdoc cref="IJobsGrain.DeleteAsync"/>
+    public Task<JobReply> DeleteAsync(CollectionName name, string id, RequestOptions? options);
+
+    /// <inheritdoc cref="IJobsGrain.CreateManyAsync"/>
+    public Task<BatchReply> CreateManyAsync(
+        CollectionName name, ImmutableArray<JobSpec> jobs, RequestOptions? options);
+}

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Routing;
+
+namespace TimeMachine.Grains.Front;
+
+/// <summary>Serves the jobs of all collections to code in the node's process.</summary>
+internal sealed class NodeJobs(NodeService service, JobLister lister, TimeProvider time) : IJobCalls
+{
+    public CollectionJobs Of(CollectionName name) => new(name, service, lister, time);
+
+    /// <inheritdoc/>
+    public Task<JobReply> CreateAsync(CollectionName name, JobSpec job, RequestOptions? options) =>
+        Of(name).CreateAsync(job, options);
+
+    /// <inheritdoc/>
+    public Task<JobReply> PutAsync(CollectionName name, JobSpec job, RequestOptions? options) =>
+        Of(name).PutAsync(job, options);
+
+    /// <inheritdoc/>
+    public Task<JobReply> GetAsync(CollectionName name, string id) => Of(name).GetAsync(id);
+
+    /// <inheritdoc/>
+    public Task<JobReply> DeleteAsync(CollectionName name, string id, RequestOptions? options) =>
+        Of(name).DeleteAsync(id, options);
+
+    /// <inheritdoc/>
+    public Task<BatchReply> CreateManyAsync(
+        CollectionName name, ImmutableArray<JobSpec> jobs, RequestOptions? options) =>
+        Of(name).CreateManyAsync(jobs, options);
+}
