@@ -16,6 +16,7 @@ public sealed class ChaosTests : IDisposable
         using var output = new StringWriter();
         var options = new ChaosOptions
         {
+            VNodes = 12,
             TriggersPerSecond = 40,
             CreatesPerSecond = 20,
             Seconds = 12,

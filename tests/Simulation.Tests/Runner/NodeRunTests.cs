@@ -9,7 +9,8 @@ namespace TimeMachine.Simulation.Tests.Runner;
 /// <summary>The short form of the simulation: ordinary seeds of the real cluster.</summary>
 public sealed class NodeRunTests
 {
-    private const int SeedCount = 20;
+    /// <summary><see cref="FixedBugTests"/> runs about twenty more.</summary>
+    private const int SeedCount = 8;
 
     [Fact]
     public void Ordinary_seeds_break_no_promise()
