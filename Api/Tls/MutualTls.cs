@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Connections;
 namespace TimeMachine.Api.Tls;
 
 /// <summary>
-/// Mutual TLS on the silo and gateway ports: each side shows a certificate of the cluster's own authority. Names are
-/// not compared. Clients may show an API key in place of a certificate.
+/// Mutual TLS on the silo, link and gateway ports: each side shows a certificate of the cluster's own authority. Names
+/// are not compared. Clients may show an API key in place of a certificate.
 /// </summary>
 /// <param name="files">The certificate and the authorities. Each connection uses those of its beginning.</param>
 public sealed class MutualTls(TlsFiles files)
@@ -52,14 +52,7 @@ public sealed class MutualTls(TlsFiles files)
         ArgumentNullException.ThrowIfNull(refused);
         var identity = files.Current;
         var peer = new PeerCheck(identity.Authorities, PeerRole.Node);
-        var options = new SslClientAuthenticationOptions
-        {
-            TargetHost = "silo",
-            ClientCertificateContext = identity.Own,
-            EnabledSslProtocols = Protocols,
-            CertificateChainPolicy = PeerCheck.PolicyOf(identity.Authorities),
-            RemoteCertificateValidationCallback = peer.IsTaken,
-        };
+        var options = ClientOptionsOf(identity, peer);
         return WrapAsync(
             link,
             secure => FirstWord.WatchAsync(secure, next, () => refused.TellSilence(secure, Hint)),
@@ -67,20 +60,56 @@ public sealed class MutualTls(TlsFiles files)
             (_, error) => refused.TellHandshake(link, peer.Problem ?? ReasonOf(error)));
     }
 
+    /// <summary>Wraps a blocking connection to another node.</summary>
+    /// <exception cref="AuthenticationException">The other side is refused.</exception>
+    public Stream AsClient(Stream plain) => Wrap(
+        plain, static (secure, identity, peer) => secure.AuthenticateAsClient(ClientOptionsOf(identity, peer)));
+
+    /// <summary>Wraps a blocking connection from another node.</summary>
+    /// <exception cref="AuthenticationException">The other side is refused.</exception>
+    public Stream AsServer(Stream plain) => Wrap(
+        plain, static (secure, identity, peer) => secure.AuthenticateAsServer(ServerOptionsOf(identity, peer)));
+
+    private SslStream Wrap(Stream plain, Action<SslStream, TlsIdentity, PeerCheck> shakeHands)
+    {
+        var (secure, identity) = (new SslStream(plain), files.Current);
+        try
+        {
+            shakeHands(secure, identity, new PeerCheck(identity.Authorities, PeerRole.Node));
+            return secure;
+        }
+        catch
+        {
+            secure.Dispose();
+            throw;
+        }
+    }
+
+    private static SslClientAuthenticationOptions ClientOptionsOf(TlsIdentity identity, PeerCheck peer) => new()
+    {
+        TargetHost = "silo",
+        ClientCertificateContext = identity.Own,
+        EnabledSslProtocols = Protocols,
+        CertificateChainPolicy = PeerCheck.PolicyOf(identity.Authorities),
+        RemoteCertificateValidationCallback = peer.IsTaken,
+    };
+
+    private static SslServerAuthenticationOptions ServerOptionsOf(TlsIdentity identity, PeerCheck peer) => new()
+    {
+        ServerCertificateContext = identity.Own,
+        ClientCertificateRequired = true,
+        EnabledSslProtocols = Protocols,
+        CertificateChainPolicy = PeerCheck.PolicyOf(identity.Authorities),
+        RemoteCertificateValidationCallback = peer.IsTaken,
+    };
+
     private Task ServeAsync(ConnectionContext link, ConnectionDelegate next, RefusedLinks refused, PeerRole role)
     {
         ArgumentNullException.ThrowIfNull(link);
         ArgumentNullException.ThrowIfNull(refused);
         var identity = files.Current;
         var peer = new PeerCheck(identity.Authorities, role);
-        var options = new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = identity.Own,
-            ClientCertificateRequired = true,
-            EnabledSslProtocols = Protocols,
-            CertificateChainPolicy = PeerCheck.PolicyOf(identity.Authorities),
-            RemoteCertificateValidationCallback = peer.IsTaken,
-        };
+        var options = ServerOptionsOf(identity, peer);
         return WrapAsync(
             link,
             secure =>

@@ -1,5 +1,6 @@
 using Orleans.Concurrency;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Links;
 
 namespace TimeMachine.Grains.Cluster;
 
@@ -16,6 +17,20 @@ internal interface IRaftLogGrain : IGrainWithStringKey
     [OneWay]
     [Alias("message")]
     public Task TakeMessageAsync(Immutable<byte[]> message);
+
+    /// <summary>Takes the reply to a call that this node has sent by a peer link. May be lost or late.</summary>
+    [OneWay]
+    [Alias("reply")]
+    public Task TakeReplyAsync(Immutable<byte[]> reply);
+
+    /// <summary>Allows another node to open a peer link to this one.</summary>
+    /// <param name="node">The other node's number.</param>
+    /// <param name="silo">Its process.</param>
+    /// <param name="version">The version of the format that it writes.</param>
+    /// <returns>Null if this node has no links, cannot read the format, or does not know the process yet.</returns>
+    [ResponseTimeout("00:00:02")]
+    [Alias("link")]
+    public Task<LinkOffer?> OfferLinkAsync(int node, SiloAddress silo, int version);
 
     /// <summary>Passes a command to the system group, if this node leads it.</summary>
     /// <param name="command">An encoded <see cref="SystemCommand"/>.</param>

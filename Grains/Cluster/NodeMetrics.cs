@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Cluster;
 
@@ -67,6 +68,13 @@ internal sealed class NodeMetrics : IDisposable
 
     /// <summary>The metrics by route.</summary>
     public RouteMetrics Routes { get; }
+
+    /// <summary>Adds the instruments that read an open node directly.</summary>
+    public void Observe(NodeHost host, PeerLinks peers)
+    {
+        Counter("log_syncs_total", "Syncs of the node's log.", _ => host.SyncCount);
+        Gauge("unlinked_peers", "Running nodes to which this node has no peer link.", _ => peers.UnlinkedCount);
+    }
 
     /// <summary>Replaces the figures that the meter shows.</summary>
     /// <param name="figures">The figures.</param>

@@ -26,7 +26,6 @@ internal sealed partial class NodeService
     private static readonly TimeSpan FormedPoll = TimeSpan.FromMilliseconds(10);
     private readonly NodeServiceOptions _options;
     private readonly IGrainFactory _grains;
-    private readonly PeerLinks _peers;
     private readonly ILocalSiloDetails _silo;
     private readonly TimeProvider _time;
     private readonly ILogger<NodeService> _log;
@@ -53,7 +52,7 @@ internal sealed partial class NodeService
         ILogger<NodeService> log)
     {
         (_options, _grains, _silo, _time, _log) = (options, grains, silo, time, log);
-        _peers = new PeerLinks(grains, membership);
+        Peers = new PeerLinks(this, options.Links, grains, time, log);
         Membership = membership;
         (_targets, _sender) = (targets, sender);
         (_metrics, _troubles) = (new NodeMetrics(options.Node, time), new RouteTroubles(time, log));
@@ -61,6 +60,12 @@ internal sealed partial class NodeService
 
     /// <summary>The node's name.</summary>
     public string Name => _silo.Name;
+
+    /// <summary>The address of this process.</summary>
+    public SiloAddress Silo => _silo.SiloAddress;
+
+    /// <summary>Carries messages to and from other nodes.</summary>
+    public PeerLinks Peers { get; }
 
     /// <summary>The node; null while it is not open.</summary>
     public NodeHost? Host => _host;
@@ -99,6 +104,7 @@ internal sealed partial class NodeService
     {
         _router?.Dispose();
         _host?.Dispose();
+        Peers.Dispose();
         _metrics.Dispose();
         _stopping.Dispose();
         _ended.Dispose();
@@ -196,6 +202,7 @@ internal sealed partial class NodeService
     private async Task OpenAsync(CancellationToken token)
     {
         await WaitForNameAsync(token);
+        Peers.Listen(Silo.Endpoint.Address);
         var plan = await RegisterAsync(token);
         _startingSince = _time.GetTimestamp();
         var forms = !plan.IsFormed && plan.FormedBy == Name;
@@ -211,7 +218,7 @@ internal sealed partial class NodeService
         var host = new NodeHost(
             OptionsOf(plan, new NodeId(self.Id), forms),
             RealFileSystem.EndingTheProcess(),
-            _peers,
+            Peers,
             new MeasuredSender(_sender, _metrics, _time),
             _time,
             Fail);
@@ -220,7 +227,7 @@ internal sealed partial class NodeService
             plan = forms ? await ConfirmFormedAsync(host, token) : plan;
             await CheckKnownAsync(host, plan);
             _targets.Databases = await host.AskAsync(static machine => machine.Core.Routes.Databases);
-            _router = new JobRouter(this, _grains, PlanChange.MapOf(plan), _time);
+            _router = new JobRouter(this, new NodeId(self.Id), _grains, PlanChange.MapOf(plan), _time);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -229,7 +236,8 @@ internal sealed partial class NodeService
         }
 
         _plan = plan;
-        _peers.Learn(plan);
+        Peers.Learn(plan);
+        _metrics.Observe(host, Peers);
         _host = host;
         _startingSince = _time.GetTimestamp();
         _notReady = "the node waits for the cluster";
@@ -304,7 +312,7 @@ internal sealed partial class NodeService
             if (plan is not null && plan.Revision > _plan!.Revision)
             {
                 EndIfTooOld(plan.Level);
-                _peers.Learn(plan);
+                Peers.Learn(plan);
                 _plan = plan;
                 _router!.OnMap(PlanChange.MapOf(plan));
             }

@@ -1,4 +1,5 @@
 using TimeMachine.Grains.Delivery;
+using TimeMachine.Grains.Links;
 using TimeMachine.Storage.JobStore;
 using TimeMachine.Storage.RaftLog;
 
@@ -18,6 +19,9 @@ public sealed record NodeServiceOptions
 
     /// <summary>The most that a database's record may set.</summary>
     public DatabaseSettings DatabaseMaxima { get; init; } = DatabaseSettings.Highest();
+
+    /// <summary>The settings of the peer links; null to send all messages through grains.</summary>
+    public PeerLinkOptions? Links { get; init; }
 
     /// <summary>The log's settings.</summary>
     public NodeLogSettings Log { get; init; } = new();

@@ -1,18 +1,45 @@
 using System.Collections.Concurrent;
+using System.Net;
+using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using TimeMachine.Core.Engine;
 using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Links;
 using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Sends messages to other nodes by one-way grain calls. Drops messages to nodes that are not active members:
-/// the runtime would retry, wait and log errors.</summary>
+/// <summary>Sends messages to other nodes: by the peer link if it has room, otherwise by one-way calls of the Raft log
+/// grain. Drops messages to nodes that are not active members: the runtime would retry, wait and log errors.</summary>
+/// <remarks>Source: docs/adr/0026-a-peer-link-beside-orleans.md.</remarks>
+/// <param name="service">The node.</param>
+/// <param name="options">The settings of the links; null to use only the grain.</param>
 /// <param name="grains">The silo's factory.</param>
-/// <param name="membership">The members.</param>
-internal sealed class PeerLinks(IGrainFactory grains, IClusterMembershipService membership) : IPeerLinks
+/// <param name="time">The clocks.</param>
+/// <param name="log">The log.</param>
+internal sealed partial class PeerLinks(
+    NodeService service, PeerLinkOptions? options, IGrainFactory grains, TimeProvider time, ILogger log)
+    : IPeerLinks, IDisposable
 {
+    /// <summary>Larger messages, such as parts of snapshots, go through the grain. It uses another connection, so
+    /// heartbeats do not wait behind them.</summary>
+    private const int SmallBytesMax = 64 * 1024;
+
+    /// <summary>After a data batch went through the grain, the next ones follow it for this long. If they overtook it,
+    /// the follower would reject their entries.</summary>
+    private static readonly TimeSpan DetourTime = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<NodeId, Peer> _peers = new();
+    private volatile Peer[] _all = [];
+    private LinkListener? _listener;
+
+    /// <summary>The number of active other nodes to which no link is open. Thread-safe.</summary>
+    public int UnlinkedCount => _all.Count(static peer => peer is { Silo: not null, Link: null });
+
+    /// <summary>Opens the port for the links of other nodes.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">The port is in use.</exception>
+    public void Listen(IPAddress address) =>
+        _listener = options is null ? null : new LinkListener(address, options, time, log);
 
     /// <summary>Learns the names of the nodes.</summary>
     public void Learn(ClusterPlan plan)
@@ -21,33 +48,128 @@ internal sealed class PeerLinks(IGrainFactory grains, IClusterMembershipService 
         {
             _peers.GetOrAdd(new NodeId(node.Id), _ => new Peer(node.Name, grains.RaftLog(node.Name)));
         }
+
+        _all = [.. _peers.Values.Where(peer => peer.Name != service.Name)];
     }
+
+    /// <inheritdoc cref="IRaftLogGrain.OfferLinkAsync"/>
+    public LinkOffer? Offer(NodeId node, SiloAddress silo, int version) =>
+        version == LinkOffer.Version && _peers.TryGetValue(node, out var peer) && silo.Equals(peer.Silo)
+            ? _listener?.Offer(node, frames => TryTake(peer, silo, frames))
+            : null;
 
     /// <inheritdoc/>
     public void SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes)
     {
-        if (TryFind(peer, out var log))
+        if (FindActive(peer) is not { } found)
         {
-            log.TakeBatchAsync(new Immutable<byte[]>(bytes.ToArray())).Ignore();
+            return;
+        }
+
+        var link = found.LinkFor(bytes.Length);
+        if (lane == Lane.Data)
+        {
+            found.DetourAt = link is null ? time.GetTimestamp() : found.DetourAt;
+            link = found.DetourAt is { } since && time.GetElapsedTime(since) < DetourTime ? null : link;
+        }
+
+        if (link is null)
+        {
+            // Earlier batches get a head start. If this one still overtakes them, Raft sends its entries again.
+            found.Link?.Flush();
+            found.Log.TakeBatchAsync(new Immutable<byte[]>(bytes.ToArray())).Ignore();
+        }
+        else
+        {
+            link.Add(FrameKind.Batch, bytes);
         }
     }
 
     /// <inheritdoc/>
     public void SendMessage(NodeId node, byte[] bytes)
     {
-        if (TryFind(node, out var log))
+        var peer = FindActive(node);
+        if (peer?.LinkFor(bytes.Length) is { } link)
         {
-            log.TakeMessageAsync(new Immutable<byte[]>(bytes)).Ignore();
+            link.Add(FrameKind.Message, bytes);
+        }
+        else
+        {
+            peer?.Log.TakeMessageAsync(new Immutable<byte[]>(bytes)).Ignore();
         }
     }
 
-    private bool TryFind(NodeId node, out IRaftLogGrain log)
+    /// <inheritdoc/>
+    public void Flush()
     {
-        var isUp = _peers.TryGetValue(node, out var peer)
-            && membership.CurrentSnapshot.Find(peer.Name) is not null;
-        log = peer?.Log!;
-        return isUp;
+        foreach (var peer in _all)
+        {
+            peer.Link?.Flush();
+            Refresh(peer);
+        }
+
+        Volatile.Write(ref _flushedAt, time.GetTimestamp());
     }
 
-    private sealed record Peer(string Name, IRaftLogGrain Log);
+    /// <summary>Closes the links. The node's thread must have ended.</summary>
+    public void Dispose()
+    {
+        _listener?.Dispose();
+        foreach (var peer in _all)
+        {
+            peer.Dialer?.Dispose();
+            peer.Dialer = null;
+        }
+    }
+
+    private Peer? FindActive(NodeId node) => _peers.TryGetValue(node, out var peer) && Refresh(peer) ? peer : null;
+
+    /// <summary>Follows the membership: a link belongs to one process of a node.</summary>
+    /// <returns>Whether the node is an active member.</returns>
+    private bool Refresh(Peer peer)
+    {
+        var members = service.Membership.CurrentSnapshot;
+        var silo = ReferenceEquals(members, peer.Members) ? peer.Silo : members.Find(peer.Name);
+        peer.Members = members;
+        if (!Equals(silo, peer.Silo))
+        {
+            peer.Dialer?.Dispose();
+            peer.Silo = silo;
+            peer.Dialer = silo is null || options is null || peer.Name == service.Name
+                ? null
+                : new LinkDialer(peer.Name, options, time, log);
+            Dial(peer);
+        }
+
+        return silo is not null;
+    }
+
+    private void Dial(Peer peer) => peer.Dialer?.Start(
+        peer.Silo!.Endpoint.Address,
+        () => peer.Log.OfferLinkAsync(service.Self.Value, service.Silo, LinkOffer.Version));
+
+    /// <summary>Another node. Only this node's thread changes it.</summary>
+    private sealed class Peer(string name, IRaftLogGrain log)
+    {
+        public string Name => name;
+
+        public IRaftLogGrain Log => log;
+
+        /// <summary>The membership from which <see cref="Silo"/> was read.</summary>
+        public ClusterMembershipSnapshot? Members { get; set; }
+
+        /// <summary>The node's process; null if it is not an active member.</summary>
+        public SiloAddress? Silo { get; set; }
+
+        public LinkDialer? Dialer { get; set; }
+
+        /// <summary>The timestamp at which the link last could not take a data batch.</summary>
+        public long? DetourAt { get; set; }
+
+        public OutboundLink? Link => Dialer?.Link;
+
+        /// <summary>Returns the link if it can take a message of this size now.</summary>
+        public OutboundLink? LinkFor(int bytes) =>
+            bytes <= SmallBytesMax && Link is { HasRoom: true } link ? link : null;
+    }
 }

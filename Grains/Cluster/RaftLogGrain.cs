@@ -3,6 +3,7 @@ using Orleans.GrainDirectory;
 using Orleans.Placement;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Links;
 using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
@@ -33,6 +34,17 @@ internal sealed class RaftLogGrain(NodeService service) : Grain, IRaftLogGrain
         service.Host?.TakeMessage(message.Value);
         return Task.CompletedTask;
     }
+
+    /// <inheritdoc/>
+    public Task TakeReplyAsync(Immutable<byte[]> reply)
+    {
+        service.Peers.TakeReply(reply.Value);
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public Task<LinkOffer?> OfferLinkAsync(int node, SiloAddress silo, int version) =>
+        Task.FromResult(service.Peers.Offer(new NodeId(node), silo, version));
 
     /// <inheritdoc/>
     public async Task<Immutable<byte[]>> CallSystemAsync(Immutable<byte[]> command)

@@ -10,4 +10,7 @@ public interface IPeerLinks
 
     /// <summary>Sends a message to a node.</summary>
     public void SendMessage(NodeId node, byte[] bytes);
+
+    /// <summary>Called at the end of each turn. Messages may be collected until then.</summary>
+    public void Flush();
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
@@ -8,7 +9,7 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Hosting;
 
-/// <summary>Runs a node on its own thread. Other threads may call all members.</summary>
+/// <summary>Runs a node on its own thread. Other threads may call all public members.</summary>
 public sealed class NodeHost : INodeOutlets, IDisposable
 {
     private const int WaitMsMax = 50;
@@ -18,6 +19,7 @@ public sealed class NodeHost : INodeOutlets, IDisposable
     private readonly NodeMachine _machine;
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<CallAnswer>> _calls = new();
     private readonly ConcurrentDictionary<ulong, Action> _questions = new();
+    private readonly Dictionary<ulong, Action<CallAnswer>> _callbacks = [];
     private readonly Thread _thread;
     private ulong _nextToken;
     private volatile bool _isEnding;
@@ -47,6 +49,9 @@ public sealed class NodeHost : INodeOutlets, IDisposable
     /// <summary>The identity of the node's disk.</summary>
     public NodeIdentity Identity => _machine.Identity;
 
+    /// <inheritdoc cref="NodeMachine.SyncCount"/>
+    public long SyncCount => _machine.SyncCount;
+
     /// <summary>Sends a request to a vnode's group.</summary>
     /// <returns>The answer, once the request is applied or refused.</returns>
     public Task<CallAnswer> CallAsync(GroupId group, JobRequest request)
@@ -55,6 +60,20 @@ public sealed class NodeHost : INodeOutlets, IDisposable
         _machine.Call(token, group, request);
         return call;
     }
+
+    /// <summary>Returns the token for a call of the loop that needs no task. Only the node's thread may call it.
+    /// </summary>
+    /// <param name="onAnswer">Runs on the node's thread and must not block. It gets OutcomeUnknown if the node closes
+    /// first.</param>
+    internal ulong Expect(Action<CallAnswer> onAnswer)
+    {
+        var token = Interlocked.Increment(ref _nextToken);
+        _callbacks.Add(token, onAnswer);
+        return token;
+    }
+
+    /// <inheritdoc cref="NodeMachine.Post(Action{NodeLoop})"/>
+    internal void Post(Action<NodeLoop> input) => _machine.Post(input);
 
     /// <summary>Lists jobs of a vnode.</summary>
     /// <returns>The answer with one page of jobs.</returns>
@@ -115,7 +134,11 @@ public sealed class NodeHost : INodeOutlets, IDisposable
     /// <inheritdoc/>
     void INodeOutlets.Answer(in CallAnswer answer)
     {
-        if (_calls.TryRemove(answer.Token, out var call))
+        if (_callbacks.Remove(answer.Token, out var onAnswer))
+        {
+            onAnswer(answer);
+        }
+        else if (_calls.TryRemove(answer.Token, out var call))
         {
             call.TrySetResult(answer);
         }
@@ -175,8 +198,17 @@ public sealed class NodeHost : INodeOutlets, IDisposable
         {
             while (!_isEnding)
             {
-                _machine.Turn(WaitMsMax);
+                _machine.Turn();
+                _peers.Flush();
+                _machine.Wait(WaitMsMax);
             }
+
+            foreach (var (token, onAnswer) in _callbacks)
+            {
+                onAnswer(new CallAnswer(token, new JobAnswer(ErrorCode.OutcomeUnknown), default));
+            }
+
+            _peers.Flush();
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {

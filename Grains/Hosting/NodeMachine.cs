@@ -15,7 +15,7 @@ namespace TimeMachine.Grains.Hosting;
 
 /// <summary>
 /// Runs a <see cref="NodeLoop"/> on a machine: real clocks, files and threads. Calls and results of other threads are
-/// queued, and the thread that calls <see cref="Turn"/> handles them.
+/// queued, and the thread that calls <see cref="Turn()"/> handles them.
 /// </summary>
 public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets, IDisposable
 {
@@ -23,8 +23,10 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private const int InputsMax = 4_096;
 
     private readonly INodeOutlets _outlets;
-    private readonly ConcurrentQueue<Action> _inputs = new();
-    private readonly ConcurrentQueue<Action> _logInputs = new();
+    private readonly ConcurrentQueue<Action<NodeLoop>> _inputs = new();
+    private readonly ConcurrentQueue<Action<NodeLoop>> _logInputs = new();
+
+    // Never disposed: another thread may still post while the node closes.
     private readonly AutoResetEvent _news = new(initialState: false);
     private readonly NodeDisk _disk;
     private readonly BackgroundThreads _checkpoints;
@@ -32,6 +34,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private readonly BackgroundThreads _notes;
     private readonly NodeLoop _loop;
     private int _isWaiting;
+    private long _syncCount;
 
     /// <summary>Recovers the node from its disks.</summary>
     /// <param name="options">The settings.</param>
@@ -68,7 +71,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         {
             // The process may try to start again, so the locks and threads must not remain.
             EndThreads();
-            CloseFiles();
+            _disk.Dispose();
             throw;
         }
     }
@@ -84,6 +87,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
 
     /// <inheritdoc cref="NodeLoop.Refused"/>
     public long Refused => _loop.Refused;
+
+    /// <summary>How often the log was synced. Thread-safe.</summary>
+    public long SyncCount => Interlocked.Read(ref _syncCount);
 
     /// <summary>Collects answers that need no log entry. Only the node's thread may use it.</summary>
     public NodeOutput Output => _loop.Output;
@@ -119,13 +125,15 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     public void Drop(GroupId group) => _loop.Drop(group);
 
     /// <summary>Queues an action for the node's thread. Thread-safe.</summary>
-    public void Post(Action input) => Post(_inputs, input);
+    public void Post(Action input) => Post(_inputs, _ => input());
 
-    private void Post(ConcurrentQueue<Action> inputs, Action input)
+    /// <summary>Queues an action that uses the loop on the node's thread. Thread-safe.</summary>
+    internal void Post(Action<NodeLoop> input) => Post(_inputs, input);
+
+    private void Post(ConcurrentQueue<Action<NodeLoop>> inputs, Action<NodeLoop> input)
     {
         inputs.Enqueue(input);
-        Interlocked.MemoryBarrier();
-        if (Volatile.Read(ref _isWaiting) != 0)
+        if (Interlocked.Exchange(ref _isWaiting, 0) != 0)
         {
             _news.Set();
         }
@@ -135,51 +143,61 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     /// <param name="token">Identifies the call in its answer. Unique, below 2^61.</param>
     /// <param name="group">The vnode's group.</param>
     /// <param name="request">The validated request.</param>
-    public void Call(ulong token, GroupId group, JobRequest request) => Post(() => _loop.Call(token, group, request));
+    public void Call(ulong token, GroupId group, JobRequest request) => Post(loop => loop.Call(token, group, request));
 
     /// <summary>Queues a request that lists jobs of a vnode. Thread-safe.</summary>
     /// <param name="token">Identifies the call in its answer. Unique, below 2^61.</param>
     /// <param name="group">The vnode's group.</param>
     /// <param name="request">The range and filter.</param>
     public void CallList(ulong token, GroupId group, JobListRequest request) =>
-        Post(() => _loop.CallList(token, group, request));
+        Post(loop => loop.CallList(token, group, request));
 
     /// <summary>Queues a command for the system group. Thread-safe.</summary>
     /// <param name="token">Identifies the call in its answer. Unique, below 2^61.</param>
     /// <param name="command">The validated command.</param>
-    public void CallSystem(ulong token, SystemCommand command) => Post(() => _loop.CallSystem(token, command));
+    public void CallSystem(ulong token, SystemCommand command) => Post(loop => loop.CallSystem(token, command));
 
     /// <summary>Queues a peer's batch. Thread-safe. The caller must not use the bytes again.</summary>
-    public void TakeBatch(ReadOnlyMemory<byte> bytes) => Post(() => _loop.TakeBatch(bytes));
+    public void TakeBatch(ReadOnlyMemory<byte> bytes) => Post(loop => loop.TakeBatch(bytes));
 
     /// <summary>Queues another node's message. Thread-safe. The caller must not use the bytes again.</summary>
-    public void TakeMessage(ReadOnlyMemory<byte> bytes) => Post(() => _loop.TakeMessage(bytes));
+    public void TakeMessage(ReadOnlyMemory<byte> bytes) => Post(loop => loop.TakeMessage(bytes));
 
     /// <summary>Runs one iteration of the event loop, and waits if there was no work.</summary>
     /// <param name="waitMsMax">The maximum wait for new inputs, in ms.</param>
     public void Turn(int waitMsMax)
     {
+        Turn();
+        Wait(waitMsMax);
+    }
+
+    /// <summary>Runs one iteration of the event loop.</summary>
+    public void Turn()
+    {
         // Sync reports go first: replicas on other nodes wait for them.
         while (_logInputs.TryDequeue(out var synced))
         {
-            synced();
+            synced(_loop);
         }
 
         for (var left = InputsMax; left > 0 && _inputs.TryDequeue(out var input); left--)
         {
-            input();
+            input(_loop);
         }
 
         _loop.Turn();
-        Wait(waitMsMax);
     }
 
     /// <inheritdoc/>
-    public void OnSynced(long batch) => Post(_logInputs, () => _loop.OnSynced(batch));
+    public void OnSynced(long batch)
+    {
+        Interlocked.Increment(ref _syncCount);
+        Post(_logInputs, loop => loop.OnSynced(batch));
+    }
 
     /// <inheritdoc/>
     public void OnPrepared(int slot, bool isPrepared) =>
-        Post(_logInputs, () => _loop.OnPrepared(slot, isPrepared));
+        Post(_logInputs, loop => loop.OnPrepared(slot, isPrepared));
 
     /// <inheritdoc cref="INodeOutlets.Fail"/>
     public void OnFailed(Exception error) => _outlets.Fail(error);
@@ -215,7 +233,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     {
         EndThreads();
         _loop.Dispose();
-        CloseFiles();
+        _disk.Dispose();
     }
 
     private static NodeLoopOptions OptionsOf(NodeMachineOptions options) => new()
@@ -250,15 +268,11 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         _disk.EndWriting();
     }
 
-    private void CloseFiles()
-    {
-        _disk.Dispose();
-        _news.Dispose();
-    }
-
     private bool HasInputs => !_inputs.IsEmpty || !_logInputs.IsEmpty;
 
-    private void Wait(int waitMsMax)
+    /// <summary>Waits until there is work for a turn.</summary>
+    /// <param name="waitMsMax">The maximum wait, in ms.</param>
+    public void Wait(int waitMsMax)
     {
         if (HasInputs || _loop.HasWork)
         {

@@ -1,16 +1,12 @@
-using Orleans.Concurrency;
-using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Node;
 using TimeMachine.Core.Routing;
 using TimeMachine.Grains.Cluster;
-using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Routing;
 
 /// <summary>Sends requests to the leaders of their vnodes. The core's <see cref="Router"/> decides, this class does the
 /// I/O. Thread-safe.</summary>
-internal sealed class JobRouter : IDisposable
+internal sealed partial class JobRouter : IDisposable
 {
     /// <summary>After this number of unanswered rounds, the rest of a batch is no longer sent to the vnode.</summary>
     private const int BatchRoundsMax = 3;
@@ -20,6 +16,7 @@ internal sealed class JobRouter : IDisposable
     private const int BatchMsMax = 100_000;
 
     private readonly NodeService _service;
+    private readonly NodeId _self;
     private readonly IGrainFactory _grains;
     private readonly TimeProvider _time;
     private readonly Lock _gate = new();
@@ -37,9 +34,9 @@ internal sealed class JobRouter : IDisposable
     private MonoMs _timerAt = new(long.MaxValue);
 
     /// <summary>Creates a router with the given shard map.</summary>
-    public JobRouter(NodeService service, IGrainFactory grains, ShardMap map, TimeProvider time)
+    public JobRouter(NodeService service, NodeId self, IGrainFactory grains, ShardMap map, TimeProvider time)
     {
-        (_service, _grains, _time) = (service, grains, time);
+        (_service, _self, _grains, _time) = (service, self, grains, time);
         _begun = time.GetTimestamp();
         _leaders = new LeaderCache(map);
         _router = new Router(new RouterOptions(), _leaders, (ulong)_begun);
@@ -258,60 +255,4 @@ internal sealed class JobRouter : IDisposable
 
         SendAll(sends);
     }
-
-    private void SendAll(List<RouterSend>? sends)
-    {
-        foreach (var send in sends ?? [])
-        {
-            _ = SendAsync(send);
-        }
-    }
-
-    private async Task SendAsync(RouterSend send)
-    {
-        var answer = await TryAsync(send).ConfigureAwait(false);
-        List<RouterSend>? sends;
-        lock (_gate)
-        {
-            _router.OnAnswer(send.TryId, answer, Now);
-            sends = Advance();
-        }
-
-        SendAll(sends);
-    }
-
-    private async Task<RouterAnswer> TryAsync(RouterSend send)
-    {
-        try
-        {
-            if (send.Node == _service.Self && _service.Host is { } host)
-            {
-                return AnswerOf(await host.CallAsync(send.Group, send.Request).ConfigureAwait(false));
-            }
-
-            return _service.NameOfActive(send.Node) is { } node
-                ? await SendFarAsync(node, send).ConfigureAwait(false)
-                : new RouterAnswer(new JobAnswer(ErrorCode.Unavailable));
-        }
-        catch (NodeDownException)
-        {
-            return new RouterAnswer(new JobAnswer(ErrorCode.Unavailable));
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            // The request may have arrived before the connection broke, the time limit passed or the node ended.
-            return new RouterAnswer(new JobAnswer(ErrorCode.OutcomeUnknown));
-        }
-    }
-
-    private async Task<RouterAnswer> SendFarAsync(string node, RouterSend send)
-    {
-        var writer = new ByteWriter(128 + send.Request.Meta.Length);
-        send.Request.Write(writer);
-        var bytes = new Immutable<byte[]>(writer.Written.ToArray());
-        var reply = await _grains.Vnode(send.Group.VNode, node).CallAsync(bytes).ConfigureAwait(false);
-        return AnswerOf(CallReply.Decode(reply.Value));
-    }
-
-    private static RouterAnswer AnswerOf(in CallAnswer call) => new(call.Answer, call.Leader);
 }

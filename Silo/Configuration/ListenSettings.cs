@@ -22,6 +22,14 @@ public sealed class ListenSettings
     [Range(1, 65_535)]
     public int SiloPort { get; set; } = 11111;
 
+    /// <summary>The port for the peer links of the other nodes: 0 to 65,535. With 0, the system chooses a free port.
+    /// </summary>
+    [Range(0, 65_535)]
+    public int LinkPort { get; set; }
+
+    /// <summary>Whether the node opens and accepts peer links. Without them, all messages use the silo port.</summary>
+    public bool UsesLinks { get; set; } = true;
+
     /// <summary>The port for Orleans clients: 1 to 65,535.</summary>
     [Range(1, 65_535)]
     public int GatewayPort { get; set; } = 30001;

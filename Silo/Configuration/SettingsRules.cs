@@ -68,10 +68,10 @@ internal static class SettingsRules
 
     private static IEnumerable<string> PortProblems(ListenSettings listen)
     {
-        int[] ports = [listen.SiloPort, listen.GatewayPort, listen.RestPort];
+        int[] ports = [listen.SiloPort, listen.LinkPort, listen.GatewayPort, listen.RestPort];
         return ports.Distinct().Count() == ports.Length
             ? []
-            : [$"{ListenSettings.Section}: SiloPort, GatewayPort and RestPort must be three different ports."];
+            : [$"{ListenSettings.Section}: SiloPort, LinkPort, GatewayPort and RestPort must be different ports."];
     }
 
     private static IEnumerable<string> KeyProblems(ApiOptions api) =>

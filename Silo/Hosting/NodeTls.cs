@@ -11,7 +11,7 @@ internal static class NodeTls
     /// <summary>Wraps every connection of the silo.</summary>
     /// <exception cref="BadSettingsException">A file is no certificate or no key, or they do not belong together.
     /// </exception>
-    public static void Add(IServiceCollection services, TlsSettings settings)
+    public static MutualTls Add(IServiceCollection services, TlsSettings settings)
     {
         var files = Load(() => TlsFiles.Load(settings));
         var tls = new MutualTls(files);
@@ -26,6 +26,7 @@ internal static class NodeTls
             connections.ConfigureGatewayInboundConnection(
                 pipe => pipe.Use(next => link => tls.AsGatewayAsync(link, next, refused)));
         });
+        return tls;
     }
 
     /// <summary>Reads the certificate of the REST port.</summary>

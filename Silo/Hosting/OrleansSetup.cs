@@ -1,5 +1,6 @@
 using System.Net;
 using Orleans.Configuration;
+using TimeMachine.Grains.Links;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Links;
 using TimeMachine.Silo.Sql;
@@ -23,7 +24,8 @@ internal static class OrleansSetup
     private static readonly TimeSpan LoadPublishEvery = TimeSpan.FromMinutes(1);
 
     /// <summary>Adds the silo of a node.</summary>
-    public static void Add(ISiloBuilder silo, SiloSettings settings, SqlDatabase sql, ClusterSecret secret)
+    /// <returns>The settings of the peer links, which use the same TLS as the silo.</returns>
+    public static PeerLinkOptions Add(ISiloBuilder silo, SiloSettings settings, SqlDatabase sql, ClusterSecret secret)
     {
         silo.Configure<ClusterOptions>(cluster =>
         {
@@ -49,9 +51,11 @@ internal static class OrleansSetup
         silo.Configure<DeploymentLoadPublisherOptions>(
             load => load.DeploymentLoadPublisherRefreshTime = LoadPublishEvery);
         PeerLimits.AddBeforeTls(silo.Services, settings.Listen);
+        var links = new PeerLinkOptions { Port = settings.Listen.LinkPort };
         if (settings.Tls.HasFiles())
         {
-            NodeTls.Add(silo.Services, settings.Tls);
+            var tls = NodeTls.Add(silo.Services, settings.Tls);
+            links = links with { SecureOutbound = tls.AsClient, SecureInbound = tls.AsServer };
         }
 
         PortGuardSetup.Add(silo.Services, settings, secret);
@@ -67,6 +71,8 @@ internal static class OrleansSetup
         {
             silo.AddActivityPropagation();
         }
+
+        return links;
     }
 
     // A killed node counts as dead after about 2 s, a hung one after about 3 s. Without the upper bound of the probes a

@@ -46,10 +46,11 @@ internal static class SiloHost
         Telemetry.Add(builder, settings);
         builder.Host.UseOrleans(silo =>
         {
-            OrleansSetup.Add(silo, settings, sql, secret);
+            var links = OrleansSetup.Add(silo, settings, sql, secret);
             silo.AddTimeMachineNode(settings.NodeOptions with
             {
                 RestAddress = settings.Api.Enabled ? settings.RestUrl : "",
+                Links = settings.Listen.UsesLinks ? links : null,
                 CallToken = secret.CallToken,
                 AuditCategory = ApiOptions.AuditCategory,
                 RouteKeys = secret.RouteKeys,

@@ -13,9 +13,11 @@ COPY --from=build /app .
 RUN mkdir /data && chown "$APP_UID" /data
 USER $APP_UID
 ENV TIMEMACHINE_NODE__DATADIRECTORY=/data/data \
-    TIMEMACHINE_NODE__LOGDIRECTORY=/data/raft
+    TIMEMACHINE_NODE__LOGDIRECTORY=/data/raft \
+    TIMEMACHINE_LISTEN__LINKPORT=12111
 VOLUME /data
 # SIGTERM: leaders are handed over, which takes up to 12 s; stop with a grace of 60 s.
 STOPSIGNAL SIGTERM
 EXPOSE 8001 11111 30001
+EXPOSE $TIMEMACHINE_LISTEN__LINKPORT
 ENTRYPOINT ["dotnet", "TimeMachine.Silo.dll"]

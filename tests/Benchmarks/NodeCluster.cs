@@ -195,6 +195,10 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
     /// <summary>The way from a node to the others.</summary>
     private sealed class Links(NodeHost?[] nodes) : IPeerLinks
     {
+        public void Flush()
+        {
+        }
+
         public void SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes) =>
             nodes[peer.Value - 1]?.TakeBatch(bytes.ToArray());
 

@@ -122,6 +122,10 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
 
     void IPeerLinks.SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes) => Assert.Fail("it is alone");
 
+    void IPeerLinks.Flush()
+    {
+    }
+
     void IPeerLinks.SendMessage(NodeId node, byte[] bytes) => Assert.Fail("it is alone");
 
     void IAttemptSender.Send(in SendRequest attempt, IAttemptLink link) => _ = SendAsync(attempt, link);

@@ -64,7 +64,7 @@ public sealed class SettingsRulesTests
     [InlineData("--Sql:ConnectionString=Host=x", "TimeMachine:Sql:ConnectionString is refused.")]
     [InlineData("--Sql:ConnectionString=Data Source=:memory:", "TimeMachine:Sql:ConnectionString is refused.")]
     [InlineData("--Sql:ConnectionString=Data Source=data/node1/raft/c.db", "may not be in the node's LogDirectory")]
-    [InlineData("--Listen:RestPort=11111", "TimeMachine:Listen: SiloPort, GatewayPort and RestPort must be three")]
+    [InlineData("--Listen:RestPort=11111", "TimeMachine:Listen: SiloPort, LinkPort, GatewayPort and RestPort")]
     [InlineData("--Node:LogDirectory=data/node1/data/raft", "DataDirectory and LogDirectory must not be")]
     [InlineData("--Node:DataDirectory=data/node1/raft/", "DataDirectory and LogDirectory must not be")]
     [InlineData("--Log:ReserveMib=2000", "TimeMachine:Log: ReserveMib (2000) must be at most half")]

@@ -1,0 +1,147 @@
+using System.Security.Cryptography;
+using Orleans.Concurrency;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Loop;
+using TimeMachine.Core.Routing;
+using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Links;
+
+namespace TimeMachine.Grains.Cluster;
+
+/// <content>Forwards requests to their leaders, and handles the frames of other nodes.</content>
+internal sealed partial class PeerLinks
+{
+    /// <summary>Requests with a larger meta go through the vnode's grain.</summary>
+    private const int MetaBytesMax = 4 * 1024;
+
+    /// <summary>If the node's thread has not finished a turn for this long, forwarded requests do not wait for it.
+    /// </summary>
+    private static readonly TimeSpan StallMin = TimeSpan.FromMilliseconds(250);
+
+    private readonly ulong _process = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+    private readonly ByteWriter _body = new();
+    private long _flushedAt;
+
+    /// <summary>Sends a try by the link, with the messages of the node's next turn. The router gets the answer, if any
+    /// arrives. Thread-safe.</summary>
+    /// <returns>False if the link cannot take it; then nothing was sent.</returns>
+    public bool TryForward(RouterSend send)
+    {
+        if (service.Host is not { } host || send.Request.Meta.Length > MetaBytesMax
+            || time.GetElapsedTime(Volatile.Read(ref _flushedAt)) > StallMin
+            || _peers.GetValueOrDefault(send.Node)?.Link is not { HasRoom: true } link)
+        {
+            return false;
+        }
+
+        host.Post(_ => Forward(link, send));
+        return true;
+    }
+
+    /// <inheritdoc cref="IRaftLogGrain.TakeReplyAsync"/>
+    public void TakeReply(byte[] reply)
+    {
+        var (id, leader, answer) = CallFrames.ReadReply(reply);
+        if (id.Process == _process)
+        {
+            service.Router?.OnAnswer(id.Number, new RouterAnswer(answer, leader));
+        }
+    }
+
+    private void Forward(OutboundLink link, in RouterSend send)
+    {
+        if (link.WhyClosed is not null)
+        {
+            service.Router?.OnAnswer(send.TryId, new RouterAnswer(new JobAnswer(ErrorCode.Unavailable)));
+            return;
+        }
+
+        _body.Clear();
+        CallFrames.WriteCall(_body, new CallId(_process, send.TryId), send.Group, send.Request);
+        link.Add(FrameKind.Call, _body.Written);
+    }
+
+    /// <summary>Handles frames on their link's thread. The node's thread is woken once for all of them.</summary>
+    /// <returns>False if the sending process is no longer a member.</returns>
+    private bool TryTake(Peer peer, SiloAddress silo, List<Frame> frames)
+    {
+        if (!silo.Equals(peer.Silo))
+        {
+            return false;
+        }
+
+        var host = service.Host;
+        if (frames.Exists(static frame => frame.Kind != FrameKind.Reply))
+        {
+            host?.Post(loop => frames.ForEach(frame => Take(host, loop, peer, frame)));
+        }
+
+        foreach (var frame in frames)
+        {
+            if (frame.Kind == FrameKind.Reply)
+            {
+                TakeReply(frame.Body);
+            }
+            else if (frame.Kind == FrameKind.Call && host is null)
+            {
+                RefuseWhileClosed(peer, frame);
+            }
+        }
+
+        return true;
+    }
+
+    private void Take(NodeHost host, NodeLoop loop, Peer peer, Frame frame)
+    {
+        if (frame.Kind == FrameKind.Batch)
+        {
+            loop.TakeBatch(frame.Body);
+        }
+        else if (frame.Kind == FrameKind.Message)
+        {
+            loop.TakeMessage(frame.Body);
+        }
+        else if (frame.Kind == FrameKind.Call)
+        {
+            TakeCall(host, loop, peer, frame);
+        }
+    }
+
+    private void TakeCall(NodeHost host, NodeLoop loop, Peer peer, Frame frame)
+    {
+        var error = CallFrames.TryReadCall(frame.Body, out var id, out var group, out var request);
+        error = group.IsSystem || request?.LevelNeeded > service.LevelMax ? ErrorCode.MalformedFormat : error;
+        if (error == ErrorCode.None)
+        {
+            loop.Call(host.Expect(call => Reply(peer, id, call.Leader, call.Answer)), group, request!);
+        }
+        else
+        {
+            Reply(peer, id, NodeId.None, new JobAnswer(error));
+        }
+    }
+
+    private void Reply(Peer peer, CallId id, NodeId leader, in JobAnswer answer)
+    {
+        _body.Clear();
+        CallFrames.WriteReply(_body, id, leader, answer);
+        if (peer.LinkFor(_body.Length) is { } link)
+        {
+            link.Add(FrameKind.Reply, _body.Written);
+        }
+        else if (peer.Silo is not null)
+        {
+            peer.Log.TakeReplyAsync(new Immutable<byte[]>(_body.Written.ToArray())).Ignore();
+        }
+    }
+
+    /// <summary>Without a reply, the caller could not know that its request has no effect.</summary>
+    private static void RefuseWhileClosed(Peer peer, Frame call)
+    {
+        var reply = new ByteWriter();
+        CallFrames.TryReadCall(call.Body, out var id, out _, out _);
+        CallFrames.WriteReply(reply, id, NodeId.None, new JobAnswer(ErrorCode.NotLeader));
+        peer.Log.TakeReplyAsync(new Immutable<byte[]>(reply.Written.ToArray())).Ignore();
+    }
+}

@@ -1,0 +1,49 @@
+using System.Net.Sockets;
+
+namespace TimeMachine.Grains.Links;
+
+/// <summary>A socket's stream that keeps the bytes which a non-blocking socket does not take. TLS above it can
+/// therefore always write whole records. Not thread-safe.</summary>
+internal sealed class BacklogStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
+{
+    private readonly Queue<byte[]> _backlog = new();
+    private int _sentOfFirst;
+
+    /// <summary>The bytes that wait for room in the socket's send buffer.</summary>
+    public int BacklogBytes { get; private set; }
+
+    /// <inheritdoc/>
+    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
+
+    /// <inheritdoc/>
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        var rest = _backlog.Count == 0 ? buffer[Send(buffer)..] : buffer;
+        if (!rest.IsEmpty)
+        {
+            _backlog.Enqueue(rest.ToArray());
+            BacklogBytes += rest.Length;
+        }
+    }
+
+    /// <summary>Sends as much of the backlog as the socket takes.</summary>
+    public void Drain()
+    {
+        while (_backlog.TryPeek(out var first) && Send(first.AsSpan(_sentOfFirst)) is > 0 and var sent)
+        {
+            BacklogBytes -= sent;
+            _sentOfFirst += sent;
+            if (_sentOfFirst == first.Length)
+            {
+                _backlog.Dequeue();
+                _sentOfFirst = 0;
+            }
+        }
+    }
+
+    private int Send(ReadOnlySpan<byte> bytes)
+    {
+        var sent = Socket.Send(bytes, SocketFlags.None, out var error);
+        return error is SocketError.Success or SocketError.WouldBlock ? sent : throw new SocketException((int)error);
+    }
+}

@@ -1,0 +1,105 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+
+namespace TimeMachine.Grains.Links;
+
+/// <summary>Keeps a link open to one process of another node, until it is disposed.</summary>
+/// <param name="node">The node's name, for the log.</param>
+/// <param name="options">The settings.</param>
+/// <param name="time">Measures the pauses.</param>
+/// <param name="log">The log.</param>
+internal sealed partial class LinkDialer(string node, PeerLinkOptions options, TimeProvider time, ILogger log)
+    : IDisposable
+{
+    /// <summary>After this number of failed or short-lived links in a row, the operator is warned once.</summary>
+    private const int QuietFailuresMax = 3;
+
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
+    private readonly CancellationTokenSource _ending = new();
+    private volatile OutboundLink? _link;
+    private int _failureCount;
+
+    /// <summary>The link; null while there is none.</summary>
+    public OutboundLink? Link => _link;
+
+    /// <summary>Begins to connect, on other threads.</summary>
+    /// <param name="address">The address of the node's silo.</param>
+    /// <param name="askAsync">Asks the node for an offer; the result is null if it makes none at the moment.</param>
+    public void Start(IPAddress address, Func<Task<LinkOffer?>> askAsync)
+    {
+        var ending = _ending.Token;
+        Task.Run(() => KeepAsync(address, askAsync, ending), ending).Ignore();
+    }
+
+    /// <summary>Closes the link.</summary>
+    public void Dispose()
+    {
+        _ending.Cancel();
+        _ending.Dispose();
+    }
+
+    private async Task KeepAsync(IPAddress address, Func<Task<LinkOffer?>> askAsync, CancellationToken ending)
+    {
+        for (var pause = PauseMin; ; pause = 2 * pause < PauseMax ? 2 * pause : PauseMax)
+        {
+            var begun = time.GetTimestamp();
+            try
+            {
+                if (await askAsync() is { } offer)
+                {
+                    var run = () => Run(address, offer, ending);
+                    await Task.Factory.StartNew(run, ending, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                }
+            }
+            catch (Exception error) when (error is not OutOfMemoryException && !ending.IsCancellationRequested)
+            {
+                LogNoLink(node, error.Message);
+            }
+
+            // A link that fails soon after it was opened loses messages, so it is tried less and less often.
+            pause = time.GetElapsedTime(begun) > PauseMax ? PauseMin : pause;
+            await Task.Delay(pause, time, ending);
+        }
+    }
+
+    private void Run(IPAddress address, LinkOffer offer, CancellationToken ending)
+    {
+        Thread.CurrentThread.Name = "link writer";
+        try
+        {
+            using var link = OutboundLink.Open(address, offer, options, time);
+            using var closing = ending.Register(() => link.Close("One of the two nodes has stopped."));
+            var openedAt = time.GetTimestamp();
+            LogOpened(node);
+            _link = link;
+            link.Run(time);
+            _failureCount = time.GetElapsedTime(openedAt) > PauseMax ? 0 : _failureCount;
+            CountFailure(offer, link.WhyClosed);
+        }
+        catch (Exception error) when (LinkFaults.IsExpected(error))
+        {
+            CountFailure(offer, error.Message);
+        }
+        finally
+        {
+            _link = null;
+        }
+    }
+
+    private void CountFailure(LinkOffer offer, string? reason)
+    {
+        var level = ++_failureCount == QuietFailuresMax ? LogLevel.Warning : LogLevel.Debug;
+        LogFailed(level, offer.Port, node, reason);
+    }
+
+    [LoggerMessage(LogLevel.Debug, "The peer link to {Node} is open.")]
+    private partial void LogOpened(string node);
+
+    [LoggerMessage(LogLevel.Debug, "There is no peer link to {Node}: {Reason}")]
+    private partial void LogNoLink(string node, string? reason);
+
+    [LoggerMessage("The peer link to port {Port} of {Node} has failed ({Reason}). Messages use the silo port, which "
+        + "needs more CPU. Set TimeMachine:Listen:LinkPort, and allow that port between the nodes.")]
+    private partial void LogFailed(LogLevel level, int port, string node, string? reason);
+}

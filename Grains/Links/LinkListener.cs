@@ -1,0 +1,179 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+
+namespace TimeMachine.Grains.Links;
+
+/// <summary>The receiving ends of a node's peer links. Each has a thread that blocks on its socket.</summary>
+/// <remarks>No asynchronous method may touch these sockets: afterwards, each read would pass through another thread.
+/// </remarks>
+internal sealed partial class LinkListener : IDisposable
+{
+    /// <summary>The most connections that have not shown a ticket yet. A further one replaces the oldest.</summary>
+    public const int HandshakesMax = 16;
+
+    private const int AcceptPauseMs = 100;
+    private readonly Socket _listener;
+    private readonly PeerLinkOptions _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private readonly Lock _gate = new();
+    private readonly List<Expected> _expected = [];
+    private readonly List<Socket> _handshakes = [];
+    private readonly Dictionary<NodeId, Socket> _links = [];
+    private volatile bool _isClosed;
+
+    /// <summary>Begins to listen.</summary>
+    /// <exception cref="SocketException">The port is in use.</exception>
+    public LinkListener(IPAddress address, PeerLinkOptions options, TimeProvider time, ILogger log)
+    {
+        (_options, _time, _log) = (options, time, log);
+        _listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        _listener.Bind(new IPEndPoint(address, options.Port));
+        _listener.Listen();
+        Port = ((IPEndPoint)_listener.LocalEndPoint!).Port;
+        new Thread(AcceptAll) { Name = "link listener", IsBackground = true }.Start();
+    }
+
+    public int Port { get; }
+
+    /// <summary>Allows one link from a node. The offer replaces the node's earlier offer, and the link its earlier
+    /// link.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="take">Receives the frames on the link's thread. It returns false to close the link.</param>
+    public LinkOffer Offer(NodeId node, Func<List<Frame>, bool> take)
+    {
+        var offer = new LinkOffer(Port, NewSecret(), NewSecret());
+        lock (_gate)
+        {
+            _expected.RemoveAll(earlier => earlier.Node == node);
+            _expected.Add(new Expected(node, offer, take, _time.GetTimestamp()));
+        }
+
+        return offer;
+
+        static byte[] NewSecret() => RandomNumberGenerator.GetBytes(LinkOffer.SecretBytes);
+    }
+
+    /// <summary>Closes the port and all links.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            _listener.Dispose();
+            _expected.Clear();
+            foreach (var socket in _handshakes.Concat(_links.Values))
+            {
+                socket.Dispose();
+            }
+        }
+    }
+
+    private void AcceptAll()
+    {
+        while (!_isClosed)
+        {
+            try
+            {
+                Admit(_listener.Accept());
+            }
+            catch (Exception error) when (LinkFaults.IsExpected(error))
+            {
+                // The listener is closed, or the process has no file descriptor at the moment.
+                LogEnded(_log, error.Message);
+                Thread.Sleep(AcceptPauseMs);
+            }
+        }
+    }
+
+    private void Admit(Socket socket)
+    {
+        lock (_gate)
+        {
+            _expected.RemoveAll(old => _time.GetElapsedTime(old.OfferedAt) > LinkOffer.HandshakeMax);
+            if (_expected.Count == 0 || _isClosed)
+            {
+                socket.Dispose();
+                return;
+            }
+
+            if (_handshakes.Count == HandshakesMax)
+            {
+                _handshakes[0].Dispose();
+                _handshakes.RemoveAt(0);
+            }
+
+            _handshakes.Add(socket);
+        }
+
+        new Thread(() => Serve(socket)) { Name = "link reader", IsBackground = true }.Start();
+    }
+
+    private void Serve(Socket socket)
+    {
+        using var limit = _time.CreateTimer(
+            _ => socket.Dispose(), null, LinkOffer.HandshakeMax, Timeout.InfiniteTimeSpan);
+        try
+        {
+            // Keep-alive ends the thread of a link whose other machine has disappeared.
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.NoDelay = true;
+            using var stream = _options.SecureInbound(new NetworkStream(socket));
+            var ticket = new byte[LinkOffer.SecretBytes];
+            stream.ReadExactly(ticket);
+            var expected = Redeem(ticket, socket);
+            limit.Dispose();
+            stream.Write(expected.Offer.Receipt);
+            ReadAll(stream, expected.Take);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // Strangers reach this code, so no error may end the process. A node opens its link again.
+            LogEnded(_log, error.Message);
+        }
+        finally
+        {
+            socket.Dispose();
+            lock (_gate)
+            {
+                _handshakes.Remove(socket);
+            }
+        }
+    }
+
+    private Expected Redeem(byte[] ticket, Socket socket)
+    {
+        lock (_gate)
+        {
+            var found = _expected.Find(known => CryptographicOperations.FixedTimeEquals(known.Offer.Ticket, ticket))
+                ?? throw new InvalidDataException("The ticket is not valid.");
+            _expected.Remove(found);
+            _handshakes.Remove(socket);
+            _links.GetValueOrDefault(found.Node)?.Dispose();
+            _links[found.Node] = socket;
+            return found;
+        }
+    }
+
+    private static void ReadAll(Stream stream, Func<List<Frame>, bool> take)
+    {
+        var reader = new FrameReader(stream);
+        List<Frame> frames;
+        do
+        {
+            frames = reader.Read();
+            if (frames.RemoveAll(static frame => frame.Kind == FrameKind.Ping) > 0)
+            {
+                stream.WriteByte((byte)FrameKind.Ping);
+            }
+        }
+        while (frames.Count == 0 || take(frames));
+    }
+
+    [LoggerMessage(LogLevel.Debug, "A connection to the link port has ended: {Reason}")]
+    private static partial void LogEnded(ILogger log, string reason);
+
+    private sealed record Expected(NodeId Node, LinkOffer Offer, Func<List<Frame>, bool> Take, long OfferedAt);
+}

@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using Orleans.Concurrency;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Routing;
+using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Placement;
+
+namespace TimeMachine.Grains.Routing;
+
+/// <content>Sends the router's tries, and passes their answers back to it.</content>
+internal sealed partial class JobRouter : IThreadPoolWorkItem
+{
+    private readonly ConcurrentQueue<(ulong TryId, RouterAnswer Answer)> _answers = new();
+    private int _isScheduled;
+
+    /// <summary>Takes the answer to a try. Never blocks: a thread of the pool handles all waiting answers together.
+    /// </summary>
+    public void OnAnswer(ulong tryId, in RouterAnswer answer)
+    {
+        _answers.Enqueue((tryId, answer));
+        if (Interlocked.Exchange(ref _isScheduled, 1) == 0)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+    }
+
+    /// <inheritdoc/>
+    void IThreadPoolWorkItem.Execute()
+    {
+        List<RouterSend>? sends;
+        lock (_gate)
+        {
+            Interlocked.Exchange(ref _isScheduled, 0);
+            var now = Now;
+            while (_answers.TryDequeue(out var next))
+            {
+                _router.OnAnswer(next.TryId, next.Answer, now);
+            }
+
+            sends = _isClosed ? null : Advance();
+        }
+
+        SendAll(sends);
+    }
+
+    private void SendAll(List<RouterSend>? sends) => sends?.ForEach(Send);
+
+    private void Send(RouterSend send)
+    {
+        if (send.Node == _self && _service.Host is { } host)
+        {
+            SendHere(host, send);
+        }
+        else if (!_service.Peers.TryForward(send))
+        {
+            _ = SendByGrainAsync(send);
+        }
+    }
+
+    private void SendHere(NodeHost host, RouterSend send) => host.Post(
+        loop => loop.Call(host.Expect(call => OnAnswer(send.TryId, AnswerOf(call))), send.Group, send.Request));
+
+    private async Task SendByGrainAsync(RouterSend send) =>
+        OnAnswer(send.TryId, await TryAsync(send).ConfigureAwait(false));
+
+    private async Task<RouterAnswer> TryAsync(RouterSend send)
+    {
+        try
+        {
+            return _service.NameOfActive(send.Node) is { } node
+                ? await SendFarAsync(node, send).ConfigureAwait(false)
+                : new RouterAnswer(new JobAnswer(ErrorCode.Unavailable));
+        }
+        catch (NodeDownException)
+        {
+            return new RouterAnswer(new JobAnswer(ErrorCode.Unavailable));
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The request may have arrived before the connection broke, the time limit passed or the node ended.
+            return new RouterAnswer(new JobAnswer(ErrorCode.OutcomeUnknown));
+        }
+    }
+
+    private async Task<RouterAnswer> SendFarAsync(string node, RouterSend send)
+    {
+        var writer = new ByteWriter(128 + send.Request.Meta.Length);
+        send.Request.Write(writer);
+        var bytes = new Immutable<byte[]>(writer.Written.ToArray());
+        var reply = await _grains.Vnode(send.Group.VNode, node).CallAsync(bytes).ConfigureAwait(false);
+        return AnswerOf(CallReply.Decode(reply.Value));
+    }
+
+    private static RouterAnswer AnswerOf(in CallAnswer call) => new(call.Answer, call.Leader);
+}

@@ -1,0 +1,86 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Grains.Links;
+
+namespace TimeMachine.Grains.Tests.Links;
+
+public sealed class FrameTests
+{
+    // 0xE3069283 is the published CRC32C of "123456789".
+    private const string Golden = "09000000" + "02" + "839206E3" + "313233343536373839";
+
+    [Fact]
+    public void A_frame_has_the_documented_bytes()
+    {
+        var writer = new ByteWriter();
+
+        Frame.Write(writer, FrameKind.Batch, "123456789"u8);
+
+        Assert.Equal(Golden, Convert.ToHexString(writer.Written));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    [InlineData(int.MaxValue)]
+    public void Frames_are_read_however_the_stream_is_cut(int readBytesMax)
+    {
+        int[] lengths = [0, 5, 70_000, 1];
+        var writer = new ByteWriter();
+        Array.ForEach(lengths, length => Frame.Write(writer, FrameKind.Message, new byte[length]));
+        using var stream = new CutStream(writer.Written.ToArray(), readBytesMax);
+        var (reader, frames) = (new FrameReader(stream), new List<Frame>());
+
+        while (frames.Count < lengths.Length)
+        {
+            frames.AddRange(reader.Read());
+        }
+
+        Assert.Equal(lengths, frames.Select(static frame => frame.Body.Length));
+        Assert.Throws<EndOfStreamException>(reader.Read);
+    }
+
+    [Theory]
+    [InlineData("01004000" + "02" + "00000000")]
+    [InlineData("FFFFFFFF" + "02" + "00000000")]
+    [InlineData("00000000" + "06" + "00000000")]
+    [InlineData("09000000" + "02" + "839206E3" + "313233343536373838")]
+    public void A_frame_that_is_too_long_unknown_or_damaged_is_refused(string bytes)
+    {
+        using var stream = new MemoryStream(Convert.FromHexString(bytes));
+
+        Assert.Throws<InvalidDataException>(new FrameReader(stream).Read);
+    }
+
+    [Fact]
+    public void A_call_begins_with_its_id_and_group()
+    {
+        var (writer, key) = (new ByteWriter(), JobKey.Of("shop", "carts", "7"));
+        var read = new JobRequest { Kind = JobRequestKind.Get, Key = key };
+
+        CallFrames.WriteCall(writer, new CallId(1, 300), new GroupId(5), read);
+        var error = CallFrames.TryReadCall(writer.Written.ToArray(), out var id, out var group, out var request);
+
+        Assert.StartsWith("0100000000000000" + "AC02" + "05", Convert.ToHexString(writer.Written));
+        Assert.Equal((ErrorCode.None, new CallId(1, 300), 5, key), (error, id, group.Value, request!.Key));
+    }
+
+    [Fact]
+    public void A_reply_that_is_cut_short_leaves_the_outcome_unknown()
+    {
+        var writer = new ByteWriter();
+        CallFrames.WriteReply(writer, new CallId(1, 2), new NodeId(3), new JobAnswer(ErrorCode.NotLeader));
+        var bytes = writer.Written.ToArray();
+
+        var (id, leader, answer) = CallFrames.ReadReply(bytes);
+        var cut = Enumerable.Range(0, bytes.Length).Select(length => CallFrames.ReadReply(bytes[..length]).Answer.Code);
+
+        Assert.Equal((new CallId(1, 2), 3, ErrorCode.NotLeader), (id, leader.Value, answer.Code));
+        Assert.Equal([ErrorCode.OutcomeUnknown], cut.Distinct());
+    }
+
+    private sealed class CutStream(byte[] bytes, int readBytesMax) : MemoryStream(bytes)
+    {
+        public override int Read(Span<byte> buffer) => base.Read(buffer[..Math.Min(buffer.Length, readBytesMax)]);
+    }
+}
