@@ -2,7 +2,7 @@ namespace TimeMachine.Chaos.Tests;
 
 /// <summary>What recipients see, in the short form of the long runs.</summary>
 [Collection(OneCluster.Name)]
-public sealed class DeliveryTests(ClusterFixture nodes) : IClassFixture<ClusterFixture>
+public sealed partial class DeliveryTests(ClusterFixture nodes) : IClassFixture<ClusterFixture>
 {
     [Fact]
     public async Task A_routes_limits_hold_when_nodes_are_killed()

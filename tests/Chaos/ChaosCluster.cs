@@ -8,6 +8,12 @@ namespace TimeMachine.Chaos;
 /// <summary>Runs nodes as processes of this machine, and restarts each that ends.</summary>
 internal sealed class ChaosCluster : IDisposable
 {
+    /// <summary>The cluster's id.</summary>
+    public const string Id = "chaos";
+
+    /// <summary>The distance from a node's REST port to its gateway port.</summary>
+    public const int GatewayPortOffset = 2;
+
     private const int PortsANode = 3;
     private const long CatchUpMsMax = 10_000;
     private const long FirstStarts = 2;
@@ -102,12 +108,12 @@ internal sealed class ChaosCluster : IDisposable
             $"--Node:JoinsByItself={joinsByItself}",
             string.Create(invariant, $"--Listen:RestPort={port}"),
             string.Create(invariant, $"--Listen:SiloPort={port + 1}"),
-            string.Create(invariant, $"--Listen:GatewayPort={port + 2}"),
+            string.Create(invariant, $"--Listen:GatewayPort={port + GatewayPortOffset}"),
         ];
         var node = new NodeProcess(
             name,
             rest,
-            new NodeBuilds([SiloPath(), .. arguments], OlderBuild(arguments)),
+            new NodeBuilds([_options.Silo ?? SiloPath(), .. arguments], OlderBuild(arguments)),
             directory,
             _machineLibrary is { } library ? new Machine(library, directory) : null);
         _nodes.Add(node);
@@ -274,7 +280,7 @@ internal sealed class ChaosCluster : IDisposable
     {
         ["TimeMachine"] = new JsonObject
         {
-            ["Cluster"] = new JsonObject { ["Id"] = "chaos" },
+            ["Cluster"] = new JsonObject { ["Id"] = Id },
             ["Sql"] = new JsonObject
             {
                 ["Provider"] = _options.Postgres is null ? "sqlite" : "postgresql",

@@ -56,6 +56,9 @@ internal sealed record ChaosOptions
     /// <summary>Where the nodes keep their data; it is emptied first.</summary>
     public string Directory { get; init; } = Path.Combine(Path.GetTempPath(), "time-machine-chaos");
 
+    /// <summary>The path of <c>TimeMachine.Silo.dll</c>; null for the one that is built with this program.</summary>
+    public string? Silo { get; init; }
+
     /// <summary>Whether the cluster begins with nodes of an older version.</summary>
     public bool StartsOlder { get; init; }
 

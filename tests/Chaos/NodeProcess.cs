@@ -39,6 +39,9 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>Its REST interface.</summary>
     public string RestUrl { get; }
 
+    /// <summary>The id of its present process.</summary>
+    public int ProcessId => _process.Id;
+
     /// <summary>Whether the next process is of the older version.</summary>
     public bool IsOlder { get; set; }
 

@@ -1,0 +1,86 @@
+using System.Globalization;
+using System.Net;
+
+namespace TimeMachine.Benchmarks.Load;
+
+/// <summary>The command line of the load benchmark.</summary>
+internal sealed record LoadOptions
+{
+    public const string Usage = """
+               dotnet run -c Release --project tests/Benchmarks -- load [WORKLOAD...] [OPTION VALUE]...
+                 by default:    idle create-one create create-open orleans
+                                triggers-1000 triggers-5000 triggers-10000 bulk
+                 only if named: triggers-RATE peak kill overload herd pending
+                 --seconds N    length of each measurement (10)       --rounds N    repeats; medians are shown (5)
+                 --warm-up N    seconds of load before a round (15)   --jobs N      for herd (1 M) and pending (10 M)
+                 --kills N      for kill (30)                         --out DIR     for table, JSON and plots
+                 --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
+                 --cluster URL,URL,URL  a running test cluster        --key-file FILE  its API key
+                 --listen IP    the address at which its nodes reach this machine (127.0.0.1)
+
+        """;
+
+    /// <summary>The workloads to run, in this order; empty for the default ones.</summary>
+    public IReadOnlyList<string> Workloads { get; init; } = [];
+
+    public int Seconds { get; init; } = 10;
+
+    public int WarmUpSeconds { get; init; } = 15;
+
+    public int Rounds { get; init; } = 5;
+
+    /// <summary>The number of jobs of <c>herd</c> and <c>pending</c>; null for the default of each.</summary>
+    public int? Jobs { get; init; }
+
+    public int Kills { get; init; } = 30;
+
+    /// <summary>The REST addresses of a running cluster; empty to start three nodes for each round.</summary>
+    public IReadOnlyList<Uri> Cluster { get; init; } = [];
+
+    public string? KeyFile { get; init; }
+
+    public string Listen { get; init; } = "127.0.0.1";
+
+    public string? Silo { get; init; }
+
+    public int FirstPort { get; init; } = 18_000;
+
+    public string OutputDirectory { get; init; } = Path.Combine("artifacts", "load");
+
+    /// <summary>Reads the command line; returns null if it is not valid.</summary>
+    public static LoadOptions? Parse(IReadOnlyList<string> args)
+    {
+        List<string> names = [.. args.TakeWhile(static arg => !arg.StartsWith('-'))];
+        var options = new LoadOptions { Workloads = names };
+        for (var i = names.Count; i < args.Count && options is not null; i += 2)
+        {
+            options = i + 1 < args.Count ? options.With(args[i], args[i + 1]) : null;
+        }
+
+        return names.TrueForAll(static name => Workload.Find(name) is not null) ? options : null;
+    }
+
+    private LoadOptions? With(string name, string value)
+    {
+        var number = int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var read) ? read : -1;
+        return name switch
+        {
+            "--seconds" when number is >= 1 and <= 600 => this with { Seconds = number },
+            "--warm-up" when number is >= 0 and <= 600 => this with { WarmUpSeconds = number },
+            "--rounds" when number is >= 1 and <= 100 => this with { Rounds = number },
+            "--jobs" when number is >= 1_000 and <= 100_000_000 => this with { Jobs = number },
+            "--kills" when number is >= 1 and <= 1_000 => this with { Kills = number },
+            "--first-port" when number is >= 1_024 and <= 65_000 => this with { FirstPort = number },
+            "--out" when value.Length > 0 => this with { OutputDirectory = value },
+            "--silo" when File.Exists(value) => this with { Silo = value },
+            "--key-file" when File.Exists(value) => this with { KeyFile = value },
+            "--listen" when IPAddress.TryParse(value, out _) => this with { Listen = value },
+            "--cluster" when value.Split(',') is var urls && urls.All(IsHttp) =>
+                this with { Cluster = [.. urls.Select(static url => new Uri(url))] },
+            _ => null,
+        };
+    }
+
+    private static bool IsHttp(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
+}

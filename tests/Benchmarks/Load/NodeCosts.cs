@@ -1,0 +1,57 @@
+using System.Globalization;
+
+namespace TimeMachine.Benchmarks.Load;
+
+/// <summary>The resources that all nodes have used together. NaN stands for a value that is not available.</summary>
+/// <param name="CpuSeconds">User and system time.</param>
+/// <param name="Syncs">Syncs of the nodes' logs.</param>
+/// <param name="Switches">Context switches of the present threads; only for the own cluster, on Linux.</param>
+/// <param name="AllocatedBytes">Bytes allocated on the managed heap.</param>
+/// <param name="ResidentBytesMax">The present resident memory of the largest node.</param>
+internal sealed record NodeCosts(
+    double CpuSeconds, double Syncs, double Switches, double AllocatedBytes, double ResidentBytesMax)
+{
+    private const string Runtime = "system_runtime_dotnet_";
+
+    /// <summary>Reads the costs since the nodes started.</summary>
+    public static async Task<NodeCosts> ReadAsync(Target target)
+    {
+        var nodes = await Task.WhenAll(target.Urls.Select(target.ReadMetricsAsync));
+        return new NodeCosts(
+            nodes.Sum(static lines => Sum(lines, Runtime + "process_cpu_time")),
+            nodes.Sum(static lines => Sum(lines, "timemachine_log_syncs_total")),
+            target.Own is { } own && OperatingSystem.IsLinux()
+                ? own.Nodes.Sum(static node => SwitchesOf(node.ProcessId))
+                : double.NaN,
+            nodes.Sum(static lines => Sum(lines, Runtime + "gc_heap_total_allocated")),
+            nodes.Max(static lines => Sum(lines, Runtime + "process_memory_working_set")));
+    }
+
+    /// <summary>Returns the costs since an earlier reading.</summary>
+    public NodeCosts Since(NodeCosts earlier) => new(
+        CpuSeconds - earlier.CpuSeconds,
+        Syncs - earlier.Syncs,
+        Switches - earlier.Switches,
+        AllocatedBytes - earlier.AllocatedBytes,
+        ResidentBytesMax);
+
+    private static double Sum(string[] lines, string prefix) => lines
+        .Where(line => line.StartsWith(prefix, StringComparison.Ordinal))
+        .Select(static line => double.Parse(line.Split(' ', '\t')[^1], CultureInfo.InvariantCulture))
+        .DefaultIfEmpty(double.NaN)
+        .Sum();
+
+    private static double SwitchesOf(int process) => Directory.GetDirectories($"/proc/{process}/task").Sum(thread =>
+    {
+        try
+        {
+            var lines = File.ReadAllLines(Path.Combine(thread, "status"));
+            return Sum(lines, "voluntary_ctxt_switches") + Sum(lines, "nonvoluntary_ctxt_switches");
+        }
+        catch (IOException)
+        {
+            // The thread has just ended.
+            return 0;
+        }
+    });
+}

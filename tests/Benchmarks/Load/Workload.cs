@@ -1,0 +1,43 @@
+using System.Globalization;
+
+namespace TimeMachine.Benchmarks.Load;
+
+/// <summary>A kind of load. docs/benchmarks.md describes each.</summary>
+/// <param name="Name">Its name on the command line.</param>
+/// <param name="RunAsync">Measures one round.</param>
+internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> RunAsync)
+{
+    public const string Idle = "idle";
+    public const string TriggersPrefix = "triggers-";
+
+    private static readonly Workload[] Named =
+    [
+        new(Idle, CreateWorkloads.IdleAsync),
+        new("create-one", CreateWorkloads.OneClientAsync),
+        new("create", CreateWorkloads.ManyClientsAsync),
+        new("create-open", CreateWorkloads.OpenAsync),
+        new("orleans", CreateWorkloads.OrleansAsync) { NeedsOwnCluster = true },
+        new("bulk", CreateWorkloads.BulkAsync),
+        new("overload", CreateWorkloads.OverloadAsync),
+        new("pending", CreateWorkloads.PendingAsync),
+        new("peak", TriggerWorkloads.PeakAsync),
+        new("herd", TriggerWorkloads.HerdAsync),
+        new("kill", TriggerWorkloads.KillAsync) { NeedsOwnCluster = true },
+    ];
+
+    public static IReadOnlyList<string> DefaultNames { get; } =
+    [
+        Idle, "create-one", "create", "create-open", "orleans", "triggers-1000", "triggers-5000", "triggers-10000",
+        "bulk",
+    ];
+
+    /// <summary>Whether it needs more of the nodes than their REST addresses.</summary>
+    public bool NeedsOwnCluster { get; init; }
+
+    /// <summary>Returns the workload with a name; null if there is none.</summary>
+    public static Workload? Find(string name) => name.StartsWith(TriggersPrefix, StringComparison.Ordinal)
+        && int.TryParse(name[TriggersPrefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var rate)
+        && rate is >= 1 and <= 1_000_000
+            ? new Workload(name, (target, result) => TriggerWorkloads.SteadyAsync(target, result, rate))
+            : Array.Find(Named, workload => workload.Name == name);
+}
