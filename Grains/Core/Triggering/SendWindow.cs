@@ -107,7 +107,7 @@ internal sealed class SendWindow(TriggerOptions options)
 
     /// <summary>The recipient accepted a job.</summary>
     /// <param name="probe">The hold that it probed: what was sent before a hold says nothing about its end.</param>
-    /// <param name="openCount">The open attempts, this one included.</param>
+    /// <param name="openCount">The open attempts, including this one and those that are about to begin.</param>
     /// <param name="now">The present.</param>
     public void OnAccepted(int probe, int openCount, MonoMs now)
     {

@@ -145,7 +145,10 @@ public sealed partial class TriggerEngine
         if (result.Verdict is AttemptVerdict.Done)
         {
             window.NoteDuration(result.DurationMs, claim.Route!.TimeoutMs, _now);
-            window.OnAccepted(claim.Probe, queue.ClaimCount, _now);
+
+            // Responses often arrive together, before waiting jobs have filled the room that the first one adds.
+            var waitingCount = Math.Min(queue.Jobs.Count, queue.ClaimCount - 1);
+            window.OnAccepted(claim.Probe, queue.ClaimCount + waitingCount, _now);
             window.NoteAccepted(claim.SentAt);
         }
         else

@@ -153,6 +153,22 @@ public sealed class AdmissionTests
     }
 
     [Fact]
+    public void The_window_doubles_in_each_round_even_if_all_responses_arrive_together()
+    {
+        var rig = TriggerEngineTests.ARig(new TriggerOptions());
+        rig.Recipient = _ => (500 - (rig.Now % 500), AttemptResult.Done(200, 500));
+        for (var i = 0; i < 1_000; i++)
+        {
+            rig.Create("j" + i, 2_000);
+        }
+
+        rig.RunTo(4_900);
+
+        var rounds = rig.Arrivals.CountBy(static job => job.At / 500).Select(static round => round.Value);
+        Assert.Equal([10, 20, 40, 80, 160, 256], rounds);
+    }
+
+    [Fact]
     public void However_many_jobs_are_due_in_one_millisecond_a_turn_takes_up_a_bounded_number()
     {
         var options = new TriggerOptions { TurnJobsMax = 500 };
