@@ -99,6 +99,12 @@ public sealed partial class SimNode
             + $"damage {recovered.DamageCount}, slot {recovered.TailSlot} at {recovered.TailOffset}");
         _run.World.Count(NodeCounters.TornTails, recovered.IsTailCut ? 1 : 0);
         _run.World.Count(NodeCounters.Recoveries, recovered.Groups.Count > 0 ? 1 : 0);
+        if (recovered.IsFramingLost)
+        {
+            // The harm is rare: a group must have all of its records in the gap, and get its old id again.
+            _run.World.Violate("log-with-gap", $"node {Id} continues a log that lost records of unknown groups");
+        }
+
         if (recovered.NewestEpoch < _disk!.Identity.LogEpoch)
         {
             // Without its log, the node knows no dead replicas. It knows them again if the log is restored.
