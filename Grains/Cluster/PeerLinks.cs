@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using TimeMachine.Core.Engine;
@@ -33,13 +34,23 @@ internal sealed partial class PeerLinks(
     private volatile Peer[] _all = [];
     private LinkListener? _listener;
 
-    /// <summary>The number of active other nodes to which no link is open. Thread-safe.</summary>
-    public int UnlinkedCount => _all.Count(static peer => peer is { Silo: not null, Link: null });
+    /// <summary>The number of nodes to which this one tries in vain to open a link. Thread-safe.</summary>
+    public int UnlinkedCount => _all.Count(static peer => peer is { Dialer: not null, Link: null });
 
     /// <summary>Opens the port for the links of other nodes.</summary>
-    /// <exception cref="System.Net.Sockets.SocketException">The port is in use.</exception>
-    public void Listen(IPAddress address) =>
-        _listener = options is null ? null : new LinkListener(address, options, time, log);
+    /// <exception cref="IOException">The port is in use, or not allowed.</exception>
+    public void Listen(IPAddress address)
+    {
+        try
+        {
+            _listener = options is null ? null : new LinkListener(address, options, time, log);
+        }
+        catch (SocketException error)
+        {
+            throw new IOException(
+                $"Port {options!.Port} (TimeMachine:Listen:LinkPort) cannot be used: {error.Message}.", error);
+        }
+    }
 
     /// <summary>Learns the names of the nodes.</summary>
     public void Learn(ClusterPlan plan)

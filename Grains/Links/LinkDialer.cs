@@ -71,7 +71,8 @@ internal sealed partial class LinkDialer(string node, PeerLinkOptions options, T
             using var link = OutboundLink.Open(address, offer, options, time);
             using var closing = ending.Register(() => link.Close("One of the two nodes has stopped."));
             var openedAt = time.GetTimestamp();
-            LogOpened(node);
+            var level = _failureCount >= QuietFailuresMax ? LogLevel.Information : LogLevel.Debug;
+            LogOpened(level, node);
             _link = link;
             link.Run(time);
             _failureCount = time.GetElapsedTime(openedAt) > PauseMax ? 0 : _failureCount;
@@ -93,13 +94,13 @@ internal sealed partial class LinkDialer(string node, PeerLinkOptions options, T
         LogFailed(level, offer.Port, node, reason);
     }
 
-    [LoggerMessage(LogLevel.Debug, "The peer link to {Node} is open.")]
-    private partial void LogOpened(string node);
+    [LoggerMessage("The peer link to {Node} is open.")]
+    private partial void LogOpened(LogLevel level, string node);
 
     [LoggerMessage(LogLevel.Debug, "There is no peer link to {Node}: {Reason}")]
     private partial void LogNoLink(string node, string? reason);
 
     [LoggerMessage("The peer link to port {Port} of {Node} has failed ({Reason}). Messages use the silo port, which "
-        + "needs more CPU. Set TimeMachine:Listen:LinkPort, and allow that port between the nodes.")]
+        + "needs more CPU. If a firewall blocks the port, set TimeMachine:Listen:LinkPort and allow it.")]
     private partial void LogFailed(LogLevel level, int port, string node, string? reason);
 }
