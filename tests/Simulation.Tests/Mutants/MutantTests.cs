@@ -109,7 +109,7 @@ public sealed class MutantTests
     }
 
     [Fact]
-    public void A_mutant_that_another_rule_sees_first_is_not_caught()
+    public void A_mutant_that_only_another_rule_sees_is_not_caught()
     {
         var mutant = new Mutant("draws-beyond", "SplitMix64.cs", "(ulong)bound) >> 64);", "(ulong)bound) >> 64) + 1;")
         {
@@ -118,7 +118,7 @@ public sealed class MutantTests
 
         var result = ARunner().Run(mutant, 1, 2);
 
-        Assert.Equal(MutantVerdict.SeenByAnotherRule, result.Verdict);
+        Assert.Equal((MutantVerdict.SeenByAnotherRule, 2), (result.Verdict, result.SeedsRun));
         Assert.Contains("exception, NOT wheel-missed", MutantReport.Line(result), StringComparison.Ordinal);
     }
 

@@ -69,6 +69,7 @@ public sealed class MutantRunner(CoreSources sources, Type setupsType, Action<st
 
         var began = Stopwatch.GetTimestamp();
         var run = FreshRun(image);
+        MutantResult? seen = null;
         for (var begun = 0; begun < seedCount;)
         {
             var progress = new long[1];
@@ -87,12 +88,18 @@ public sealed class MutantRunner(CoreSources sources, Type setupsType, Action<st
                 var isRule = mutant.Rule.Length == 0 || mutant.Rule == checker;
                 var verdict = isRule ? MutantVerdict.Caught : MutantVerdict.SeenByAnotherRule;
                 var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-                return new MutantResult(mutant, verdict, begun, seed, checker, text, seconds);
+                seen = new MutantResult(mutant, verdict, begun, seed, checker, text, seconds);
+
+                // A run ends at its first violation. In a later seed, the required rule may be the first.
+                if (isRule || !hasEnded)
+                {
+                    break;
+                }
             }
         }
 
         var total = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        return new MutantResult(mutant, MutantVerdict.Missed, seedCount, 0, "", "", total);
+        return seen ?? new MutantResult(mutant, MutantVerdict.Missed, seedCount, 0, "", "", total);
     }
 
     /// <summary>Runs seeds in a fresh copy of the simulator over the given assembly.</summary>

@@ -9,7 +9,7 @@ public enum MutantVerdict
     /// <summary>No seed saw it: the simulator is too weak.</summary>
     Missed,
 
-    /// <summary>A seed saw it by another rule than the one that has to.</summary>
+    /// <summary>Seeds saw it, but never by the rule that has to.</summary>
     SeenByAnotherRule,
 
     /// <summary>Its patch does not apply exactly once, or does not compile.</summary>
