@@ -22,5 +22,8 @@ public sealed class NodeClock(TimeProvider time) : INodeClock
         return (MonoOf(elapsed), new UnixMs(wall.AddTicks(-intoMs).ToUnixTimeMilliseconds()));
     }
 
+    /// <summary>Returns the time until a millisecond begins; negative if it has begun.</summary>
+    public TimeSpan Until(MonoMs at) => TimeSpan.FromMilliseconds(at.Value - 1) - time.GetElapsedTime(_begun);
+
     private static MonoMs MonoOf(TimeSpan elapsed) => new(1 + (elapsed.Ticks / TimeSpan.TicksPerMillisecond));
 }

@@ -25,15 +25,13 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private readonly INodeOutlets _outlets;
     private readonly ConcurrentQueue<Action<NodeLoop>> _inputs = new();
     private readonly ConcurrentQueue<Action<NodeLoop>> _logInputs = new();
-
-    // Never disposed: another thread may still post while the node closes.
-    private readonly AutoResetEvent _news = new(initialState: false);
+    private readonly WakeSignal _news = new();
+    private readonly NodeClock _clock;
     private readonly NodeDisk _disk;
     private readonly BackgroundThreads _checkpoints;
     private readonly BackgroundThreads _images;
     private readonly BackgroundThreads _notes;
     private readonly NodeLoop _loop;
-    private int _isWaiting;
     private long _syncCount;
 
     /// <summary>Recovers the node from its disks.</summary>
@@ -50,14 +48,14 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(files);
         ArgumentNullException.ThrowIfNull(time);
-        _outlets = outlets;
+        (_outlets, _clock) = (outlets, new NodeClock(time));
         _disk = new NodeDisk(options, files, this);
         _checkpoints = new BackgroundThreads("checkpoints", options.Node.Checkpoints.AtOnceMax, OnFailed);
         _images = new BackgroundThreads("images", count: 1, OnFailed);
         _notes = new BackgroundThreads("notes", count: 1, OnFailed);
         var ports = new LoopPorts
         {
-            Clock = new NodeClock(time),
+            Clock = _clock,
             Disk = _disk,
             Rows = _disk.Rows,
             Background = this,
@@ -133,10 +131,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private void Post(ConcurrentQueue<Action<NodeLoop>> inputs, Action<NodeLoop> input)
     {
         inputs.Enqueue(input);
-        if (Interlocked.Exchange(ref _isWaiting, 0) != 0)
-        {
-            _news.Set();
-        }
+        _news.Set();
     }
 
     /// <summary>Queues a client's request. Thread-safe. The answer goes to <see cref="INodeOutlets.Answer"/>.</summary>
@@ -274,18 +269,11 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     /// <param name="waitMsMax">The maximum wait, in ms.</param>
     public void Wait(int waitMsMax)
     {
-        if (HasInputs || _loop.HasWork)
+        _news.Reset();
+        if (!HasInputs && !_loop.HasWork)
         {
-            return;
+            var now = Now;
+            _news.Wait(_clock.Until(now + Math.Clamp(_loop.NextDeadline - now, 0, waitMsMax)));
         }
-
-        Volatile.Write(ref _isWaiting, 1);
-        Interlocked.MemoryBarrier();
-        if (!HasInputs)
-        {
-            _news.WaitOne((int)Math.Clamp(_loop.NextDeadline - Now, 0, waitMsMax));
-        }
-
-        Volatile.Write(ref _isWaiting, 0);
     }
 }
