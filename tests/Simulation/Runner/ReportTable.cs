@@ -1,17 +1,32 @@
 using System.Globalization;
+using TimeMachine.Simulation.Disk;
+using TimeMachine.Simulation.Faults;
 using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Runner;
 
 /// <summary>The report of many runs, and whether it is good enough.</summary>
-public sealed class ReportTable(RunTotals totals, double wallSeconds)
+/// <param name="totals">The figures of the runs.</param>
+/// <param name="wallSeconds">How long they took.</param>
+/// <param name="hasFiles">Whether the runs used the product's own files.</param>
+public sealed class ReportTable(RunTotals totals, double wallSeconds, bool hasFiles = false)
 {
     /// <summary>From so many seeds on, a fault kind or interesting state that never came is a failure.</summary>
     public const int SeedsForReach = 1_000;
 
-    /// <summary>The faults and interesting states that never came.</summary>
+    /// <summary>The simulator injects these faults only into disks without files.</summary>
+    private static readonly Counter[] NotWithFiles =
+    [
+        DiskCounters.BadSector, FaultCounters.Of(FaultKind.BadSector), FaultCounters.Of(FaultKind.RowsAway),
+        FaultCounters.Of(FaultKind.RowsOlder),
+    ];
+
+    /// <summary>The faults and interesting states that could have come, but never did.</summary>
     public IReadOnlyList<Counter> NeverReached { get; } =
-        [.. CounterCatalog.All.Where(counter => counter.Kind != CounterKind.Total && totals.Counters[counter] == 0)];
+    [
+        .. CounterCatalog.All.Except(hasFiles ? NotWithFiles : [])
+            .Where(counter => counter.Kind != CounterKind.Total && totals.Counters[counter] == 0),
+    ];
 
     /// <summary>Whether nothing was violated, and a large run reached everything.</summary>
     public bool IsGood =>
@@ -40,7 +55,8 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds)
         {
             var isMissing = counter.Kind != CounterKind.Total && totals.Counters[counter] == 0;
             var row = Row($"{Title(counter.Kind)}{counter.Name}", totals.Counters[counter]);
-            yield return row + (isMissing ? "  <-- never" : "");
+            yield return row
+                + (NeverReached.Contains(counter) ? "  <-- never" : isMissing ? "  (not with files)" : "");
         }
 
         yield return Row("violations", totals.Violations.Count);

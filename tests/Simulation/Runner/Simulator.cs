@@ -34,7 +34,7 @@ public static class Simulator
         var runner = new SeedRunner(() => Setups.For(options), options.ThreadCount, print);
         var seedCount = options.SeedCount ?? (options.Minutes is null ? 100 : long.MaxValue / 2);
         var totals = runner.Run(options.FirstSeed, seedCount, (options.Minutes * 60) ?? double.MaxValue);
-        var report = new ReportTable(totals, watch.Elapsed.TotalSeconds);
+        var report = new ReportTable(totals, watch.Elapsed.TotalSeconds, options.HasFiles);
         foreach (var line in report.Lines())
         {
             print(line);
