@@ -84,6 +84,7 @@ internal static class CreateWorkloads
         var load = await Loops.OpenAsync(clients, target.Length, 2 * peak, CreateAsync);
         result.Add("jobs/s", load.PerSecond);
         result.AddRatio(load.PerSecond, "peak", peak);
+        result.AddTimes(load.Served);
         result.Add("refused with 429", load.RefusedCount);
         result.Add("not sent", load.UnsentCount);
         result.ExpectNone(load.FailedCount, "requests failed");

@@ -12,19 +12,18 @@ internal static class LoadBenchmark
     {
         try
         {
-            var report = new LoadReport(await RunFacts.ReadAsync(), options, await MeasureAsync(options, output));
-            report.Save();
+            var report = await MeasureAsync(options, output);
             await output.WriteLineAsync($"\n{report.ToTable()}\nTable, JSON and plots: {options.OutputDirectory}.");
             return report.Workloads.Any(static result => result.Problems.Count > 0) ? 1 : 0;
         }
-        catch (HttpRequestException error)
+        catch (Exception error) when (error is HttpRequestException or TimeoutException)
         {
             await output.WriteLineAsync($"The benchmark cannot continue: {error.Message}");
             return 1;
         }
     }
 
-    public static async Task<IReadOnlyList<WorkloadResult>> MeasureAsync(LoadOptions options, TextWriter progress)
+    private static async Task<LoadReport> MeasureAsync(LoadOptions options, TextWriter progress)
     {
         var runs = new List<(Workload Workload, WorkloadResult Result)>();
         foreach (var name in options.Workloads.Count > 0 ? options.Workloads : Workload.DefaultNames)
@@ -39,14 +38,16 @@ internal static class LoadBenchmark
             runs.Add((workload, new WorkloadResult(name)));
         }
 
+        var report = new LoadReport(await RunFacts.ReadAsync(), options, runs.ConvertAll(static run => run.Result));
         for (var round = 1; round <= options.Rounds; round++)
         {
             await progress.WriteLineAsync($"round {round} of {options.Rounds}");
             using var target = await Target.StartAsync(options);
             await RunRoundAsync(target, runs, progress);
+            (report with { Options = options with { Rounds = round } }).Save();
         }
 
-        return runs.ConvertAll(static run => run.Result);
+        return report;
     }
 
     private static async Task RunRoundAsync(

@@ -17,11 +17,12 @@ internal sealed record LoadReport(RunFacts Run, LoadOptions Options, IReadOnlyLi
     {
         var cluster = Options.Cluster.Count > 0
             ? string.Join(", ", Options.Cluster)
-            : "three nodes with default settings on the same machine";
+            : $"three nodes of {Options.Silo ?? "the same build"} on the same machine";
         string[] lines =
         [
-            $"Commit {Run.Commit}, {Run.Date:O}. Machine: {Run.Machine}.",
+            $"Benchmark of commit {Run.Commit}, {Run.Date:O}. Machine: {Run.Machine}.",
             $"Cluster: {cluster}. Rounds: {Options.Rounds}. Seconds per measurement: {Options.Seconds}.",
+            .. Run.Variables.Select(static name => $"The variable {name} was set."),
             "",
             Row("Workload", "Figure", "Median", "Lowest", "Highest"),
             Row("---", "---", "---:", "---:", "---:"),

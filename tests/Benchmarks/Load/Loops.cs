@@ -6,6 +6,9 @@ namespace TimeMachine.Benchmarks.Load;
 /// <summary>Generates load. A request is a function of a client that returns an HTTP status.</summary>
 internal static class Loops
 {
+    /// <summary>If a response takes longer, the benchmark ends with a <see cref="TimeoutException"/>.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
     /// <summary>An open loop that is behind its schedule gets this much extra time.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
@@ -22,7 +25,7 @@ internal static class Loops
                 result.Record(await request(client), watch.Elapsed - begun);
             }
             while (watch.Elapsed < length);
-        })));
+        }))).WaitAsync(length + Patience);
         result.Elapsed = watch.Elapsed;
         return result;
     }
@@ -49,7 +52,7 @@ internal static class Loops
         }).ToList();
         var scheduledCount = await schedule;
         senders.ForEach(_ => due.Writer.TryWrite(length));
-        await Task.WhenAll(senders);
+        await Task.WhenAll(senders).WaitAsync(Patience);
         result.Elapsed = watch.Elapsed;
         result.UnsentCount = scheduledCount - result.Served.Count - result.RefusedCount - result.FailedCount;
         return result;

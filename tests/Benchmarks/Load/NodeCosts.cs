@@ -5,13 +5,16 @@ namespace TimeMachine.Benchmarks.Load;
 /// <summary>The resources that all nodes have used together. NaN stands for a value that is not available.</summary>
 /// <param name="CpuSeconds">User and system time.</param>
 /// <param name="Syncs">Syncs of the nodes' logs.</param>
-/// <param name="Switches">Context switches of the present threads; only for the own cluster, on Linux.</param>
+/// <param name="Threads">The context switches of each present thread; only for the own cluster, on Linux.</param>
 /// <param name="AllocatedBytes">Bytes allocated on the managed heap.</param>
 /// <param name="ResidentBytesMax">The present resident memory of the largest node.</param>
 internal sealed record NodeCosts(
-    double CpuSeconds, double Syncs, double Switches, double AllocatedBytes, double ResidentBytesMax)
+    double CpuSeconds, double Syncs, Dictionary<string, double> Threads, double AllocatedBytes, double ResidentBytesMax)
 {
     private const string Runtime = "system_runtime_dotnet_";
+
+    /// <summary>The context switches of all threads, without those that have ended.</summary>
+    public double Switches => Threads.Count > 0 ? Threads.Values.Sum() : double.NaN;
 
     /// <summary>Reads the costs since the nodes started.</summary>
     public static async Task<NodeCosts> ReadAsync(Target target)
@@ -21,8 +24,9 @@ internal sealed record NodeCosts(
             nodes.Sum(static lines => Sum(lines, Runtime + "process_cpu_time")),
             nodes.Sum(static lines => Sum(lines, "timemachine_log_syncs_total")),
             target.Own is { } own && OperatingSystem.IsLinux()
-                ? own.Nodes.Sum(static node => SwitchesOf(node.ProcessId))
-                : double.NaN,
+                ? own.Nodes.SelectMany(static node => Directory.GetDirectories($"/proc/{node.ProcessId}/task"))
+                    .ToDictionary(static thread => thread, SwitchesOf)
+                : [],
             nodes.Sum(static lines => Sum(lines, Runtime + "gc_heap_total_allocated")),
             nodes.Max(static lines => Sum(lines, Runtime + "process_memory_working_set")));
     }
@@ -31,7 +35,9 @@ internal sealed record NodeCosts(
     public NodeCosts Since(NodeCosts earlier) => new(
         CpuSeconds - earlier.CpuSeconds,
         Syncs - earlier.Syncs,
-        Switches - earlier.Switches,
+        Threads.ToDictionary(
+            static thread => thread.Key,
+            thread => Math.Max(0, thread.Value - earlier.Threads.GetValueOrDefault(thread.Key))),
         AllocatedBytes - earlier.AllocatedBytes,
         ResidentBytesMax);
 
@@ -41,7 +47,7 @@ internal sealed record NodeCosts(
         .DefaultIfEmpty(double.NaN)
         .Sum();
 
-    private static double SwitchesOf(int process) => Directory.GetDirectories($"/proc/{process}/task").Sum(thread =>
+    private static double SwitchesOf(string thread)
     {
         try
         {
@@ -53,5 +59,5 @@ internal sealed record NodeCosts(
             // The thread has just ended.
             return 0;
         }
-    });
+    }
 }

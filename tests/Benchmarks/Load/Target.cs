@@ -88,8 +88,9 @@ internal sealed class Target : IDisposable
 
     private static async Task RepeatAsync(RestClient client, string target, string body, Func<bool> isDone)
     {
-        for (var tries = 1; await client.SendAsync(target, body) is var status; tries++)
+        for (var tries = 1; ; tries++)
         {
+            var status = await client.SendAsync(target, body).AsTask().WaitAsync(Loops.Patience);
             if (status is 200 or 201 && isDone())
             {
                 return;

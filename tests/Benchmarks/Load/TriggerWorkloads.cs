@@ -20,7 +20,7 @@ internal static class TriggerWorkloads
         var (lateness, costs) = await TriggerAsync(target, result, perSecond, count);
         result.AddTimes(lateness);
         result.AddCosts(costs, count);
-        result.AddRatio(perSecond, "syncs", syncs);
+        result.Add("syncs/s", syncs);
     }
 
     /// <summary>Finds the highest rate with a p99 lateness of at most 100 ms, by bisection.</summary>
@@ -36,6 +36,7 @@ internal static class TriggerWorkloads
         }
 
         result.Add("jobs/s", held);
+        result.Add(missed < (int)(posts / 2) ? "too late at, jobs/s" : "not tried from, jobs/s", missed);
         result.AddRatio(held, "bare POSTs", posts);
     }
 
