@@ -75,6 +75,7 @@ try_build() {
         rm -f "$log"
         fail "$name does not build"
     fi
+    echo "built $name"
     rm -f "$log"
 }
 
