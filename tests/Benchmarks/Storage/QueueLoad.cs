@@ -14,6 +14,9 @@ internal sealed class QueueLoad(JobTree tree, JobSource source, UnixMs start, lo
     /// <summary>The bytes of all commands so far.</summary>
     public long RawBytes { get; private set; }
 
+    /// <summary>The due time of the last job that was triggered.</summary>
+    public UnixMs Now => _watermark.Due;
+
     /// <summary>One round: finds what is due, claims, completes, and creates as many.</summary>
     /// <param name="scans">Takes the time of the scan in ms.</param>
     /// <returns>Jobs triggered.</returns>
@@ -21,7 +24,12 @@ internal sealed class QueueLoad(JobTree tree, JobSource source, UnixMs start, lo
     {
         _due.Clear();
         var begun = Stopwatch.GetTimestamp();
-        tree.Machine.ScanDue(_watermark, start + (1_000 * spanMs), step, _due, out _);
+        var end = start + (1_000 * spanMs);
+        for (var from = _watermark; _due.Count < step && from.Due < end;)
+        {
+            from = tree.Machine.ScanDue(from, end, step - _due.Count, _due, out _);
+        }
+
         scans.Add(Stopwatch.GetElapsedTime(begun).TotalMilliseconds);
         var now = _due[^1].Due;
         _watermark = new DuePosition(now, default);

@@ -16,6 +16,7 @@ internal static class StorageBenchmark
                 "creates" => CreateBenchmark.Run(options),
                 "queue" => QueueBenchmark.Run(options),
                 "pending" => PendingBenchmark.Run(options),
+                "upkeep" => UpkeepBenchmark.Run(options),
                 _ => ImageBenchmark.Run(options),
             };
         }

@@ -11,6 +11,7 @@ public sealed class ShortFormTests
     [InlineData("creates", "settled/s")]
     [InlineData("queue", "triggers/s")]
     [InlineData("pending", "opened in")]
+    [InlineData("upkeep", "finished jobs")]
     [InlineData("image", "while an image goes out")]
     public async Task Each_table_is_printed(string part, string column)
     {
