@@ -62,7 +62,8 @@ internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes
                 return direct;
             }
 
-            _bufferAt = _position;
+            // If the read fails, the buffer's old content must not count as that of the new position.
+            (_bufferAt, _buffered) = (_position, 0);
             _buffered = file.Read(_position, _buffer);
         }
 
