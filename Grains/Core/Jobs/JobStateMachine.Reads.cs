@@ -154,7 +154,7 @@ public sealed partial class JobStateMachine
         rowCount = rows.Count;
         foreach (var stored in rows)
         {
-            AddWaiting(RowKeys.ReadPosition(stored.Key.Span, 1).Key, stored.Value, into);
+            AddWaiting(stored, 1, into);
         }
 
         return rows.Count < rowsMax ? new DuePosition(toExclusive, default) : Behind(rows[^1], 1);
@@ -172,18 +172,24 @@ public sealed partial class JobStateMachine
         rowCount = rows.Count;
         foreach (var stored in rows)
         {
-            AddWaiting(RowKeys.ReadPosition(stored.Key.Span, prefix.Length).Key, stored.Value, into);
+            AddWaiting(stored, prefix.Length, into);
         }
 
         return rows.Count < rowsMax ? null : Behind(rows[^1], prefix.Length);
     }
 
     /// <summary>A row in due order is a job that waits, unless it is claimed.</summary>
-    private void AddWaiting(JobKey key, ReadOnlyMemory<byte> value, List<DueJob> into)
+    private void AddWaiting(in StoredRow stored, int prefixBytes, List<DueJob> into)
     {
+        if (stored.IsDeleted)
+        {
+            return;
+        }
+
+        var key = RowKeys.ReadPosition(stored.Key.Span, prefixBytes).Key;
         if (!_claims.ContainsKey(key))
         {
-            var row = Decoded(value);
+            var row = Decoded(stored.Value);
             into.Add(new DueJob(key, row.Version, row.Due, row.Route, row.Mode, row.ExpiresAt, row.AttemptCount));
         }
     }

@@ -109,7 +109,7 @@ public sealed partial class JobStateMachine
         {
             rows.Clear();
             _store.Scan(from, [(byte)(space + 1)], Step, rows);
-            foreach (var stored in rows)
+            foreach (var stored in rows.FindAll(static row => !row.IsDeleted))
             {
                 yield return stored;
             }

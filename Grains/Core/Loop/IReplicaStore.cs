@@ -12,9 +12,9 @@ public interface IReplicaStore : IDisposable
     /// <summary>Begins a checkpoint of the current rows, or continues one that a full disk interrupted.</summary>
     /// <param name="index">The applied index of the rows.</param>
     /// <param name="filter">Which rows are dropped.</param>
-    /// <param name="rowsKept">How many jobs the state machine counts.</param>
+    /// <param name="jobBytes">The size of the jobs that remain; 0 for the system group.</param>
     /// <exception cref="DiskFullException">There is no room; no checkpoint begins.</exception>
-    public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long rowsKept);
+    public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes);
 
     /// <summary>Makes the checkpoint durable.</summary>
     /// <exception cref="DiskFullException">There is no room; the checkpoint stays under way.</exception>

@@ -183,7 +183,7 @@ public sealed partial class NodeLoop
             var store = image.Install!.Finish();
             _background.Post(() => EndInstall(image, store));
         }
-        catch (DiskFullException)
+        catch (Exception error) when (error is DiskFullException or RowsDamagedException)
         {
             _background.Post(() => EndInstall(image, store: null));
         }

@@ -1,7 +1,11 @@
 namespace TimeMachine.Core.Replication;
 
 /// <summary>A row as read by a scan.</summary>
-public readonly record struct StoredRow(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value);
+public readonly record struct StoredRow(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)
+{
+    /// <summary>Whether this is the tombstone of a deleted row. It has no value.</summary>
+    public bool IsDeleted { get; init; }
+}
 
 /// <summary>The rows of one replica: bytes in ordinal key order. Reads see every earlier write.</summary>
 public interface IRowStore
@@ -19,7 +23,8 @@ public interface IRowStore
     /// <summary>Removes a row if it is there.</summary>
     public void Delete(ReadOnlySpan<byte> key);
 
-    /// <summary>Appends rows from a key on to a list, in key order.</summary>
+    /// <summary>Appends rows from a key on to a list, in key order. Tombstones may be among them: skipping them
+    /// could take any time.</summary>
     /// <param name="from">The first key.</param>
     /// <param name="toExclusive">The key to stop before.</param>
     /// <param name="rowsMax">The most rows to read.</param>

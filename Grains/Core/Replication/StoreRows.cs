@@ -2,7 +2,7 @@ namespace TimeMachine.Core.Replication;
 
 /// <summary>All rows of a store that nobody writes to meanwhile.</summary>
 /// <param name="store">The store.</param>
-public sealed class StoreRows(IRowStore store) : IRowSource
+public sealed class StoreRows(MemoryRowStore store) : IRowSource
 {
     private const int Step = 256;
 

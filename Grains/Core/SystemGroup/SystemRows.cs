@@ -55,6 +55,7 @@ internal sealed class SystemRows(IRowStore store)
         }
         while (rows.Count - before == ScanRowsMax);
 
+        rows.RemoveAll(static row => row.IsDeleted);
         foreach (var row in rows)
         {
             Hash = unchecked(Hash + HashOf(row.Key.Span, row.Value.Span));

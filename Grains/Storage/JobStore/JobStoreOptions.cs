@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>Settings of the job stores of a node.</summary>
-public sealed class JobStoreOptions : IValidatableObject
+public sealed class JobStoreOptions
 {
     /// <summary>The section of the configuration.</summary>
     public const string Section = "TimeMachine:JobStore";
@@ -11,26 +11,26 @@ public sealed class JobStoreOptions : IValidatableObject
     /// <summary>The size of a block before compression, in KiB: 4 to 4,096. Reading one row decompresses a whole block:
     /// small blocks are faster to read, large blocks compress better.</summary>
     [Range(4, 4_096)]
-    public int BlockKib { get; set; } = 64;
+    public int BlockKib { get; set; } = 16;
 
-    /// <summary>The minimum number of rows in a part of a segment: 1,000 to 10,000,000. A merge does not rewrite parts
-    /// without changes.</summary>
-    [Range(1_000, 10_000_000)]
-    public int PartRowsMin { get; set; } = 100_000;
-
-    /// <summary>The maximum number of rows in a part of a segment: 1,000 to 10,000,000, at least
-    /// <see cref="PartRowsMin"/>.</summary>
-    [Range(1_000, 10_000_000)]
-    public int PartRowsMax { get; set; } = 200_000;
+    /// <summary>Each checkpoint rewrites a replica's newest segment until it has this size before compression, in KiB:
+    /// 1 to 65,536.</summary>
+    [Range(1, 65_536)]
+    public int SegmentKibMin { get; set; } = 512;
 
     /// <summary>The step of the sparse index: one key in this many rows is kept in memory, 16 to 65,536.</summary>
     [Range(16, 65_536)]
-    public int SparseStep { get; set; } = 1_024;
+    public int SparseStep { get; set; } = 512;
 
-    /// <summary>The Bloom filter's bits per job id: 8 to 32. At 12 bits, one new id in two hundred causes a needless
+    /// <summary>The Bloom filter's bits per key: 8 to 32. At 12 bits, one new id in two hundred causes a needless
     /// read.</summary>
     [Range(8, 32)]
-    public int FilterBitsPerId { get; set; } = 12;
+    public int FilterBitsPerKey { get; set; } = 12;
+
+    /// <summary>The maximum size of a segment's Bloom filter, in KiB: 1 to 262,144. In a larger segment each key gets
+    /// fewer bits, so more creates read the disk.</summary>
+    [Range(1, 262_144)]
+    public int FilterKibMax { get; set; } = 4_096;
 
     /// <summary>How often a failed merge is retried before the replica counts as damaged: 0 to 10. Failures because of
     /// a full disk do not count; they are retried until there is room.</summary>
@@ -45,15 +45,4 @@ public sealed class JobStoreOptions : IValidatableObject
     /// in MiB: 1 to 1,024.</summary>
     [Range(1, 1_024)]
     public int SnapshotMib { get; set; } = 32;
-
-    /// <inheritdoc/>
-    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
-    {
-        if (PartRowsMax < PartRowsMin)
-        {
-            yield return new ValidationResult(
-                $"{nameof(PartRowsMax)} ({PartRowsMax}) must be at least {nameof(PartRowsMin)} ({PartRowsMin}).",
-                [nameof(PartRowsMax)]);
-        }
-    }
 }

@@ -65,16 +65,15 @@ public sealed class ReplicaInstall : IReplicaInstall
     /// <exception cref="StorageFullException">The disk has no room.</exception>
     public ReplicaStore? Finish()
     {
-        if (!_reader.IsWhole || !AppliedPoint.TryRead(_rows, out var point))
+        if (!_reader.IsWhole || !AppliedPoint.TryRead(_rows, out _))
         {
             return null;
         }
 
         Merge();
-        _paths.WriteFilter(_rows.Ids.Encode(point.Index));
         _paths.MakeCurrent();
         _isFinished = true;
-        return new ReplicaStore(_paths, _rows);
+        return new ReplicaStore(_rows);
     }
 
     /// <inheritdoc/>
@@ -108,8 +107,7 @@ public sealed class ReplicaInstall : IReplicaInstall
 
     private void Merge()
     {
-        _rows.MoveForward(default, _rows.Ids.Count);
+        _rows.Freeze();
         _rows.Merge();
-        _rows.EndMerge();
     }
 }

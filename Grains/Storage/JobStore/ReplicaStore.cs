@@ -1,6 +1,5 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
-using TimeMachine.Core.Node;
 using TimeMachine.Core.Replication;
 using TimeMachine.Storage.Files;
 
@@ -12,14 +11,10 @@ namespace TimeMachine.Storage.JobStore;
 /// </summary>
 public sealed class ReplicaStore : IReplicaStore
 {
-    private readonly StorePaths _paths;
-    private byte[]? _filterBytes;
+    private PurgeFilter _floors;
+    private long _jobBytes;
 
-    internal ReplicaStore(StorePaths paths, RowTree rows)
-    {
-        _paths = paths;
-        Rows = rows;
-    }
+    internal ReplicaStore(RowTree rows) => Rows = rows;
 
     /// <summary>The rows.</summary>
     public RowTree Rows { get; }
@@ -39,9 +34,7 @@ public sealed class ReplicaStore : IReplicaStore
     {
         var paths = StorePaths.Open(files, directory);
         paths.DeleteOthers();
-        var store = new ReplicaStore(paths, RowTree.Open(files, paths.Rows, options));
-        store.LoadIds();
-        return store;
+        return new ReplicaStore(RowTree.Open(files, paths.Rows, options));
     }
 
     /// <summary>Deletes a replica's rows permanently.</summary>
@@ -55,18 +48,16 @@ public sealed class ReplicaStore : IReplicaStore
     /// unfinished because the disk was full, continues that one instead.</summary>
     /// <param name="index">The applied index of the present rows.</param>
     /// <param name="filter">The floors: the merge drops rows below them.</param>
-    /// <param name="rowsKept">The number of jobs in the state machine.</param>
-    /// <exception cref="StorageFullException">The disk has no room; no checkpoint was begun.</exception>
-    public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long rowsKept)
+    /// <param name="jobBytes">The size of the jobs above the floors.</param>
+    public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes)
     {
         if (CheckpointIndex is not null)
         {
             return;
         }
 
-        Rows.MoveForward(filter, rowsKept);
-        CheckpointIndex = index;
-        _filterBytes = Rows.Ids.Encode(index);
+        Rows.Freeze();
+        (CheckpointIndex, _floors, _jobBytes) = (index, filter, jobBytes);
     }
 
     /// <summary>Makes the checkpoint durable. Runs on a checkpoint thread.</summary>
@@ -74,9 +65,8 @@ public sealed class ReplicaStore : IReplicaStore
     /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
     public void RunCheckpoint()
     {
-        Invariant.Require(_filterBytes is not null);
-        _paths.WriteFilter(_filterBytes);
-        Rows.Merge();
+        Invariant.Require(CheckpointIndex is not null);
+        Rows.Merge(_floors, _jobBytes);
     }
 
     /// <summary>Ends a checkpoint that has become durable. The log may now drop the entries up to its index.</summary>
@@ -85,9 +75,7 @@ public sealed class ReplicaStore : IReplicaStore
     {
         Invariant.Require(CheckpointIndex is not null);
         var index = CheckpointIndex.Value;
-        Rows.EndMerge();
         CheckpointIndex = null;
-        _filterBytes = null;
         return index;
     }
 
@@ -99,23 +87,4 @@ public sealed class ReplicaStore : IReplicaStore
 
     /// <summary>Closes the files.</summary>
     public void Dispose() => Rows.Dispose();
-
-    /// <summary>Loads the Bloom filter of the last checkpoint, or that of a later, unfinished one. The latter is valid
-    /// too, because the replay adds the same ids again.</summary>
-    private void LoadIds()
-    {
-        if (!AppliedPoint.TryRead(Rows, out var point))
-        {
-            return;
-        }
-
-        if (_paths.ReadFilter(out var index) is { } ids && index >= point.Index)
-        {
-            Rows.TakeIds(ids);
-        }
-        else
-        {
-            Rows.CollectIds();
-        }
-    }
 }

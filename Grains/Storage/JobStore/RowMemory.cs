@@ -8,7 +8,7 @@ namespace TimeMachine.Storage.JobStore;
 internal sealed class RowMemory
 {
     /// <summary>Small enough to stay out of the large object heap, which only a full collection frees.</summary>
-    private const int BlockBytes = 64 * 1024;
+    private const int BlockBytes = 32 * 1024;
 
     /// <summary>Larger rows get their own memory, because they would waste the rest of a block.</summary>
     private const int SharedBytesMax = BlockBytes / 16;

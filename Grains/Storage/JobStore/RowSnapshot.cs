@@ -19,10 +19,14 @@ public sealed class RowSnapshot : IRowSnapshot
         row = default;
         try
         {
-            if (!_rows.Next())
+            do
             {
-                return false;
+                if (!_rows.Next())
+                {
+                    return false;
+                }
             }
+            while (_rows.CurrentValue.IsEmpty);
 
             row = new StoredRow(_rows.CurrentKey, RowTree.Checked(_rows.CurrentKey.Span, _rows.CurrentValue));
             return true;

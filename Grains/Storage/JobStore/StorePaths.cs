@@ -5,16 +5,14 @@ using TimeMachine.Storage.Files;
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>
-/// The file paths of one replica. Rows and Bloom filter belong to a generation, and one file names the present
+/// The file paths of one replica. The rows belong to a generation, and one file names the present
 /// generation. An image is written as the next generation; rewriting that file makes it the present one atomically.
 /// </summary>
 /// <remarks>Format: docs/formats/job-store.md.</remarks>
 internal sealed class StorePaths
 {
-    private const byte Version = 1;
     private const string CurrentName = "current";
     private const string RowsPrefix = "rows-";
-    private const string IdsPrefix = "ids-";
     private readonly IFileSystem _files;
     private readonly string _directory;
     private readonly uint _generation;
@@ -28,8 +26,6 @@ internal sealed class StorePaths
 
     /// <summary>The directory of the rows.</summary>
     public string Rows => Path.Combine(_directory, RowsPrefix + Name);
-
-    private string Ids => Path.Combine(_directory, IdsPrefix + Name);
 
     private string Name => _generation.ToString(CultureInfo.InvariantCulture);
 
@@ -59,7 +55,7 @@ internal sealed class StorePaths
 
         foreach (var file in _files.Files(_directory))
         {
-            if (file != Ids && Path.GetFileName(file) != CurrentName)
+            if (Path.GetFileName(file) != CurrentName)
             {
                 _files.DeleteFile(file);
             }
@@ -67,30 +63,14 @@ internal sealed class StorePaths
     }
 
     /// <summary>Deletes the files of this generation.</summary>
-    public void Delete()
-    {
-        _files.DeleteDirectory(Rows);
-        _files.DeleteFile(Ids);
-    }
+    public void Delete() => _files.DeleteDirectory(Rows);
 
     /// <summary>Makes this generation the present one, durably.</summary>
     public void MakeCurrent()
     {
         var writer = new ByteWriter(16);
-        writer.U8(Version);
         writer.U32(_generation);
-        writer.U32(Crc32C.Of(writer.Written));
-        Replace(Path.Combine(_directory, CurrentName), writer.Written);
-    }
-
-    /// <summary>Writes the Bloom filter of a checkpoint.</summary>
-    public void WriteFilter(ReadOnlySpan<byte> bytes) => Replace(Ids, bytes);
-
-    /// <summary>Reads the Bloom filter of the last checkpoint; null if it is missing or damaged.</summary>
-    public IdFilter? ReadFilter(out LogIndex index)
-    {
-        index = default;
-        return _files.FileExists(Ids) ? IdFilter.TryDecode(ReadAll(_files, Ids), out index) : null;
+        CheckedFile.Replace(_files, Path.Combine(_directory, CurrentName), writer.Written);
     }
 
     private static uint ReadCurrent(IFileSystem files, string directory)
@@ -101,49 +81,8 @@ internal sealed class StorePaths
             return 1;
         }
 
-        var bytes = ReadAll(files, path);
-        var reader = new ByteReader(bytes);
-        var (version, generation, crc) = (reader.U8(), reader.U32(), reader.U32());
-        return reader.AtEnd && version == Version && crc == Crc32C.Of(bytes.AsSpan(0, bytes.Length - sizeof(uint)))
-            ? generation
-            : throw new StoreDamagedException($"'{path}' names no generation");
-    }
-
-    /// <summary>Reads a file that has a checksum. Returns no bytes if the file cannot be read.</summary>
-    private static byte[] ReadAll(IFileSystem files, string path)
-    {
-        try
-        {
-            using var file = files.Open(path, FileOpening.Read);
-            var bytes = new byte[file.Length];
-            var read = file.Read(0, bytes);
-            return bytes[..read];
-        }
-        catch (IOException)
-        {
-            return [];
-        }
-    }
-
-    private void Replace(string path, ReadOnlySpan<byte> bytes)
-    {
-        var unfinished = path + ".new";
-        try
-        {
-            using (var file = _files.Open(unfinished, FileOpening.Create))
-            {
-                file.Write(0, bytes);
-                file.Sync();
-            }
-
-            _files.Rename(unfinished, path);
-        }
-        catch (StorageFullException)
-        {
-            _files.DeleteFile(unfinished);
-            throw;
-        }
-
-        _files.SyncDirectory(_directory);
+        var reader = new ByteReader(CheckedFile.Read(files, path));
+        var generation = reader.U32();
+        return reader.AtEnd ? generation : throw new StoreDamagedException($"'{path}' names no generation");
     }
 }

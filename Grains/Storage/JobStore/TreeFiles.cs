@@ -1,14 +1,94 @@
+using System.Collections.Concurrent;
+using System.Globalization;
 using TimeMachine.Storage.Files;
 using ZoneTree.AbstractFileStream;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>Gives ZoneTree our file system, so that every sync is checked and tests can inject faults.</summary>
-internal sealed class TreeFiles(IFileSystem files) : IFileStreamProvider
+/// <summary>The directory of one tree, as ZoneTree sees it. Makes each merge atomic, and checks every sync.</summary>
+/// <remarks>
+/// ZoneTree records a merge by several appends to its catalogue. A crash between two of them can bring deleted rows
+/// back, and a full disk leaves a tree that does not open. So the catalogue stays in memory, and <see cref="Commit"/>
+/// stores it with one rename, as the manifest. The segments that the manifest names are not deleted before the next
+/// commit. Format: docs/formats/job-store.md.
+/// </remarks>
+internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStreamProvider
 {
-    private readonly Lock _gate = new();
-    private readonly List<IStorageFile> _open = [];
-    private Action _reserveCatalogue = static () => { };
+    /// <summary>ZoneTree names the files of its catalogue like those of a segment with this id.</summary>
+    private const long CatalogueId = 0;
+
+    private const string CatalogueName = "0.json";
+
+    private readonly ConcurrentDictionary<string, List<byte>> _inMemory = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<IStorageFile, long?> _open = new();
+    private readonly string _manifest = Path.Combine(directory, "manifest");
+    private volatile long[] _committed = [];
+
+    /// <summary>False until the first commit.</summary>
+    public bool HasManifest { get; private set; }
+
+    /// <summary>Reads the manifest, before ZoneTree opens the tree.</summary>
+    /// <exception cref="StoreDamagedException">It is damaged, or there are segments without a manifest.</exception>
+    public void Load()
+    {
+        if (files.Files(directory).All(path => path == _manifest + CheckedFile.Unfinished))
+        {
+            return;
+        }
+
+        var catalogue = CheckedFile.Read(files, _manifest)
+            ?? throw new StoreDamagedException($"'{_manifest}' is missing or damaged");
+        _inMemory[CatalogueName] = [.. catalogue];
+        HasManifest = true;
+
+        // The last process may have been killed between the rename and its sync.
+        files.SyncDirectory(directory);
+    }
+
+    /// <summary>Makes the catalogue durable, as ZoneTree saved it last.</summary>
+    /// <param name="segments">The segments that it names. Their files are synced.</param>
+    public void Commit(long[] segments)
+    {
+        files.SyncDirectory(HasManifest ? directory : Path.GetDirectoryName(directory)!);
+
+        // If the replacement fails, either manifest may be on the disk.
+        _committed = [.. _committed.Union(segments)];
+        CheckedFile.Replace(files, _manifest, ReadAllBytes(CatalogueName));
+        HasManifest = true;
+        OnCommitted(segments);
+    }
+
+    /// <summary>Deletes all segments but those of the manifest and those that a snapshot still reads.</summary>
+    public void OnCommitted(long[] segments)
+    {
+        _committed = segments;
+        foreach (var path in files.Files(directory))
+        {
+            if (path != _manifest && !_open.Values.Contains(SegmentOf(path)))
+            {
+                DeleteFile(path);
+            }
+        }
+    }
+
+    /// <summary>Closes and deletes the files of a failed merge: those with an id above all finished segments.</summary>
+    public void DeleteAbove(long segment)
+    {
+        CloseAbove(segment);
+        foreach (var path in files.Files(directory).Where(path => SegmentOf(path) > segment))
+        {
+            files.DeleteFile(path);
+        }
+    }
+
+    /// <summary>Closes the files that ZoneTree left open after an error.</summary>
+    public void CloseAll() => CloseAbove(CatalogueId);
+
+    /// <summary>Returns the content of a segment's filter file; null if it is missing or damaged.</summary>
+    public byte[]? ReadFilter(long segment) => CheckedFile.Read(files, FilterPath(segment));
+
+    public void WriteFilter(long segment, ReadOnlySpan<byte> content) =>
+        CheckedFile.Write(files, FilterPath(segment), content);
 
     public IFileStream CreateFileStream(
         string path,
@@ -25,104 +105,51 @@ internal sealed class TreeFiles(IFileSystem files) : IFileStreamProvider
             FileMode.Create => FileOpening.Create,
             _ => throw new NotSupportedException($"ZoneTree opens no file by {mode}"),
         };
-        if (mode == FileMode.Open && !files.FileExists(path))
+        if (mode == FileMode.Open && !FileExists(path))
         {
             throw new FileNotFoundException($"no file '{path}'", path);
         }
 
-        var file = files.Open(path, opening);
-        lock (_gate)
-        {
-            _open.Add(file);
-        }
-
-        return new TreeFile(ContentOf(file), access != FileAccess.Read, bufferSize, _ => OnClosed(file));
+        var file = IsCatalogue(path) ? OpenInMemory(path, opening) : (IStorageFile)OpenOnDisk(path, opening);
+        return new TreeFile(file, access != FileAccess.Read, bufferSize, closed => _open.TryRemove(closed, out _));
     }
 
-    /// <summary>Deletes all files of a directory except the named ones, and first closes those that a failed merge left
-    /// open.</summary>
-    public void DeleteOthers(string directory, HashSet<string> names)
-    {
-        foreach (var path in files.Files(directory))
-        {
-            if (!names.Contains(Path.GetFileName(path)))
-            {
-                Abandon(path);
-                files.DeleteFile(path);
-            }
-        }
-    }
-
-    /// <summary>Preallocates space for the catalogue records of a checkpoint.</summary>
-    /// <exception cref="StorageFullException">The disk has no room.</exception>
-    public void ReserveCatalogue() => _reserveCatalogue();
-
-    // Files that a merge writes once are stored in pages. ZoneTree rewrites the catalogue in place, and it has its own
-    // checksums.
-    private IStorageFile ContentOf(IStorageFile file) => Path.GetExtension(file.Path) switch
-    {
-        ".z" or ".multi" => new PageFile(file),
-        ".wal" => CatalogueOf(file),
-        _ => file,
-    };
-
-    private CatalogueFile CatalogueOf(IStorageFile file)
-    {
-        var catalogue = new CatalogueFile(file);
-        _reserveCatalogue = catalogue.Reserve;
-        return catalogue;
-    }
-
-    private void Abandon(string path)
-    {
-        lock (_gate)
-        {
-            foreach (var file in _open.FindAll(file => file.Path == path))
-            {
-                file.Dispose();
-                _open.Remove(file);
-            }
-        }
-    }
-
-    private void OnClosed(IStorageFile file)
-    {
-        lock (_gate)
-        {
-            _open.Remove(file);
-        }
-    }
-
-    public bool FileExists(string path) => files.FileExists(path);
+    public bool FileExists(string path) =>
+        IsCatalogue(path) ? _inMemory.ContainsKey(Path.GetFileName(path)) : files.FileExists(path);
 
     public bool DirectoryExists(string path) => files.DirectoryExists(path);
 
     public void CreateDirectory(string path) => files.CreateDirectory(path);
 
-    public void SyncDirectory(string path) => files.SyncDirectory(path);
+    public void SyncDirectory(string path)
+    {
+        // Commit syncs the directory. ZoneTree would do so while it holds a lock that scans need.
+    }
 
-    public void DeleteFile(string path) => files.DeleteFile(path);
+    public void DeleteFile(string path)
+    {
+        if (SegmentOf(path) is not { } segment || !_committed.Contains(segment))
+        {
+            files.DeleteFile(path);
+        }
+    }
 
     public void DeleteDirectory(string path, bool recursive) => files.DeleteDirectory(path);
 
     public string ReadAllText(string path) => System.Text.Encoding.UTF8.GetString(ReadAllBytes(path));
 
-    public byte[] ReadAllBytes(string path)
-    {
-        using var file = files.Open(path, FileOpening.Read);
-        var bytes = new byte[file.Length];
-        var read = file.Read(0, bytes);
-        return read == bytes.Length ? bytes : bytes[..read];
-    }
+    /// <summary>ZoneTree calls this only for its catalogue.</summary>
+    public byte[] ReadAllBytes(string path) => [.. _inMemory[Path.GetFileName(path)]];
 
-    public void Replace(string sourceFileName, string destinationFileName, string? destinationBackupFileName)
-    {
-        if (destinationBackupFileName is not null && files.FileExists(destinationFileName))
-        {
-            files.Rename(destinationFileName, destinationBackupFileName);
-        }
+    public void Replace(string sourceFileName, string destinationFileName, string? destinationBackupFileName) =>
+        MoveFile(sourceFileName, destinationFileName);
 
-        files.Rename(sourceFileName, destinationFileName);
+    /// <summary>ZoneTree calls this only for its catalogue.</summary>
+    public void MoveFile(string sourcePath, string destinationPath)
+    {
+        _inMemory.TryRemove(Path.GetFileName(sourcePath), out var content);
+        Invariant.Require(content is not null);
+        _inMemory[Path.GetFileName(destinationPath)] = content;
     }
 
     public DurableFileWriter GetDurableFileWriter() => new(this);
@@ -131,15 +158,39 @@ internal sealed class TreeFiles(IFileSystem files) : IFileStreamProvider
 
     public IReadOnlyList<string> GetFiles(string path) => files.Files(path);
 
-    public void MoveFile(string sourcePath, string destinationPath)
+    public string CombinePaths(string path1, string path2) => Path.Combine(path1, path2);
+
+    private static bool IsCatalogue(string path) => SegmentOf(path) == CatalogueId;
+
+    private static long? SegmentOf(string path) =>
+        long.TryParse(Path.GetFileName(path).Split('.')[0], CultureInfo.InvariantCulture, out var id) ? id : null;
+
+    private string FilterPath(long segment) => Path.Combine(directory, $"{segment}.keys");
+
+    private MemoryFile OpenInMemory(string path, FileOpening opening)
     {
-        if (files.FileExists(destinationPath))
+        var content = _inMemory.GetOrAdd(Path.GetFileName(path), static _ => []);
+        if (opening == FileOpening.Create)
         {
-            throw new IOException($"'{destinationPath}' exists");
+            content.Clear();
         }
 
-        files.Rename(sourcePath, destinationPath);
+        return new MemoryFile(path, content);
     }
 
-    public string CombinePaths(string path1, string path2) => Path.Combine(path1, path2);
+    private PageFile OpenOnDisk(string path, FileOpening opening)
+    {
+        var file = new PageFile(files.Open(path, opening));
+        _open[file] = SegmentOf(path);
+        return file;
+    }
+
+    private void CloseAbove(long segment)
+    {
+        foreach (var (file, _) in _open.Where(open => open.Value > segment))
+        {
+            _open.TryRemove(file, out _);
+            file.Dispose();
+        }
+    }
 }

@@ -59,7 +59,7 @@ internal sealed class JobTree : IDisposable
     {
         Invariant.Require(!_isMerging);
         Machine.WriteCheckpoint();
-        Store.BeginCheckpoint(Machine.Applied, Machine.PurgeFilter, Machine.LiveCount + Machine.FinishedCount);
+        Store.BeginCheckpoint(Machine.Applied, Machine.PurgeFilter, Machine.RowBytes);
         (_isMerging, FreshSince) = (true, 0);
     }
 

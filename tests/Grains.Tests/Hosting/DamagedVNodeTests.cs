@@ -90,7 +90,7 @@ public sealed class DamagedVNodeTests
         var node = cluster.Start(2);
         var replicas = MachineCluster.Groups.ToDictionary(group => group, group => cluster.AddLearner(2, group));
         cluster.RunUntil(() => MachineCluster.Groups.All(group => cluster.HasCaughtUp(2, group)));
-        using var gate = disk.HoldAt(DiskOperation.Rename, name: "ids-1");
+        using var gate = disk.HoldAt(DiskOperation.Rename, name: "manifest");
         var number = 0;
         while (!node.Core.IsApplyHeld)
         {

@@ -68,7 +68,6 @@ public sealed class SettingsRulesTests
     [InlineData("--Node:LogDirectory=data/node1/data/raft", "DataDirectory and LogDirectory must not be")]
     [InlineData("--Node:DataDirectory=data/node1/raft/", "DataDirectory and LogDirectory must not be")]
     [InlineData("--Log:ReserveMib=2000", "TimeMachine:Log: ReserveMib (2000) must be at most half")]
-    [InlineData("--JobStore:PartRowsMax=5000", "TimeMachine:JobStore: PartRowsMax (5000) must be at least")]
     [InlineData("--Tls:KeyFile=/nowhere.pem", "TimeMachine:Tls:KeyFile '/nowhere.pem' is no file.")]
     [InlineData("--Api:BodiesMibMax=1", "TimeMachine:Api:BodiesMibMax must be from")]
     [InlineData("--Api:Keys:0:Name=x", "TimeMachine:Api:Keys:0:Sha256 must be")]

@@ -12,13 +12,12 @@ namespace TimeMachine.Simulation.Nodes;
 internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDisk
 {
     private const string Root = "/store";
-    private const int CutOperationsMax = 120;
+    private const int CutOperationsMax = 80;
     private static readonly MemoryRowStore Elsewhere = new();
     private static readonly JobStoreOptions Options = new()
     {
         BlockKib = 4,
-        PartRowsMin = 200,
-        PartRowsMax = 200,
+        SegmentKibMin = 2,
         SparseStep = 16,
     };
 
@@ -154,10 +153,10 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
 
         public IRowStore Rows => _store.Rows;
 
-        public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long rowsKept)
+        public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes)
         {
             _disk.SetFull(_disk.Stored.IsFull);
-            _store.BeginCheckpoint(index, filter, rowsKept);
+            _store.BeginCheckpoint(index, filter, jobBytes);
             Settle();
         }
 

@@ -81,7 +81,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
 
         public IRowStore Rows { get; } = new MeteredRows(rows, meter, () => stored.CheckRead(group, replica));
 
-        public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long rowsKept) =>
+        public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes) =>
             _begun ??= (index, rows.SetAside());
 
         public void RunCheckpoint()

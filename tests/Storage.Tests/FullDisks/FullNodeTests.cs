@@ -14,7 +14,7 @@ public sealed class FullNodeTests : IDisposable
 {
     private const long SmallDisk = 12L << 20;
 
-    /// <summary>A tree writes its catalogue anew when it opens: two KiB a replica.</summary>
+    /// <summary>Free space that is too small for a slot of the log.</summary>
     private const long SpareToStart = 16 * 1024;
     private const int SlotBytes = 1 << 20;
     private readonly string _directory = Directory.CreateTempSubdirectory("time-machine-full-").FullName;
@@ -84,28 +84,15 @@ public sealed class FullNodeTests : IDisposable
     }
 
     [Fact]
-    public void A_start_without_room_names_the_file_and_one_with_little_room_finds_everything()
+    public void A_node_starts_on_a_full_disk_and_finds_everything()
     {
         WriteAndStop();
-        var refusals = 0;
-        for (var freeBytes = 0L; ; freeBytes += SpareToStart / 16)
-        {
-            _disk.CapacityBytes = _disk.UsedBytes + freeBytes;
-            try
-            {
-                using var node = new DiskNode(_directory, life: 2, _disk);
-                node.RunUntil(node.IsReady);
-                ShouldHaveAll(node);
-                break;
-            }
-            catch (DiskFullException full)
-            {
-                Assert.StartsWith("no room for ", full.Message, StringComparison.Ordinal);
-                refusals++;
-            }
-        }
+        _disk.CapacityBytes = _disk.UsedBytes;
 
-        Assert.InRange(refusals, 1, 16);
+        using var node = new DiskNode(_directory, life: 2, _disk);
+        node.RunUntil(node.IsReady);
+
+        ShouldHaveAll(node);
     }
 
     [Fact]
@@ -124,8 +111,7 @@ public sealed class FullNodeTests : IDisposable
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
-    /// <summary>Leaves a disk whose trees write their catalogues anew when they open, and nothing that a start removes.
-    /// </summary>
+    /// <summary>Leaves a disk on which each replica has a checkpoint.</summary>
     private void WriteAndStop()
     {
         using var node = new DiskNode(_directory, life: 1, _disk);

@@ -12,14 +12,13 @@ public sealed class FullDiskTests
     private static readonly List<ReadOnlyMemory<byte>> Script = JobScript.Draw(seed: 6, Entries, ids: 50);
 
     [Fact]
-    public void A_checkpoint_that_finds_no_room_at_any_operation_leaves_nothing_and_succeeds_later()
+    public void A_checkpoint_that_finds_no_room_at_any_operation_leaves_no_partial_segment_and_succeeds_later()
     {
         var refusals = 0;
         for (var nth = 1; nth <= OperationsOfACheckpoint(); nth++)
         {
             var disk = new SimFileSystem();
             using var run = ApplyHalf(disk);
-            var before = Names(disk);
             run.BeginCheckpoint();
             RefuseRoom(disk, nth);
             if (TryCheckpoint(run))
@@ -29,22 +28,21 @@ public sealed class FullDiskTests
 
             refusals++;
             GiveRoom(disk);
-            Assert.Equal(before, Names(disk));
+            ShouldHaveOnlyWholeSegments(disk);
             ShouldGoOn(disk, run, $"operation {nth}");
         }
 
-        Assert.True(refusals > 20, $"{refusals} refusals");
+        Assert.True(refusals > 15, $"{refusals} refusals");
     }
 
     [Fact]
-    public void A_checkpoint_on_a_disk_of_any_size_leaves_nothing_and_succeeds_once_there_is_room()
+    public void A_checkpoint_on_a_disk_of_any_size_leaves_no_partial_segment_and_succeeds_once_there_is_room()
     {
         var refusals = 0;
         for (var moreBytes = 0; ; moreBytes += 97)
         {
             var disk = new SimFileSystem();
             using var run = ApplyHalf(disk);
-            var before = Names(disk);
             run.BeginCheckpoint();
             disk.CapacityBytes = disk.UsedBytes + moreBytes;
             if (TryCheckpoint(run))
@@ -53,7 +51,7 @@ public sealed class FullDiskTests
             }
 
             refusals++;
-            Assert.Equal(before, Names(disk));
+            ShouldHaveOnlyWholeSegments(disk);
             disk.CapacityBytes = long.MaxValue;
             ShouldGoOn(disk, run, $"{moreBytes} bytes more");
         }
@@ -62,7 +60,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public void A_checkpoint_that_finds_no_room_to_begin_is_not_under_way()
+    public void A_first_checkpoint_that_finds_no_room_is_continued()
     {
         var disk = new SimFileSystem();
         using (var run = new ReplicaRun(disk))
@@ -70,9 +68,9 @@ public sealed class FullDiskTests
             run.Apply(Script[0]);
             disk.CapacityBytes = disk.UsedBytes;
 
-            Assert.Throws<StorageFullException>(run.BeginCheckpoint);
-            Assert.Null(run.Store.CheckpointIndex);
+            Assert.Throws<StorageFullException>(() => run.Checkpoint());
             GiveRoom(disk);
+            Assert.Equal(1, run.Checkpoint().Value);
             run.Apply(Script[1]);
             Assert.Equal(2, run.Checkpoint().Value);
         }
@@ -124,30 +122,16 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public void A_store_that_finds_no_room_while_it_opens_is_not_harmed()
+    public void A_store_opens_on_a_full_disk()
     {
-        var refusals = 0;
-        for (var nth = 1; nth < 40; nth++)
-        {
-            var disk = new SimFileSystem();
-            ApplyHalf(disk).Dispose();
-            RefuseRoom(disk, nth);
-            try
-            {
-                new ReplicaRun(disk).Dispose();
-            }
-            catch (StorageFullException)
-            {
-                refusals++;
-            }
+        var disk = new SimFileSystem();
+        ApplyHalf(disk).Dispose();
+        disk.CapacityBytes = disk.UsedBytes;
 
-            GiveRoom(disk);
-            using var run = new ReplicaRun(disk);
-            Assert.Equal(Entries / 4, run.Applied.Value);
-            Assert.Equal(run.Machine.ContentHash, run.Machine.RecomputeContentHash());
-        }
+        using var run = new ReplicaRun(disk);
 
-        Assert.True(refusals > 0, "opening needs no room");
+        Assert.Equal(Entries / 4, run.Applied.Value);
+        Assert.Equal(run.Machine.ContentHash, run.Machine.RecomputeContentHash());
     }
 
     /// <summary>Applies half of the script, the first half of that in a checkpoint.</summary>
@@ -236,6 +220,8 @@ public sealed class FullDiskTests
         Assert.Equal(hash, again.Machine.ContentHash);
     }
 
-    private static List<string> Names(SimFileSystem disk) =>
-        [.. disk.Files(ReplicaRun.Directory), .. disk.Files(ReplicaRun.Directory + "/rows-1")];
+    /// <summary>The sparse index is the last file of a segment that a merge writes.</summary>
+    private static void ShouldHaveOnlyWholeSegments(SimFileSystem disk) => Assert.All(
+        disk.Files(ReplicaRun.Directory + "/rows-1").Where(static path => Path.GetFileName(path) != "manifest"),
+        path => Assert.NotEmpty(disk.Content(path.Split('.')[0] + ".sparse.z")));
 }

@@ -99,10 +99,10 @@ public sealed class InstallTests
     {
         var (old, done) = (0, 0);
 
-        // Sparsely while the image comes in, and at each operation where it takes the place of the rows.
+        // At each operation while the image comes in, and where it takes the place of the rows.
         for (var at = 1; at < 60; at++)
         {
-            var isInstalled = at < 45 ? CrashAt(kind, "/rows-2/", at * 3) : CrashAt(kind, "/current", at - 44);
+            var isInstalled = at < 45 ? CrashAt(kind, "/rows-2/", at) : CrashAt(kind, "/current", at - 44);
             old += isInstalled ? 0 : 1;
             done += isInstalled ? 1 : 0;
         }

@@ -12,8 +12,8 @@ internal sealed class ReplicaRun : IDisposable
 {
     public const string Directory = "/data/store/1-7";
 
-    /// <summary>Small parts and blocks, so that a few rows make several files.</summary>
-    public static readonly JobStoreOptions SmallOptions = new() { PartRowsMin = 20, PartRowsMax = 40, SparseStep = 16 };
+    /// <summary>Small segments, so that a few rows make several levels.</summary>
+    public static readonly JobStoreOptions SmallOptions = new() { SegmentKibMin = 2, SparseStep = 16 };
 
     private readonly ApplyOutput _output = new();
     private readonly GroupReplica _replica;
@@ -45,7 +45,7 @@ internal sealed class ReplicaRun : IDisposable
     public void BeginCheckpoint()
     {
         _replica.WriteCheckpoint();
-        Store.BeginCheckpoint(Applied, Machine.PurgeFilter, Machine.LiveCount + Machine.FinishedCount);
+        Store.BeginCheckpoint(Applied, Machine.PurgeFilter, Machine.RowBytes);
     }
 
     public LogIndex Checkpoint()

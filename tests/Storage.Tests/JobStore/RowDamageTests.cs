@@ -9,8 +9,7 @@ namespace TimeMachine.Storage.Tests.JobStore;
 public sealed class RowDamageTests
 {
     private const string Rows = ReplicaRun.Directory + "/rows-1";
-    private static readonly JobStoreOptions Options =
-        new() { PartRowsMin = 1_000, PartRowsMax = 10_000, SparseStep = 16, BlockKib = 4 };
+    private static readonly JobStoreOptions Options = new() { SparseStep = 16, BlockKib = 4 };
 
     [Fact]
     public void A_flipped_bit_in_any_block_of_a_large_tree_is_found_by_the_read_that_meets_it()
@@ -51,7 +50,7 @@ public sealed class RowDamageTests
     [Fact]
     public void A_flip_or_cut_anywhere_in_any_file_of_a_store_never_gives_wrong_rows()
     {
-        var (disk, checkpoints) = ASmallStore();
+        var (disk, truth) = ASmallStore();
         var draw = new SplitMix64(9);
         foreach (var (path, bytes) in disk.Files)
         {
@@ -61,8 +60,7 @@ public sealed class RowDamageTests
                 var isFlip = step % 3 > 0;
                 var harmed = isFlip ? StoredDisk.Flipped(bytes, at, (int)draw.Below(8)) : bytes[..at];
                 var where = $"{path} {(isFlip ? "flipped" : "cut")} at {at}";
-                var earlier = IsCatalogue(path) ? checkpoints : null;
-                var isFound = IsFound(disk.With(path, harmed), checkpoints[^1], where, earlier);
+                var isFound = IsFound(disk.With(path, harmed), truth, where);
                 Assert.True(isFound || !isFlip || !IsPaged(path), $"{where}: not found");
             }
         }
@@ -70,15 +68,11 @@ public sealed class RowDamageTests
 
     /// <summary>Reads all rows in each way there is.</summary>
     /// <returns>Whether a read said that the store is damaged; if none did, all rows were right.</returns>
-    /// <remarks>A catalogue that lost its end is as after a crash: it names an earlier checkpoint, applied index and
-    /// all, and replay goes on from there.</remarks>
-    private static bool IsFound(
-        SimFileSystem harmed, List<StoredRow> truth, string where, List<List<StoredRow>>? checkpoints = null)
+    private static bool IsFound(SimFileSystem harmed, List<StoredRow> truth, string where)
     {
         try
         {
             using var store = ReplicaStore.Open(harmed, ReplicaRun.Directory, Options);
-            truth = checkpoints?.Find(rows => IsTruth(ScanAll(store.Rows), rows)) ?? truth;
             var isFound = Reads(() => ScanAll(store.Rows), rows => IsTruth(rows, truth), where);
             isFound |= Reads(() => ReadSnapshot(store.Rows), rows => IsTruth(rows, truth), where);
             foreach (var row in truth)
@@ -118,9 +112,8 @@ public sealed class RowDamageTests
         {
             using var rows = RowTree.Open(harmed, Rows, Options);
             rows.Put(truth[0].Key.Span, truth[0].Value.Span);
-            rows.MoveForward(default, truth.Count);
+            rows.Freeze();
             rows.Merge();
-            rows.EndMerge();
             Assert.True(IsTruth(ScanAll(rows), truth), $"{where}: wrong rows");
             return true;
         }
@@ -134,7 +127,7 @@ public sealed class RowDamageTests
     {
         var found = new List<StoredRow>();
         rows.Scan([], [0xFF, 0xFF], int.MaxValue, found);
-        return found;
+        return found.FindAll(static row => !row.IsDeleted);
     }
 
     private static List<StoredRow> ReadSnapshot(RowTree rows)
@@ -152,9 +145,7 @@ public sealed class RowDamageTests
     private static bool IsTruth(List<StoredRow> rows, List<StoredRow> truth) =>
         rows.Count == truth.Count && rows.Zip(truth).All(static pair => StoredDisk.IsTheSame(pair.First, pair.Second));
 
-    private static bool IsCatalogue(string path) => Path.GetFileName(path) == "0.meta.wal";
-
-    private static bool IsPaged(string path) => Path.GetExtension(path) is ".z" or ".multi";
+    private static bool IsPaged(string path) => Path.GetExtension(path) == ".z";
 
     private static (StoredDisk Disk, List<StoredRow> Rows) ALargeTree()
     {
@@ -173,16 +164,14 @@ public sealed class RowDamageTests
             store.Rows.Put(System.Text.Encoding.UTF8.GetBytes($"row {number:D6}"), value);
         }
 
-        store.Rows.MoveForward(default, 1_200);
+        store.Rows.Freeze();
         store.Rows.Merge();
-        store.Rows.EndMerge();
         return (new StoredDisk(disk), ScanAll(store.Rows));
     }
 
-    private static (StoredDisk Disk, List<List<StoredRow>> Checkpoints) ASmallStore()
+    private static (StoredDisk Disk, List<StoredRow> Rows) ASmallStore()
     {
         var disk = new SimFileSystem();
-        var checkpoints = new List<List<StoredRow>> { new() };
         using var run = new ReplicaRun(disk);
         foreach (var entry in JobScript.Draw(seed: 5, entries: 90, ids: 120))
         {
@@ -190,10 +179,9 @@ public sealed class RowDamageTests
             if (run.Applied.Value % 30 == 0)
             {
                 run.Checkpoint();
-                checkpoints.Add(ScanAll(run.Store.Rows));
             }
         }
 
-        return (new StoredDisk(disk), checkpoints);
+        return (new StoredDisk(disk), ScanAll(run.Store.Rows));
     }
 }

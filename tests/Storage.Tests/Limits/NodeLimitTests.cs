@@ -32,17 +32,16 @@ public sealed class NodeLimitTests : IDisposable
     }
 
     [Fact]
-    public void A_node_holds_no_more_files_open_after_many_checkpoints_than_after_a_few()
+    public void A_node_holds_few_files_open_after_many_checkpoints()
     {
         var disk = new FaultyFileSystem(RealFileSystem.EndingTheProcess());
         using (var node = new DiskNode(Path.Combine(_directory, "files"), life: 1, disk))
         {
             var client = Begin(node);
-            var before = MostFiles(node, client, disk, checkpoints: 2 * Replicas);
-            var after = MostFiles(node, client, disk, checkpoints: 6 * Replicas);
+            var most = MostFiles(node, client, disk, checkpoints: 8 * Replicas);
 
-            Assert.InRange(after, 1, before + Replicas);
-            Assert.InRange(after, 1, (24 + 4) + (8 * Replicas));
+            // The log's files, and two for each segment. A file left open by each checkpoint would still be open below.
+            Assert.InRange(most, 1, (24 + 4) + (8 * Replicas));
         }
 
         Assert.Equal(0, disk.OpenFiles);

@@ -39,11 +39,9 @@ public sealed class SettingsTests
     {
         var reserve = new NodeLogSettings { SegmentMib = 1, SegmentsMax = 64, ReserveMib = 33, RetainMib = 8 };
         var retained = new NodeLogSettings { SegmentMib = 1, SegmentsMax = 64, ReserveMib = 30, RetainMib = 33 };
-        var parts = new JobStoreOptions { PartRowsMin = 5_000, PartRowsMax = 4_999 };
 
         Assert.Contains("ReserveMib (33)", Assert.Single(Problems(reserve)), StringComparison.Ordinal);
         Assert.Contains("RetainMib (33)", Assert.Single(Problems(retained)), StringComparison.Ordinal);
-        Assert.Contains("PartRowsMax (4999)", Assert.Single(Problems(parts)), StringComparison.Ordinal);
     }
 
     [Fact]

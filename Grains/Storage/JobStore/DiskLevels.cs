@@ -1,0 +1,199 @@
+using System.Runtime.ExceptionServices;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Storage.Files;
+using ZoneTree;
+using ZoneTree.Options;
+using DiskRows = ZoneTree.Segments.IDiskSegment<System.Memory<byte>, System.Memory<byte>>;
+
+namespace TimeMachine.Storage.JobStore;
+
+/// <summary>
+/// The segments of one tree, and the decision which of them to merge. Each segment is several times larger than all
+/// newer ones together, so a row is rewritten a few times on each level, not by every checkpoint (ADR 0027).
+/// </summary>
+/// <remarks>A flush merges the memtables into ZoneTree's "disk segment", which is called the top segment here. Once that
+/// is large enough, it joins ZoneTree's "bottom segments". A compaction merges the newest of those.</remarks>
+internal sealed class DiskLevels
+{
+    /// <summary>A segment is merged with all newer ones once it is at most this many times their size.</summary>
+    private const int SizeRatio = 3;
+
+    /// <summary>All segments are merged if they hold this many times the bytes of the jobs.</summary>
+    private const int GarbageRatio = 3;
+
+    /// <summary>With more segments, a checkpoint fails if its compaction finds the disk full.</summary>
+    private const int SegmentsMax = 16;
+
+    /// <summary>Newer segments hold few of the keys, but each of them can cause a needless read.</summary>
+    private const int ExtraBitsOfNewerKeys = 6;
+
+    private readonly IZoneTreeMaintenance<Memory<byte>, Memory<byte>> _tree;
+    private readonly ZoneTreeOptions<Memory<byte>, Memory<byte>> _treeOptions;
+    private readonly TreeFiles _files;
+    private readonly TreeLog _log;
+    private readonly JobStoreOptions _options;
+    private volatile Segment[] _segments;
+    private Action<DiskRows>? _onCreated;
+
+    /// <summary>Loads the filters, and removes the files of an interrupted merge.</summary>
+    public DiskLevels(
+        IZoneTreeMaintenance<Memory<byte>, Memory<byte>> tree,
+        ZoneTreeOptions<Memory<byte>, Memory<byte>> treeOptions,
+        TreeFiles files,
+        TreeLog log,
+        JobStoreOptions options)
+    {
+        (_tree, _treeOptions, _files, _log, _options) = (tree, treeOptions, files, log, options);
+        _segments = [.. StoredSegments.Select(rows => Segment.Open(rows, files, options))];
+        tree.OnDiskSegmentCreated += (_, rows, _) => _onCreated!(rows);
+        files.OnCommitted(Ids);
+    }
+
+    /// <summary>The segments, newest first. Any thread may read this. A segment appears here before the memtables and
+    /// segments that it replaces are dropped.</summary>
+    public Segment[] Segments => _segments;
+
+    private int TopCount => _tree.DiskSegment.SegmentId == 0 ? 0 : 1;
+
+    private IEnumerable<DiskRows> StoredSegments =>
+        Enumerable.Repeat(_tree.DiskSegment, TopCount).Concat(_tree.BottomSegments);
+
+    private long[] Ids => [.. _segments.Select(static segment => segment.Rows.SegmentId)];
+
+    /// <summary>Makes the frozen memtables durable, then compacts if that is due. One call may run at a time.</summary>
+    /// <param name="floors">Selects the rows to drop.</param>
+    /// <param name="jobBytes">The size of the jobs above the floors.</param>
+    /// <exception cref="StorageFullException">The disk has no room; the call can be repeated.</exception>
+    /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
+    public void Merge(PurgeFilter floors, long jobBytes)
+    {
+        // The first manifest precedes the first segment, so a segment without a manifest is always damage.
+        if (!_files.HasManifest)
+        {
+            Retry(Commit);
+        }
+
+        var bottomBytes = _segments.Skip(TopCount).Sum(static segment => segment.Bytes);
+        var isMostlyGarbage = (bottomBytes - (_options.SegmentKibMin * 1_024L)) / GarbageRatio > jobBytes;
+        while (_tree.ReadOnlySegmentsCount > 0)
+        {
+            Retry(() => Flush(floors, closesTop: isMostlyGarbage));
+        }
+
+        Retry(Commit);
+        var count = isMostlyGarbage ? _segments.Length - TopCount : CountToCompact();
+        try
+        {
+            if (count > 0)
+            {
+                Retry(() => Compact(floors, count));
+                Retry(Commit);
+            }
+        }
+        catch (StorageFullException) when (_segments.Length <= SegmentsMax)
+        {
+            // The checkpoint is durable and lets the log free space. The next one tries the compaction again.
+            return;
+        }
+    }
+
+    private int CountToCompact()
+    {
+        var (count, newerBytes) = (0, 0L);
+        foreach (var (index, segment) in _segments.Skip(TopCount).Index())
+        {
+            count = index > 0 && segment.Bytes <= SizeRatio * newerBytes ? index + 1 : count;
+            newerBytes += segment.Bytes;
+        }
+
+        return count;
+    }
+
+    private void Flush(PurgeFilter floors, bool closesTop)
+    {
+        Run(_tree.StartMergeOperation, ..TopCount, _tree.ReadOnlySegmentsRecordCount, floors, segment =>
+        {
+            // ZoneTree compares the new segment's length with this limit right after this call.
+            var isClosed = closesTop || segment.Bytes >= _options.SegmentKibMin * 1_024L;
+            _treeOptions.DiskSegmentMaxItemCount = isClosed ? 0 : int.MaxValue;
+
+            // The sparse index still points into the memtables, and would keep their memory alive.
+            segment.Rows.InitSparseArray((int)(segment.Rows.Length / _options.SparseStep) + 1);
+            segment.Rows.ReleaseReadBuffers(long.MaxValue);
+        });
+    }
+
+    // ZoneTree refuses a range of one segment, but shortens a range that reaches beyond the oldest.
+    private void Compact(PurgeFilter floors, int count) => Run(
+        () => _tree.StartBottomSegmentsMergeOperation(0, Math.Max(1, count - 1)),
+        TopCount..(TopCount + count),
+        memtableRows: 0,
+        floors);
+
+    /// <summary>Runs one merge of ZoneTree, which replaces a range of the segments by a new one.</summary>
+    private void Run(
+        Func<Thread?> start, Range replaced, long memtableRows, PurgeFilter floors, Action<Segment>? prepare = null)
+    {
+        var before = _segments;
+        var older = before[replaced.End..];
+        var filter = new MergeFilter(floors, older, KeyFilter.For(
+            memtableRows + before[replaced].Sum(static segment => segment.Rows.Length),
+            _options.FilterBitsPerKey + (older.Length > 0 ? ExtraBitsOfNewerKeys : 0),
+            _options.FilterKibMax * 1_024L));
+        _treeOptions.MergeFilterFactory = _ => filter;
+        _onCreated = rows =>
+        {
+            var segment = new Segment(rows, filter.Keys, filter.Bytes);
+            prepare?.Invoke(segment);
+            _segments = [.. before[..replaced.Start], segment, .. older];
+        };
+        start()?.Join();
+        (_onCreated, _treeOptions.MergeFilterFactory) = (null, null);
+
+        // An error after the new segment is in place concerns an old file, which the next commit deletes.
+        var error = _log.TakeError();
+        if (_segments == before || error is SyncFailedException)
+        {
+            ExceptionDispatchInfo.Throw(error ?? new StoreDamagedException("a merge wrote no segment"));
+        }
+
+        Invariant.Require(StoredSegments.SequenceEqual(_segments.Select(static segment => segment.Rows)));
+    }
+
+    private void Commit()
+    {
+        foreach (var segment in _segments)
+        {
+            segment.SaveFilter(_files);
+        }
+
+        _tree.SaveMetaData();
+        _files.Commit(Ids);
+    }
+
+    // After a failed sync the disk's state is unknown, so no file is touched any more.
+    private void Retry(Action step)
+    {
+        for (var tries = 0; ; tries++)
+        {
+            try
+            {
+                step();
+                return;
+            }
+            catch (Exception error) when (error is not (SyncFailedException or InvariantViolationException))
+            {
+                _files.DeleteAbove(Ids.DefaultIfEmpty().Max());
+                if (error is StorageFullException)
+                {
+                    throw;
+                }
+
+                if (tries >= _options.MergeRetries)
+                {
+                    throw new StoreDamagedException("the rows cannot be merged", error);
+                }
+            }
+        }
+    }
+}

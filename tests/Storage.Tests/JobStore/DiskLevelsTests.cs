@@ -1,0 +1,194 @@
+using System.Text;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Files;
+using TimeMachine.Storage.JobStore;
+
+namespace TimeMachine.Storage.Tests.JobStore;
+
+/// <summary>A tree with several segments on disk behaves like one sorted table.</summary>
+public sealed class DiskLevelsTests : IDisposable
+{
+    private const string Directory = "/store/rows";
+    private static readonly JobStoreOptions Options = new() { SegmentKibMin = 1, SparseStep = 16, FilterKibMax = 4 };
+    private readonly SimFileSystem _disk = new();
+    private RowTree _tree;
+
+    public DiskLevelsTests() => _tree = RowTree.Open(_disk, Directory, Options);
+
+    [Fact]
+    public void Reads_agree_with_a_table_in_memory_through_merges_and_restarts()
+    {
+        var (model, draw, segmentsMost) = (new MemoryRowStore(), new SplitMix64(3), 0);
+        for (var round = 0; round < 300; round++)
+        {
+            for (var change = 0; change < 20; change++)
+            {
+                var (key, value) = (KeyOf(draw.Below(2_000)), KeyOf(draw.Below(1_000_000)));
+                Action<IRowStore> apply = draw.Chance(1, 3) ? rows => rows.Delete(key) : rows => rows.Put(key, value);
+                apply(model);
+                apply(_tree);
+            }
+
+            Checkpoint();
+            segmentsMost = Math.Max(segmentsMost, _tree.SegmentCount);
+            if (round % 7 == 0)
+            {
+                Restart();
+                Assert.Equal(ScanOf(model), ScanOf(_tree));
+                Assert.Equal(LookupsOf(model), LookupsOf(_tree));
+            }
+        }
+
+        Assert.InRange(segmentsMost, 4, 6);
+    }
+
+    [Fact]
+    public void A_small_checkpoint_does_not_rewrite_a_large_segment()
+    {
+        Fill(2_000);
+        var before = _disk.Files(Directory).ToHashSet();
+
+        Fill(100);
+
+        Assert.ProperSuperset(before, _disk.Files(Directory).ToHashSet());
+    }
+
+    [Fact]
+    public void A_row_below_the_floor_does_not_uncover_its_older_version()
+    {
+        byte[] key = [RowSpace.Jobs, 1];
+        var floors = new PurgeFilter(new UnixMs(60_000), new UnixMs(60_000));
+        _tree.Put(key, "scheduled"u8);
+        Fill(2_000);
+
+        _tree.Put(key, ADeliveredJob());
+        _tree.Put([RowSpace.Jobs, 2], ADeliveredJob());
+        Checkpoint(floors);
+
+        Assert.True(_tree.TryGet(key, out var row) && floors.IsBelowFloor(key, row.Span));
+        Assert.False(_tree.TryGet([RowSpace.Jobs, 2], out _));
+    }
+
+    [Fact]
+    public void The_space_of_deleted_rows_is_freed_without_further_writes()
+    {
+        Fill(2_000, valueBytes: 500);
+        for (var number = 0; number < 2_000; number++)
+        {
+            _tree.Delete(KeyOf(number));
+        }
+
+        Checkpoint(jobBytes: 0);
+        Restart();
+
+        Assert.Empty(ScanOf(_tree));
+        Assert.InRange(_disk.UsedBytes, 1, 10_000);
+    }
+
+    [Fact]
+    public void A_snapshot_reads_segments_that_were_compacted_meanwhile()
+    {
+        Fill(500);
+        using var snapshot = _tree.Snapshot();
+
+        Fill(2_000);
+
+        Assert.Equal(1, _tree.SegmentCount);
+        Assert.Equal(500, Enumerable.Range(0, 501).Count(number => snapshot.TryRead(out _)));
+    }
+
+    [Fact]
+    public void A_checkpoint_is_durable_although_its_compaction_finds_the_disk_full()
+    {
+        Fill(2_000);
+        _disk.CapacityBytes = 2 * _disk.UsedBytes;
+
+        Fill(1_000, valueBytes: 41);
+        Restart();
+
+        Assert.Equal(2, _tree.SegmentCount);
+        Assert.True(_tree.TryGet(KeyOf(999), out var value) && value.Length == 41);
+    }
+
+    [Fact]
+    public void A_filter_stays_within_its_limit_and_loses_no_key()
+    {
+        Fill(20_000);
+
+        Assert.InRange(_disk.Content(FilterFile()).Length, 4_096, 4_096 + 64);
+        Assert.DoesNotContain(null, LookupsOf(_tree));
+    }
+
+    [Fact]
+    public void A_missing_filter_is_rebuilt()
+    {
+        Fill(2_000);
+
+        _disk.DeleteFile(FilterFile());
+        Restart();
+
+        Assert.DoesNotContain(null, LookupsOf(_tree));
+    }
+
+    [Fact]
+    public void Segments_without_a_manifest_are_damage_and_are_not_deleted()
+    {
+        Fill(100);
+        _disk.DeleteFile(Directory + "/manifest");
+        var before = _disk.Files(Directory);
+
+        Assert.Throws<StoreDamagedException>(() => RowTree.Open(_disk, Directory, Options));
+
+        Assert.Equal(before, _disk.Files(Directory));
+    }
+
+    public void Dispose() => _tree.Dispose();
+
+    private static byte[] KeyOf(long number) => Encoding.UTF8.GetBytes($"row {number:D12}");
+
+    private static byte[] ADeliveredJob()
+    {
+        var writer = new ByteWriter();
+        writer.U8(1);
+        writer.U8((byte)JobState.Delivered);
+        writer.VarI64(1_000);
+        return writer.Written.ToArray();
+    }
+
+    private static List<string> ScanOf(IRowStore store)
+    {
+        var rows = new List<StoredRow>();
+        store.Scan([], [0xFF], int.MaxValue, rows);
+        rows.RemoveAll(static row => row.IsDeleted);
+        return rows.ConvertAll(static row => Encoding.UTF8.GetString([.. row.Key.Span, .. row.Value.Span]));
+    }
+
+    private static List<string?> LookupsOf(IRowStore store) => [.. Enumerable.Range(0, 2_000)
+        .Select(number => store.TryGet(KeyOf(number), out var value) ? Encoding.UTF8.GetString(value.Span) : null)];
+
+    private string FilterFile() => _disk.Files(Directory).Single(static path => Path.GetExtension(path) == ".keys");
+
+    private void Fill(int count, int valueBytes = 40)
+    {
+        for (var number = 0; number < count; number++)
+        {
+            _tree.Put(KeyOf(number), new byte[valueBytes]);
+        }
+
+        Checkpoint();
+    }
+
+    private void Checkpoint(PurgeFilter floors = default, long jobBytes = long.MaxValue)
+    {
+        _tree.Freeze();
+        _tree.Merge(floors, jobBytes);
+    }
+
+    private void Restart()
+    {
+        _tree.Dispose();
+        _tree = RowTree.Open(_disk, Directory, Options);
+    }
+}
