@@ -45,6 +45,14 @@ public sealed class FixedBugTests
     }
 
     [Fact]
+    public void A_late_checkpoint_of_an_ended_replica_leaves_the_rows_of_its_successor()
+    {
+        var result = SeedRunner.RunOne(816, new NodeSetup());
+
+        Assert.Empty(result.Violations);
+    }
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));

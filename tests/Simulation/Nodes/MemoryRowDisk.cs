@@ -24,6 +24,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
             throw new RowsDamagedException($"the image of group {group} is damaged");
         }
 
+        stored.OnOpened(group, replica);
         var rows = stored.Find(group, replica)?.Rows.Clone() ?? new MemoryRowStore();
         return new Store(stored, group, replica, rows, meter);
     }

@@ -8,6 +8,7 @@ namespace TimeMachine.Simulation.Nodes;
 internal sealed class StoredReplicas(SimHost host, long firstKey)
 {
     private readonly Dictionary<GroupId, ReplicaId> _owners = [];
+    private readonly Dictionary<GroupId, ReplicaId> _openedLast = [];
 
     /// <summary>Whether the disk has no room.</summary>
     public bool IsFull => host.CheckpointDisk.IsFull;
@@ -49,9 +50,18 @@ internal sealed class StoredReplicas(SimHost host, long firstKey)
             ? stored
             : null;
 
-    /// <summary>Replaces a group's image.</summary>
+    /// <summary>Notes that the node opens a replica.</summary>
+    public void OnOpened(GroupId group, ReplicaId replica) => _openedLast[group] = replica;
+
+    /// <summary>Replaces a group's image. The late checkpoint of an ended replica does not replace its successor's
+    /// image, because on a real disk each has its own directory.</summary>
     public void Put(GroupId group, StoredReplica stored)
     {
+        if (_openedLast.TryGetValue(group, out var last) && last != stored.Replica && Find(group, last) is not null)
+        {
+            return;
+        }
+
         _owners[group] = stored.Replica;
         host.CheckpointDisk.PutNow(KeyOf(group), stored);
     }
