@@ -25,6 +25,23 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public List<GroupBacklog> Backlogs { get; } = [];
 
+    public Dictionary<LedGroup, GroupOverflow> Overflows { get; } = [];
+
+    /// <summary>How long the oldest job of the overflows has been due; negative if none is due.</summary>
+    public long OverflowLateMs
+    {
+        get
+        {
+            long lateMs = int.MinValue;
+            foreach (var overflow in Overflows.Values)
+            {
+                lateMs = Math.Max(lateMs, overflow.LateMs);
+            }
+
+            return lateMs;
+        }
+    }
+
     /// <summary>What its recipient allows. Another revision of the route starts anew.</summary>
     public SendWindow Window { get; private set; } = new(options);
 

@@ -40,6 +40,9 @@ internal sealed class SweepState
     /// <summary>Whether this pass counts what it finds.</summary>
     public bool Counts { get; set; }
 
+    /// <summary>The rows that the pass has read.</summary>
+    public long RowCount { get; set; }
+
     public MonoMs NextAt { get; set; }
 
     /// <summary>Whether anything was armed, claimed or resolved since the last pass began.</summary>

@@ -33,7 +33,7 @@ public sealed partial class TriggerEngine
             return;
         }
 
-        AddPending(group, job, inBacklog: false);
+        AddOrOverflow(group, job);
     }
 
     /// <summary>Takes an older version out of memory.</summary>

@@ -222,6 +222,12 @@ public sealed partial class TriggerEngine
             return IsMemoryShort || queue.WaitsFor == LateReason.Paused ? 0 : _options.RouteQueueKeep;
         }
 
+        // An overflow holds the due floor back, and hides the new jobs behind it.
+        if (queue.OverflowLateMs >= (queue.PrefersNew ? _options.RefileAfterMs : _options.RefileOverflowAfterMs))
+        {
+            return _options.RouteQueueKeep;
+        }
+
         var isSlow = queue.Jobs.Count > 0 && _now - _pending[queue.Jobs.Min.Id].QueuedAt >= _options.RefileAfterMs;
         return IsMemoryShort && isSlow ? _options.RouteQueueKeep : int.MaxValue;
     }

@@ -62,6 +62,11 @@ public sealed partial class TriggerEngine
             late.Add(reason, queue.Jobs.Count, lateMs);
         }
 
+        foreach (var overflow in queue.Overflows.Values)
+        {
+            late.Add(reason, Math.Max(1, overflow.Count), overflow.LateMs);
+        }
+
         foreach (var backlog in queue.Backlogs)
         {
             if (backlog.HasMore)

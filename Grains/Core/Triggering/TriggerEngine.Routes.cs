@@ -39,7 +39,7 @@ public sealed partial class TriggerEngine
     private bool IsForgettable(RouteQueue queue)
     {
         var isUsed = queue.Jobs.Count > 0 || queue.Backlogs.Count > 0 || queue.ClaimCount > 0 || queue.PendingCount > 0;
-        if (isUsed || queue.IsActive || _routes.TryGet(queue.Key, out _))
+        if (isUsed || queue.Overflows.Count > 0 || queue.IsActive || _routes.TryGet(queue.Key, out _))
         {
             return false;
         }

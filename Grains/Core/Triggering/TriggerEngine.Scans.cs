@@ -29,6 +29,10 @@ public sealed partial class TriggerEngine
         {
             OnBacklogScanned(scan.Queue, scan.Backlog, answer);
         }
+        else if (_overflowScans.Remove(answer.Id, out var overflow))
+        {
+            OnOverflowScanned(overflow, answer);
+        }
         else
         {
             return;
@@ -41,7 +45,7 @@ public sealed partial class TriggerEngine
     /// leadership may have ended.</summary>
     public bool IsAwaited(in ScanRequest request) => _led.TryGetValue(request.Group, out var group)
         && (group.Window.ScanId == request.Id || group.Sweep.ScanId == request.Id
-            || _backlogScans.ContainsKey(request.Id));
+            || _backlogScans.ContainsKey(request.Id) || _overflowScans.ContainsKey(request.Id));
 
     private void Scan(LedGroup group, in ScanRequest request)
     {
@@ -126,7 +130,7 @@ public sealed partial class TriggerEngine
 
             if (!IsKnown(group, job) && Supersede(group, job))
             {
-                AddPending(group, job, inBacklog: false);
+                AddOrOverflow(group, job);
             }
         }
 

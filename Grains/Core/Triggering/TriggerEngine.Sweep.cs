@@ -3,11 +3,13 @@ using TimeMachine.Core.Jobs;
 namespace TimeMachine.Core.Triggering;
 
 /// <content>
-/// The sweep: whatever was lost in memory, a due job is found on disk within a second. It also finds how far the
-/// watermark and the floor of due rows may move.
+/// The sweep: whatever was lost in memory, a due job is found on disk within a second, or ten under heavy load. It also
+/// finds how far the watermark and the floor of due rows may move.
 /// </content>
 public sealed partial class TriggerEngine
 {
+    private const int SweptRowsPerPause = 2_000;
+
     /// <summary>An insert below the watermark lowers it, and every pass under way ends no higher.</summary>
     private static void LowerWatermark(LedGroup group, UnixMs due)
     {
@@ -15,12 +17,17 @@ public sealed partial class TriggerEngine
         group.Sweep.Lowered = due < (group.Sweep.Lowered ?? due + 1) ? due : group.Sweep.Lowered;
     }
 
-    /// <summary>Something was applied: the next pass comes within a second again.</summary>
+    /// <summary>Something was applied: the group is not quiet any more.</summary>
     private void OnChanged(LedGroup group)
     {
         group.Sweep.HasChanged = true;
-        group.Sweep.NextAt = Earlier(group.Sweep.NextAt, _now + _options.SweepMs);
+        group.Sweep.NextAt = Earlier(group.Sweep.NextAt, _now + PauseMs(group.Sweep));
     }
+
+    /// <summary>A pass through a herd or through many tombstones is expensive, so the next one comes later.</summary>
+    private long PauseMs(SweepState sweep) => sweep.HasForgotten
+        ? _options.SweepMs
+        : Math.Min(_options.SweepMs * (1 + (sweep.RowCount / SweptRowsPerPause)), _options.QuietSweepMs);
 
     /// <summary>Lets the next pass begin at once: a job was let go of.</summary>
     private void SweepSoon(LedGroup group)
@@ -74,6 +81,7 @@ public sealed partial class TriggerEngine
         sweep.FirstFound = null;
         sweep.Lowered = null;
         sweep.AsOf = null;
+        sweep.RowCount = 0;
         ReadPage(group, new DuePosition(group.Watermark, default));
     }
 
@@ -90,6 +98,7 @@ public sealed partial class TriggerEngine
     {
         var sweep = group.Sweep;
         sweep.ScanId = 0;
+        sweep.RowCount += answer.RowCount;
         sweep.AsOf ??= answer.AsOf;
         sweep.NumbersAhead = answer.NumbersAhead;
         foreach (var job in answer.Jobs)
@@ -125,13 +134,18 @@ public sealed partial class TriggerEngine
             return;
         }
 
+        if (IsInOverflow(group, job))
+        {
+            return;
+        }
+
         if (IsKnown(group, job) || _pending.Count >= _options.ArmedMax || !Supersede(group, job))
         {
             return;
         }
 
         CountMissed(group, job);
-        AddPending(group, job, inBacklog: false);
+        AddOrOverflow(group, job);
     }
 
     /// <summary>Whether a job is in memory where nothing will ever look at it: the wheel lost its wake-up.</summary>
@@ -158,7 +172,7 @@ public sealed partial class TriggerEngine
         var lowered = sweep.Lowered ?? lagging;
         group.Watermark = Lowest(seen, lagging, lowered);
         sweep.KnownThrough = sweep.AsOf ?? sweep.KnownThrough;
-        sweep.NextAt = _now + (sweep.IsCalm && !sweep.HasChanged ? _options.QuietSweepMs : _options.SweepMs);
+        sweep.NextAt = _now + (sweep.IsCalm && !sweep.HasChanged ? _options.QuietSweepMs : PauseMs(sweep));
         MoveDueFloor(group);
     }
 

@@ -115,6 +115,7 @@ public sealed partial class TriggerEngine
         DropPending(group);
         DropClaims(group);
         DropBacklogs(group);
+        DropOverflows(group);
         DropView(group.Clock);
     }
 
@@ -141,6 +142,7 @@ public sealed partial class TriggerEngine
         RunClaimTimers();
         RunGroupTimers();
         TurnWheel();
+        RunOverflows();
         if (!IsStopping)
         {
             AdmitAll();
@@ -246,7 +248,7 @@ public sealed partial class TriggerEngine
         }
 
         next = Earlier(next, NextWheelTurn());
-        next = Earlier(next, NextAdmission());
+        next = Earlier(Earlier(next, NextAdmission()), _overflowAt);
         next = Earlier(Earlier(next, NextForward()), NextTell());
         var soonest = _now + 1;
         return next > soonest ? next : soonest;

@@ -20,6 +20,11 @@ public sealed partial class SimNode
 
     private const int SmallMemoryBytes = 64 * 1024;
     private const int LargeMemoryBytes = 512 * 1024 * 1024;
+
+    /// <summary>In one run of this many, routes have so little memory that ordinary jobs overflow.</summary>
+    private const int SmallShareEvery = 5;
+    private const int SmallShare = 4;
+    private const int LargeShare = 3_072;
     private const long NotingUsMax = 20_000_000;
     private readonly List<(GroupId Group, ReplicaId Replica, long Batch)> _ending = [];
     private uint _tagWithoutLog;
@@ -335,6 +340,7 @@ public sealed partial class SimNode
                     TurnJobsMax = TurnMeter.JobsMax / 4,
                     TurnRowsMax = TurnMeter.RowsMax / 6,
                     ScanRowsMax = TurnMeter.RowsMax / 6,
+                    RouteArmedMax = _run.World.Seed % SmallShareEvery == 2 ? SmallShare : LargeShare,
                 },
                 Jobs = new JobOptions { DrawnAgeMs = JobCheckOptions.DrawnAgeMs, LevelMax = LevelMax },
             },

@@ -1,0 +1,34 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Triggering;
+
+/// <summary>The range of a group's due index in which jobs of one route were left on disk.</summary>
+internal sealed class GroupOverflow(RouteQueue queue, LedGroup group, DuePosition from)
+{
+    public RouteQueue Queue { get; } = queue;
+
+    public LedGroup Group { get; } = group;
+
+    /// <summary>Where the range begins.</summary>
+    public ScanCursor Cursor { get; } = new(from);
+
+    public UnixMs FirstDue => Cursor.Position.Due;
+
+    public UnixMs LastDue { get; private set; } = from.Due;
+
+    /// <summary>An estimate of the jobs in the range: cancelled ones still count.</summary>
+    public int Count { get; set; }
+
+    /// <summary>How long the first job has been due; negative if it is not due yet.</summary>
+    public long LateMs => Group.Clock.Now - FirstDue;
+
+    public void Add(in DueJob job)
+    {
+        Cursor.Lower(job.Due, job.Key);
+        LastDue = job.Due > LastDue ? job.Due : LastDue;
+        Count++;
+    }
+
+    public bool Contains(in DueJob job) =>
+        job.Due <= LastDue && ScanCursor.Compare(new DuePosition(job.Due, job.Key), Cursor.Position) >= 0;
+}

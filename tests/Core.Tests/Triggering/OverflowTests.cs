@@ -1,0 +1,78 @@
+using TimeMachine.Core.Triggering;
+
+namespace TimeMachine.Core.Tests.Triggering;
+
+/// <summary>A route with more jobs than the node's memory holds delays no other route, and loses no job.</summary>
+public sealed class OverflowTests
+{
+    private const int HerdCount = 10_000;
+    private readonly TriggerRig _rig = new(options: new TriggerOptions { ArmedMax = 2_000, RouteArmedMax = 200 });
+
+    public OverflowTests()
+    {
+        _rig.PutRoute("herd");
+        _rig.PutRoute("healthy");
+        _rig.Recipient = static _ => (100, AttemptResult.Done(200, 100));
+        _rig.Elect(0);
+    }
+
+    [Theory]
+    [InlineData(5_000, false)]
+    [InlineData(5_000, true)]
+    [InlineData(70_000, false)]
+    public void A_herd_delays_no_job_of_another_route(long dueAt, bool changesLeader)
+    {
+        Create("herd", HerdCount, number => dueAt + (number / 10));
+        Create("healthy", 100, number => dueAt + (number * 30));
+        _rig.RunTo(dueAt - 500);
+
+        if (changesLeader)
+        {
+            _rig.Elect(1);
+        }
+
+        _rig.RunTo(dueAt + 15_000);
+
+        Assert.InRange(LatestOf("healthy", 100), 0, 10);
+        Assert.Equal((HerdCount + 100, 0), (_rig.Arrivals.Count, _rig.Machine.LiveCount));
+        Assert.Equal((0, 0), (_rig.Engine.Counters.WheelMissed, _rig.Engine.Counters.JobsRefiled));
+    }
+
+    [Fact]
+    public void Jobs_beyond_the_share_are_on_time_although_the_latest_were_created_first()
+    {
+        Create("herd", 1_000, number => 25_000 - (number * 20));
+        _rig.RunTo(1_000);
+        Assert.Equal(200, _rig.Engine.PendingCount);
+
+        _rig.RunTo(26_000);
+
+        Assert.Equal(1_000, _rig.Arrivals.Count);
+        Assert.InRange(LatestOf("herd", 1_000), 0, 10);
+    }
+
+    [Fact]
+    public void The_overflow_of_a_paused_route_leaves_the_due_index_and_is_sent_after_the_pause()
+    {
+        _rig.PutRoute("herd", static route => route with { IsPaused = true });
+        Create("herd", 3_000, static _ => 1_000);
+        _rig.RunTo(20_000);
+        Assert.Equal(3_000, _rig.Engine.Counters.JobsRefiled);
+
+        _rig.PutRoute("herd", static route => route with { IsPaused = false });
+        _rig.RunTo(30_000);
+
+        Assert.Equal(3_000, _rig.Arrivals.Count);
+    }
+
+    private void Create(string route, int count, Func<int, long> dueOf)
+    {
+        for (var number = 0; number < count; number++)
+        {
+            _rig.Create(route + number, dueOf(number), route);
+        }
+    }
+
+    private long LatestOf(string route, int count) =>
+        Enumerable.Range(0, count).Max(number => _rig.View(route + number).LatenessMs);
+}
