@@ -84,7 +84,7 @@ internal sealed partial class JobRouter : IDisposable
             if (!isAnswered)
             {
                 var key = request.Key;
-                batch.GiveUp(ShardMap.VNodeOf(key.Database, key.Collection, key.Id, VNodeCount));
+                batch.GiveUp(ShardMap.VNodeOf(key, VNodeCount));
             }
 
             // If an earlier round is unanswered, its request may still take effect after a later round was refused.

@@ -72,13 +72,13 @@ public sealed class ByteWriter
     /// <summary>Writes an unsigned number in 1 to 10 bytes (LEB128): small numbers are short.</summary>
     public void VarU64(ulong value)
     {
-        while (value >= 0x80)
+        var bytes = Reserve((System.Numerics.BitOperations.Log2(value) / 7) + 1);
+        for (var index = 0; index < bytes.Length - 1; index++, value >>= 7)
         {
-            U8((byte)(value | 0x80));
-            value >>= 7;
+            bytes[index] = (byte)(value | 0x80);
         }
 
-        U8((byte)value);
+        bytes[^1] = (byte)value;
     }
 
     /// <summary>Writes a count that is not negative in 1 to 5 bytes.</summary>

@@ -56,25 +56,9 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out JobKey key)
     {
         key = default;
-        var parts = 1;
-        var start = 0;
-        for (var i = 0; i <= bytes.Length; i++)
-        {
-            if (i < bytes.Length && bytes[i] != 0)
-            {
-                continue;
-            }
-
-            if (i - start is 0 or > PartBytesMax)
-            {
-                return false;
-            }
-
-            start = i + 1;
-            parts += i < bytes.Length ? 1 : 0;
-        }
-
-        if (parts != 3)
+        var (first, last) = (bytes.IndexOf((byte)0), bytes.LastIndexOf((byte)0));
+        if (!IsPart(first) || !IsPart(last - first - 1) || !IsPart(bytes.Length - last - 1)
+            || bytes[(first + 1)..last].Contains((byte)0))
         {
             return false;
         }
@@ -119,7 +103,12 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     /// <summary>Compares by the bytes.</summary>
     public static bool operator >=(JobKey left, JobKey right) => left.CompareTo(right) >= 0;
 
-    private string Part(int number)
+    private static bool IsPart(int length) => length is > 0 and <= PartBytesMax;
+
+    private string Part(int number) => System.Text.Encoding.UTF8.GetString(PartBytes(number));
+
+    /// <summary>Returns the database (0), the collection (1) or the id (2) in UTF-8.</summary>
+    internal ReadOnlySpan<byte> PartBytes(int number)
     {
         var rest = Bytes;
         for (; number > 0; number--)
@@ -128,6 +117,6 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
         }
 
         var end = rest.IndexOf((byte)0);
-        return System.Text.Encoding.UTF8.GetString(end < 0 ? rest : rest[..end]);
+        return end < 0 ? rest : rest[..end];
     }
 }

@@ -107,7 +107,7 @@ public sealed record JobRestore
         return [.. requests.Values];
     }
 
-    private VNodeId VNodeOf(JobKey key) => ShardMap.VNodeOf(key.Database, key.Collection, key.Id, VNodeCount);
+    private VNodeId VNodeOf(JobKey key) => ShardMap.VNodeOf(key, VNodeCount);
 
     private JobRequest RequestOf(JobKey key, IReadOnlyList<(JobKey Key, JobRow Row)> jobs) => new()
     {

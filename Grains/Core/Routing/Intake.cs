@@ -51,7 +51,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
             return false;
         }
 
-        var vnode = ShardMap.VNodeOf(key.Database, key.Collection, key.Id, leaders.VNodeCount);
+        var vnode = ShardMap.VNodeOf(key, leaders.VNodeCount);
         var queued = new QueuedRequest(token, request, batch, vnode, now);
         if (WaitingCount == 0)
         {

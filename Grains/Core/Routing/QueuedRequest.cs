@@ -13,6 +13,9 @@ public readonly record struct QueuedRequest(
 {
     private const int BytesPerCost = 4 * 1024;
 
+    /// <summary>The database of its job, decoded once.</summary>
+    public string Database { get; } = Request.Key.Database;
+
     /// <summary>How much work it is, in small requests.</summary>
     public int Cost => 1 + (Request.Meta.Length / BytesPerCost);
 }

@@ -58,7 +58,7 @@ public sealed partial class Router
         }
 
         var key = request.Key;
-        var vnode = ShardMap.VNodeOf(key.Database, key.Collection, key.Id, _leaders.VNodeCount);
+        var vnode = ShardMap.VNodeOf(key, _leaders.VNodeCount);
         Count++;
         _toSend.Add(new RoutedRequest(token, request, vnode, now));
     }

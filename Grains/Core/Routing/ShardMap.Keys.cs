@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routing;
 
@@ -23,7 +24,7 @@ public sealed partial class ShardMap
         Invariant.Require(vnodeCount is > 0 and <= VNodesMax);
         var key = ClusteringKey(id);
         var length = database.Length + collection.Length + key.Length + (3 * sizeof(uint));
-        var bytes = length <= StackBytesMax ? stackalloc byte[StackBytesMax] : new byte[length];
+        var bytes = length <= StackBytesMax ? stackalloc byte[length] : new byte[length];
         var end = Put(bytes, 0, database);
         end = Put(bytes, end, collection);
         end = Put(bytes, end, key);
@@ -33,6 +34,10 @@ public sealed partial class ShardMap
     /// <inheritdoc cref="VNodeOf(ReadOnlySpan{byte}, ReadOnlySpan{byte}, ReadOnlySpan{byte}, int)"/>
     public static VNodeId VNodeOf(string database, string collection, string id, int vnodeCount) => VNodeOf(
         Utf8(database), Utf8(collection), Utf8(id), vnodeCount);
+
+    /// <inheritdoc cref="VNodeOf(ReadOnlySpan{byte}, ReadOnlySpan{byte}, ReadOnlySpan{byte}, int)"/>
+    public static VNodeId VNodeOf(JobKey key, int vnodeCount) =>
+        VNodeOf(key.PartBytes(0), key.PartBytes(1), key.PartBytes(2), vnodeCount);
 
     /// <summary>
     /// The part of an id that decides its vnode: the text between the first { and the next }, else the whole id.

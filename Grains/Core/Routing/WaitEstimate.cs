@@ -25,7 +25,7 @@ internal sealed class WaitEstimate
     /// <summary>A request begins to wait, or ends it.</summary>
     public void Add(in QueuedRequest request, int change)
     {
-        var database = request.Request.Key.Database;
+        var database = request.Database;
         var (singles, ofBatches) = _waiting.GetValueOrDefault(database);
         var cost = change * request.Cost;
         var now = request.Batch == 0 ? (singles + cost, ofBatches) : (singles, ofBatches + cost);

@@ -13,7 +13,7 @@ public sealed class WaitingRequests
     /// <summary>Adds a request behind those of its kind.</summary>
     public void Add(in QueuedRequest request)
     {
-        var database = request.Request.Key.Database;
+        var database = request.Database;
         if (!_databases.TryGetValue(database, out var lanes))
         {
             lanes = new DatabaseLanes();

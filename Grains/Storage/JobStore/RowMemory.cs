@@ -7,7 +7,7 @@ namespace TimeMachine.Storage.JobStore;
 /// </summary>
 internal sealed class RowMemory
 {
-    /// <summary>Small enough to stay out of the large object heap, which only a full collection frees.</summary>
+    /// <summary>Small, because even an idle replica keeps a block.</summary>
     private const int BlockBytes = 32 * 1024;
 
     /// <summary>Larger rows get their own memory, because they would waste the rest of a block.</summary>
@@ -25,7 +25,8 @@ internal sealed class RowMemory
 
         if (bytes > _rest.Length)
         {
-            _rest = GC.AllocateUninitializedArray<byte>(BlockBytes);
+            // A block lives until the next merge. On the pinned heap, it is not copied from generation to generation.
+            _rest = GC.AllocateUninitializedArray<byte>(BlockBytes, pinned: true);
         }
 
         var taken = _rest[..bytes];
