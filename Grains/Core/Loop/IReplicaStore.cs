@@ -12,7 +12,8 @@ public interface IReplicaStore : IDisposable
     /// <summary>Begins a checkpoint of the current rows, or continues one that a full disk interrupted.</summary>
     /// <param name="index">The applied index of the rows.</param>
     /// <param name="filter">Which rows are dropped.</param>
-    /// <param name="jobBytes">The size of the jobs that remain; 0 for the system group.</param>
+    /// <param name="jobBytes">The size of the jobs that remain. It is 0 for the system group, so each of its
+    /// checkpoints rewrites all rows, without the deleted secrets.</param>
     /// <exception cref="DiskFullException">There is no room; no checkpoint begins.</exception>
     public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes);
 

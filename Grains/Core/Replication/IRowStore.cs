@@ -24,7 +24,7 @@ public interface IRowStore
     public void Delete(ReadOnlySpan<byte> key);
 
     /// <summary>Appends rows from a key on to a list, in key order. Tombstones may be among them: skipping them
-    /// could take any time.</summary>
+    /// could take unbounded time.</summary>
     /// <param name="from">The first key.</param>
     /// <param name="toExclusive">The key to stop before.</param>
     /// <param name="rowsMax">The most rows to read.</param>

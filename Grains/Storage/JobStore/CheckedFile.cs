@@ -12,15 +12,21 @@ internal static class CheckedFile
 
     private const byte Version = 1;
 
-    /// <summary>Returns the content; null if the file is missing, unreadable, damaged or of another version.</summary>
+    /// <summary>Returns the content; null if the file is missing, unreadable or damaged.</summary>
+    /// <exception cref="InvalidDataException">The file is intact, but has another version.</exception>
     public static byte[]? Read(IFileSystem files, string path)
     {
         try
         {
             using var file = files.Open(path, FileOpening.Read);
             var bytes = new byte[file.Length];
-            var isValid = file.Read(0, bytes) == bytes.Length && bytes.Length > sizeof(uint) && bytes[0] == Version
+            var isValid = file.Read(0, bytes) == bytes.Length && bytes.Length > sizeof(uint)
                 && BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(^4)) == Crc32C.Of(bytes.AsSpan(..^4));
+            if (isValid && bytes[0] != Version)
+            {
+                throw OtherFormat(path);
+            }
+
             return isValid ? bytes[1..^4] : null;
         }
         catch (IOException)
@@ -28,6 +34,11 @@ internal static class CheckedFile
             return null;
         }
     }
+
+    /// <summary>Another format must not count as damage: all nodes would find it, and delete their replicas.</summary>
+    public static InvalidDataException OtherFormat(string path) => new(
+        $"'{path}' has a format that this version cannot read. No job was changed. Start the version that wrote it. "
+        + "To change the version, make a backup and restore it into a new cluster.");
 
     /// <summary>Writes and syncs a file, but not its directory.</summary>
     public static void Write(IFileSystem files, string path, ReadOnlySpan<byte> content)

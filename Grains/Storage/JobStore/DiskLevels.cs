@@ -11,8 +11,8 @@ namespace TimeMachine.Storage.JobStore;
 /// The segments of one tree, and the decision which of them to merge. Each segment is several times larger than all
 /// newer ones together, so a row is rewritten a few times on each level, not by every checkpoint (ADR 0027).
 /// </summary>
-/// <remarks>A flush merges the memtables into ZoneTree's "disk segment", which is called the top segment here. Once that
-/// is large enough, it joins ZoneTree's "bottom segments". A compaction merges the newest of those.</remarks>
+/// <remarks>A flush merges the memtables into ZoneTree's "disk segment", the top segment. Once that is
+/// large enough, it joins ZoneTree's "bottom segments". A compaction merges the newest of those.</remarks>
 internal sealed class DiskLevels
 {
     /// <summary>A segment is merged with all newer ones once it is at most this many times their size.</summary>
@@ -34,6 +34,7 @@ internal sealed class DiskLevels
     private readonly JobStoreOptions _options;
     private volatile Segment[] _segments;
     private Action<DiskRows>? _onCreated;
+    private bool _isCommitted = true;
 
     /// <summary>Loads the filters, and removes the files of an interrupted merge.</summary>
     public DiskLevels(
@@ -67,8 +68,9 @@ internal sealed class DiskLevels
     /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
     public void Merge(PurgeFilter floors, long jobBytes)
     {
-        // The first manifest precedes the first segment, so a segment without a manifest is always damage.
-        if (!_files.HasManifest)
+        // The first manifest precedes the first segment, so a segment without a manifest is always damage. A commit
+        // that a full disk interrupted also comes first, because it frees the replaced segments.
+        if (!_files.HasManifest || !_isCommitted)
         {
             Retry(Commit);
         }
@@ -81,26 +83,34 @@ internal sealed class DiskLevels
         }
 
         Retry(Commit);
-        var count = isMostlyGarbage ? _segments.Length - TopCount : CountToCompact();
-        try
+        var bottomCount = _segments.Length - TopCount;
+        var count = isMostlyGarbage ? bottomCount : CountToCompact(bottomCount);
+        while (count > 0 && !TryCompact(floors, count) && _isCommitted)
         {
-            if (count > 0)
-            {
-                Retry(() => Compact(floors, count));
-                Retry(Commit);
-            }
-        }
-        catch (StorageFullException) when (_segments.Length <= SegmentsMax)
-        {
-            // The checkpoint is durable and lets the log free space. The next one tries the compaction again.
-            return;
+            count = CountToCompact(count - 1);
         }
     }
 
-    private int CountToCompact()
+    /// <returns>False if the disk is full. The checkpoint is durable all the same, and lets the log free space.
+    /// </returns>
+    private bool TryCompact(PurgeFilter floors, int count)
+    {
+        try
+        {
+            Retry(() => Compact(floors, count));
+            Retry(Commit);
+            return true;
+        }
+        catch (StorageFullException) when (_segments.Length <= SegmentsMax)
+        {
+            return false;
+        }
+    }
+
+    private int CountToCompact(int countMax)
     {
         var (count, newerBytes) = (0, 0L);
-        foreach (var (index, segment) in _segments.Skip(TopCount).Index())
+        foreach (var (index, segment) in _segments.Skip(TopCount).Take(countMax).Index())
         {
             count = index > 0 && segment.Bytes <= SizeRatio * newerBytes ? index + 1 : count;
             newerBytes += segment.Bytes;
@@ -146,6 +156,7 @@ internal sealed class DiskLevels
             var segment = new Segment(rows, filter.Keys, filter.Bytes);
             prepare?.Invoke(segment);
             _segments = [.. before[..replaced.Start], segment, .. older];
+            _isCommitted = false;
         };
         start()?.Join();
         (_onCreated, _treeOptions.MergeFilterFactory) = (null, null);
@@ -169,6 +180,7 @@ internal sealed class DiskLevels
 
         _tree.SaveMetaData();
         _files.Commit(Ids);
+        _isCommitted = true;
     }
 
     // After a failed sync the disk's state is unknown, so no file is touched any more.

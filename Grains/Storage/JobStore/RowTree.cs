@@ -27,7 +27,7 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <summary>The measured memory of a row in the tree, in addition to its bytes.</summary>
     private const int RowOverheadBytes = 48;
 
-    /// <summary>An insert into a memtable moves half of a leaf, and the garbage collector scans what was moved.</summary>
+    /// <summary>An insert moves half of a memtable's leaf, which the garbage collector then scans.</summary>
     private const int LeafRowsMax = 32;
 
     private readonly IZoneTree<Memory<byte>, Memory<byte>> _tree;
@@ -52,14 +52,15 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <param name="directory">The tree's directory.</param>
     /// <param name="options">The settings. Those for the file layout affect only new segments.</param>
     /// <exception cref="StoreDamagedException">The tree cannot be opened.</exception>
+    /// <exception cref="InvalidDataException">The files have another format. Nothing was changed.</exception>
     public static RowTree Open(IFileSystem files, string directory, JobStoreOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         var treeFiles = new TreeFiles(files, directory);
         var log = new TreeLog();
+        treeFiles.Load();
         try
         {
-            treeFiles.Load();
             var factory = new ZoneTreeFactory<Memory<byte>, Memory<byte>>(treeFiles)
                 .SetDataDirectory(directory)
                 .SetWriteAheadLogDirectory(Path.Combine(directory, "wal"))
@@ -186,7 +187,8 @@ public sealed class RowTree : IRowStore, IDisposable
 
         foreach (var frozen in tree.ReadOnlySegmentsCount > 0 ? tree.ReadOnlySegments : [])
         {
-            if (frozen.TryGet(in key, out stored, ref hasher))
+            // The list has a gap where a merge is just removing a memtable. Its rows are on disk by then.
+            if (frozen is not null && frozen.TryGet(in key, out stored, ref hasher))
             {
                 return stored;
             }

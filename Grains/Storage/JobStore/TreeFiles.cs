@@ -36,6 +36,11 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
             return;
         }
 
+        if (files.FileExists(Path.Combine(directory, CatalogueName)))
+        {
+            throw CheckedFile.OtherFormat(directory);
+        }
+
         var catalogue = CheckedFile.Read(files, _manifest)
             ?? throw new StoreDamagedException($"'{_manifest}' is missing or damaged");
         _inMemory[CatalogueName] = [.. catalogue];

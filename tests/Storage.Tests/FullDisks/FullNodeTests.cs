@@ -1,4 +1,3 @@
-using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Files;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.StorageFaults;

@@ -144,6 +144,65 @@ public sealed class DiskLevelsTests : IDisposable
         Assert.Equal(before, _disk.Files(Directory));
     }
 
+    [Theory]
+    [InlineData("0.json")]
+    [InlineData("manifest")]
+    public void Another_format_is_refused_and_is_no_damage(string name)
+    {
+        Fill(100);
+        StoredDisk.Put(_disk, $"{Directory}/{name}", [2, .. BitConverter.GetBytes(Crc32C.Of([2]))]);
+        var before = _disk.Files(Directory);
+
+        Assert.Throws<InvalidDataException>(() => RowTree.Open(_disk, Directory, Options));
+
+        Assert.Equal(before, _disk.Files(Directory));
+    }
+
+    [Fact]
+    public void Small_segments_are_compacted_while_the_largest_finds_no_room()
+    {
+        Fill(10_000);
+        _disk.CapacityBytes = 3 * _disk.UsedBytes / 2;
+
+        for (var number = 0; number < 20; number++)
+        {
+            _tree.Delete(KeyOf(number));
+            Checkpoint(jobBytes: 0);
+        }
+
+        Assert.InRange(_tree.SegmentCount, 2, 5);
+    }
+
+    [Fact]
+    public async Task Reads_find_every_row_while_another_thread_merges()
+    {
+        for (var count = 1; count <= 300; count++)
+        {
+            _tree.Put(KeyOf(count - 1), new byte[500]);
+            _tree.Freeze();
+            var merge = Task.Run(() => _tree.Merge(), TestContext.Current.CancellationToken);
+            for (var number = 0; number < count || !merge.IsCompleted; number++)
+            {
+                Assert.True(_tree.TryGet(KeyOf(number % count), out _));
+            }
+
+            await merge;
+        }
+    }
+
+    [Fact]
+    public void A_filter_file_has_its_documented_bytes()
+    {
+        Fill(2);
+
+        // The segment's id depends on when ZoneTree's own thread prepares the next memtable.
+        Assert.Equal(
+            "020000000000000078000000000000000840"
+            + "0000000020000008000000800000000100001800000800000000000000000020"
+            + "0100001000000000000000000000000200040481000020000000000000000000",
+            Convert.ToHexString(_disk.Content(FilterFile())[9..^4]));
+    }
+
     public void Dispose() => _tree.Dispose();
 
     private static byte[] KeyOf(long number) => Encoding.UTF8.GetBytes($"row {number:D12}");

@@ -40,7 +40,7 @@ public sealed class NodeLimitTests : IDisposable
             var client = Begin(node);
             var most = MostFiles(node, client, disk, checkpoints: 8 * Replicas);
 
-            // The log's files, and two for each segment. A file left open by each checkpoint would still be open below.
+            // The log's files, and two for each segment. The last assertion finds any file that was leaked.
             Assert.InRange(most, 1, (24 + 4) + (8 * Replicas));
         }
 
