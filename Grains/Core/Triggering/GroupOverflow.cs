@@ -22,6 +22,9 @@ internal sealed class GroupOverflow(RouteQueue queue, LedGroup group, DuePositio
     /// <summary>How long the first job has been due; negative if it is not due yet.</summary>
     public long LateMs => Group.Clock.Now - FirstDue;
 
+    /// <summary>An estimate of the jobs that are due, as if they were spread evenly; at least 1.</summary>
+    public int DueCount => (int)Math.Max(1, Math.Min(Count, Count * LateMs / Math.Max(1, LastDue - FirstDue)));
+
     public void Add(in DueJob job)
     {
         Cursor.Lower(job.Due, job.Key);

@@ -40,8 +40,8 @@ internal sealed class SweepState
     /// <summary>Whether this pass counts what it finds.</summary>
     public bool Counts { get; set; }
 
-    /// <summary>The rows that the pass has read.</summary>
-    public long RowCount { get; set; }
+    /// <summary>Where the pass continues after its pause; null if it does not pause.</summary>
+    public Jobs.DuePosition? PausedAt { get; set; }
 
     public MonoMs NextAt { get; set; }
 

@@ -234,7 +234,8 @@ public sealed partial class TriggerEngine
 
     /// <summary>Jobs that expire stay in memory while there is room, so that they expire in time.</summary>
     private bool MayFile(in PendingJob job) =>
-        job.Supersedes == CommandNumber.None && (job.ExpiresAt == default || IsMemoryShort);
+        job.Supersedes == CommandNumber.None
+        && (job.ExpiresAt == default || IsMemoryShort || job.Queue.OverflowLateMs > 0);
 
     private void FileAway(int id)
     {

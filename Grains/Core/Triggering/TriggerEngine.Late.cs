@@ -64,7 +64,7 @@ public sealed partial class TriggerEngine
 
         foreach (var overflow in queue.Overflows.Values)
         {
-            late.Add(reason, Math.Max(1, overflow.Count), overflow.LateMs);
+            late.Add(reason, overflow.DueCount, overflow.LateMs);
         }
 
         foreach (var backlog in queue.Backlogs)

@@ -9,8 +9,9 @@ namespace TimeMachine.Core.Triggering;
 /// </content>
 public sealed partial class TriggerEngine
 {
-    /// <summary>A route may use two shares for jobs that are due within this time.</summary>
-    private const int NearMs = 2_000;
+    /// <summary>A route may use two shares for jobs that are due within this time. It reads so far ahead, because
+    /// the herd of another route may be in the way.</summary>
+    private const int NearMs = 8_000;
 
     /// <summary>A route may use three shares for jobs that are due within this time.</summary>
     private const int ImminentMs = 200;
@@ -27,7 +28,7 @@ public sealed partial class TriggerEngine
     private readonly List<GroupOverflow> _readable = [];
     private MonoMs _overflowAt = new(long.MaxValue);
 
-    /// <summary>Each overflow reads the rows of other routes too. The lower limit keeps their number small.</summary>
+    /// <summary>Each overflow reads the rows of other routes too. A minimum share keeps overflows few.</summary>
     private int RouteShare => Math.Min(
         _options.RouteArmedMax,
         Math.Max(_options.RouteQueueKeep, (_options.ArmedMax - _pending.Count) / SharesOfFreeMemory));
@@ -37,8 +38,7 @@ public sealed partial class TriggerEngine
     {
         var queue = QueueOf(job.Route);
         var overflow = queue.Overflows.GetValueOrDefault(group);
-        var mustWait = overflow is { LateMs: > 0 } && job.Due > overflow.FirstDue && !queue.PrefersNew;
-        if (!mustWait && RoomOf(queue, job.Due - group.Clock.Now) > 0)
+        if (MayKeep(queue, overflow, job.Due - group.Clock.Now))
         {
             AddPending(group, job, inBacklog: false);
             return;
@@ -60,6 +60,17 @@ public sealed partial class TriggerEngine
         }
 
         overflow.Add(job);
+    }
+
+    private bool MayKeep(RouteQueue queue, GroupOverflow? overflow, long dueInMs)
+    {
+        if (overflow is not { LateMs: > 0 } || -dueInMs >= overflow.LateMs || queue.Jobs.Count == 0)
+        {
+            return RoomOf(queue, dueInMs) > 0;
+        }
+
+        // Older jobs wait on disk. A job passes them only if its route prefers new jobs, and then has an extra share.
+        return queue.PrefersNew && RoomOf(queue, 0) + OverflowRows + RouteShare > 0;
     }
 
     /// <summary>Jobs that are due sooner get more room, so later jobs of the same route cannot delay them.</summary>
@@ -84,7 +95,8 @@ public sealed partial class TriggerEngine
         {
             ReadOverflows(queue);
             var untilNearMs = -queue.OverflowLateMs - (NearMs / 2);
-            _overflowAt = Earlier(_overflowAt, _now + Math.Clamp(untilNearMs, OverflowRetryMs, NearMs / 2));
+            var waitMs = Math.Clamp(untilNearMs, OverflowRetryMs, _options.SweepMs);
+            _overflowAt = Earlier(_overflowAt, _now + waitMs);
         }
     }
 
@@ -93,13 +105,13 @@ public sealed partial class TriggerEngine
     {
         var aheadMs = RoomOf(queue, NearMs) > 0 ? NearMs : ImminentMs;
         var isCrowded = _queuedCount > _options.QueuedMax / 2 && queue.Jobs.Count > _options.RouteQueueKeep;
-        var room = isCrowded ? 0 : RoomOf(queue, aheadMs);
-        FindReadable(queue, aheadMs);
+        var scanCount = FindReadable(queue, aheadMs);
         foreach (var overflow in _readable)
         {
             // Jobs of a group that cannot claim may fill the share. They must not stop the other groups.
-            var isStarving = queue.Jobs.Count == 0 && overflow.LateMs > 0 && overflow == _readable[0];
-            if ((room <= 0 && !isStarving) || _pending.Count >= _options.ArmedMax)
+            var isStarving = queue.Jobs.Count == 0 && overflow.LateMs > 0 && scanCount == 0;
+            var hasRoom = !isCrowded && RoomOf(queue, aheadMs) > scanCount * OverflowRows;
+            if (!(hasRoom || isStarving) || _pending.Count >= _options.ArmedMax)
             {
                 return;
             }
@@ -109,12 +121,14 @@ public sealed partial class TriggerEngine
             cursor.BeginScan(++_ids, to, _now);
             _overflowScans.Add(cursor.ScanId, overflow);
             Scan(group, new ScanRequest(group.Id, _ids, ScanKind.Due, default, cursor.Position, to, OverflowRows));
-            room -= OverflowRows;
+            scanCount++;
         }
     }
 
-    private void FindReadable(RouteQueue queue, int aheadMs)
+    /// <returns>The number of the route's scans that are under way.</returns>
+    private int FindReadable(RouteQueue queue, int aheadMs)
     {
+        var scanCount = 0;
         _readable.Clear();
         foreach (var (group, overflow) in queue.Overflows)
         {
@@ -126,6 +140,7 @@ public sealed partial class TriggerEngine
                 EndScan(group);
             }
 
+            scanCount += cursor.ScanId == 0 ? 0 : 1;
             if (cursor.ScanId == 0 && group.HeldUntil is null && group.Clock.IsValid && overflow.LateMs >= -aheadMs / 2)
             {
                 _readable.Add(overflow);
@@ -133,6 +148,7 @@ public sealed partial class TriggerEngine
         }
 
         _readable.Sort(static (a, b) => (a.FirstDue, a.Group.Id.Value).CompareTo((b.FirstDue, b.Group.Id.Value)));
+        return scanCount;
     }
 
     private void OnOverflowScanned(GroupOverflow overflow, in ScanAnswer answer)

@@ -91,7 +91,7 @@ public sealed partial class TriggerEngine
         }
 
         var room = _options.ArmedMax - _pending.Count;
-        if (room <= 0 || _queuedCount > _options.QueuedMax)
+        if (room <= 0)
         {
             return _now + CapacityRetryMs;
         }

@@ -3,12 +3,14 @@ using TimeMachine.Core.Jobs;
 namespace TimeMachine.Core.Triggering;
 
 /// <content>
-/// The sweep: whatever was lost in memory, a due job is found on disk within a second, or ten under heavy load. It also
+/// The sweep: whatever was lost in memory, a due job is found on disk within a second, or later behind a herd. It also
 /// finds how far the watermark and the floor of due rows may move.
 /// </content>
 public sealed partial class TriggerEngine
 {
-    private const int SweptRowsPerPause = 2_000;
+    /// <summary>A pass through a herd or through many tombstones must not delay jobs. So after their first pages, the
+    /// passes of all groups together read one page in this time.</summary>
+    private const int SweepPageMs = 20;
 
     /// <summary>An insert below the watermark lowers it, and every pass under way ends no higher.</summary>
     private static void LowerWatermark(LedGroup group, UnixMs due)
@@ -17,17 +19,12 @@ public sealed partial class TriggerEngine
         group.Sweep.Lowered = due < (group.Sweep.Lowered ?? due + 1) ? due : group.Sweep.Lowered;
     }
 
-    /// <summary>Something was applied: the group is not quiet any more.</summary>
+    /// <summary>Something was applied: the next pass comes within a second again.</summary>
     private void OnChanged(LedGroup group)
     {
         group.Sweep.HasChanged = true;
-        group.Sweep.NextAt = Earlier(group.Sweep.NextAt, _now + PauseMs(group.Sweep));
+        group.Sweep.NextAt = Earlier(group.Sweep.NextAt, _now + _options.SweepMs);
     }
-
-    /// <summary>A pass through a herd or through many tombstones is expensive, so the next one comes later.</summary>
-    private long PauseMs(SweepState sweep) => sweep.HasForgotten
-        ? _options.SweepMs
-        : Math.Min(_options.SweepMs * (1 + (sweep.RowCount / SweptRowsPerPause)), _options.QuietSweepMs);
 
     /// <summary>Lets the next pass begin at once: a job was let go of.</summary>
     private void SweepSoon(LedGroup group)
@@ -58,6 +55,13 @@ public sealed partial class TriggerEngine
             return sweep.NextAt;
         }
 
+        if (sweep.PausedAt is { } next)
+        {
+            (sweep.PausedAt, sweep.NextAt) = (null, _now + _options.SweepMs);
+            ReadPage(group, next);
+            return sweep.NextAt;
+        }
+
         BeginPass(group);
         return sweep.NextAt;
     }
@@ -81,7 +85,6 @@ public sealed partial class TriggerEngine
         sweep.FirstFound = null;
         sweep.Lowered = null;
         sweep.AsOf = null;
-        sweep.RowCount = 0;
         ReadPage(group, new DuePosition(group.Watermark, default));
     }
 
@@ -98,7 +101,6 @@ public sealed partial class TriggerEngine
     {
         var sweep = group.Sweep;
         sweep.ScanId = 0;
-        sweep.RowCount += answer.RowCount;
         sweep.AsOf ??= answer.AsOf;
         sweep.NumbersAhead = answer.NumbersAhead;
         foreach (var job in answer.Jobs)
@@ -118,8 +120,14 @@ public sealed partial class TriggerEngine
         {
             EndPass(group);
         }
+        else if (sweep.Counts && !sweep.HasForgotten)
+        {
+            (sweep.PausedAt, sweep.NextAt) = (answer.Next, _now + (SweepPageMs * _led.Count));
+            RunGroupBy(group, sweep.NextAt);
+        }
         else
         {
+            // A job was let go of on purpose, and waits for this pass or the next.
             ReadPage(group, answer.Next);
         }
     }
@@ -172,7 +180,7 @@ public sealed partial class TriggerEngine
         var lowered = sweep.Lowered ?? lagging;
         group.Watermark = Lowest(seen, lagging, lowered);
         sweep.KnownThrough = sweep.AsOf ?? sweep.KnownThrough;
-        sweep.NextAt = _now + (sweep.IsCalm && !sweep.HasChanged ? _options.QuietSweepMs : PauseMs(sweep));
+        sweep.NextAt = _now + (sweep.IsCalm && !sweep.HasChanged ? _options.QuietSweepMs : _options.SweepMs);
         MoveDueFloor(group);
     }
 

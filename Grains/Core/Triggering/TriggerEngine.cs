@@ -8,8 +8,7 @@ namespace TimeMachine.Core.Triggering;
 /// <see cref="Advance"/> gives out everything that follows from them.
 /// </summary>
 /// <remarks>
-/// Nothing here is the truth: the applied state is. Whatever is lost here is found again by a sweep within a second,
-/// and
+/// Nothing here is the truth: the applied state is. Whatever is lost here is found again by a sweep, and
 /// whatever is wrong here is refused when it is applied.
 /// </remarks>
 public sealed partial class TriggerEngine

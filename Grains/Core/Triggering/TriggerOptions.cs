@@ -16,14 +16,14 @@ public sealed record TriggerOptions
     /// <summary>The most waiting jobs in memory; the rest is read later by cursor.</summary>
     public int ArmedMax { get; init; } = 200_000;
 
-    /// <summary>One route's share of <see cref="ArmedMax"/> at most; three times as many if they are about to be due.
+    /// <summary>The most waiting jobs of one route in memory. The limit triples for jobs that are about to be due.
     /// Its other jobs stay on disk until there is room.</summary>
     public int RouteArmedMax { get; init; } = 3_072;
 
     /// <summary>Jobs beyond a route's share move to its backlog once they are so late, in ms.</summary>
     public int RefileOverflowAfterMs { get; init; } = 300_000;
 
-    /// <summary>The most due jobs in memory that wait for admission; above it no more are read from disk.</summary>
+    /// <summary>The most due jobs in memory that wait for admission; above it, jobs move to backlogs.</summary>
     public int QueuedMax { get; init; } = 16_384;
 
     /// <summary>The most claims that are committed or proposed and not resolved: each may need a connection.</summary>

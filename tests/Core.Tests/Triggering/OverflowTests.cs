@@ -23,7 +23,7 @@ public sealed class OverflowTests
     public void A_herd_delays_no_job_of_another_route(long dueAt, bool changesLeader)
     {
         Create("herd", HerdCount, number => dueAt + (number / 10));
-        Create("healthy", 100, number => dueAt + (number * 30));
+        Create("healthy", 500, number => dueAt + (number * 25));
         _rig.RunTo(dueAt - 500);
 
         if (changesLeader)
@@ -33,31 +33,46 @@ public sealed class OverflowTests
 
         _rig.RunTo(dueAt + 15_000);
 
-        Assert.InRange(LatestOf("healthy", 100), 0, 10);
-        Assert.Equal((HerdCount + 100, 0), (_rig.Arrivals.Count, _rig.Machine.LiveCount));
+        Assert.InRange(LatestOf("healthy", 500), 0, 10);
+        Assert.Equal((HerdCount + 500, 0), (_rig.Arrivals.Count, _rig.Machine.LiveCount));
         Assert.Equal((0, 0), (_rig.Engine.Counters.WheelMissed, _rig.Engine.Counters.JobsRefiled));
     }
 
     [Fact]
     public void Jobs_beyond_the_share_are_on_time_although_the_latest_were_created_first()
     {
-        Create("herd", 1_000, number => 25_000 - (number * 20));
+        Create("herd", 1_000, number => 30_000 - (number * 20));
         _rig.RunTo(1_000);
         Assert.Equal(200, _rig.Engine.PendingCount);
 
-        _rig.RunTo(26_000);
+        _rig.RunTo(31_000);
 
         Assert.Equal(1_000, _rig.Arrivals.Count);
         Assert.InRange(LatestOf("herd", 1_000), 0, 10);
     }
 
     [Fact]
-    public void The_overflow_of_a_paused_route_leaves_the_due_index_and_is_sent_after_the_pause()
+    public void A_new_job_passes_the_overflow_if_its_route_prefers_new_jobs()
+    {
+        _rig.PutRoute("herd", static route => route with { PrefersNew = true });
+        Create("herd", HerdCount, static _ => 1_000);
+        _rig.RunTo(1_300);
+
+        _rig.Create("new", 1_400, "herd");
+        _rig.RunTo(1_700);
+
+        Assert.Equal(Core.Jobs.JobState.Delivered, _rig.View("new").State);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3_600_000)]
+    public void The_overflow_of_a_paused_route_leaves_the_due_index_and_is_sent_after_the_pause(long expireAfterMs)
     {
         _rig.PutRoute("herd", static route => route with { IsPaused = true });
-        Create("herd", 3_000, static _ => 1_000);
+        Create("herd", 3_000, static _ => 1_000, expireAfterMs);
         _rig.RunTo(20_000);
-        Assert.Equal(3_000, _rig.Engine.Counters.JobsRefiled);
+        Assert.InRange(_rig.Engine.Counters.JobsRefiled, 2_000, 3_000);
 
         _rig.PutRoute("herd", static route => route with { IsPaused = false });
         _rig.RunTo(30_000);
@@ -65,11 +80,11 @@ public sealed class OverflowTests
         Assert.Equal(3_000, _rig.Arrivals.Count);
     }
 
-    private void Create(string route, int count, Func<int, long> dueOf)
+    private void Create(string route, int count, Func<int, long> dueOf, long expireAfterMs = 0)
     {
         for (var number = 0; number < count; number++)
         {
-            _rig.Create(route + number, dueOf(number), route);
+            _rig.Create(route + number, dueOf(number), route, job => job with { ExpireAfterMs = expireAfterMs });
         }
     }
 
