@@ -74,10 +74,13 @@ internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes
         return length;
     }
 
+    /// <summary>ZoneTree reads whole blocks with this, and caches them itself. So the buffer is bypassed.</summary>
     public int ReadFaster(byte[] buffer, int offset, int count)
     {
-        ReadExactly(buffer, offset, count);
-        return count;
+        WriteOut();
+        var read = file.Read(_position, buffer.AsSpan(offset, count));
+        _position += read;
+        return read == count ? count : throw new EndOfStreamException($"'{file.Path}' ends within a block");
     }
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
