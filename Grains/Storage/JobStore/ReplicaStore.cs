@@ -33,8 +33,11 @@ public sealed class ReplicaStore : IReplicaStore
     public static ReplicaStore Open(IFileSystem files, string directory, JobStoreOptions options)
     {
         var paths = StorePaths.Open(files, directory);
+        var store = new ReplicaStore(RowTree.Open(files, paths.Rows, options));
+
+        // Only now is the format known to be ours. Another version may need the other files.
         paths.DeleteOthers();
-        return new ReplicaStore(RowTree.Open(files, paths.Rows, options));
+        return store;
     }
 
     /// <summary>Deletes a replica's rows permanently.</summary>

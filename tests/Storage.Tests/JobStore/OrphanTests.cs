@@ -57,6 +57,19 @@ public sealed class OrphanTests
         Assert.Equal(run.Machine.ContentHash, run.Machine.RecomputeContentHash());
     }
 
+    [Fact]
+    public void Nothing_is_removed_from_a_store_of_another_format()
+    {
+        var disk = new SimFileSystem();
+        disk.CreateDirectory(Rows);
+        StoredDisk.Put(disk, Rows + "/0.json", [1]);
+        StoredDisk.Put(disk, ReplicaRun.Directory + "/ids-1", [1]);
+
+        Assert.Throws<InvalidDataException>(() => new ReplicaRun(disk));
+
+        Assert.True(disk.FileExists(ReplicaRun.Directory + "/ids-1"));
+    }
+
     private static UInt128 ApplyAndCheckpoint(SimFileSystem disk, List<ReadOnlyMemory<byte>> script, int upTo)
     {
         using var run = new ReplicaRun(disk);
