@@ -7,7 +7,7 @@ namespace TimeMachine.Storage.JobStore;
 /// </summary>
 internal sealed class RowMemory
 {
-    /// <summary>Small, because even an idle replica keeps a block.</summary>
+    /// <summary>Small enough to stay out of the large object heap, which only a full collection frees.</summary>
     private const int BlockBytes = 32 * 1024;
 
     /// <summary>Larger rows get their own memory, because they would waste the rest of a block.</summary>
@@ -25,8 +25,7 @@ internal sealed class RowMemory
 
         if (bytes > _rest.Length)
         {
-            // A block lives until the next merge. On the pinned heap, it is not copied from generation to generation.
-            _rest = GC.AllocateUninitializedArray<byte>(BlockBytes, pinned: true);
+            _rest = GC.AllocateUninitializedArray<byte>(BlockBytes);
         }
 
         var taken = _rest[..bytes];
