@@ -127,7 +127,7 @@ public sealed partial class TriggerEngine
         }
         else
         {
-            // A job was let go of on purpose, and waits for this pass or the next.
+            // The pass does not pause: a job was dropped from memory, and only a sweep finds it again.
             ReadPage(group, answer.Next);
         }
     }

@@ -20,7 +20,7 @@ public sealed record TriggerOptions
     /// Its other jobs stay on disk until there is room.</summary>
     public int RouteArmedMax { get; init; } = 3_072;
 
-    /// <summary>Jobs beyond a route's share move to its backlog once they are so late, in ms.</summary>
+    /// <summary>Jobs beyond a route's share move to its backlog at this lateness, in ms.</summary>
     public int RefileOverflowAfterMs { get; init; } = 300_000;
 
     /// <summary>The most due jobs in memory that wait for admission; above it, jobs move to backlogs.</summary>

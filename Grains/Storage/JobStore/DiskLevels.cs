@@ -8,7 +8,7 @@ using DiskRows = ZoneTree.Segments.IDiskSegment<System.Memory<byte>, System.Memo
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>
-/// The segments of one tree, and the decision which of them to merge. Each segment is several times larger than all
+/// Holds the segments of one tree and decides which of them to merge. Each segment is several times larger than all
 /// newer ones together, so a row is rewritten a few times on each level, not by every checkpoint (ADR 0027).
 /// </summary>
 /// <remarks>A flush merges the memtables into ZoneTree's "disk segment", the top segment. Once that is
@@ -68,7 +68,7 @@ internal sealed class DiskLevels
     /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
     public void Merge(PurgeFilter floors, long jobBytes)
     {
-        // The first manifest precedes the first segment, so a segment without a manifest is always damage. A commit
+        // The first manifest precedes the first segment, so a segment without a manifest indicates damage. A commit
         // that a full disk interrupted also comes first, because it frees the replaced segments.
         if (!_files.HasManifest || !_isCommitted)
         {
@@ -91,7 +91,7 @@ internal sealed class DiskLevels
         }
     }
 
-    /// <returns>False if the disk is full. The checkpoint is durable all the same, and lets the log free space.
+    /// <returns>False if the disk is full. The checkpoint is still durable, and lets the log free space.
     /// </returns>
     private bool TryCompact(PurgeFilter floors, int count)
     {

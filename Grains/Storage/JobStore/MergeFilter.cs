@@ -5,7 +5,7 @@ namespace TimeMachine.Storage.JobStore;
 
 /// <summary>Drops tombstones and rows below the floors from one merge, and collects the keys that remain.</summary>
 /// <param name="floors">The floors; the default drops only tombstones.</param>
-/// <param name="older">The segments that are older than all of the merge.</param>
+/// <param name="older">The segments that are older than all inputs of the merge.</param>
 /// <param name="keys">An empty filter.</param>
 internal sealed class MergeFilter(PurgeFilter floors, Segment[] older, KeyFilter keys)
     : IMergeFilter<Memory<byte>, Memory<byte>>

@@ -35,7 +35,7 @@ public sealed class ReplicaStore : IReplicaStore
         var paths = StorePaths.Open(files, directory);
         var store = new ReplicaStore(RowTree.Open(files, paths.Rows, options));
 
-        // Only now is the format known to be ours. Another version may need the other files.
+        // Files are deleted only after the format check, because another version may need them.
         paths.DeleteOthers();
         return store;
     }
