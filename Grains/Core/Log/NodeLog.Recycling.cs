@@ -2,9 +2,15 @@ namespace TimeMachine.Core.Log;
 
 public sealed partial class NodeLog
 {
+    /// <summary>A segment with many live entries is kept for this multiple of the retained bytes. Checkpoints usually
+    /// cover them meanwhile. Otherwise the node's thread has to read each of them, and jobs wait for that.</summary>
+    private const int LiveRetentionFactor = 3;
+
+    private const int ManyLiveEntries = 16;
     private readonly List<LogLocation> _rewrites = [];
     private LogSegment? _victim;
     private int _readsOutstanding;
+    private bool _hasSeenDamage;
 
     /// <summary>The segment whose live facts are being written again, by slot; -1 for none.</summary>
     public int RecyclingSlot => _victim?.Slot ?? -1;
@@ -62,7 +68,7 @@ public sealed partial class NodeLog
         var log = Find(location.Group);
         if (!LogRecordReader.TryRead(bytes, location, out var entry))
         {
-            log.IsDamaged = true;
+            log.IsDamaged = _hasSeenDamage = true;
             return false;
         }
 
@@ -121,7 +127,23 @@ public sealed partial class NodeLog
     private bool IsPastRetention(MonoMs now)
     {
         var bytesBehind = (_segments.Count - 1) * (long)_options.SegmentBytes;
-        return bytesBehind >= _options.RetainBytes || now - _segments[0].WrittenAt >= _options.RetainMs;
+        return (bytesBehind >= _options.RetainBytes || now - _segments[0].WrittenAt >= _options.RetainMs)
+            && (bytesBehind / LiveRetentionFactor >= _options.RetainBytes || !HasManyLiveEntries(_segments[0]));
+    }
+
+    // An estimate: it assumes that each group's entries lie in the order of their indexes.
+    private bool HasManyLiveEntries(LogSegment segment)
+    {
+        foreach (var log in _ordered)
+        {
+            var index = log.Checkpoint + ManyLiveEntries;
+            if (log.Entries.Contains(index) && log.Entries[index].Epoch == segment.Epoch)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private void BeginRecycling(LogSegment victim)
@@ -236,6 +258,11 @@ public sealed partial class NodeLog
 
     private void AddDamageMarks()
     {
+        if (!_hasSeenDamage)
+        {
+            return;
+        }
+
         foreach (var log in _ordered)
         {
             if (log.IsDamaged && log.DamagedEpoch == 0 && !AddDamageMark(log))

@@ -146,6 +146,7 @@ public sealed partial class NodeLog
     private void Add(GroupLog log)
     {
         _groups.Add(log.Group.Value, log);
+        _hasSeenDamage |= log.IsDamaged;
         var at = _ordered.FindIndex(other => other.Group > log.Group);
         _ordered.Insert(at < 0 ? _ordered.Count : at, log);
     }

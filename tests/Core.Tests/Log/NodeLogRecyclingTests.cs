@@ -187,6 +187,30 @@ public sealed class NodeLogRecyclingTests
         Assert.True(world.Log.FirstKept(Busy) > new LogIndex(1));
     }
 
+    [Fact]
+    public void Many_live_entries_are_rewritten_only_after_three_times_the_retained_bytes()
+    {
+        var retainBytes = 4L * LogWorld.SmallOptions.SegmentBytes;
+        var world = new LogWorld(LogWorld.SmallOptions with { RetainBytes = retainBytes, SlotsMax = 40 });
+        world.Start(Quiet);
+        world.Start(Busy);
+        for (var index = 1; index <= 20; index++)
+        {
+            world.Append(Quiet, index, 1, 2, [1]);
+        }
+
+        for (var turn = 0; turn < 1_000 && world.Log.RecyclingSlot < 0; turn++)
+        {
+            Flood(world, turns: 1, checkpoint: true);
+            if (world.Log.TryLocate(Quiet, new LogIndex(20), out var location) && location.Epoch > 1)
+            {
+                break;
+            }
+        }
+
+        Assert.InRange(world.Log.SegmentCount, 12, 14);
+    }
+
     private static LogWorld AWorldWithAQuietGroup()
     {
         var world = new LogWorld();
