@@ -15,6 +15,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     private readonly Dictionary<ulong, (NodeLane Lane, int Cost, MonoMs SentAt)> _open = [];
     private readonly Queue<(ulong Token, MonoMs SentAt)> _sent = new();
     private readonly WaitEstimate _estimate = new();
+    private readonly StandingQueues _standing = new(options);
     private MonoMs _nextSweep;
 
     /// <summary>How many requests wait.</summary>
@@ -45,21 +46,20 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     /// <returns>False if it would wait for too long.</returns>
     public bool TryAdd(ulong token, JobRequest request, ulong batch, MonoMs now)
     {
-        var key = request.Key;
-        if (batch == 0 && WaitingCount > 0 && IsTooMuch(request))
+        var queued = new QueuedRequest(token, request, batch, ShardMap.VNodeOf(request.Key, leaders.VNodeCount), now);
+        var lane = LaneOf(leaders.Expected(queued.VNode));
+        if (batch == 0 && WaitingCount > 0 && IsTooMuch(queued, lane))
         {
             return false;
         }
 
-        var vnode = ShardMap.VNodeOf(key, leaders.VNodeCount);
-        var queued = new QueuedRequest(token, request, batch, vnode, now);
         if (WaitingCount == 0)
         {
             _nextSweep = now + options.SweepMs;
         }
 
         _estimate.Add(queued, 1);
-        LaneOf(leaders.Expected(vnode)).Queue.Add(queued);
+        lane.Queue.Add(queued);
         return true;
     }
 
@@ -123,6 +123,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         }
 
         _nextSweep = now + options.SweepMs;
+        _standing.Sweep(now);
         var first = expired.Count;
         foreach (var lane in _order)
         {
@@ -154,10 +155,15 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         return false;
     }
 
-    private bool IsTooMuch(JobRequest request) =>
-        WaitingCount >= options.WaitingMax
-        || _estimate.Bytes + request.Meta.Length > options.WaitingBytesMax
-        || _estimate.WaitMs(request.Key.Database, ofBatches: false) > options.SingleWaitMsMax;
+    private bool IsTooMuch(in QueuedRequest queued, NodeLane lane)
+    {
+        // The queue for one slow node is no reason to refuse requests that another node can take at once.
+        var waitMs = _estimate.WaitMs(queued.Database, ofBatches: false);
+        return (_standing.IsStanding(queued.Database, waitMs, queued.Since) && !lane.Window.HasRoom)
+            || waitMs > options.SingleWaitMsMax
+            || WaitingCount >= options.WaitingMax
+            || _estimate.Bytes + queued.Request.Meta.Length > options.WaitingBytesMax;
+    }
 
     private void GivePlaceBack(ulong token, MonoMs now)
     {

@@ -16,6 +16,15 @@ public sealed record IntakeOptions
     /// </summary>
     public int SingleWaitMsMax { get; init; } = 3_000;
 
+    /// <summary>Under lasting overload, a single request that would wait for longer is refused, in ms.</summary>
+    public int StandingWaitMsMax { get; init; } = 100;
+
+    /// <summary>Longer waits are accepted for this time, in ms. After it, the overload counts as lasting.</summary>
+    public int BurstMsMax { get; init; } = 3_000;
+
+    /// <summary>An overload is over if no new request has found a long queue for this time, in ms.</summary>
+    public int OverloadEndMs { get; init; } = 2_000;
+
     /// <summary>A batch is refused if those of its database before it will take longer, in ms.</summary>
     public int BatchWaitMsMax { get; init; } = 20_000;
 

@@ -138,6 +138,50 @@ public sealed class IntakeTests
         Assert.Equal(next, node);
     }
 
+    [Fact]
+    public void A_long_queue_is_accepted_for_a_burst_and_refused_when_it_lasts()
+    {
+        var intake = Intake(window: 1);
+        Add(intake, "busy", 400);
+        SendAll(intake);
+
+        var accepted = OfferEvery(intake, "busy", pauseMs: 100, count: 40);
+
+        Assert.Equal(29, accepted);
+    }
+
+    [Fact]
+    public void The_overload_of_one_database_does_not_shorten_the_burst_of_another()
+    {
+        var intake = Intake(window: 1);
+        Add(intake, "busy", 400);
+        SendAll(intake);
+        OfferEvery(intake, "busy", pauseMs: 100, count: 40);
+
+        Assert.Equal(1_000, OfferEvery(intake, "shop", pauseMs: 0, count: 1_000));
+    }
+
+    [Fact]
+    public void Frequent_bursts_that_are_worked_off_do_not_count_as_lasting_overload()
+    {
+        var intake = Intake(window: 1);
+        for (var burst = 0; burst < 20; burst++)
+        {
+            Add(intake, "shop", 1);
+            var open = SendAll(intake);
+
+            Assert.Equal(400, OfferEvery(intake, "shop", pauseMs: 0, count: 400));
+
+            for (; open.Count > 0; open = SendAll(intake))
+            {
+                intake.OnEnded(open[0].Token, _now += 1);
+            }
+        }
+    }
+
+    private int OfferEvery(Intake intake, string database, int pauseMs, int count) =>
+        Enumerable.Range(0, count).Count(_ => intake.TryAdd(++_token, Request(database), 0, _now += pauseMs));
+
     private static JobRequest Request(string database) =>
         new() { Kind = JobRequestKind.Create, Key = JobKey.Of(database, "orders", "o1") };
 
