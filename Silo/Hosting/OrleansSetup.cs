@@ -23,6 +23,9 @@ internal static class OrleansSetup
     // Nothing is placed by load: nodes' grains are pinned, the others are stateless.
     private static readonly TimeSpan LoadPublishEvery = TimeSpan.FromMinutes(1);
 
+    // By default, the grain of each collection would wake a thread twice a second.
+    private static readonly TimeSpan IdleWorkersEvery = TimeSpan.FromSeconds(10);
+
     /// <summary>Adds the silo of a node.</summary>
     /// <returns>The settings of the peer links, which use the same TLS as the silo.</returns>
     public static PeerLinkOptions Add(ISiloBuilder silo, SiloSettings settings, SqlDatabase sql, ClusterSecret secret)
@@ -50,6 +53,7 @@ internal static class OrleansSetup
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
         silo.Configure<DeploymentLoadPublisherOptions>(
             load => load.DeploymentLoadPublisherRefreshTime = LoadPublishEvery);
+        silo.Configure<StatelessWorkerOptions>(workers => workers.IdleWorkersInspectionPeriod = IdleWorkersEvery);
         PeerLimits.AddBeforeTls(silo.Services, settings.Listen);
         var links = new PeerLinkOptions { Port = settings.Listen.LinkPort };
         if (settings.Tls.HasFiles())

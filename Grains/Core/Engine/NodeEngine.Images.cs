@@ -160,8 +160,7 @@ public sealed partial class NodeEngine
             }
         }
 
-        output.ChunkReads.AddRange(_chunkReads);
-        _chunkReads.Clear();
+        _chunkReads.MoveTo(output.ChunkReads);
     }
 
     private ChunkRead ReadOf(GroupSlot slot, ImageTransfer transfer) =>

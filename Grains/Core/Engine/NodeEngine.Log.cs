@@ -198,8 +198,7 @@ public sealed partial class NodeEngine
             OnSealed(marker, now);
         }
 
-        output.Logs.AddRange(_sealed);
-        _sealed.Clear();
+        _sealed.MoveTo(output.Logs);
     }
 
     private void TendLog(MonoMs now, EngineOutput output)

@@ -19,7 +19,6 @@ public sealed partial class NodeEngine
         get
         {
             var next = _nextHeartbeat < _earliestDeadline ? _nextHeartbeat : _earliestDeadline;
-            next = next < _nextCompaction ? next : _nextCompaction;
             next = next < _log.NextDeadline ? next : _log.NextDeadline;
             var retry = _sealNow + BlockedRetryMs;
             return _blocked is not null && retry < next ? retry : next;
@@ -75,7 +74,6 @@ public sealed partial class NodeEngine
         Tick(turn.Now);
         BeatHearts(turn.Now);
         HastenReads(turn.Now);
-        RetryImages(turn.Now);
         Compact(turn.Now);
         MoveNoted(output);
         EndRetired();
@@ -91,7 +89,7 @@ public sealed partial class NodeEngine
 
     private void Tick(MonoMs now)
     {
-        if (now < _earliestDeadline)
+        if (now < _earliestDeadline && now < _nextHeartbeat)
         {
             return;
         }
@@ -105,12 +103,16 @@ public sealed partial class NodeEngine
                 Touch(slot);
             }
 
-            var next = slot.Core.NextDeadline;
+            var next = WakeTimeOf(slot.Core);
             earliest = next < earliest ? next : earliest;
         }
 
         _earliestDeadline = earliest > now ? earliest : now + 1;
     }
+
+    /// <summary>A leader's quorum check waits for the next heartbeat, so that the led groups share one timer.</summary>
+    private static MonoMs WakeTimeOf(RaftCore core) =>
+        core.Role == RaftRole.Leader && core.TransferTarget == ReplicaId.None ? new(long.MaxValue) : core.NextDeadline;
 
     /// <summary>One heartbeat round of all led groups at once, so that it makes one batch a peer.</summary>
     private void BeatHearts(MonoMs now)
@@ -121,6 +123,7 @@ public sealed partial class NodeEngine
         }
 
         _nextHeartbeat = now + _options.Raft.HeartbeatMs;
+        RetryImages(now);
         foreach (var slot in _open)
         {
             if (slot.Core.Role == RaftRole.Leader)
@@ -148,14 +151,10 @@ public sealed partial class NodeEngine
 
     private void MoveNoted(EngineOutput output)
     {
-        output.ReplicasWanted.AddRange(_wanted);
-        output.ClockReadings.AddRange(_readings);
-        output.ChunkArrivals.AddRange(_arrivals);
-        output.ImagesEnded.AddRange(_imagesEnded);
-        _wanted.Clear();
-        _readings.Clear();
-        _arrivals.Clear();
-        _imagesEnded.Clear();
+        _wanted.MoveTo(output.ReplicasWanted);
+        _readings.MoveTo(output.ClockReadings);
+        _arrivals.MoveTo(output.ChunkArrivals);
+        _imagesEnded.MoveTo(output.ImagesEnded);
     }
 
     private void CollectAll(EngineOutput output)
@@ -184,9 +183,9 @@ public sealed partial class NodeEngine
     {
         var core = slot.Core;
         output.Touched.Add(core.Group);
-        if (core.NextDeadline < _earliestDeadline)
+        if (WakeTimeOf(core) is var wakeTime && wakeTime < _earliestDeadline)
         {
-            _earliestDeadline = core.NextDeadline;
+            _earliestDeadline = wakeTime;
         }
 
         if (!core.HasReady)

@@ -166,7 +166,7 @@ public sealed partial class JobStateMachine
     /// <summary>Writes a job that waits for an attempt, in due order.</summary>
     private void Wait(JobKey key, JobRow? old, JobRow next)
     {
-        next = next with { InBacklog = false };
+        next = next.InBacklog ? next with { InBacklog = false } : next;
         NoteDue(next.Due);
         PutRow(key, old, next);
         EmitArmed(key, next);

@@ -15,6 +15,10 @@ public sealed record CheckpointOptions
     /// new work while they fail.</summary>
     public long FreshBytesMax { get; init; } = 512L * 1024 * 1024;
 
+    /// <summary>The memory of one replica's new rows that makes its checkpoint due, in bytes. Scans get slower as it
+    /// grows, and a client can choose ids that all belong to one vnode.</summary>
+    public long ReplicaFreshBytesMax { get; init; } = 64L * 1024 * 1024;
+
     /// <summary>How long after a failed checkpoint (the disk was full, say) the replica's next begins at the earliest,
     /// in ms: 1 to 60,000.</summary>
     public long RetryMs { get; init; } = 1_000;

@@ -38,6 +38,11 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// sooner.</summary>
     public bool IsLogShort { get; set; }
 
+    /// <summary>Whether an input since the last <see cref="Take"/> may have made a checkpoint due.</summary>
+    public bool HasNews { get; private set; }
+
+    private bool IsHalfFull => _freshBytes >= options.FreshBytesMax / 2;
+
     private bool IsOverBudget => _freshBytes + _endingBytes >= options.FreshBytesMax;
 
     /// <summary>Begins to watch a group whose last checkpoint is at <paramref name="checkpoint"/>.</summary>
@@ -73,10 +78,11 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         SetFresh(progress, freshBytes);
         progress.DirtySince ??= applied > progress.Checkpoint ? now : null;
         progress.Applied = applied;
+        HasNews |= IsHalfFull || IsDue(progress, now);
     }
 
     /// <summary>Makes a checkpoint due that contains an entry, however few there are.</summary>
-    public void Hasten(GroupId group, LogIndex applied) => Find(group).Wanted = applied;
+    public void Hasten(GroupId group, LogIndex applied) => (Find(group).Wanted, HasNews) = (applied, true);
 
     /// <summary>Notes that a checkpoint ended, well or not.</summary>
     public void OnEnded(GroupId group, LogIndex checkpoint, MonoMs now)
@@ -89,6 +95,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
         progress.IsRunning = false;
         _running--;
+        HasNews = true;
         _pauseEnd = EndOfPause(progress.BegunAt, now);
         SetEnding(progress, 0);
         var isDone = checkpoint > progress.Checkpoint;
@@ -117,6 +124,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>Gives out the groups to checkpoint now; each until <see cref="OnEnded"/>.</summary>
     public void Take(MonoMs now, List<GroupId> into)
     {
+        HasNews = false;
         while (_running < options.AtOnceMax && (FindDue(now) ?? FindEarly(now)) is { } due)
         {
             due.IsRunning = true;
@@ -130,7 +138,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
     private Progress? FindDue(MonoMs now)
     {
-        var isHalfFull = _freshBytes >= options.FreshBytesMax / 2;
+        var isHalfFull = IsHalfFull;
         Progress? first = null;
         foreach (var progress in _groups)
         {
@@ -178,6 +186,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
     private bool IsDue(Progress progress, MonoMs now) =>
         progress.Behind >= options.EntriesMax
+        || progress.FreshBytes >= options.ReplicaFreshBytesMax
         || progress.Checkpoint < progress.Wanted
         || (progress.DirtySince is { } since && now - since >= (IsLogShort ? options.RetryMs : options.AgeMsMax));
 

@@ -89,8 +89,7 @@ public sealed partial class NodeCore
 
     private void AdvanceDeletions(MonoMs now, NodeOutput output)
     {
-        output.Messages.AddRange(_fenceMessages);
-        _fenceMessages.Clear();
+        _fenceMessages.MoveTo(output.Messages);
         if (_deletions.Count == 0 || !TryTime(GroupId.System, now, out var time))
         {
             return;

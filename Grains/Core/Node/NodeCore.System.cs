@@ -192,8 +192,7 @@ public sealed partial class NodeCore
 
         if (_granter is null)
         {
-            output.Messages.AddRange(_fenceMessages);
-            _fenceMessages.Clear();
+            _fenceMessages.MoveTo(output.Messages);
             return;
         }
 

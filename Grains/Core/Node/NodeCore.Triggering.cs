@@ -106,9 +106,13 @@ public sealed partial class NodeCore
             ProposeOwn(proposal, now);
         }
 
-        _triggered.Scans.ForEach(_scans.Enqueue);
+        foreach (var scan in _triggered.Scans)
+        {
+            _scans.Enqueue(scan);
+        }
+
         RunScans(now, output);
-        output.Sends.AddRange(_triggered.Sends);
+        _triggered.Sends.MoveTo(output.Sends);
         foreach (var forward in _triggered.Forwards)
         {
             Forward(forward, output);

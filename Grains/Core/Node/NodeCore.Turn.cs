@@ -8,8 +8,12 @@ namespace TimeMachine.Core.Node;
 /// <content>The turn, and applying what it gave out.</content>
 public sealed partial class NodeCore
 {
+    /// <summary>The search for old checkpoints visits all replicas, so most turns skip it.</summary>
+    private const int CheckpointSearchMs = 100;
+
     private readonly ApplyOutput _applied = new();
     private readonly List<ProposedEntry> _lost = [];
+    private MonoMs _nextCheckpointSearch;
 
     /// <summary>Whether a turn now would give out anything.</summary>
     public bool HasWork(MonoMs now) =>
@@ -49,8 +53,12 @@ public sealed partial class NodeCore
         TakeRoleChanges(output, now);
         TakeReads(now, output);
         AdvanceLists(now, output);
-        _checkpoints.IsLogShort = Engine.Log.IsAtReserve;
-        _checkpoints.Take(now, output.Checkpoints);
+        if (_checkpoints.HasNews || now >= _nextCheckpointSearch)
+        {
+            _nextCheckpointSearch = now + CheckpointSearchMs;
+            _checkpoints.IsLogShort = Engine.Log.IsAtReserve;
+            _checkpoints.Take(now, output.Checkpoints);
+        }
     }
 
     private void TakeLost(NodeOutput output, MonoMs now)

@@ -62,11 +62,11 @@ public sealed partial class RaftCore
             _afterPersist.Clear();
         }
 
-        Move(_messages, ready.Messages);
-        Move(_afterPersist, ready.MessagesAfterPersist);
-        Move(_reads, ready.Reads);
-        Move(_entryReads, ready.EntryReads);
-        Move(_snapshotNeeds, ready.SnapshotNeeds);
+        _messages.MoveTo(ready.Messages);
+        _afterPersist.MoveTo(ready.MessagesAfterPersist);
+        _reads.MoveTo(ready.Reads);
+        _entryReads.MoveTo(ready.EntryReads);
+        _snapshotNeeds.MoveTo(ready.SnapshotNeeds);
     }
 
     /// <summary>Everything of an earlier Ready up to these points is on stable storage.</summary>
@@ -135,11 +135,5 @@ public sealed partial class RaftCore
         ready.HardState = new HardState(Term, Vote, Applicable);
         _handedTerm = Term;
         _handedVote = Vote;
-    }
-
-    private static void Move<T>(List<T> from, List<T> to)
-    {
-        to.AddRange(from);
-        from.Clear();
     }
 }

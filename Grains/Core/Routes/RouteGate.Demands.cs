@@ -16,8 +16,7 @@ public sealed partial class RouteGate
     /// <summary>Gives out the routes of which more may be sent than before, once.</summary>
     public void TakeRaised(List<RouteKey> routes)
     {
-        routes.AddRange(_raised);
-        _raised.Clear();
+        _raised.MoveTo(routes);
     }
 
     private void Lease(RouteUse use)

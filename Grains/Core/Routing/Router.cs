@@ -89,8 +89,7 @@ public sealed partial class Router
         }
 
         _toSend.Clear();
-        output.Results.AddRange(_results);
-        _results.Clear();
+        _results.MoveTo(output.Results);
     }
 
     private void Send(RoutedRequest request, MonoMs now, RouterOutput output)

@@ -182,8 +182,7 @@ public sealed partial class LeaseGranter
     /// <param name="output">Is appended to; its proposal is replaced.</param>
     public void Advance(MonoMs now, GranterOutput output)
     {
-        output.Responses.AddRange(_refusals);
-        _refusals.Clear();
+        _refusals.MoveTo(output.Responses);
         if (!IsLeading)
         {
             return;

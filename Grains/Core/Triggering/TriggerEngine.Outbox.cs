@@ -59,10 +59,8 @@ public sealed partial class TriggerEngine
 
         TellOpen(output);
         SendForwards(output);
-        output.Scans.AddRange(_scans);
-        _scans.Clear();
-        output.Sends.AddRange(_sends);
-        _sends.Clear();
+        _scans.MoveTo(output.Scans);
+        _sends.MoveTo(output.Sends);
     }
 
     private void Propose(LedGroup group, TriggerOutput output)

@@ -226,7 +226,9 @@ public sealed partial class TriggerEngine
     private void RunGroup(LedGroup group)
     {
         EndHold(group);
-        var next = group.HeldUntil ?? _now + _options.SweepMs;
+
+        // The timer is a multiple of SweepMs, so that one turn visits all idle groups.
+        var next = group.HeldUntil ?? _now + (_options.SweepMs - (_now.Value % _options.SweepMs));
         next = Earlier(next, RunWindow(group));
         next = Earlier(next, RunSweep(group));
         MoveFinishedFloor(group);

@@ -22,6 +22,21 @@ public sealed class CheckpointPolicyTests
     }
 
     [Fact]
+    public void A_replica_with_many_new_rows_is_taken_at_once_although_the_node_has_memory_left()
+    {
+        var bytesMax = new CheckpointOptions().ReplicaFreshBytesMax;
+        _policy.Add(Group, new LogIndex(5));
+
+        _policy.OnApplied(Group, new LogIndex(6), bytesMax - 1, default);
+        Assert.False(_policy.HasNews);
+
+        _policy.OnApplied(Group, new LogIndex(7), bytesMax, default);
+        Assert.True(_policy.HasNews);
+        _policy.Take(default, _taken);
+        Assert.Equal(Group, Assert.Single(_taken));
+    }
+
+    [Fact]
     public void A_hastened_group_is_taken_until_a_checkpoint_has_the_entry()
     {
         _policy.Add(Group, new LogIndex(5));

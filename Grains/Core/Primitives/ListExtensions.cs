@@ -1,0 +1,20 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
+namespace TimeMachine.Core.Primitives;
+
+internal static class ListExtensions
+{
+    /// <summary>Appends all items to another list, and empties this one.</summary>
+    /// <remarks>A turn passes on dozens of lists, mostly empty. AddRange would cast each of them to an interface.
+    /// </remarks>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void MoveTo<T>(this List<T> from, List<T> to)
+    {
+        if (from.Count > 0)
+        {
+            to.AddRange(CollectionsMarshal.AsSpan(from));
+            from.Clear();
+        }
+    }
+}
