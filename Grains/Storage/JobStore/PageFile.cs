@@ -145,7 +145,7 @@ internal sealed class PageFile(IStorageFile file) : IStorageFile
     private int Build(long page, int within, ReadOnlySpan<byte> bytes, Span<byte> whole)
     {
         var begin = page * ContentBytes;
-        var held = (int)Math.Clamp(Length - begin, 0, ContentBytes);
+        var held = bytes.Length == ContentBytes ? 0 : (int)Math.Clamp(Length - begin, 0, ContentBytes);
         if (within > 0 || held > bytes.Length)
         {
             Read(begin, whole[..held]);

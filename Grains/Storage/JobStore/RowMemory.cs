@@ -1,35 +1,55 @@
+using System.Runtime.CompilerServices;
+
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>
-/// Allocates the bytes of new rows from large blocks. Separate objects for each key and value, all alive until the next
-/// merge, would cost the garbage collector more time than the tree needs for the rows. A block is freed when no row in
-/// it is referenced.
-/// </summary>
+/// <summary>Holds the keys or the values of a <see cref="Memtable"/> in large blocks. They are found by number, not by
+/// reference, so the garbage collector has no work for a single row.</summary>
 internal sealed class RowMemory
 {
     /// <summary>Small enough to stay out of the large object heap, which only a full collection frees.</summary>
     private const int BlockBytes = 32 * 1024;
 
-    /// <summary>Larger rows get their own memory, because they would waste the rest of a block.</summary>
+    /// <summary>Larger rows get their own block, because they would waste the rest of a shared one.</summary>
     private const int SharedBytesMax = BlockBytes / 16;
 
-    private Memory<byte> _rest;
+    private const ushort WholeBlock = ushort.MaxValue;
+    private readonly List<byte[]> _blocks = [];
+    private int _shared;
+    private int _usedBytes = BlockBytes;
 
-    /// <summary>Returns memory that is never reused. Its content is undefined.</summary>
-    public Memory<byte> Take(int bytes)
+    public Span<byte> this[Address address]
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _blocks[address.Block].AsSpan(address.Offset, LengthOf(address));
+    }
+
+    public Memory<byte> MemoryOf(Address address) => _blocks[address.Block].AsMemory(address.Offset, LengthOf(address));
+
+    /// <summary>Reserves memory that is never reused. Its content is undefined.</summary>
+    public Address Take(int bytes)
     {
         if (bytes > SharedBytesMax)
         {
-            return GC.AllocateUninitializedArray<byte>(bytes);
+            return new Address(AddBlock(bytes), 0, WholeBlock);
         }
 
-        if (bytes > _rest.Length)
+        if (_usedBytes + bytes >= BlockBytes)
         {
-            _rest = GC.AllocateUninitializedArray<byte>(BlockBytes);
+            (_shared, _usedBytes) = (AddBlock(BlockBytes), 0);
         }
 
-        var taken = _rest[..bytes];
-        _rest = _rest[bytes..];
-        return taken;
+        _usedBytes += bytes;
+        return new Address(_shared, (ushort)(_usedBytes - bytes), (ushort)bytes);
     }
+
+    private int LengthOf(Address address) =>
+        address.Length == WholeBlock ? _blocks[address.Block].Length : address.Length;
+
+    private int AddBlock(int bytes)
+    {
+        _blocks.Add(GC.AllocateUninitializedArray<byte>(bytes));
+        return _blocks.Count - 1;
+    }
+
+    internal readonly record struct Address(int Block, ushort Offset, ushort Length);
 }

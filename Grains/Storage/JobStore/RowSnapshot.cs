@@ -1,6 +1,5 @@
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Replication;
-using ZoneTree;
 
 namespace TimeMachine.Storage.JobStore;
 
@@ -8,9 +7,11 @@ namespace TimeMachine.Storage.JobStore;
 /// of.</summary>
 public sealed class RowSnapshot : IRowSnapshot
 {
-    private readonly IZoneTreeIterator<Memory<byte>, Memory<byte>> _rows;
+    private readonly IEnumerator<RawRow> _rows;
+    private readonly IDisposable _files;
 
-    internal RowSnapshot(IZoneTreeIterator<Memory<byte>, Memory<byte>> rows) => _rows = rows;
+    internal RowSnapshot(IEnumerable<RawRow> rows, IDisposable files) =>
+        (_rows, _files) = (rows.Where(static row => !row.Stored.IsEmpty).GetEnumerator(), files);
 
     /// <inheritdoc/>
     /// <exception cref="StoreDamagedException">A row cannot be read, or its checksum does not match.</exception>
@@ -19,16 +20,12 @@ public sealed class RowSnapshot : IRowSnapshot
         row = default;
         try
         {
-            do
+            if (!_rows.MoveNext())
             {
-                if (!_rows.Next())
-                {
-                    return false;
-                }
+                return false;
             }
-            while (_rows.CurrentValue.IsEmpty);
 
-            row = new StoredRow(_rows.CurrentKey, RowTree.Checked(_rows.CurrentKey.Span, _rows.CurrentValue));
+            row = new StoredRow(_rows.Current.Key, RowTree.Checked(_rows.Current.Key.Span, _rows.Current.Stored));
             return true;
         }
         catch (Exception error) when (RowTree.IsDamage(error))
@@ -38,5 +35,9 @@ public sealed class RowSnapshot : IRowSnapshot
     }
 
     /// <summary>Releases the snapshot's files.</summary>
-    public void Dispose() => _rows.Dispose();
+    public void Dispose()
+    {
+        _rows.Dispose();
+        _files.Dispose();
+    }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Replication;
@@ -9,6 +10,7 @@ using ZoneTree.Comparers;
 using ZoneTree.Hashers;
 using ZoneTree.Options;
 using ZoneTree.Serializers;
+using TreeRows = ZoneTree.IZoneTreeIterator<System.Memory<byte>, System.Memory<byte>>;
 
 namespace TimeMachine.Storage.JobStore;
 
@@ -17,6 +19,7 @@ namespace TimeMachine.Storage.JobStore;
 /// the write-ahead log, so after a crash the tree holds exactly the rows of the last finished merge.
 /// </summary>
 /// <remarks>
+/// New rows wait in a <see cref="Memtable"/>; the merging thread passes them to ZoneTree in key order.
 /// Each value carries a CRC32C over key and value, since ZoneTree's data blocks have no checksum. An empty value is a
 /// tombstone. ZoneTree treats it as an ordinary row, so that it passes the <see cref="MergeFilter"/>.
 /// </remarks>
@@ -24,17 +27,20 @@ public sealed class RowTree : IRowStore, IDisposable
 {
     private const int CrcBytes = 4;
 
-    /// <summary>The measured memory of a row in the tree, in addition to its bytes.</summary>
+    /// <summary>The average memory of a row in a memtable, in addition to its bytes.</summary>
     private const int RowOverheadBytes = 48;
-
-    /// <summary>An insert moves half of a memtable's leaf, which the garbage collector then scans.</summary>
-    private const int LeafRowsMax = 32;
 
     private readonly IZoneTree<Memory<byte>, Memory<byte>> _tree;
     private readonly DiskLevels _levels;
     private readonly JobStoreOptions _options;
-    private readonly RowMemory _keys = new();
-    private readonly RowMemory _values = new();
+    private Memtable _active = new();
+
+    /// <summary>The memtables whose merge has not ended, oldest first. A reader must take them before the segments:
+    /// a merge adds its segment first, and then removes the memtables.</summary>
+    private ImmutableArray<Memtable> _frozen = [];
+
+    /// <summary>How many frozen memtables ZoneTree already has. A repeated merge skips them.</summary>
+    private int _passedCount;
     private byte[] _probe = new byte[256];
 
     private RowTree(IZoneTree<Memory<byte>, Memory<byte>> tree, DiskLevels levels, JobStoreOptions options) =>
@@ -87,8 +93,7 @@ public sealed class RowTree : IRowStore, IDisposable
     {
         try
         {
-            var probe = Probe(key);
-            var stored = FindInMemory(probe) ?? FindOnDisk(probe);
+            var stored = FindInMemory(key) ?? FindOnDisk(Probe(key));
             value = stored.IsEmpty ? default : Checked(key, stored);
             return !stored.IsEmpty;
         }
@@ -101,19 +106,16 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <inheritdoc/>
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var copy = Copied(key);
-        var stored = _values.Take(CrcBytes + value.Length);
-        value.CopyTo(stored.Span[CrcBytes..]);
-        BinaryPrimitives.WriteUInt32LittleEndian(stored.Span, CrcOf(key, value));
-        _tree.Upsert(in copy, in stored);
+        var stored = _active.Put(key, CrcBytes + value.Length);
+        value.CopyTo(stored[CrcBytes..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(stored, CrcOf(key, value));
         FreshBytes += key.Length + stored.Length + RowOverheadBytes;
     }
 
     /// <inheritdoc/>
     public void Delete(ReadOnlySpan<byte> key)
     {
-        var copy = Copied(key);
-        _tree.Upsert(in copy, Memory<byte>.Empty);
+        _active.Put(key, valueBytes: 0);
         FreshBytes += key.Length + RowOverheadBytes;
     }
 
@@ -123,13 +125,11 @@ public sealed class RowTree : IRowStore, IDisposable
         ArgumentNullException.ThrowIfNull(into);
         try
         {
-            using var rows = _tree.CreateIterator(
-                IteratorType.NoRefresh, includeDeletedRecords: false, contributeToTheBlockCache: true);
-            Memory<byte> first = from.ToArray();
-            rows.Seek(in first);
-            while (rowsMax-- > 0 && rows.Next() && rows.CurrentKey.Span.SequenceCompareTo(toExclusive) < 0)
+            var memtables = _frozen.Add(_active);
+            using var tree = OpenTree(fillsCache: true);
+            var range = new KeyRange(from.ToArray(), toExclusive.ToArray());
+            foreach (var (key, stored) in Read(tree, memtables, range).Take(rowsMax))
             {
-                var (key, stored) = (rows.CurrentKey, rows.CurrentValue);
                 into.Add(stored.IsEmpty
                     ? new StoredRow(key, default) { IsDeleted = true }
                     : new StoredRow(key, Checked(key.Span, stored)));
@@ -145,7 +145,7 @@ public sealed class RowTree : IRowStore, IDisposable
     /// Called between two entries, by the thread that writes.</summary>
     public void Freeze()
     {
-        _tree.Maintenance.MoveMutableSegmentForward();
+        FreezeActive();
         FreshBytes = 0;
     }
 
@@ -156,12 +156,31 @@ public sealed class RowTree : IRowStore, IDisposable
     /// as a whole.</param>
     /// <exception cref="StorageFullException">The disk has no room; the merge can be repeated.</exception>
     /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
-    public void Merge(PurgeFilter floors = default, long jobBytes = long.MaxValue) => _levels.Merge(floors, jobBytes);
+    public void Merge(PurgeFilter floors = default, long jobBytes = long.MaxValue)
+    {
+        for (var frozen = _frozen; _passedCount < frozen.Length; _passedCount++)
+        {
+            foreach (var (key, stored) in frozen[_passedCount].Read(KeyRange.All))
+            {
+                _tree.Upsert(in key, in stored);
+            }
+        }
+
+        _tree.Maintenance.MoveMutableSegmentForward();
+        _levels.Merge(floors, jobBytes);
+        ImmutableInterlocked.Update(ref _frozen, frozen => frozen[_passedCount..]);
+        _passedCount = 0;
+    }
 
     /// <summary>Takes a snapshot of all rows, in key order; writes may continue. Called by the thread that writes. Any
     /// one thread may read the snapshot.</summary>
-    public RowSnapshot Snapshot() => new(_tree.CreateIterator(
-        IteratorType.Snapshot, includeDeletedRecords: false, contributeToTheBlockCache: false));
+    public RowSnapshot Snapshot()
+    {
+        FreezeActive();
+        var memtables = _frozen;
+        var tree = OpenTree(fillsCache: false);
+        return new RowSnapshot(Read(tree, memtables, KeyRange.All), tree);
+    }
 
     /// <summary>Frees the memory of blocks that were not read for
     /// <see cref="JobStoreOptions.BlockIdleSeconds"/>.</summary>
@@ -175,26 +194,46 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <summary>Closes the files. Rows that were not merged are only in the Raft log.</summary>
     public void Dispose() => _tree.Dispose();
 
-    /// <returns>Null if no memtable has a row or a tombstone with this key.</returns>
-    private Memory<byte>? FindInMemory(in Memory<byte> key)
+    private void FreezeActive()
     {
-        var tree = _tree.Maintenance;
-        var hasher = new KeyHashProvider<Memory<byte>>();
-        if (tree.MutableSegment.TryGet(in key, out var stored, ref hasher))
+        if (!_active.IsEmpty)
         {
-            return stored;
+            ImmutableInterlocked.Update(ref _frozen, frozen => frozen.Add(_active));
+            _active = new Memtable();
+        }
+    }
+
+    // The iterator leaves out ZoneTree's mutable segment, which the merging thread may be filling.
+    private TreeRows OpenTree(bool fillsCache) =>
+        _tree.CreateIterator(IteratorType.ReadOnlyRegion, includeDeletedRecords: false, fillsCache);
+
+    private static IEnumerable<RawRow> Read(TreeRows tree, ImmutableArray<Memtable> memtables, KeyRange range) =>
+        memtables.Aggregate(Read(tree, range), (older, memtable) => RawRow.Merge(older, memtable.Read(range)));
+
+    private static IEnumerable<RawRow> Read(TreeRows tree, KeyRange range)
+    {
+        if (range.From.Length > 0)
+        {
+            tree.Seek(range.From);
         }
 
-        foreach (var frozen in tree.ReadOnlySegmentsCount > 0 ? tree.ReadOnlySegments : [])
+        while (tree.Next() && range.EndsAfter(tree.CurrentKey.Span))
         {
-            // The list has a gap where a merge is just removing a memtable. Its rows are on disk by then.
-            if (frozen is not null && frozen.TryGet(in key, out stored, ref hasher))
-            {
-                return stored;
-            }
+            yield return new RawRow(tree.CurrentKey, tree.CurrentValue);
+        }
+    }
+
+    /// <returns>Null if no memtable has a row or a tombstone with this key.</returns>
+    private Memory<byte>? FindInMemory(ReadOnlySpan<byte> key)
+    {
+        var (stored, frozen) = (_active.Find(key), _frozen);
+        Volatile.ReadBarrier();
+        for (var index = frozen.Length - 1; index >= 0 && stored is null; index--)
+        {
+            stored = frozen[index].Find(key);
         }
 
-        return null;
+        return stored;
     }
 
     // ZoneTree's own lookup has no filters for segments on disk, and would read each of them.
@@ -234,13 +273,6 @@ public sealed class RowTree : IRowStore, IDisposable
         return _probe.AsMemory(0, key.Length);
     }
 
-    private Memory<byte> Copied(ReadOnlySpan<byte> key)
-    {
-        var copy = _keys.Take(key.Length);
-        key.CopyTo(copy.Span);
-        return copy;
-    }
-
     internal static ReadOnlyMemory<byte> Checked(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored)
     {
         if (stored.Length < CrcBytes)
@@ -272,9 +304,8 @@ public sealed class RowTree : IRowStore, IDisposable
         tree.MutableSegmentBloomFilterBitsPerItem = 0;
         tree.DisableDeletion();
 
-        // Other threads read a memtable only after it is frozen.
+        // Only the merging thread uses the mutable segment.
         tree.BTreeLockMode = BTreeLockMode.NoLock;
-        tree.BTreeLeafSize = LeafRowsMax;
 
         var disk = tree.DiskSegmentOptions;
         disk.DiskSegmentMode = DiskSegmentMode.SingleDiskSegment;

@@ -1,0 +1,24 @@
+namespace TimeMachine.Storage.JobStore;
+
+/// <summary>A row whose checksum has not been verified.</summary>
+/// <param name="Key">The key.</param>
+/// <param name="Stored">The checksum and the value; empty for a tombstone.</param>
+internal readonly record struct RawRow(Memory<byte> Key, Memory<byte> Stored)
+{
+    /// <summary>Merges two sequences in key order. A newer row hides an older one with the same key.</summary>
+    public static IEnumerable<RawRow> Merge(IEnumerable<RawRow> olderRows, IEnumerable<RawRow> newerRows)
+    {
+        using var older = olderRows.GetEnumerator();
+        using var newer = newerRows.GetEnumerator();
+        var (hasOlder, hasNewer) = (older.MoveNext(), newer.MoveNext());
+        while (hasOlder || hasNewer)
+        {
+            var order = !hasOlder ? 1
+                : !hasNewer ? -1
+                : older.Current.Key.Span.SequenceCompareTo(newer.Current.Key.Span);
+            yield return order < 0 ? older.Current : newer.Current;
+            hasOlder = order <= 0 ? older.MoveNext() : hasOlder;
+            hasNewer = order >= 0 ? newer.MoveNext() : hasNewer;
+        }
+    }
+}
