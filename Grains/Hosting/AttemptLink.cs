@@ -4,9 +4,11 @@ using TimeMachine.Core.Triggering;
 namespace TimeMachine.Grains.Hosting;
 
 /// <summary>Forwards a sender's question and reports to the node's thread.</summary>
-internal sealed class AttemptLink(NodeMachine machine, GroupId group, CommandNumber claim) : IAttemptLink, IWriteRequest
+internal sealed class AttemptLink(NodeMachine machine, GroupId group, CommandNumber claim, int metaBytes)
+    : IAttemptLink, IWriteRequest, IThreadPoolWorkItem
 {
-    private TaskCompletionSource<bool>? _mayWrite;
+    private TaskCompletionSource<bool>? _answer;
+    private bool _mayWrite;
 
     public GroupId Group => group;
 
@@ -15,19 +17,33 @@ internal sealed class AttemptLink(NodeMachine machine, GroupId group, CommandNum
     /// <inheritdoc/>
     public Task<bool> MayWriteAsync()
     {
-        var answer = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _mayWrite = answer;
-        machine.Post(() => machine.Decide(this));
+        var answer = new TaskCompletionSource<bool>();
+        _answer = answer;
+        machine.Post(loop => loop.AskToWrite(this));
         return answer.Task;
     }
 
     /// <inheritdoc/>
-    public void OnEnded(AttemptResult result) =>
-        machine.Post(() => machine.Core.Trigger.OnAttemptEnded(group, claim, result, machine.Now));
+    public void OnEnded(AttemptResult result) => machine.PostOutcome(
+        loop => loop.Core.Trigger.OnAttemptEnded(group, claim, result, loop.Now), result.Verdict);
 
     /// <inheritdoc/>
-    public void OnClosed() => machine.Post(() => machine.Core.Trigger.OnAttemptClosed(group, claim, machine.Now));
+    public void OnClosed() => machine.Post(loop => loop.Core.Trigger.OnAttemptClosed(group, claim, loop.Now));
 
-    /// <summary>Completes <see cref="MayWriteAsync"/>.</summary>
-    public void Answer(bool mayWrite) => _mayWrite!.TrySetResult(mayWrite);
+    /// <summary>Completes <see cref="MayWriteAsync"/>, on the node's thread or on a thread of the pool.</summary>
+    public void Answer(bool mayWrite)
+    {
+        _mayWrite = mayWrite;
+        if (mayWrite && machine.TryTakeInlineWrite(metaBytes))
+        {
+            Execute();
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Execute() => _answer!.SetResult(_mayWrite);
 }

@@ -8,6 +8,7 @@ using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Storage;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.RaftLog;
 
@@ -22,6 +23,12 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     /// <summary>The maximum number of inputs in one turn, so that a flood of calls does not delay heartbeats.</summary>
     private const int InputsMax = 4_096;
 
+    /// <summary>The node's thread writes this many small webhooks of a turn itself, which is cheaper than waking
+    /// another thread. The thread pool writes the others, on all cores.</summary>
+    private const int InlineWritesMax = 4;
+
+    private const int InlineMetaBytesMax = 4 * 1024;
+
     private readonly INodeOutlets _outlets;
     private readonly ConcurrentQueue<Action<NodeLoop>> _inputs = new();
     private readonly ConcurrentQueue<Action<NodeLoop>> _logInputs = new();
@@ -32,7 +39,10 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private readonly BackgroundThreads _images;
     private readonly BackgroundThreads _notes;
     private readonly NodeLoop _loop;
+    private readonly int _claimStepMs;
     private long _syncCount;
+    private int _inlineWriteCount;
+    private volatile bool _mayOutcomesWait;
 
     /// <summary>Recovers the node from its disks.</summary>
     /// <param name="options">The settings.</param>
@@ -48,7 +58,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(files);
         ArgumentNullException.ThrowIfNull(time);
-        (_outlets, _clock) = (outlets, new NodeClock(time));
+        (_outlets, _clock, _claimStepMs) = (outlets, new NodeClock(time), options.Node.Trigger.ClaimStepMs);
         _disk = new NodeDisk(options, files, this);
         _checkpoints = new BackgroundThreads("checkpoints", options.Node.Checkpoints.AtOnceMax, OnFailed);
         _images = new BackgroundThreads("images", count: 1, OnFailed);
@@ -169,6 +179,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     /// <summary>Runs one iteration of the event loop.</summary>
     public void Turn()
     {
+        _inlineWriteCount = 0;
+
         // Sync reports go first: replicas on other nodes wait for them.
         while (_logInputs.TryDequeue(out var synced))
         {
@@ -214,13 +226,26 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
 
     /// <inheritdoc/>
     void ILoopOutlets.BeginAttempt(in SendRequest attempt) =>
-        _outlets.BeginAttempt(attempt, new AttemptLink(this, attempt.Group, attempt.Claim));
+        _outlets.BeginAttempt(attempt, new AttemptLink(this, attempt.Group, attempt.Claim, attempt.Meta.Length));
 
     /// <inheritdoc/>
     void ILoopOutlets.Answer(in CallAnswer answer) => _outlets.Answer(answer);
 
-    /// <summary>Answers the sender's question whether it may write, now or later.</summary>
-    internal void Decide(AttemptLink link) => _loop.AskToWrite(link);
+    /// <summary>Returns whether the node's thread may write one more webhook in this turn.</summary>
+    internal bool TryTakeInlineWrite(int metaBytes) =>
+        metaBytes <= InlineMetaBytesMax && _inlineWriteCount++ < InlineWritesMax;
+
+    /// <summary>Queues the outcome of an attempt. Thread-safe.</summary>
+    /// <remarks>A success is not urgent unless a job waits for a connection. It does not wake the node's thread if that
+    /// sleeps for at most one claim step. So it is proposed within two steps.</remarks>
+    internal void PostOutcome(Action<NodeLoop> input, AttemptVerdict verdict)
+    {
+        _inputs.Enqueue(input);
+        if (verdict != AttemptVerdict.Done || !_mayOutcomesWait)
+        {
+            _news.Set();
+        }
+    }
 
     /// <summary>Ends the threads and closes the files. Writes that are not synced may be lost, as after a
     /// crash.</summary>
@@ -269,11 +294,15 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     /// <param name="waitMsMax">The maximum wait, in ms.</param>
     public void Wait(int waitMsMax)
     {
+        var now = Now;
+        var waitMs = Math.Clamp(_loop.NextDeadline - now, 0, waitMsMax);
+
+        // The flag is set before the inputs are checked. An outcome that saw its old value is then already queued.
+        _mayOutcomesWait = waitMs <= _claimStepMs && Core.Trigger.QueuedCount == 0;
         _news.Reset();
         if (!HasInputs && !_loop.HasWork)
         {
-            var now = Now;
-            _news.Wait(_clock.Until(now + Math.Clamp(_loop.NextDeadline - now, 0, waitMsMax)));
+            _news.Wait(_clock.Until(now + waitMs));
         }
     }
 }

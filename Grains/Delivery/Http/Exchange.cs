@@ -26,7 +26,14 @@ internal sealed class Exchange(
         var response = new ResponseReader(connection.Stream, target.HasBody);
         try
         {
-            if (!await response.ReadStatusAsync().ConfigureAwait(false))
+            var hasStatus = await response.ReadStatusAsync().ConfigureAwait(false);
+            if (!Thread.CurrentThread.IsThreadPoolThread)
+            {
+                // The node's thread has written the request, and the status has already arrived.
+                await Task.Yield();
+            }
+
+            if (!hasStatus)
             {
                 return TryEndWithoutStatus(response, report);
             }

@@ -14,13 +14,21 @@ internal sealed class RecipientStream(Socket socket) : NetworkStream(socket, own
     public bool SpeaksTls { get; private set; }
 
     /// <inheritdoc/>
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        _hasRead || buffer.IsEmpty
+    /// <remarks>The node's thread may begin a read. If bytes are waiting, the thread pool completes it. Otherwise, a
+    /// recipient that sends without a pause could keep the node's thread busy.</remarks>
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        var read = _hasRead || buffer.IsEmpty
             ? base.ReadAsync(buffer, cancellationToken)
             : ReadFirstAsync(buffer, cancellationToken);
+        return read.IsCompleted && !Thread.CurrentThread.IsThreadPoolThread ? CompleteOnPoolAsync(read) : read;
+    }
 
     /// <summary>Restarts the detection after the proxy's response; the next byte comes from the recipient.</summary>
     public void Restart() => _hasRead = false;
+
+    private static async ValueTask<int> CompleteOnPoolAsync(ValueTask<int> read) =>
+        await read.AsTask().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     private async ValueTask<int> ReadFirstAsync(Memory<byte> buffer, CancellationToken token)
     {

@@ -4,14 +4,11 @@ namespace TimeMachine.Storage.RaftLog;
 internal sealed class Worker<T> : IDisposable
 {
     private readonly Lock _gate = new();
-
-    // A SemaphoreSlim would spin before each wait.
-    private readonly AutoResetEvent _news = new(initialState: false);
+    private readonly WakeSignal _news = new();
     private readonly Action<List<T>> _work;
     private readonly Action<Exception> _failed;
     private readonly Thread _thread;
     private List<T> _waiting = [];
-    private bool _isWoken;
     private bool _isEnding;
 
     public Worker(string name, Action<List<T>> work, Action<Exception> failed)
@@ -27,12 +24,6 @@ internal sealed class Worker<T> : IDisposable
         lock (_gate)
         {
             _waiting.Add(item);
-            if (_isWoken)
-            {
-                return;
-            }
-
-            _isWoken = true;
         }
 
         _news.Set();
@@ -52,7 +43,6 @@ internal sealed class Worker<T> : IDisposable
 
         _news.Set();
         _thread.Join();
-        _news.Dispose();
     }
 
     private void Run()
@@ -85,14 +75,14 @@ internal sealed class Worker<T> : IDisposable
                     return true;
                 }
 
-                _isWoken = false;
+                _news.Reset();
                 if (_isEnding)
                 {
                     return false;
                 }
             }
 
-            _news.WaitOne();
+            _news.Wait(TimeSpan.FromDays(1));
         }
     }
 }

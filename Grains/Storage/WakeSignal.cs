@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
 
-namespace TimeMachine.Grains.Hosting;
+namespace TimeMachine.Storage;
 
 /// <summary>Lets one thread sleep until a time or until another thread sets the signal. It never spins.</summary>
 /// <remarks>The framework's waits count whole milliseconds, which would make each job half a millisecond late on
 /// average. On Linux, this class uses futex(2) instead. It has nothing to dispose, so it may be set at any time.
 /// </remarks>
 /// <param name="mayUseFutex">False to use the framework's wait on Linux too.</param>
-internal sealed class WakeSignal(bool mayUseFutex = true)
+public sealed class WakeSignal(bool mayUseFutex = true)
 {
     private const int Clear = 0;
     private const int Sleeping = 1;

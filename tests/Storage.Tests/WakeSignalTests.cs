@@ -1,6 +1,4 @@
-using TimeMachine.Grains.Hosting;
-
-namespace TimeMachine.Grains.Tests.Hosting;
+namespace TimeMachine.Storage.Tests;
 
 public sealed class WakeSignalTests
 {
