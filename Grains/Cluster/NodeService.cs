@@ -363,6 +363,7 @@ internal sealed partial class NodeService
                 Engine = new EngineOptions
                 {
                     LevelMax = LevelMax,
+                    BatchBytesMax = PeerLinks.BatchBytesMax,
                     PayloadBytesMax = Math.Min(new EngineOptions().PayloadBytesMax, log.PayloadBytesMax),
                 },
             },

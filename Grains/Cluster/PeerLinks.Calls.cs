@@ -23,19 +23,24 @@ internal sealed partial class PeerLinks
     private readonly ByteWriter _body = new();
     private long _flushedAt;
 
-    /// <summary>Sends a try by the link, with the messages of the node's next turn. The router gets the answer, if any
-    /// arrives. Thread-safe.</summary>
-    /// <returns>False if the link cannot take it; then nothing was sent.</returns>
-    public bool TryForward(RouterSend send)
+    /// <summary>Returns whether a try should take the link rather than the vnode's grain. Thread-safe.</summary>
+    public bool MayForward(in RouterSend send) => send.Request.Meta.Length <= MetaBytesMax
+        && time.GetElapsedTime(Volatile.Read(ref _flushedAt)) <= StallMin
+        && _peers.TryGetValue(send.Node, out var peer) && peer.Link is { HasRoom: true };
+
+    /// <summary>Sends a try by the link, with the other messages of this turn. The router gets the answer, if any
+    /// arrives. Only the node's thread may call it.</summary>
+    /// <returns>False if the link is closed; then nothing was sent.</returns>
+    public bool TryForward(in RouterSend send)
     {
-        if (service.Host is not { } host || send.Request.Meta.Length > MetaBytesMax
-            || time.GetElapsedTime(Volatile.Read(ref _flushedAt)) > StallMin
-            || _peers.GetValueOrDefault(send.Node)?.Link is not { HasRoom: true } link)
+        if (_peers[send.Node].Link is not { WhyClosed: null } link)
         {
             return false;
         }
 
-        host.Post(_ => Forward(link, send));
+        _body.Clear();
+        CallFrames.WriteCall(_body, new CallId(_process, send.TryId), send.Group, send.Request);
+        link.Add(FrameKind.Call, _body.Written);
         return true;
     }
 
@@ -47,19 +52,6 @@ internal sealed partial class PeerLinks
         {
             service.Router?.OnAnswer(id.Number, new RouterAnswer(answer, leader));
         }
-    }
-
-    private void Forward(OutboundLink link, in RouterSend send)
-    {
-        if (link.WhyClosed is not null)
-        {
-            service.Router?.OnAnswer(send.TryId, new RouterAnswer(new JobAnswer(ErrorCode.Unavailable)));
-            return;
-        }
-
-        _body.Clear();
-        CallFrames.WriteCall(_body, new CallId(_process, send.TryId), send.Group, send.Request);
-        link.Add(FrameKind.Call, _body.Written);
     }
 
     /// <summary>Handles frames on their link's thread. The node's thread is woken once for all of them.</summary>

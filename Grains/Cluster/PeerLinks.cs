@@ -22,6 +22,9 @@ internal sealed partial class PeerLinks(
     NodeService service, PeerLinkOptions? options, IGrainFactory grains, TimeProvider time, ILogger log)
     : IPeerLinks, IDisposable
 {
+    /// <summary>The engine's batches fit the link, unless a single append is larger than this.</summary>
+    public const int BatchBytesMax = SmallBytesMax - PeerBatchHeader.Bytes - PeerBatchHeader.TrailerBytes;
+
     /// <summary>Larger messages, such as parts of snapshots, go through the grain. It uses another connection, so
     /// heartbeats do not wait behind them.</summary>
     private const int SmallBytesMax = 64 * 1024;

@@ -228,24 +228,14 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemD
     private static async Task<RestoreReply> WriteJobsAsync(
         JobRouter router, IReadOnlyList<JobRequest> requests, int jobCount)
     {
-        if (requests.Count == 0)
-        {
-            return new RestoreReply();
-        }
-
         var bytes = requests.Sum(static request => (long)request.Meta.Length);
-        var database = requests[0].Key.Database;
-        if (router.TryBegin(database, requests.Count, bytes, out var retryAfterMs) is not { } batch)
+        if (requests is [var first, ..] && !router.MayBegin(first.Key.Database, requests.Count, bytes, out var afterMs))
         {
-            var refusal = Replies.ErrorOf(ErrorCode.Overloaded);
-            return new RestoreReply
-            {
-                Error = refusal with { RetryAfterMs = Math.Max(refusal.RetryAfterMs, retryAfterMs) },
-            };
+            return new RestoreReply { Error = Replies.Overloaded(afterMs) };
         }
 
-        var answers = await Task.WhenAll(requests.Select(request => router.AskAsync(
-            request with { RequestId = Identified.RequestIdOf(null, 0, 0) }, batch)));
+        var answers = await router.AskAllAsync(
+            [.. requests.Select(static request => request with { RequestId = Identified.RequestIdOf(null, 0, 0) })]);
         var restored = answers.Sum(static answer => answer.RestoredCount);
         var failed = Array.FindIndex(answers, static answer => !answer.IsOk);
         return new RestoreReply

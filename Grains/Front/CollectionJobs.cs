@@ -16,11 +16,11 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
 {
     /// <inheritdoc cref="IJobsGrain.CreateAsync"/>
     public Task<JobReply> CreateAsync(JobSpec job, RequestOptions? options) =>
-        WriteAsync(JobRequestKind.Create, job, options, 0);
+        WriteAsync(JobRequestKind.Create, job, options);
 
     /// <inheritdoc cref="IJobsGrain.PutAsync"/>
     public Task<JobReply> PutAsync(JobSpec job, RequestOptions? options) =>
-        WriteAsync(JobRequestKind.Upsert, job, options, 0);
+        WriteAsync(JobRequestKind.Upsert, job, options);
 
     /// <inheritdoc cref="IJobsGrain.GetAsync"/>
     public Task<JobReply> GetAsync(string id) => ActAsync(JobRequestKind.Get, id, null);
@@ -62,18 +62,23 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
         }
 
         var bytes = jobs.Sum(static job => (long)(job?.Meta.Length ?? 0));
-        if (router.TryBegin(name.Database, jobs.Length, bytes, out var retryAfterMs) is not { } begun)
+        if (!router.MayBegin(name.Database, jobs.Length, bytes, out var retryAfterMs))
         {
-            var refusal = Replies.ErrorOf(ErrorCode.Overloaded);
-            return new BatchReply
-            {
-                Error = refusal with { RetryAfterMs = Math.Max(refusal.RetryAfterMs, retryAfterMs) },
-            };
+            return new BatchReply { Error = Replies.Overloaded(retryAfterMs) };
         }
 
-        var batch = new Batch(jobs, begun);
-        await Task.WhenAll(batch.Firsts.Select(first => CreateOneAfterAnotherAsync(batch, first, options)));
-        return new BatchReply { Jobs = [.. batch.Replies] };
+        var refusals = jobs.Select(job => RefusalOf(job, options)).ToArray();
+        var valid = Enumerable.Range(0, jobs.Length).Where(item => refusals[item] is null).ToList();
+        var requests = valid.ConvertAll(item => RequestOf(JobRequestKind.Create, jobs[item], options, item));
+        var answers = await router.AskAllAsync(requests);
+        var replies = ImmutableArray.CreateBuilder<JobReply>(jobs.Length);
+        var next = 0;
+        foreach (var refusal in refusals)
+        {
+            replies.Add(refusal ?? Replies.JobReplyOf(requests[next].Key.Id, answers[next++]));
+        }
+
+        return new BatchReply { Jobs = replies.MoveToImmutable() };
     }
 
     /// <inheritdoc cref="IJobsGrain.ListAsync"/>
@@ -113,26 +118,20 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             : new JobPage { Error = Replies.ErrorOf(page.Code) };
     }
 
-    /// <summary>Those of a batch that name the same job are created in their order; the others at once.</summary>
-    private async Task CreateOneAfterAnotherAsync(Batch batch, int first, RequestOptions? options)
-    {
-        for (var item = first; item >= 0; item = batch.Next[item])
-        {
-            batch.Replies[item] = await WriteAsync(JobRequestKind.Create, batch.Jobs[item], options, item, batch.Begun);
-        }
-    }
+    private Task<JobReply> WriteAsync(JobRequestKind kind, JobSpec job, RequestOptions? options) =>
+        RefusalOf(job, options) is { } refusal ? Task.FromResult(refusal) : AskAsync(RequestOf(kind, job, options, 0));
 
-    private async Task<JobReply> WriteAsync(
-        JobRequestKind kind, JobSpec? job, RequestOptions? options, int item, JobBatch? batch = null)
+    /// <returns>Null if the job is valid.</returns>
+    private JobReply? RefusalOf(JobSpec? job, RequestOptions? options)
     {
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var error = CollectionErrorOf() ?? RequestRules.Check(options) ?? JobRules.Check(job, nowMs);
-        if (error is not null)
-        {
-            return new JobReply { Error = error, Id = job?.Id ?? "" };
-        }
+        return error is null ? null : new JobReply { Error = error, Id = job?.Id ?? "" };
+    }
 
-        var id = job!.Id ?? IdOf(options, item);
+    private JobRequest RequestOf(JobRequestKind kind, JobSpec job, RequestOptions? options, int item)
+    {
+        var id = job.Id ?? IdOf(options, item);
         var request = new JobRequest
         {
             Kind = kind,
@@ -147,7 +146,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             IfMatch = Identified.IfMatchOf(options),
         };
         var content = options?.IdempotencyKey is null ? 0 : (ulong)request.Sameness();
-        return await AskAsync(id, request with { RequestId = RequestIdOf(kind, id, options, item, content) }, batch);
+        return request with { RequestId = RequestIdOf(kind, id, options, item, content) };
     }
 
     /// <summary>The leader of the job's vnode may run the version before, which does not read traces.</summary>
@@ -171,17 +170,15 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             DelayMs = move?.DelayMs ?? 0,
             IfMatch = Identified.IfMatchOf(options),
         };
-        return await AskAsync(id, kind == JobRequestKind.Get
+        return await AskAsync(kind == JobRequestKind.Get
             ? request
             : request with { RequestId = RequestIdOf(kind, id, options, 0, (ulong)request.Sameness()) });
     }
 
-    private async Task<JobReply> AskAsync(string id, JobRequest request, JobBatch? batch = null)
+    private async Task<JobReply> AskAsync(JobRequest request)
     {
-        var answer = service.Router is not { } router ? new JobAnswer(ErrorCode.Unavailable)
-            : batch is null ? await router.AskAsync(request)
-            : await router.AskAsync(request, batch);
-        return Replies.JobReplyOf(id, answer);
+        var answer = service.Router is { } router ? await router.AskAsync(request) : new(ErrorCode.Unavailable);
+        return Replies.JobReplyOf(request.Key.Id, answer);
     }
 
     private ErrorReply? CollectionErrorOf() =>
@@ -195,47 +192,4 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
     private RequestId RequestIdOf(
         JobRequestKind kind, string id, RequestOptions? options, int item, ulong content) =>
         Identified.RequestIdOf(options, content, item, kind.ToString(), name.Database, name.Collection, id);
-
-    /// <summary>The jobs of a batch, and which of them name the same.</summary>
-    private sealed class Batch
-    {
-        public Batch(ImmutableArray<JobSpec> jobs, JobBatch begun)
-        {
-            Begun = begun;
-            Jobs = jobs;
-            Replies = new JobReply[jobs.Length];
-            Next = new int[jobs.Length];
-            Array.Fill(Next, -1);
-            var last = new Dictionary<string, int>(jobs.Length, StringComparer.Ordinal);
-            for (var i = 0; i < jobs.Length; i++)
-            {
-                var isNamed = jobs[i]?.Id is not null;
-                if (isNamed && last.TryGetValue(jobs[i].Id!, out var before))
-                {
-                    Next[before] = i;
-                }
-                else
-                {
-                    Firsts.Add(i);
-                }
-
-                if (isNamed)
-                {
-                    last[jobs[i].Id!] = i;
-                }
-            }
-        }
-
-        public JobBatch Begun { get; }
-
-        public ImmutableArray<JobSpec> Jobs { get; }
-
-        public JobReply[] Replies { get; }
-
-        /// <summary>Of each item the next that names the same job; -1 if none does.</summary>
-        public int[] Next { get; }
-
-        /// <summary>The items before which no other names the same job.</summary>
-        public List<int> Firsts { get; } = [];
-    }
 }

@@ -80,6 +80,13 @@ internal static class Replies
         Job = answer.View is { } view ? JobOf(view) : null,
     };
 
+    /// <summary>Returns the refusal of a batch for which the cluster is too busy.</summary>
+    public static ErrorReply Overloaded(int retryAfterMs)
+    {
+        var refusal = ErrorOf(ErrorCode.Overloaded);
+        return refusal with { RetryAfterMs = Math.Max(refusal.RetryAfterMs, retryAfterMs) };
+    }
+
     /// <summary>A job as it is.</summary>
     public static Job JobOf(JobView view) => new()
     {

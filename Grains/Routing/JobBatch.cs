@@ -1,19 +1,87 @@
-using System.Collections.Concurrent;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Routing;
 
 namespace TimeMachine.Grains.Routing;
 
-/// <summary>A running batch of requests.</summary>
-/// <param name="id">Identifies the batch in its router.</param>
-/// <param name="end">After this time no more requests are sent, because the caller's own timeout follows soon.</param>
-internal sealed class JobBatch(ulong id, MonoMs end)
+/// <summary>The requests of one caller, who waits for all their answers. Requests for the same job are sent one after
+/// another, all others at once. Once the batch has begun, the router's lock guards it.</summary>
+internal sealed class JobBatch
 {
-    private readonly ConcurrentDictionary<VNodeId, bool> _away = new();
+    /// <summary>After this number of unanswered rounds, the rest of a batch is no longer sent to the vnode.</summary>
+    private const int RoundsMax = 3;
 
-    public ulong Id => id;
+    /// <summary>A key's own hash has no secret seed, so a client could choose ids that all collide.</summary>
+    private static readonly EqualityComparer<JobKey> SeededKeys = EqualityComparer<JobKey>.Create(
+        static (left, right) => left == right, static key => key.Id.GetHashCode(StringComparison.Ordinal));
 
-    /// <summary>Stops sending the batch's requests to a vnode that has not answered for too long.</summary>
-    public void GiveUp(VNodeId vnode) => _away[vnode] = true;
+    private readonly HashSet<VNodeId> _away = [];
+    private readonly JobAnswer[] _answers;
+    private readonly (int? Next, int Rounds, bool MayTakeEffect)[] _items;
+    private readonly int _vnodeCount;
+    private int _openCount;
 
-    /// <summary>Whether a request of the batch may still be sent to a vnode.</summary>
-    public bool MaySend(VNodeId vnode, MonoMs now) => now < end && !_away.ContainsKey(vnode);
+    /// <summary>Creates a batch of at least one request.</summary>
+    public JobBatch(IReadOnlyList<JobRequest> requests, int vnodeCount)
+    {
+        (Requests, _vnodeCount, _openCount) = (requests, vnodeCount, requests.Count);
+        _answers = new JobAnswer[requests.Count];
+        _items = new (int?, int, bool)[requests.Count];
+        var lastOfJob = new Dictionary<JobKey, int>(requests.Count, SeededKeys);
+        for (var item = 0; item < requests.Count; item++)
+        {
+            if (lastOfJob.TryGetValue(requests[item].Key, out var before))
+            {
+                _items[before].Next = item;
+            }
+            else
+            {
+                Firsts.Add(item);
+            }
+
+            lastOfJob[requests[item].Key] = item;
+        }
+    }
+
+    /// <summary>Identifies the batch in its router.</summary>
+    public required ulong Id { get; init; }
+
+    /// <summary>After this time no more requests are sent, because the caller's own timeout follows soon.</summary>
+    public required MonoMs End { get; init; }
+
+    public IReadOnlyList<JobRequest> Requests { get; }
+
+    /// <summary>The items that wait for no other item.</summary>
+    public List<int> Firsts { get; } = [];
+
+    /// <summary>Receives all answers, in the order of the requests. It must not block.</summary>
+    public required Action<JobAnswer[]> OnDone { get; init; }
+
+    public bool MaySend(VNodeId vnode, MonoMs now) => now < End && !_away.Contains(vnode);
+
+    /// <summary>Takes the router's result for an item. The caller waits for the other items anyway, so an unanswered
+    /// request gets further rounds, with the same request id.</summary>
+    /// <returns>The item to send now: the same one again, or the next one for its job. Null for none.</returns>
+    public int? OnResult(int item, in JobAnswer answer)
+    {
+        ref var state = ref _items[item];
+        state.MayTakeEffect |= answer.Code == ErrorCode.OutcomeUnknown;
+        if (answer.Code is ErrorCode.OutcomeUnknown or ErrorCode.Unavailable or ErrorCode.Overloaded)
+        {
+            if (++state.Rounds < RoundsMax)
+            {
+                return item;
+            }
+
+            _away.Add(ShardMap.VNodeOf(Requests[item].Key, _vnodeCount));
+        }
+
+        // If an earlier round is unanswered, its request may still take effect after a later round was refused.
+        _answers[item] = answer.IsOk || !state.MayTakeEffect ? answer : new JobAnswer(ErrorCode.OutcomeUnknown);
+        if (--_openCount == 0)
+        {
+            OnDone(_answers);
+        }
+
+        return state.Next;
+    }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Orleans.Concurrency;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Routing;
 using TimeMachine.Grains.Cluster;
@@ -46,22 +47,51 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
         SendAll(sends);
     }
 
-    private void SendAll(List<RouterSend>? sends) => sends?.ForEach(Send);
-
-    private void Send(RouterSend send)
+    /// <summary>Passes the sends to the node's thread in one step, so that they share messages and log entries.
+    /// </summary>
+    private void SendAll(List<RouterSend>? sends)
     {
-        if (send.Node == _self && _service.Host is { } host)
+        if (sends is null)
         {
-            SendHere(host, send);
+            return;
         }
-        else if (!_service.Peers.TryForward(send))
+
+        var host = _service.Host;
+        var direct = new List<RouterSend>(sends.Count);
+        foreach (var send in sends)
         {
-            _ = SendByGrainAsync(send);
+            if (host is not null && (send.Node == _self || _service.Peers.MayForward(send)))
+            {
+                direct.Add(send);
+            }
+            else
+            {
+                _ = SendByGrainAsync(send);
+            }
+        }
+
+        if (direct.Count > 0)
+        {
+            host!.Post(loop => SendDirectly(host, loop, direct));
         }
     }
 
-    private void SendHere(NodeHost host, RouterSend send) => host.Post(
-        loop => loop.Call(host.Expect(call => OnAnswer(send.TryId, AnswerOf(call))), send.Group, send.Request));
+    /// <summary>Runs on the node's thread.</summary>
+    private void SendDirectly(NodeHost host, NodeLoop loop, List<RouterSend> sends)
+    {
+        foreach (var send in sends)
+        {
+            if (send.Node == _self)
+            {
+                var tryId = send.TryId;
+                loop.Call(host.Expect(call => OnAnswer(tryId, AnswerOf(call))), send.Group, send.Request);
+            }
+            else if (!_service.Peers.TryForward(send))
+            {
+                OnAnswer(send.TryId, new RouterAnswer(new JobAnswer(ErrorCode.Unavailable)));
+            }
+        }
+    }
 
     private async Task SendByGrainAsync(RouterSend send) =>
         OnAnswer(send.TryId, await TryAsync(send).ConfigureAwait(false));

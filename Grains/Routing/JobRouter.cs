@@ -8,9 +8,6 @@ namespace TimeMachine.Grains.Routing;
 /// I/O. Thread-safe.</summary>
 internal sealed partial class JobRouter : IDisposable
 {
-    /// <summary>After this number of unanswered rounds, the rest of a batch is no longer sent to the vnode.</summary>
-    private const int BatchRoundsMax = 3;
-
     /// <summary>The time to send a batch, in ms. Its caller waits two minutes; the remaining time is for the
     /// answers.</summary>
     private const int BatchMsMax = 100_000;
@@ -26,6 +23,7 @@ internal sealed partial class JobRouter : IDisposable
     private readonly Intake _intake;
     private readonly List<QueuedRequest> _expired = [];
     private readonly Dictionary<ulong, OpenRequest> _requests = [];
+    private readonly DelayedRefusals _refusals;
     private readonly ITimer _timer;
     private readonly long _begun;
     private ulong _lastToken;
@@ -41,6 +39,7 @@ internal sealed partial class JobRouter : IDisposable
         _leaders = new LeaderCache(map);
         _router = new Router(new RouterOptions(), _leaders, (ulong)_begun);
         _intake = new Intake(new IntakeOptions(), _leaders);
+        _refusals = new DelayedRefusals(time);
         _timer = time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -61,38 +60,7 @@ internal sealed partial class JobRouter : IDisposable
     /// <summary>Sends a request to its job's vnode.</summary>
     /// <returns>The answer. Overloaded if the request was never sent. At the router's time limit Unavailable, or
     /// OutcomeUnknown if the request may take effect.</returns>
-    public Task<JobAnswer> AskAsync(JobRequest request) => AskOnceAsync(request, null);
-
-    /// <summary>Sends a request of a batch to its job's vnode. Because the batch's caller waits for the other requests
-    /// anyway, an unanswered request is repeated for longer, with the same request id.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="batch">The batch.</param>
-    public async Task<JobAnswer> AskAsync(JobRequest request, JobBatch batch)
-    {
-        var mayTakeEffect = false;
-        for (var round = 1; ; round++)
-        {
-            var answer = await AskOnceAsync(request, batch).ConfigureAwait(false);
-            mayTakeEffect |= answer.Code == ErrorCode.OutcomeUnknown;
-            var isAnswered = answer.Code
-                is not (ErrorCode.OutcomeUnknown or ErrorCode.Unavailable or ErrorCode.Overloaded);
-            if (!isAnswered && round < BatchRoundsMax && !_isClosed)
-            {
-                continue;
-            }
-
-            if (!isAnswered)
-            {
-                var key = request.Key;
-                batch.GiveUp(ShardMap.VNodeOf(key, VNodeCount));
-            }
-
-            // If an earlier round is unanswered, its request may still take effect after a later round was refused.
-            return answer.IsOk || !mayTakeEffect ? answer : new JobAnswer(ErrorCode.OutcomeUnknown);
-        }
-    }
-
-    private Task<JobAnswer> AskOnceAsync(JobRequest request, JobBatch? batch)
+    public Task<JobAnswer> AskAsync(JobRequest request)
     {
         var answer = new TaskCompletionSource<JobAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
         List<RouterSend>? sends;
@@ -104,12 +72,12 @@ internal sealed partial class JobRouter : IDisposable
                 return Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
             }
 
-            if (!_intake.TryAdd(token, request, batch?.Id ?? 0, Now))
+            if (!_intake.TryAdd(token, request, batch: 0, Now))
             {
-                return Task.FromResult(new JobAnswer(ErrorCode.Overloaded));
+                return _refusals.RefuseAsync(request.Meta.Length);
             }
 
-            _requests.Add(token, new OpenRequest(answer, batch));
+            _requests.Add(token, new OpenRequest(answer, null, 0));
             sends = Advance();
         }
 
@@ -117,18 +85,42 @@ internal sealed partial class JobRouter : IDisposable
         return answer.Task;
     }
 
-    /// <summary>Begins a batch, or returns null if the cluster is too busy for it.</summary>
+    /// <summary>Returns whether the cluster has room for a batch. The caller asks before it prepares the requests.
+    /// </summary>
     /// <param name="database">The jobs' database.</param>
     /// <param name="count">The number of requests in the batch.</param>
     /// <param name="bytes">The total size of their metas, in bytes.</param>
-    /// <param name="retryAfterMs">The time after which the caller should try again, in ms.</param>
-    public JobBatch? TryBegin(string database, int count, long bytes, out int retryAfterMs)
+    /// <param name="retryAfterMs">The time after which a refused caller should try again, in ms.</param>
+    public bool MayBegin(string database, int count, long bytes, out int retryAfterMs)
     {
         lock (_gate)
         {
             retryAfterMs = (int)Math.Min(_intake.RetryAfterMs(database), int.MaxValue);
-            return _intake.MayBegin(database, count, bytes) ? new JobBatch(++_lastBatch, Now + BatchMsMax) : null;
+            return _intake.MayBegin(database, count, bytes);
         }
+    }
+
+    /// <summary>Sends a batch that <see cref="MayBegin"/> has allowed.</summary>
+    /// <returns>The answers, in the order of the requests.</returns>
+    public Task<JobAnswer[]> AskAllAsync(IReadOnlyList<JobRequest> requests)
+    {
+        if (requests.Count == 0)
+        {
+            return Task.FromResult<JobAnswer[]>([]);
+        }
+
+        var id = Interlocked.Increment(ref _lastBatch);
+        var done = new TaskCompletionSource<JobAnswer[]>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var batch = new JobBatch(requests, VNodeCount) { Id = id, End = Now + BatchMsMax, OnDone = done.SetResult };
+        List<RouterSend>? sends;
+        lock (_gate)
+        {
+            batch.Firsts.ForEach(item => Enqueue(batch, item));
+            sends = _isClosed ? null : Advance();
+        }
+
+        SendAll(sends);
+        return done.Task;
     }
 
     /// <summary>Returns the probable leader of a vnode, for calls that do not use the router.</summary>
@@ -166,12 +158,10 @@ internal sealed partial class JobRouter : IDisposable
         lock (_gate)
         {
             _isClosed = true;
-            foreach (var request in _requests.Values)
+            foreach (var token in _requests.Keys.ToList())
             {
-                request.Answer.TrySetResult(new JobAnswer(ErrorCode.OutcomeUnknown));
+                End(token, new JobAnswer(ErrorCode.OutcomeUnknown));
             }
-
-            _requests.Clear();
         }
     }
 
@@ -230,7 +220,27 @@ internal sealed partial class JobRouter : IDisposable
     {
         if (_requests.Remove(token, out var request))
         {
-            request.Answer.SetResult(answer);
+            request.Answer?.SetResult(answer);
+            if (request.Batch?.OnResult(request.Item, answer) is { } next)
+            {
+                Enqueue(request.Batch, next);
+            }
+        }
+    }
+
+    private void Enqueue(JobBatch batch, int item)
+    {
+        if (!_isClosed)
+        {
+            var isAdded = _intake.TryAdd(++_lastToken, batch.Requests[item], batch.Id, Now);
+            Invariant.Require(isAdded);
+            _requests.Add(_lastToken, new OpenRequest(null, batch, item));
+            return;
+        }
+
+        for (int? next = item; next is not null;)
+        {
+            next = batch.OnResult(next.Value, new JobAnswer(ErrorCode.Unavailable));
         }
     }
 
