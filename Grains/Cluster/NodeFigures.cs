@@ -52,6 +52,9 @@ internal sealed record NodeFigures
     /// <summary>Vnodes that are damaged and have no other copy.</summary>
     public int DamagedVNodes { get; init; }
 
+    /// <summary>Entries in its log that are not applied yet.</summary>
+    public long UnappliedEntries { get; init; }
+
     /// <summary>Segments of its log in use.</summary>
     public int LogSegments { get; init; }
 

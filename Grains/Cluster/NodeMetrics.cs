@@ -53,6 +53,7 @@ internal sealed class NodeMetrics : IDisposable
         Gauge("leaders", "Vnodes that the node leads.", static now => now.Leaders);
         Gauge("replicas", "Replicas of vnodes that the node has.", static now => now.Replicas);
         Gauge("damaged_vnodes", "Vnodes that are damaged and have no other copy.", static now => now.DamagedVNodes);
+        Gauge("unapplied_entries", "Entries in the log that are not applied yet.", static now => now.UnappliedEntries);
         Gauge("log_segments", "Segments of the node's log in use.", static now => now.LogSegments);
         Gauge("storage_full", "1 if the node's disk takes no new work.", static now => now.IsStorageFull ? 1 : 0);
         Counter("wheel_missed_total", "Jobs found due that nothing knew: an alarm.", static now => now.WheelMissed);

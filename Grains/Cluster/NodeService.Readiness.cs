@@ -69,6 +69,7 @@ internal sealed partial class NodeService
             Leaders = core.Engine.Groups.Count(static raft => raft.Role == RaftRole.Leader && !raft.Group.IsSystem),
             Replicas = core.Replicas.Count(static replica => !replica.Group.IsSystem),
             DamagedVNodes = machine.Stopped.Count,
+            UnappliedEntries = core.Engine.Groups.Sum(static raft => raft.Log.LastIndex - raft.AppliedIndex),
             LogSegments = core.Engine.Log.SegmentCount,
             IsStorageFull = core.Engine.IsStorageFullOn(core.Self),
             RefusedMessages = machine.Refused,

@@ -14,7 +14,7 @@ internal static class CreateWorkloads
 {
     private const int OpenPerSecond = 2_000;
     private const int OpenClients = 256;
-    private const int OverloadClients = 3_000;
+    private const int OverloadClients = 6_000;
     private const int PendingJobs = 10_000_000;
 
     public static async Task IdleAsync(Target target, WorkloadResult result)
@@ -74,7 +74,9 @@ internal static class CreateWorkloads
         var livez = await RawLimits.LivezAsync(target);
         var rate = await MeasureAsync(
             target, result, () => Loops.ClosedAsync(clients, target.Length, CreateManyAsync), Target.BatchJobs);
+        result.Add("apply lag at the end, ms", (await NodeCosts.MeasureApplyLagAsync(target)).TotalMilliseconds);
         result.AddRatio(rate, "livez", livez);
+        result.AddMemory(await NodeCosts.ReadAsync(target));
     }
 
     public static async Task OverloadAsync(Target target, WorkloadResult result)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 
 namespace TimeMachine.Benchmarks.Load;
@@ -12,6 +13,9 @@ internal sealed record NodeCosts(
     double CpuSeconds, double Syncs, Dictionary<string, double> Threads, double AllocatedBytes, double ResidentBytesMax)
 {
     private const string Runtime = "system_runtime_dotnet_";
+
+    /// <summary>The time for which garbage collections have stopped the nodes.</summary>
+    public double PauseSeconds { get; init; }
 
     /// <summary>The context switches of all threads, without those that have ended.</summary>
     public double Switches => Threads.Count > 0 ? Threads.Values.Sum() : double.NaN;
@@ -28,7 +32,25 @@ internal sealed record NodeCosts(
                     .ToDictionary(static thread => thread, SwitchesOf)
                 : [],
             nodes.Sum(static lines => Sum(lines, Runtime + "gc_heap_total_allocated")),
-            nodes.Max(static lines => Sum(lines, Runtime + "process_memory_working_set")));
+            nodes.Max(static lines => Sum(lines, Runtime + "process_memory_working_set")))
+        {
+            PauseSeconds = nodes.Sum(static lines => Sum(lines, Runtime + "gc_pause_time")),
+        };
+    }
+
+    /// <summary>Waits until no node has entries to apply. Nodes sample that number twice a second, so the result may
+    /// be 500 ms too high.</summary>
+    public static async Task<TimeSpan> MeasureApplyLagAsync(Target target)
+    {
+        var watch = Stopwatch.StartNew();
+        await Task.WhenAll(target.Urls.Select(async node =>
+        {
+            while (Sum(await target.ReadMetricsAsync(node), "timemachine_unapplied_entries") > 0)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(50));
+            }
+        })).WaitAsync(Loops.Patience);
+        return watch.Elapsed;
     }
 
     /// <summary>Returns the costs since an earlier reading.</summary>
@@ -39,7 +61,10 @@ internal sealed record NodeCosts(
             static thread => thread.Key,
             thread => Math.Max(0, thread.Value - earlier.Threads.GetValueOrDefault(thread.Key))),
         AllocatedBytes - earlier.AllocatedBytes,
-        ResidentBytesMax);
+        ResidentBytesMax)
+    {
+        PauseSeconds = PauseSeconds - earlier.PauseSeconds,
+    };
 
     private static double Sum(string[] lines, string prefix) => lines
         .Where(line => line.StartsWith(prefix, StringComparison.Ordinal))

@@ -55,6 +55,7 @@ internal sealed class WorkloadResult(string name)
         Add("syncs per job", costs.Syncs / jobCount);
         Add("context switches per job", costs.Switches / jobCount);
         Add("allocated bytes per job", costs.AllocatedBytes / jobCount);
+        Add("GC pauses per job, us", costs.PauseSeconds * TimeSpan.MicrosecondsPerSecond / jobCount);
     }
 
     public void AddMemory(NodeCosts costs) =>
