@@ -259,7 +259,7 @@ internal sealed partial class JobRouter : IDisposable
         List<RouterSend>? sends;
         lock (_gate)
         {
-            _timerAt = new MonoMs(long.MaxValue);
+            _timerAt = MonoMs.Never;
             sends = Advance();
         }
 

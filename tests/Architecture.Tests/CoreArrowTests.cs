@@ -66,7 +66,7 @@ public sealed class CoreArrowTests
     {
         var strangers = SourceFile.All.Where(file => file.IsUnder("Grains/Core"))
             .Where(file => !file.Text.Contains(
-                $"namespace TimeMachine.Core.{file.Path.Split('/')[2]};", StringComparison.Ordinal))
+                $"namespace TimeMachine.{string.Join('.', file.Path.Split('/')[1..^1])};", StringComparison.Ordinal))
             .Select(file => file.Path);
 
         Assert.Empty(strangers);

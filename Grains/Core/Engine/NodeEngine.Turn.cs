@@ -14,16 +14,11 @@ public sealed partial class NodeEngine
     private readonly RaftReady _ready = new();
 
     /// <summary>When the next turn is due at the latest, if no input comes before.</summary>
-    public MonoMs NextDeadline
-    {
-        get
-        {
-            var next = _nextHeartbeat < _earliestDeadline ? _nextHeartbeat : _earliestDeadline;
-            next = next < _log.NextDeadline ? next : _log.NextDeadline;
-            var retry = _sealNow + BlockedRetryMs;
-            return _blocked is not null && retry < next ? retry : next;
-        }
-    }
+    public MonoMs NextDeadline => MonoMs.Min(
+        _nextHeartbeat,
+        _earliestDeadline,
+        _log.NextDeadline,
+        _blocked is null ? MonoMs.Never : _sealNow + BlockedRetryMs);
 
     /// <summary>Says in one line what the engine has to do: for logs and traces.</summary>
     public string Describe()
@@ -112,7 +107,7 @@ public sealed partial class NodeEngine
 
     /// <summary>A leader's quorum check waits for the next heartbeat, so that the led groups share one timer.</summary>
     private static MonoMs WakeTimeOf(RaftCore core) =>
-        core.Role == RaftRole.Leader && core.TransferTarget == ReplicaId.None ? new(long.MaxValue) : core.NextDeadline;
+        core.Role == RaftRole.Leader && core.TransferTarget == ReplicaId.None ? MonoMs.Never : core.NextDeadline;
 
     /// <summary>One heartbeat round of all led groups at once, so that it makes one batch a peer.</summary>
     private void BeatHearts(MonoMs now)

@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Log;
 public sealed partial class NodeLog
 {
     /// <summary>When an idle marker is due; <see cref="long.MaxValue"/> when none is.</summary>
-    public MonoMs NextDeadline => IsMarkerPossible ? _lastSealedAt + _options.IdleMarkerMs : new MonoMs(long.MaxValue);
+    public MonoMs NextDeadline => IsMarkerPossible ? _lastSealedAt + _options.IdleMarkerMs : MonoMs.Never;
 
     /// <remarks>A full log has no room for one: it is not due, or the node would turn for it without end. After a start
     /// it does not take the last slot, in which recycling must fit.</remarks>

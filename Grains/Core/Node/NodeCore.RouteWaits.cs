@@ -120,7 +120,7 @@ public sealed partial class NodeCore
     }
 
     private MonoMs NextRouteWait() =>
-        _routeWaits.TryPeek(out var first) ? first.Deadline : new MonoMs(long.MaxValue);
+        _routeWaits.TryPeek(out var first) ? first.Deadline : MonoMs.Never;
 
     /// <param name="Token">The call's token.</param>
     /// <param name="Group">Its group.</param>

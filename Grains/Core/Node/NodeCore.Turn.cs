@@ -27,16 +27,12 @@ public sealed partial class NodeCore
         + $"claims {Trigger.ClaimCount}), engine {Engine.Describe()}";
 
     /// <summary>When the next turn is due at the latest, if no input comes before.</summary>
-    public MonoMs NextDeadline(MonoMs now)
-    {
-        var next = Engine.NextDeadline < Trigger.NextDeadline ? Engine.NextDeadline : Trigger.NextDeadline;
-        var gate = Gate.NextDeadline(now);
-        next = gate < next ? gate : next;
-        var wait = NextRouteWait();
-        next = wait < next ? wait : next;
-        var granter = _granter?.NextDeadline(now) ?? new MonoMs(long.MaxValue);
-        return granter < next ? granter : next;
-    }
+    public MonoMs NextDeadline(MonoMs now) => MonoMs.Min(
+        Engine.NextDeadline,
+        Trigger.NextDeadline,
+        Gate.NextDeadline(now),
+        NextRouteWait(),
+        _granter?.NextDeadline(now) ?? MonoMs.Never);
 
     /// <summary>Does one turn. Answers and messages of earlier calls are kept; the engine's output is new.</summary>
     public void Advance(MonoMs now, NodeOutput output)

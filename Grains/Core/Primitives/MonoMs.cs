@@ -6,6 +6,21 @@ namespace TimeMachine.Core.Primitives;
 /// <param name="Value">The raw number.</param>
 public readonly record struct MonoMs(long Value) : IComparable<MonoMs>
 {
+    /// <summary>The deadline of work that is not planned.</summary>
+    public static MonoMs Never => new(long.MaxValue);
+
+    /// <summary>Returns the earliest of the times.</summary>
+    public static MonoMs Min(params ReadOnlySpan<MonoMs> times)
+    {
+        var earliest = Never;
+        foreach (var time in times)
+        {
+            earliest = time < earliest ? time : earliest;
+        }
+
+        return earliest;
+    }
+
     /// <summary>Adds a count of milliseconds.</summary>
     public static MonoMs operator +(MonoMs left, long right) => new(left.Value + right);
 

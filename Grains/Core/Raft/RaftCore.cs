@@ -77,7 +77,7 @@ public sealed partial class RaftCore
 
     /// <summary>When <see cref="Tick"/> has something to do.</summary>
     public MonoMs NextDeadline =>
-        IsLost ? new MonoMs(long.MaxValue) : Role == RaftRole.Leader ? NextLeaderDeadline : _electionAt;
+        IsLost ? MonoMs.Never : Role == RaftRole.Leader ? NextLeaderDeadline : _electionAt;
 
     /// <summary>Takes in a message. Anything that a peer can send is borne; messages for others are ignored.</summary>
     /// <exception cref="InvariantViolationException">The message would truncate committed entries: somewhere a replica

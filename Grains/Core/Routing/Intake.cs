@@ -22,7 +22,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     public int WaitingCount => _estimate.Count;
 
     /// <summary>When to call <see cref="Sweep"/>, if nothing else happens.</summary>
-    public MonoMs NextDeadline => WaitingCount > 0 ? _nextSweep : new MonoMs(long.MaxValue);
+    public MonoMs NextDeadline => WaitingCount > 0 ? _nextSweep : MonoMs.Never;
 
     /// <summary>How long a refused caller should wait, in ms.</summary>
     public long RetryAfterMs(string database) =>

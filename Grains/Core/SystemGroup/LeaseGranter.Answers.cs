@@ -36,7 +36,7 @@ public sealed partial class LeaseGranter
 
     private MonoMs NextNews(MonoMs now)
     {
-        var next = new MonoMs(long.MaxValue);
+        var next = MonoMs.Never;
         foreach (var holder in _holders)
         {
             var isHeld = holder.HasNews && holder.AnsweredSequence != 0 && !holder.IsLapsed;

@@ -246,7 +246,7 @@ public sealed partial class LeaseGranter
     /// <summary>Plans the route again when time alone changes something: a turn, a rest or a lease ends.</summary>
     private void SetTimer(RouteLeases leases, MonoMs now)
     {
-        leases.PlanAt = new MonoMs(long.MaxValue);
+        leases.PlanAt = MonoMs.Never;
         if (leases.Shares.Count == 0 && leases.RestingRate(now) == 0)
         {
             Forget(leases);

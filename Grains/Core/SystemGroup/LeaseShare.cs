@@ -112,11 +112,11 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
     {
         if (IsSettled)
         {
-            return new MonoMs(long.MaxValue);
+            return MonoMs.Never;
         }
 
         var next = now < _olderOverAt ? _olderOverAt : RequestsOverAt;
-        return now < next ? next : new MonoMs(long.MaxValue);
+        return now < next ? next : MonoMs.Never;
     }
 
     /// <summary>When it used the share last, as far as is known.</summary>

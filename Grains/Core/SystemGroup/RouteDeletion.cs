@@ -50,7 +50,7 @@ public sealed class RouteDeletion
 
     /// <summary>When to call <see cref="Advance"/> if nothing else happens.</summary>
     public MonoMs NextDeadline => Result is not null
-        ? new MonoMs(long.MaxValue)
+        ? MonoMs.Never
         : _askedAt is { } askedAt ? askedAt + AgainMs : new MonoMs(long.MinValue);
 
     /// <summary>Says what to do now.</summary>

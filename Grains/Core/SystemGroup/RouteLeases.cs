@@ -64,7 +64,7 @@ internal sealed class RouteLeases(RouteKey key)
     /// <summary>When a part of the rate may be used again.</summary>
     public MonoMs NextRested()
     {
-        var next = new MonoMs(long.MaxValue);
+        var next = MonoMs.Never;
         foreach (var (_, until) in _resting)
         {
             next = until < next ? until : next;

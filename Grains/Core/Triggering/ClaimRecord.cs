@@ -18,12 +18,36 @@ internal enum ClaimStage : byte
     /// <summary>The sender was told to write it.</summary>
     Sending = 4,
 
+    /// <summary>The sender's report is late, and gets a last grace period.</summary>
+    Overdue = 5,
+
     /// <summary>Its outcome is known and waits to be proposed.</summary>
-    Ended = 5,
+    Ended = 6,
 
     /// <summary>Its outcome is proposed and not applied.</summary>
-    Resolving = 6,
+    Resolving = 7,
+
+    /// <summary>Its outcome was applied, or it was refused or superseded.</summary>
+    Settled = 8,
 }
+
+/// <summary>The limits that a claim counts against.</summary>
+internal enum ClaimSlots : byte
+{
+    None,
+
+    /// <summary>The node's connections, and the shares of its route and database in them.</summary>
+    Node,
+
+    /// <summary>Also the route's limits for the whole cluster.</summary>
+    NodeAndGate,
+}
+
+/// <summary>The job of a proposed claim, as it waits again if the claim fails.</summary>
+/// <param name="Job">The job.</param>
+/// <param name="InBacklog">Whether its row is in its route's backlog.</param>
+/// <param name="IsConfirmed">Whether it is certain that the job still waits.</param>
+internal readonly record struct UnclaimedJob(DueJob Job, bool InBacklog, bool IsConfirmed);
 
 /// <summary>One claim that this node answers for, from its proposal until its outcome is applied.</summary>
 internal sealed class ClaimRecord
@@ -57,8 +81,7 @@ internal sealed class ClaimRecord
 
     public ClaimStage Stage { get; set; }
 
-    /// <summary>Since when it waits to be sent, or is being sent.</summary>
-    public MonoMs SendingSince { get; set; }
+    public bool IsSending => Stage is ClaimStage.Sending or ClaimStage.Overdue;
 
     public CommandNumber Number { get; set; }
 
@@ -69,13 +92,8 @@ internal sealed class ClaimRecord
 
     public bool IsStopped { get; set; }
 
-    /// <summary>Of a proposed claim: how the job waits if the claim is refused; null if it waits no more.</summary>
-    public DueJob? WaitsAs { get; set; }
-
-    public bool WaitsInBacklog { get; set; }
-
-    /// <summary>Of a proposed claim: the log said since that the job waits.</summary>
-    public bool IsRearmed { get; set; }
+    /// <summary>Null if the job was cancelled or replaced after the claim was proposed.</summary>
+    public UnclaimedJob? Unclaimed { get; set; }
 
     /// <summary>Of an inherited claim: what the applied state says of it.</summary>
     public ClaimView Inherited { get; init; }
@@ -102,20 +120,14 @@ internal sealed class ClaimRecord
 
     public UnixMs SentAt { get; set; }
 
-    /// <summary>Its sender should have reported by now and gets the rest of the grace.</summary>
-    public bool IsOverdue { get; set; }
-
-    /// <summary>The send slot of the gate was taken.</summary>
-    public bool IsWritten { get; set; }
+    public bool IsWritten => SentAt != default;
 
     /// <summary>The response is still arriving: the slots stay taken.</summary>
     public bool IsResponseOpen { get; set; }
 
-    /// <summary>The gate's slot is held.</summary>
-    public bool HoldsGate { get; set; }
+    public ClaimSlots Slots { get; set; }
 
-    /// <summary>A slot of the node and of its route is held.</summary>
-    public bool HoldsSlot { get; set; }
+    public bool HoldsSlot => Slots != ClaimSlots.None;
 
     /// <summary>The outcome that is to be applied; null while it is open.</summary>
     public JobCommand? Outcome { get; set; }
@@ -123,8 +135,20 @@ internal sealed class ClaimRecord
     /// <summary>The claim of the same job that was the newest before; it may be over.</summary>
     public ClaimRecord? Older { get; set; }
 
-    public bool IsRemoved { get; set; }
-
     /// <summary>Its place in the group's list.</summary>
     public int ListIndex { get; set; }
+
+    public SendRequest ToRequest() =>
+        new(Group.Id, Number, Key, Version, Attempt, Mode, Route!, TriggerTime, Due, Meta, Trace, Salt);
+
+    public JobCommand OutcomeOf(OutcomeKind kind) => new()
+    {
+        Kind = JobCommandKind.Outcome,
+        Time = Group.Clock.Now,
+        Key = Key,
+        Version = Version,
+        Claim = Number,
+        Outcome = kind,
+        At = IsWritten ? SentAt : Group.Clock.Now,
+    };
 }

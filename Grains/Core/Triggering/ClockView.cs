@@ -3,6 +3,9 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>The voters' nodes that some led groups have in common, and their due time in this turn.</summary>
 internal sealed class ClockView(NodeId[] voters)
 {
+    /// <summary>Work that needs a valid clock is tried again after this time, in ms.</summary>
+    public const int RetryMs = 50;
+
     public NodeId[] Voters { get; } = voters;
 
     public int GroupCount { get; set; }

@@ -4,6 +4,9 @@ namespace TimeMachine.Core.Triggering;
 /// count.</summary>
 public sealed class LateJobs
 {
+    /// <summary>A job counts as late once it has been due for this time, in ms.</summary>
+    internal const int LateAfterMs = 1_000;
+
     private const int HeldMax = 1_000;
     private readonly Figure[] _figures = new Figure[(int)LateReason.NodeFull + 1];
     private readonly List<HeldRoute> _held = [];
@@ -36,7 +39,7 @@ public sealed class LateJobs
 
     internal void Add(LateReason reason, long count, long lateMs)
     {
-        if (lateMs >= TriggerEngine.LateAfterMs && count > 0)
+        if (lateMs >= LateAfterMs && count > 0)
         {
             var known = _figures[(int)reason];
             _figures[(int)reason] = new Figure(known.Count + count, Math.Max(known.OldestMs, lateMs));

@@ -26,7 +26,7 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// <summary>Where sweeps begin: no job that waits outside of the backlogs is due before.</summary>
     public UnixMs Watermark { get; set; } = dueFloor;
 
-    /// <summary>The claims that are not resolved, in no order of meaning.</summary>
+    /// <summary>The unsettled claims, unordered.</summary>
     public List<ClaimRecord> Claims { get; } = [];
 
     /// <summary>The same by number: those that are committed.</summary>
@@ -60,4 +60,66 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
 
     /// <summary>Whether jobs left the due index since the floor was moved: else there is nothing to gain.</summary>
     public bool HasDoneSinceFloor { get; set; } = true;
+
+    public ClaimRecord? FindClaim(CommandNumber number) =>
+        ClaimsByNumber.TryGetValue(number, out var claim) ? claim : null;
+
+    /// <summary>A job can have several claims: a new version may be claimed before the refusal of the old version's
+    /// claim is applied.</summary>
+    public bool TryFindProposed(JobKey key, CommandNumber version, out ClaimRecord claim)
+    {
+        ClaimsByKey.TryGetValue(key, out claim!);
+        while (claim is not null && (claim.Stage == ClaimStage.Settled || claim.Version != version))
+        {
+            claim = claim.Older!;
+        }
+
+        return claim is { Stage: ClaimStage.Proposed };
+    }
+
+    public void Add(ClaimRecord claim)
+    {
+        claim.ListIndex = Claims.Count;
+        Claims.Add(claim);
+        claim.Older = ClaimsByKey.GetValueOrDefault(claim.Key);
+        ClaimsByKey[claim.Key] = claim;
+        if (claim.Stage != ClaimStage.Proposed)
+        {
+            ClaimsByNumber.Add(claim.Number, claim);
+        }
+    }
+
+    /// <summary>Removes a settled claim.</summary>
+    public void Remove(ClaimRecord claim)
+    {
+        var last = Claims[^1];
+        (Claims[claim.ListIndex], last.ListIndex) = (last, claim.ListIndex);
+        Claims.RemoveAt(Claims.Count - 1);
+        ClaimsByNumber.Remove(claim.Number);
+        ClaimsByKey.Remove(claim.Key, out var newest);
+        while (newest is { Stage: ClaimStage.Settled })
+        {
+            newest = newest.Older;
+        }
+
+        if (newest is not null)
+        {
+            ClaimsByKey.Add(claim.Key, newest);
+        }
+    }
+
+    /// <summary>Moves the window's cursor back to a job that did not fit into memory.</summary>
+    public void ReadAgain(UnixMs due, JobKey key)
+    {
+        Sweep.HasForgotten = true;
+        Window.Lower(due, key);
+    }
+
+    public void EndScan()
+    {
+        if (--ScansUnderWay == 0)
+        {
+            GoneSinceScan.Clear();
+        }
+    }
 }

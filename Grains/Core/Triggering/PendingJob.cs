@@ -32,4 +32,6 @@ internal struct PendingJob
     internal int HashNext;
     internal int GroupNext;
     internal int GroupPrevious;
+
+    public readonly bool IsExpired => ExpiresAt != default && Group.Clock.Now > ExpiresAt;
 }

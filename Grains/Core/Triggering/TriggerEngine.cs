@@ -1,259 +1,320 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routes;
+using TimeMachine.Core.Triggering.Claims;
+using TimeMachine.Core.Triggering.Due;
 
 namespace TimeMachine.Core.Triggering;
 
 /// <summary>
-/// Makes every due job of the led vnodes an attempt, once: finds what is due, admits what its route can send now,
-/// commits a claim, lets the sender write it, and commits the outcome. One per node, one owner. Inputs never block;
-/// <see cref="Advance"/> gives out everything that follows from them.
+/// Turns the due jobs of the led vnodes into attempts. The methods follow the life of a job:
+/// <list type="number">
+/// <item>Due: <see cref="DueJobs"/> finds it and puts it into its route's queue.</item>
+/// <item>Admitted: <see cref="Admission"/> finds that the route can send it now.</item>
+/// <item>Claimed: <see cref="OpenClaims"/> proposes a claim, and a majority commits it.</item>
+/// <item>Sent: the sender connects, asks <see cref="BeginSend"/>, and writes the request once.</item>
+/// <item>Settled: the attempt's outcome is committed. The job is finished, or waits for a retry.</item>
+/// </list>
 /// </summary>
 /// <remarks>
-/// Nothing here is the truth: the applied state is. Whatever is lost here is found again by a sweep, and
-/// whatever is wrong here is refused when it is applied.
+/// A claim precedes each send, because it gives the decision to send a place in the log. If a cancel is committed
+/// first, the claim is refused and nothing is sent. A leader that was replaced cannot commit a claim. And after a
+/// crash, the next leader knows which jobs may have been sent.
+/// <para>All state here is derived; the replicated state is authoritative. A sweep finds lost jobs again, and the state
+/// machine refuses wrong commands. A node has one engine, and one thread uses it.</para>
 /// </remarks>
-public sealed partial class TriggerEngine
+public sealed class TriggerEngine
 {
-    private readonly TriggerOptions _options;
-    private readonly RouteTable _routes;
-    private readonly RouteGate _gate;
-    private readonly DueClock _clock;
-    private readonly Dictionary<GroupId, LedGroup> _led = [];
-    private readonly List<ClockView> _clocks = [];
-    private readonly PriorityQueue<LedGroup, (long At, long Order)> _groupTimers = new();
-    private SplitMix64 _draws;
-    private long _ids;
-    private MonoMs _now;
+    private readonly TriggerContext _context;
+    private readonly LedGroups _groups;
+    private readonly Outbox _outbox;
+    private readonly RouteQueues _queues;
+    private readonly DueJobs _due;
+    private readonly OpenClaims _claims;
+    private readonly Admission _admission;
     private MonoMs _nextDeadline;
-    private bool _hasNews;
 
-    /// <summary>Makes an engine that leads nothing.</summary>
+    /// <summary>Creates an engine that leads no group.</summary>
     /// <param name="options">The limits.</param>
     /// <param name="seed">For the jitter of retries and the spread of sweeps.</param>
     /// <param name="routes">The node's routes.</param>
-    /// <param name="gate">What they let it send now.</param>
+    /// <param name="gate">The node's leases of the routes' limits.</param>
     /// <param name="clock">The node's due clock.</param>
     public TriggerEngine(TriggerOptions options, ulong seed, RouteTable routes, RouteGate gate, DueClock clock)
     {
-        _options = options;
-        _draws = new SplitMix64(seed);
-        _routes = routes;
-        _gate = gate;
-        _clock = clock;
-        _windowMs = options.WindowMs;
-        _shares = new ClaimShares(options.ClaimsMax);
+        // Each part calls only parts that are created before it.
+        _context = new TriggerContext(options, seed, routes, gate, clock);
+        (_groups, _outbox, _queues) = (new LedGroups(_context), new Outbox(_context), new RouteQueues(_context));
+        _due = new DueJobs(_context, _groups, _outbox, _queues);
+        _claims = new OpenClaims(_context, _outbox, _queues, _due);
+        _admission = new Admission(_context, _outbox, _queues, _due, _claims);
     }
 
-    /// <summary>What was done since the start.</summary>
-    public TriggerCounters Counters { get; } = new();
+    /// <summary>Totals since the start.</summary>
+    public TriggerCounters Counters => _context.Counters;
 
     /// <summary>Whether the node is about to close. It then claims no more jobs, and finishes the open claims.
     /// </summary>
     public bool IsStopping { get; set; }
 
-    /// <summary>Waiting jobs in memory.</summary>
-    public int PendingCount => _pending.Count;
-
-    /// <summary>Those of them that are due and wait to be claimed.</summary>
-    public int QueuedCount => _queuedCount;
-
-    /// <summary>Claims that hold a slot of the node: proposed or committed, and not resolved.</summary>
-    public int ClaimCount => _shares.ClaimCount;
-
-    /// <summary>When <see cref="Advance"/> is to be called again, if no input comes before.</summary>
-    public MonoMs NextDeadline => _hasNews ? _now : _nextDeadline;
-
-    /// <summary>This node leads a group: its replica has applied the first entry of its own term.</summary>
-    /// <param name="groupId">The group.</param>
-    /// <param name="term">The term in which it leads.</param>
-    /// <param name="state">The applied state as of that entry; the effects of later ones follow.</param>
-    /// <param name="voterNodes">The nodes of the voters.</param>
-    /// <param name="now">The present.</param>
-    public void OnLeading(
-        GroupId groupId, Term term, LeadingState state, ReadOnlySpan<NodeId> voterNodes, MonoMs now)
+    /// <inheritdoc cref="Outbox.Level"/>
+    public FeatureLevel Level
     {
-        OnLeadingEnded(groupId, now);
-        var group = new LedGroup(groupId, term, ViewOf(voterNodes), state.DueFloor);
-        _led.Add(groupId, group);
-        Inherit(group, state.OpenClaims);
-        foreach (var route in state.RoutesWithBacklog)
-        {
-            AddBacklog(QueueOf(route), group, default);
-        }
-
-        group.Sweep.NextAt = now + _options.SweepMs + _draws.Below(_options.SweepMs);
-        group.NextFloorAt = now + _options.FloorStepMs;
-        group.NextFinishedFloorAt = now + _options.FinishedFloorEveryMs;
-        SetGroupTimer(group, now);
+        get => _outbox.Level;
+        set => _outbox.Level = value;
     }
 
-    /// <summary>The group's voters may have changed.</summary>
-    public void OnVotersChanged(GroupId groupId, ReadOnlySpan<NodeId> voterNodes, MonoMs now)
+    /// <summary>The number of unclaimed jobs in memory.</summary>
+    public int PendingCount => _due.Waiting.Count;
+
+    /// <summary>The number of due jobs that wait for admission.</summary>
+    public int QueuedCount => _due.Waiting.QueuedCount;
+
+    /// <summary>The number of claims that hold a slot of the node.</summary>
+    public int ClaimCount => _queues.Shares.ClaimCount;
+
+    /// <summary>Whether this node still makes attempts for groups that it no longer leads, or has sent one of their
+    /// outcomes fewer than two times.</summary>
+    public bool HasOpenHere => _claims.Deposed.HasOpenHere;
+
+    /// <summary>When <see cref="Advance"/> must be called again, if no input arrives before.</summary>
+    public MonoMs NextDeadline => _context.HasNews ? _context.Now : _nextDeadline;
+
+    /// <summary>The timers of claims in memory, including stale ones.</summary>
+    internal int ClaimTimerCount => _claims.TimerCount;
+
+    /// <summary>Queues the due jobs, admits them and proposes their claims. Clears and fills the output.</summary>
+    public void Advance(MonoMs now, TriggerOutput output)
     {
-        Take(now);
-        if (_led.TryGetValue(groupId, out var group) && !voterNodes.SequenceEqual(group.Clock.Voters))
+        NoteInput(now);
+        output.Clear();
+        (_context.HasNews, _outbox.MaintenanceLeft) = (false, _context.Options.RefileBatch);
+        _groups.ReadClocks();
+        _claims.RunTimers();
+
+        // Due.
+        _due.RunTimers();
+        foreach (var id in _due.Waiting.TurnWheel())
         {
-            DropView(group.Clock);
-            group.Clock = ViewOf(voterNodes);
+            if (!_due.Waiting.TryAdvance(id))
+            {
+                _admission.EndIfExpired(id);
+            }
         }
+
+        _due.ReadOverflows();
+
+        // Admitted.
+        if (!IsStopping)
+        {
+            _admission.AdmitAll();
+        }
+
+        // Claims and outcomes go to the log, and committed claims to the sender.
+        _outbox.Flush(output, areJobsQueued: QueuedCount > 0);
+        _claims.Deposed.Flush(output);
+        _nextDeadline = FindNextDeadline();
     }
 
-    /// <summary>
-    /// This node leads the group no more. Nothing of it is sent from now on; attempts under way go on, and their
-    /// outcomes
-    /// are handed to the new leader.
-    /// </summary>
-    public void OnLeadingEnded(GroupId groupId, MonoMs now)
+    /// <summary>Takes the effects of applied entries, in order: jobs begin to wait, are claimed, and are settled.
+    /// Effects of another term are ignored.</summary>
+    public void OnEffects(GroupId groupId, Term term, ReadOnlySpan<JobEffect> effects, MonoMs now)
     {
-        Take(now);
-        if (!_led.Remove(groupId, out var group))
+        NoteInput(now);
+        if (_groups.Find(groupId) is not { } group || group.Term != term)
         {
             return;
         }
 
-        group.IsOver = true;
-        DropPending(group);
-        DropClaims(group);
-        DropBacklogs(group);
-        DropOverflows(group);
-        DropView(group.Clock);
-    }
-
-    /// <summary>
-    /// The term in which this node leads a group; 0 if it does not. A send needs Raft to be in that term.
-    /// </summary>
-    public Term TermOf(GroupId groupId) => _led.TryGetValue(groupId, out var group) ? group.Term : default;
-
-    /// <summary>Where a led group's sweeps begin: no job that waits outside of the backlogs is due before.</summary>
-    public UnixMs WatermarkOf(GroupId groupId) =>
-        _led.TryGetValue(groupId, out var group) ? group.Watermark : default;
-
-    /// <summary>Does everything that is due.</summary>
-    /// <param name="now">The present.</param>
-    /// <param name="output">Cleared and filled.</param>
-    public void Advance(MonoMs now, TriggerOutput output)
-    {
-        Take(now);
-        output.Clear();
-        _maintenanceLeft = _options.RefileBatch;
-        _hasNews = false;
-        ReadClocks();
-        NoteLongClaims();
-        RunClaimTimers();
-        RunGroupTimers();
-        TurnWheel();
-        RunOverflows();
-        if (!IsStopping)
+        _due.OnApplied(group);
+        foreach (ref readonly var effect in effects)
         {
-            AdmitAll();
-        }
-
-        Flush(output);
-        _nextDeadline = FindNextDeadline();
-    }
-
-    private void Take(MonoMs now)
-    {
-        _hasNews = true;
-        if (now > _now)
-        {
-            _now = now;
-            ReadClocks();
+            OnEffect(group, effect);
         }
     }
 
-    private ClockView ViewOf(ReadOnlySpan<NodeId> voterNodes)
+    private void OnEffect(LedGroup group, in JobEffect effect)
     {
-        foreach (var known in _clocks)
+        switch (effect.Kind)
         {
-            if (voterNodes.SequenceEqual(known.Voters))
-            {
-                known.GroupCount++;
-                return known;
-            }
-        }
-
-        var view = new ClockView(voterNodes.ToArray()) { GroupCount = 1 };
-        view.IsValid = _clock.TryNow(view.Voters, _now, out var time);
-        (view.Now, view.ReadAt) = (view.IsValid ? time : _clock.Own(_now), _now);
-        _clocks.Add(view);
-        return view;
-    }
-
-    private void DropView(ClockView view)
-    {
-        view.GroupCount--;
-        if (view.GroupCount == 0)
-        {
-            _clocks.Remove(view);
-        }
-    }
-
-    private void ReadClocks()
-    {
-        foreach (var view in _clocks)
-        {
-            view.IsValid = _clock.TryNow(view.Voters, _now, out var time);
-            (view.Now, view.ReadAt) = view.IsValid ? (time, _now) : (view.Now, view.ReadAt);
+            case JobEffectKind.Armed:
+                _due.OnArmed(group, effect);
+                break;
+            case JobEffectKind.Disarmed:
+                _due.OnGone(group, effect);
+                OpenClaims.OnDisarmed(group, effect);
+                break;
+            case JobEffectKind.Claimed:
+                _due.OnGone(group, effect);
+                _claims.OnClaimed(group, effect);
+                break;
+            case JobEffectKind.ClaimRefused:
+                _claims.OnRefused(group, effect);
+                break;
+            case JobEffectKind.Settled:
+                _claims.OnSettled(group, effect);
+                break;
+            case JobEffectKind.Stopped:
+                _claims.OnStopped(group, effect);
+                break;
+            default:
+                Invariant.Fail("unknown effect");
+                break;
         }
     }
 
-    private void SetGroupTimer(LedGroup group, MonoMs at)
+    /// <summary>Gets the request of a committed claim, so that the sender can connect. Nothing may be written before
+    /// <see cref="BeginSend"/> allows it.</summary>
+    /// <returns>False if the claim is over.</returns>
+    public bool TryPrepareSend(GroupId groupId, CommandNumber claim, out SendRequest send)
     {
-        group.TimerAt = at;
-        _groupTimers.Enqueue(group, (at.Value, _ids++));
+        var ready = FindReady(groupId, claim);
+        send = ready?.ToRequest() ?? default;
+        return ready is not null;
     }
 
-    private void RunGroupBy(LedGroup group, MonoMs at)
+    /// <summary>Decides, right before the first byte, whether a prepared request may be written. After
+    /// <see cref="SendDecision.Write"/> the caller writes it once and reports <see cref="OnAttemptEnded"/>.</summary>
+    /// <param name="groupId">The claim's group.</param>
+    /// <param name="claim">The claim.</param>
+    /// <param name="isStillLeader">Whether Raft leads the group in <see cref="TermOf"/>, and a quorum has recently
+    /// confirmed that.</param>
+    /// <param name="now">The time, read after the caller's last wait.</param>
+    public SendAnswer BeginSend(GroupId groupId, CommandNumber claim, bool isStillLeader, MonoMs now)
     {
-        if (at < group.TimerAt)
+        NoteInput(now);
+        return FindReady(groupId, claim) is { } ready ? _claims.BeginSend(ready, isStillLeader) : SendAnswer.No;
+    }
+
+    /// <summary>Takes the result of an attempt, and proposes its outcome. Ignores attempts that are already
+    /// over.</summary>
+    public void OnAttemptEnded(GroupId groupId, CommandNumber claim, in AttemptResult result, MonoMs now)
+    {
+        NoteInput(now);
+        if ((_claims.Deposed.Find(groupId, claim) ?? _groups.Find(groupId)?.FindClaim(claim)) is { } record)
         {
-            SetGroupTimer(group, at);
+            _claims.OnAttemptEnded(record, result);
         }
     }
 
-    private void RunGroupTimers()
+    /// <summary>Frees the slots of an attempt whose response has ended. Called once after a result with
+    /// <see cref="AttemptResult.IsResponseOpen"/>.</summary>
+    public void OnAttemptClosed(GroupId groupId, CommandNumber claim, MonoMs now)
     {
-        while (_groupTimers.TryPeek(out var group, out var due) && due.At <= _now.Value)
+        NoteInput(now);
+        _claims.OnResponseClosed(groupId, claim);
+    }
+
+    /// <summary>Lets the next <see cref="Advance"/> propose the waiting outcomes along with other writes.</summary>
+    public void HastenOutcomes() => _outbox.Hasten();
+
+    /// <summary>Called when a proposal was refused or overwritten, so that none of its commands takes effect.</summary>
+    public void OnProposalFailed(GroupId groupId, long proposalId, MonoMs now)
+    {
+        NoteInput(now);
+        if (_groups.Find(groupId) is { } group)
         {
-            _groupTimers.Dequeue();
-            if (!group.IsOver && group.TimerAt.Value == due.At)
-            {
-                RunGroup(group);
-            }
+            _claims.OnProposalFailed(group, proposalId);
         }
     }
 
-    private void RunGroup(LedGroup group)
-    {
-        EndHold(group);
+    /// <summary>Returns whether the answer to a scan is still wanted. The scan may have waited for too long, or the
+    /// leadership may have ended.</summary>
+    public bool IsAwaited(in ScanRequest request) =>
+        _groups.Find(request.Group) is { } group && _due.IsAwaited(group, request.Id);
 
-        // The timer is a multiple of SweepMs, so that one turn visits all idle groups.
-        var next = group.HeldUntil ?? _now + (_options.SweepMs - (_now.Value % _options.SweepMs));
-        next = Earlier(next, RunWindow(group));
-        next = Earlier(next, RunSweep(group));
-        MoveFinishedFloor(group);
-        SetGroupTimer(group, next);
+    /// <summary>Takes the answer to a scan, if it is still wanted.</summary>
+    public void OnScanned(in ScanAnswer answer, MonoMs now)
+    {
+        NoteInput(now);
+        if (_groups.Find(answer.Group) is { } group && _due.IsAwaited(group, answer.Id))
+        {
+            _due.OnScanned(group, answer);
+        }
+    }
+
+    /// <summary>Unblocks a route that has changed or got a larger lease. Without this call, that happens after
+    /// <see cref="TriggerOptions.BlockedRetryMs"/>.</summary>
+    public void OnRouteChanged(RouteKey route, MonoMs now)
+    {
+        NoteInput(now);
+        _queues.OnRouteChanged(route);
+    }
+
+    /// <summary>Begins to lead a group whose replica has applied the first entry of its term. The state is the one
+    /// after that entry; <see cref="OnEffects"/> gets all later changes.</summary>
+    public void OnLeading(
+        GroupId groupId, Term term, LeadingState state, ReadOnlySpan<NodeId> voterNodes, MonoMs now)
+    {
+        OnLeadingEnded(groupId, now);
+        var group = _groups.Add(groupId, term, voterNodes, state.DueFloor);
+        _claims.Inherited.Inherit(group, state.OpenClaims);
+        _due.OnLeading(group, state, now);
+    }
+
+    /// <summary>Takes an earlier leader's report of attempts that are still open. This node does not repeat
+    /// them.</summary>
+    public void OnOpenElsewhere(GroupId groupId, ReadOnlySpan<CommandNumber> claims, MonoMs now)
+    {
+        NoteInput(now);
+        if (_groups.Find(groupId) is { } group)
+        {
+            _claims.Inherited.OnOpenElsewhere(group, claims);
+        }
+    }
+
+    /// <summary>Sets the nodes whose clocks decide when a group's jobs are due.</summary>
+    public void OnVotersChanged(GroupId groupId, ReadOnlySpan<NodeId> voterNodes, MonoMs now)
+    {
+        NoteInput(now);
+        _groups.SetVoters(groupId, voterNodes);
+    }
+
+    /// <summary>Stops sending a group's jobs. Open attempts continue, and their outcomes go to the new
+    /// leader.</summary>
+    public void OnLeadingEnded(GroupId groupId, MonoMs now)
+    {
+        NoteInput(now);
+        if (_groups.Find(groupId) is { } group)
+        {
+            _groups.Remove(group);
+            _due.OnLeadingEnded(group);
+            _claims.OnLeadingEnded(group);
+        }
+    }
+
+    /// <summary>Returns the term in which this node leads a group; 0 if it does not.</summary>
+    public Term TermOf(GroupId groupId) => _groups.Find(groupId)?.Term ?? default;
+
+    /// <summary>Returns the time at which a group's sweeps begin. Only jobs in backlogs can be due before it.</summary>
+    public UnixMs WatermarkOf(GroupId groupId) => _groups.Find(groupId)?.Watermark ?? default;
+
+    /// <summary>Counts the late jobs. Visits each route, and each job of a vnode that cannot claim.</summary>
+    public LateJobs FindLate() => new LateJobCounter(_context, _groups, _queues, _due.Waiting).Count();
+
+    /// <summary>Returns when the newest job was sent that a route's recipient accepted from this node; the epoch if it
+    /// accepted none since the route last changed.</summary>
+    public UnixMs AcceptedSentAt(RouteKey route) => _queues.Find(route)?.Window.AcceptedSentAt ?? default;
+
+    /// <inheritdoc cref="Outbox.WithRetention"/>
+    public JobCommand WithRetention(JobCommand command) => _outbox.WithRetention(command);
+
+    private ClaimRecord? FindReady(GroupId groupId, CommandNumber claim) =>
+        _groups.Find(groupId)?.FindClaim(claim) is { Stage: ClaimStage.Ready } ready ? ready : null;
+
+    private void NoteInput(MonoMs now)
+    {
+        _context.HasNews = true;
+        if (now > _context.Now)
+        {
+            _context.Now = now;
+            _groups.ReadClocks();
+        }
     }
 
     private MonoMs FindNextDeadline()
     {
-        var next = _proposeAt ?? _now + _options.QuietSweepMs;
-        if (_groupTimers.TryPeek(out _, out var group))
-        {
-            next = Earlier(next, new MonoMs(group.At));
-        }
-
-        if (_claimTimers.TryPeek(out _, out var claim))
-        {
-            next = Earlier(next, new MonoMs(claim.At));
-        }
-
-        next = Earlier(next, NextWheelTurn());
-        next = Earlier(Earlier(next, NextAdmission()), _overflowAt);
-        next = Earlier(Earlier(next, NextForward()), NextTell());
-        var soonest = _now + 1;
-        return next > soonest ? next : soonest;
+        var latest = _outbox.ProposeAt ?? _context.Now + _context.Options.QuietSweepMs;
+        var next = MonoMs.Min(latest, _due.NextDeadline, _admission.NextDeadline, _claims.NextDeadline);
+        return next > _context.Now ? next : _context.Now + 1;
     }
-
-    private static MonoMs Earlier(MonoMs left, MonoMs right) => left <= right ? left : right;
 }

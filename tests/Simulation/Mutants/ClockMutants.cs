@@ -5,7 +5,7 @@ namespace TimeMachine.Simulation.Mutants;
 internal static class ClockMutants
 {
     private const string Applies = "NodeLoop.Applies.cs";
-    private const string Arming = "TriggerEngine.Arming.cs";
+    private const string Waiting = "WaitingJobs.cs";
     private const string Due = "DueClock.cs";
     private const string Turn = "Engine/NodeEngine.Turn.cs";
 
@@ -22,11 +22,11 @@ internal static class ClockMutants
         new("time-of-commands-only-rises", "JobStateMachine.cs", "        _time = command.Time;",
             "        _time = command.Time > _time ? command.Time : _time;",
             "After a step back, jobs expire by the clock of before."),
-        new("wheel-does-not-stand-back", Arming, "if (_wheel.Now - time > StandBackMs || _wheel.Now == default)",
+        new("wheel-does-not-stand-back", Waiting, "if (_wheel.Now - time > StandBackMs || _wheel.Now == default)",
             "if (_wheel.Now == default)", "After a step back, nothing is taken up until the old time is reached."),
         new("turn-applies-all", Applies, "AppliedEntriesMax = 256;", "AppliedEntriesMax = 1 << 20;",
             "Heartbeats wait until a whole backlog is applied."),
-        new("turn-takes-up-all-that-is-due", Arming, "_wheel.Advance(time, _due, _options.TurnJobsMax);",
+        new("turn-takes-up-all-that-is-due", Waiting, "_wheel.Advance(time, _due, Options.TurnJobsMax);",
             "_wheel.Advance(time, _due, int.MaxValue);"),
         new("round-of-reads-without-an-end", Turn,
             "if (slot.WantsRound && !slot.Core.IsRoundOpen)\n            {\n                slot.WantsRound = false;",

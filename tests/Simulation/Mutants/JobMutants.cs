@@ -5,9 +5,9 @@ internal static class JobMutants
 {
     private const string Attempts = "JobStateMachine.Attempts.cs";
     private const string Changes = "JobStateMachine.Changes.cs";
-    private const string Claims = "TriggerEngine.Claims.cs";
+    private const string Claims = "OpenClaims.cs";
     private const string Floors = "JobStateMachine.Floors.cs";
-    private const string Inherited = "TriggerEngine.Inherited.cs";
+    private const string Inherited = "InheritedClaims.cs";
     private const string Memory = "RequestMemory.cs";
     private const string Requests = "JobStateMachine.Requests.cs";
 
@@ -54,8 +54,7 @@ internal static class JobMutants
             "if (!IsWaiting(command, row) || !IsExpired(row!))", "if (!IsWaiting(command, row))",
             "The word of a proposer whose clock is a second ahead is taken instead of the log's time.")
         {
-            Also = ("TriggerEngine.Admission.cs", "job.Group.Clock.Now > job.ExpiresAt;",
-                "job.Group.Clock.Now + 1_000 > job.ExpiresAt;"),
+            Also = ("PendingJob.cs", "Group.Clock.Now > ExpiresAt;", "Group.Clock.Now + 1_000 > ExpiresAt;"),
         },
         new("cancel-wins-in-retrying", Changes,
             "row.State == JobState.Scheduled ? CancelResult.Won",

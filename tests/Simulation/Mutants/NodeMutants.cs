@@ -58,7 +58,7 @@ internal static class NodeMutants
             "if (!IsConfirmed(now) || route.IsPaused)\n        {\n            return false;",
             "if (!IsConfirmed(now))\n        {\n            return false;")
         {
-            Also = ("TriggerEngine.Admission.cs", "if (route.IsPaused)",
+            Also = ("Admission.cs", "if (route.IsPaused)",
                 "if (route.IsPaused && queue.ClaimCount > 1_000)"),
         },
     ];

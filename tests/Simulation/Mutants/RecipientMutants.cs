@@ -4,9 +4,9 @@ namespace TimeMachine.Simulation.Mutants;
 internal static class RecipientMutants
 {
     private const string Attempts = "JobStateMachine.Attempts.cs";
-    private const string Claims = "TriggerEngine.Claims.cs";
-    private const string Outcomes = "TriggerEngine.Outcomes.cs";
-    private const string Sends = "TriggerEngine.Sends.cs";
+    private const string Table = "ClaimTable.cs";
+    private const string Outcomes = "Outcomes.cs";
+    private const string Sends = "SendCheck.cs";
     private const string Window = "SendWindow.cs";
 
     public static IReadOnlyList<Mutant> All { get; } =
@@ -61,19 +61,19 @@ internal static class RecipientMutants
         },
         new("lost-probe-blocks-its-route", Window, "_probing = probe == _probing ? 0 : _probing;",
             "_probing = probe < 0 ? 0 : _probing;"),
-        new("slot-freed-at-the-status-line", Claims, "if (!claim.HoldsGate || claim.IsResponseOpen)",
-            "if (!claim.HoldsGate)", "More requests are open than the route allows.")
+        new("slot-freed-at-the-status-line", Table, "claim.Slots != ClaimSlots.NodeAndGate || claim.IsResponseOpen",
+            "claim.Slots != ClaimSlots.NodeAndGate", "More requests are open than the route allows.")
         {
             Rule = "concurrency",
         },
-        new("closed-response-keeps-its-slot", Outcomes, "            FreeGate(record);\n", ""),
-        new("old-revision-sent", Sends,
-            "_routes.TryGet(claim.Route!.Key, out var route) && route.Revision == claim.Route.Revision;",
-            "_routes.TryGet(claim.Route!.Key, out _);", "A claim that was open at a change is sent to the old address.")
+        new("closed-response-keeps-its-slot", Outcomes, "table.FreeSlots(record);",
+            "record.Slots = ClaimSlots.Node; table.FreeSlots(record);"),
+        new("old-revision-sent", Sends, "&& route.Revision == claim.Route.Revision;", ";",
+            "A claim that was open at a change is sent to the old address.")
         {
             Rule = "sent-stale",
         },
-        new("late-connection-written", Sends, "var isInTime = _now < claim.SendDeadline;", "var isInTime = true;",
+        new("late-connection-written", Sends, "context.Now < claim.SendDeadline;", "true;",
             "Leases of limited routes may be given to another node by then.")
         {
             Rule = "send-deadline",

@@ -3,12 +3,11 @@ namespace TimeMachine.Simulation.Mutants;
 /// <summary>Deliberate bugs of triggering: due clock, wheel, sweep, claims, sends, handover.</summary>
 internal static class TriggerMutants
 {
-    private const string Arming = "TriggerEngine.Arming.cs";
-    private const string Claims = "TriggerEngine.Claims.cs";
-    private const string Effects = "TriggerEngine.Effects.cs";
-    private const string Inherited = "TriggerEngine.Inherited.cs";
-    private const string Sends = "TriggerEngine.Sends.cs";
-    private const string Sweep = "TriggerEngine.Sweep.cs";
+    private const string Claims = "OpenClaims.cs";
+    private const string Due = "DueJobs.cs";
+    private const string Inherited = "InheritedClaims.cs";
+    private const string Sends = "SendCheck.cs";
+    private const string Sweep = "DueSweep.cs";
     private const string Node = "NodeCore.Triggering.cs";
 
     private const string Lead = "var isStillLeader = core is not null && core.IsLeaderConfirmed(now)\n"
@@ -19,7 +18,7 @@ internal static class TriggerMutants
 
     public static IReadOnlyList<Mutant> All { get; } =
     [
-        new("claim-skipped", Claims, "Post(group, CommandOf(claim, group.Clock.Now), claim);",
+        new("claim-skipped", Claims, "_outbox.Post(group, CommandOf(claim, group.Clock.Now), claim);",
             "Commit(claim, new JobEffect { Kind = JobEffectKind.Claimed, Key = claim.Key, Version = claim.Version, "
             + "Claim = claim.Version, TriggerTime = claim.Due });",
             "The job is sent without a claim in the log."),
@@ -43,37 +42,39 @@ internal static class TriggerMutants
         },
         new("inherited-claim-sent-before-its-time", Inherited, "view.Key, view.Version, view.Due, view.Route,",
             "view.Key, view.Version, claim.Group.Clock.Now, view.Route,"),
-        new("inherited-claim-sent-without-a-new-one", Inherited,
-            "                AddClaim(claim);\n                group.ClaimsByNumber.Add(claim.Number, claim);\n",
+        new("inherited-claim-sent-without-a-new-one", "TriggerEngine.cs",
+            "_claims.Inherited.Inherit(group, state.OpenClaims);",
             """
-                            if (_routes.TryGet(view.Route, out var route) && _gate.TryReserve(route, _now))
-                            {
-                                claim = new ClaimRecord
-                                {
-                                    Group = group, Key = view.Key, Version = view.Version, Attempt = view.Attempt,
-                                    Mode = view.Mode, Due = view.Due, Stage = ClaimStage.Ready, Number = view.Number,
-                                    Route = route, Queue = QueueOf(route.Key), SendDeadline = _now + 1_000,
-                                    Window = QueueOf(route.Key).Window,
-                                };
-                                TakeSlot(claim);
-                                _sends.Add(new ReadySend(group.Id, claim.Number, claim.Due, _now));
-                            }
-
-                            AddClaim(claim);
-                            group.ClaimsByNumber.Add(claim.Number, claim);
-
+            _claims.Inherited.Inherit(group, state.OpenClaims);
+            foreach (var old in group.Claims.FindAll(claim => claim.Stage == ClaimStage.Inherited))
+            {
+                if (_context.Routes.TryGet(old.Inherited.Route, out var route) && _context.Gate.TryReserve(route, now))
+                {
+                    var queue = _queues.Of(route.Key);
+                    (old.Stage, old.TimerAt) = (ClaimStage.Settled, default);
+                    group.Remove(old);
+                    group.Add(new ClaimRecord
+                    {
+                        Group = group, Key = old.Key, Version = old.Version, Attempt = old.Attempt, Mode = old.Mode,
+                        Due = old.Due, Stage = ClaimStage.Ready, Number = old.Number, Route = route, Queue = queue,
+                        SendDeadline = now + 1_000, Window = queue.Window, Slots = ClaimSlots.NodeAndGate,
+                    });
+                    _queues.Shares.Take(queue);
+                    _outbox.Send(new ReadySend(group.Id, old.Number, old.Due, now));
+                }
+            }
             """),
         new("inherited-at-most-once-sent-again", Inherited, "else if (claim.Mode == DeliveryMode.AtMostOnce)",
             "else if (claim.Mode == default)", "The state machine refuses: the job never ends."),
-        new("refused-send-keeps-its-slot", Sends, "Resolve(claim, OutcomeOf(claim, OutcomeKind.Release));",
-            "claim.HoldsGate = false;\n        Resolve(claim, OutcomeOf(claim, OutcomeKind.Release));"),
-        new("refused-claim-forgets-its-job", Effects,
-            "WaitAgain(claim, isKnown: claim.IsRearmed || effect.Code == ErrorCode.Overloaded);", "",
+        new("refused-send-keeps-its-slot", "Outcomes.cs", "context.Counters.SendsReleased++;",
+            "claim.Slots = claim.HoldsSlot ? ClaimSlots.Node : ClaimSlots.None;"),
+        new("refused-claim-forgets-its-job", Claims,
+            "WaitAgain(claim, isStillWaiting: effect.Code == ErrorCode.Overloaded);", "",
             "Vnodes take few claims at a time, so that some are refused.")
         {
             Also = ("JobStateMachine.Attempts.cs", "_claims.Count < _options.ClaimsMax;", "_claims.Count < 2;"),
         },
-        new("armed-effect-lost", Effects, "            Arm(group, job);", "            _ = job;",
+        new("armed-effect-lost", Due, "_window.Add(group, job);", "_ = job;",
             "Only the sweep finds what was created inside the window.")
         {
             Rule = "wheel-missed",
@@ -90,8 +91,8 @@ internal static class TriggerMutants
             Also = (Sweep, "var lowered = sweep.Lowered ?? lagging;", "var lowered = lagging;"),
         },
         new("watermark-past-a-waiting-job", Sweep, "var seen = sweep.FirstFound ?? sweep.To;", "var seen = sweep.To;"),
-        new("backlog-forgotten", "TriggerEngine.Backlog.cs",
-            "        AddBacklog(QueueOf(job.Route), group, new DuePosition(job.Due, job.Key));\n    }",
+        new("backlog-forgotten", "Backlogs.cs",
+            "        Add(queues.Of(job.Route), group, new DuePosition(job.Due, job.Key));\n    }",
             "        _ = group;\n    }"),
         new("clock-step-adopted-at-once", "DueClock.cs", StepRule, "_ = isSmall || IsMajorityNear(wall, mono);"),
         new("own-clock-instead-of-the-median", "DueClock.cs", Median, "now = Own(mono);"),
@@ -102,11 +103,11 @@ internal static class TriggerMutants
         },
         new("stale-clock-counts", "DueClock.cs", "mono - peer.ReceivedAt <= options.ReadingAgeMs;",
             "true;", "Clocks of nodes not heard for long still make a majority."),
-        new("retry-without-a-wait", "TriggerEngine.Outcomes.cs",
+        new("retry-without-a-wait", "Outcomes.cs",
             "OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default,",
             "OutcomeKind.Postpone ? dueNow - 600_000 : default,"),
-        new("timeout-counts-as-unwritten", "TriggerEngine.Outcomes.cs", "Flag = result.WroteNothing,", "Flag = true,"),
-        new("outcome-of-one-failure-is-dead", "TriggerEngine.Outcomes.cs",
+        new("timeout-counts-as-unwritten", "Outcomes.cs", "Flag = result.WroteNothing,", "Flag = true,"),
+        new("outcome-of-one-failure-is-dead", "Outcomes.cs",
             "return isOfJob ? OutcomeKind.Retry : OutcomeKind.Postpone;", "return OutcomeKind.Dead;"),
     ];
 }

@@ -1,13 +1,12 @@
 using TimeMachine.Core.Jobs;
 
-namespace TimeMachine.Core.Triggering;
+namespace TimeMachine.Core.Triggering.Due;
 
-/// <content>
-/// Each route has a share of the memory for waiting jobs. Its other jobs are its overflow: they stay in the due index,
-/// and the route reads them with its own cursors when it has room. So a million jobs of one route neither fill the
-/// memory nor keep the window from reaching the jobs behind them. Unlike a backlog, an overflow writes nothing.
-/// </content>
-public sealed partial class TriggerEngine
+/// <summary>Each route has a share of the memory for waiting jobs. Its other jobs are its overflow: they stay in the
+/// due index, and the route reads them with its own cursors when it has room. So a million jobs of one route neither
+/// fill the memory nor keep the window from reaching the jobs behind them. Unlike a backlog, an overflow writes
+/// nothing.</summary>
+internal sealed class Overflows(TriggerContext context, Outbox outbox, RouteQueues queues, WaitingJobs waiting)
 {
     /// <summary>A route may use two shares for jobs that are due within this time. It reads so far ahead, because
     /// the herd of another route may be in the way.</summary>
@@ -22,31 +21,34 @@ public sealed partial class TriggerEngine
 
     private const int OverflowRows = 256;
     private const int OverflowRetryMs = 10;
-
     private readonly List<RouteQueue> _overflowing = [];
     private readonly Dictionary<long, GroupOverflow> _overflowScans = [];
     private readonly List<GroupOverflow> _readable = [];
-    private MonoMs _overflowAt = new(long.MaxValue);
+    private MonoMs _overflowAt = MonoMs.Never;
+
+    public MonoMs NextDeadline => _overflowAt;
+
+    private TriggerOptions Options => context.Options;
 
     /// <summary>Each overflow reads the rows of other routes too. A minimum share keeps overflows few.</summary>
     private int RouteShare => Math.Min(
-        _options.RouteArmedMax,
-        Math.Max(_options.RouteQueueKeep, (_options.ArmedMax - _pending.Count) / SharesOfFreeMemory));
+        Options.RouteArmedMax,
+        Math.Max(Options.RouteQueueKeep, (Options.ArmedMax - waiting.Count) / SharesOfFreeMemory));
 
     /// <summary>Takes a job of the due index into memory, or adds it to its route's overflow.</summary>
-    private void AddOrOverflow(LedGroup group, in DueJob job)
+    public void AddOrOverflow(LedGroup group, in DueJob job)
     {
-        var queue = QueueOf(job.Route);
+        var queue = queues.Of(job.Route);
         var overflow = queue.Overflows.GetValueOrDefault(group);
         if (MayKeep(queue, overflow, job.Due - group.Clock.Now))
         {
-            AddPending(group, job, inBacklog: false);
+            waiting.Add(group, job, inBacklog: false);
             return;
         }
 
         if (overflow is null || job.Due < overflow.FirstDue)
         {
-            _overflowAt = _now;
+            _overflowAt = context.Now;
         }
 
         if (overflow is null)
@@ -60,6 +62,65 @@ public sealed partial class TriggerEngine
         }
 
         overflow.Add(job);
+    }
+
+    public bool Contains(LedGroup group, in DueJob job) =>
+        queues.Of(job.Route).Overflows.TryGetValue(group, out var overflow) && overflow.Contains(job);
+
+    public void Run()
+    {
+        if (context.Now < _overflowAt)
+        {
+            return;
+        }
+
+        _overflowAt = MonoMs.Never;
+        foreach (var queue in _overflowing)
+        {
+            ReadOverflows(queue);
+            var untilNearMs = -queue.OverflowLateMs - (NearMs / 2);
+            var waitMs = Math.Clamp(untilNearMs, OverflowRetryMs, Options.SweepMs);
+            _overflowAt = MonoMs.Min(_overflowAt, context.Now + waitMs);
+        }
+    }
+
+    public bool IsAwaited(long scanId) => _overflowScans.ContainsKey(scanId);
+
+    public void OnScanned(in ScanAnswer answer)
+    {
+        var overflow = _overflowScans[answer.Id];
+        _overflowScans.Remove(answer.Id);
+        var next = answer.Next;
+        foreach (var job in answer.Jobs)
+        {
+            if (waiting.IsFull)
+            {
+                next = new DuePosition(job.Due, job.Key);
+                break;
+            }
+
+            if (job.Route == overflow.Queue.Key && !waiting.IsKnown(overflow.Group, job)
+                && waiting.TrySupersede(overflow.Group, job))
+            {
+                waiting.Add(overflow.Group, job, inBacklog: false);
+                overflow.Count--;
+            }
+        }
+
+        overflow.Cursor.EndScan(next);
+        _overflowAt = context.Now;
+        if (overflow.FirstDue > overflow.LastDue)
+        {
+            Remove(overflow.Queue, overflow.Group);
+        }
+    }
+
+    public void RemoveAll(LedGroup group)
+    {
+        for (var index = _overflowing.Count - 1; index >= 0; index--)
+        {
+            Remove(_overflowing[index], group);
+        }
     }
 
     private bool MayKeep(RouteQueue queue, GroupOverflow? overflow, long dueInMs)
@@ -80,47 +141,28 @@ public sealed partial class TriggerEngine
         return (shares * RouteShare) - queue.PendingCount;
     }
 
-    private bool IsInOverflow(LedGroup group, in DueJob job) =>
-        QueueOf(job.Route).Overflows.TryGetValue(group, out var overflow) && overflow.Contains(job);
-
-    private void RunOverflows()
-    {
-        if (_now < _overflowAt)
-        {
-            return;
-        }
-
-        _overflowAt = new MonoMs(long.MaxValue);
-        foreach (var queue in _overflowing)
-        {
-            ReadOverflows(queue);
-            var untilNearMs = -queue.OverflowLateMs - (NearMs / 2);
-            var waitMs = Math.Clamp(untilNearMs, OverflowRetryMs, _options.SweepMs);
-            _overflowAt = Earlier(_overflowAt, _now + waitMs);
-        }
-    }
-
     /// <summary>Reads a page from as many groups as the route has room for, oldest jobs first.</summary>
     private void ReadOverflows(RouteQueue queue)
     {
         var aheadMs = RoomOf(queue, NearMs) > 0 ? NearMs : ImminentMs;
-        var isCrowded = _queuedCount > _options.QueuedMax / 2 && queue.Jobs.Count > _options.RouteQueueKeep;
+        var isCrowded = waiting.QueuedCount > Options.QueuedMax / 2 && queue.Jobs.Count > Options.RouteQueueKeep;
         var scanCount = FindReadable(queue, aheadMs);
         foreach (var overflow in _readable)
         {
             // Jobs of a group that cannot claim may fill the share. They must not stop the other groups.
             var isStarving = queue.Jobs.Count == 0 && overflow.LateMs > 0 && scanCount == 0;
             var hasRoom = !isCrowded && RoomOf(queue, aheadMs) > scanCount * OverflowRows;
-            if (!(hasRoom || isStarving) || _pending.Count >= _options.ArmedMax)
+            if (!(hasRoom || isStarving) || waiting.IsFull)
             {
                 return;
             }
 
             var (group, cursor) = (overflow.Group, overflow.Cursor);
             var to = new UnixMs(Math.Min(group.Clock.Now.Value + aheadMs, overflow.LastDue.Value + 1));
-            cursor.BeginScan(++_ids, to, _now);
+            cursor.BeginScan(context.NextId(), to, context.Now);
             _overflowScans.Add(cursor.ScanId, overflow);
-            Scan(group, new ScanRequest(group.Id, _ids, ScanKind.Due, default, cursor.Position, to, OverflowRows));
+            outbox.Scan(group, new ScanRequest(
+                group.Id, cursor.ScanId, ScanKind.Due, default, cursor.Position, to, OverflowRows));
             scanCount++;
         }
     }
@@ -133,11 +175,11 @@ public sealed partial class TriggerEngine
         foreach (var (group, overflow) in queue.Overflows)
         {
             var cursor = overflow.Cursor;
-            if (cursor.ScanId != 0 && _now - cursor.ScanSince >= _options.ScanLostMs)
+            if (cursor.ScanId != 0 && context.Now - cursor.ScanSince >= Options.ScanLostMs)
             {
                 _overflowScans.Remove(cursor.ScanId);
                 cursor.GiveUpScan();
-                EndScan(group);
+                group.EndScan();
             }
 
             scanCount += cursor.ScanId == 0 ? 0 : 1;
@@ -151,41 +193,7 @@ public sealed partial class TriggerEngine
         return scanCount;
     }
 
-    private void OnOverflowScanned(GroupOverflow overflow, in ScanAnswer answer)
-    {
-        var next = answer.Next;
-        foreach (var job in answer.Jobs)
-        {
-            if (_pending.Count >= _options.ArmedMax)
-            {
-                next = new DuePosition(job.Due, job.Key);
-                break;
-            }
-
-            if (job.Route == overflow.Queue.Key && !IsKnown(overflow.Group, job) && Supersede(overflow.Group, job))
-            {
-                AddPending(overflow.Group, job, inBacklog: false);
-                overflow.Count--;
-            }
-        }
-
-        overflow.Cursor.EndScan(next);
-        _overflowAt = _now;
-        if (overflow.FirstDue > overflow.LastDue)
-        {
-            DropOverflow(overflow.Queue, overflow.Group);
-        }
-    }
-
-    private void DropOverflows(LedGroup group)
-    {
-        for (var index = _overflowing.Count - 1; index >= 0; index--)
-        {
-            DropOverflow(_overflowing[index], group);
-        }
-    }
-
-    private void DropOverflow(RouteQueue queue, LedGroup group)
+    private void Remove(RouteQueue queue, LedGroup group)
     {
         if (queue.Overflows.Remove(group, out var overflow))
         {

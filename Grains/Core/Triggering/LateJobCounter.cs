@@ -1,20 +1,17 @@
-using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering.Due;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <content>Which due jobs are not sent yet, and why.</content>
-public sealed partial class TriggerEngine
+/// <summary>Counts the due jobs that have not been sent, by the reason for their delay.</summary>
+internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, RouteQueues queues, WaitingJobs waiting)
 {
-    /// <summary>From when a due job counts as late, in ms.</summary>
-    internal const int LateAfterMs = 1_000;
+    private TriggerOptions Options => context.Options;
 
-    /// <summary>Counts the late jobs. Costs a step for each route with jobs, and for each job of a vnode that can claim
-    /// nothing.</summary>
-    public LateJobs FindLate()
+    public LateJobs Count()
     {
         var late = new LateJobs();
-        var isConfirmed = _gate.IsConfirmed(_now);
-        foreach (var queue in _queueList)
+        var isConfirmed = context.Gate.IsConfirmed(context.Now);
+        foreach (var queue in queues.All)
         {
             if (queue.Window.IsHeld)
             {
@@ -24,7 +21,7 @@ public sealed partial class TriggerEngine
             AddQueued(late, queue, isConfirmed ? ReasonOf(queue) : LateReason.RoutesUnconfirmed);
         }
 
-        foreach (var group in _led.Values)
+        foreach (var group in groups.All)
         {
             AddProposed(late, group);
             AddPostponed(late, group);
@@ -32,11 +29,6 @@ public sealed partial class TriggerEngine
 
         return late;
     }
-
-    /// <summary>Returns when the newest job was sent that a route's recipient accepted from this node; the epoch if it
-    /// accepted none since the route last changed.</summary>
-    public UnixMs AcceptedSentAt(RouteKey route) =>
-        _queues.TryGetValue(route, out var queue) ? queue.Window.AcceptedSentAt : default;
 
     private LateReason ReasonOf(RouteQueue queue)
     {
@@ -51,7 +43,9 @@ public sealed partial class TriggerEngine
         }
 
         // A database without claims is kept waiting by those of others.
-        return _shares.IsFull || queue.Database.ClaimCount == 0 ? LateReason.NodeFull : LateReason.DatabaseShare;
+        return queues.Shares.IsFull || queue.Database.ClaimCount == 0
+            ? LateReason.NodeFull
+            : LateReason.DatabaseShare;
     }
 
     private void AddQueued(LateJobs late, RouteQueue queue, LateReason reason)
@@ -72,7 +66,7 @@ public sealed partial class TriggerEngine
             if (backlog.HasMore)
             {
                 var due = backlog.Cursor.Position.Due;
-                var lateMs = due == default ? LateAfterMs : backlog.Group.Clock.Now - due;
+                var lateMs = due == default ? LateJobs.LateAfterMs : backlog.Group.Clock.Now - due;
                 late.Add(reason, Math.Max(1, backlog.FiledCount), lateMs);
             }
         }
@@ -80,23 +74,23 @@ public sealed partial class TriggerEngine
 
     private long LateMsOf(int id)
     {
-        ref var job = ref _pending[id];
+        ref var job = ref waiting[id];
         return job.Group.Clock.Now - job.Due;
     }
 
-    /// <summary>Claims that the log has not committed.</summary>
+    /// <summary>Adds the claims that the log has not committed.</summary>
     private void AddProposed(LateJobs late, LedGroup group)
     {
         foreach (var claim in group.Claims)
         {
             if (claim.Stage == ClaimStage.Proposed)
             {
-                late.Add(LateReason.Log, 1, _now + _options.SendWithinMs - claim.SendDeadline);
+                late.Add(LateReason.Log, 1, context.Now + Options.SendWithinMs - claim.SendDeadline);
             }
         }
     }
 
-    /// <summary>Jobs that are not in a queue, since their vnode can claim nothing at the moment.</summary>
+    /// <summary>Adds the jobs that are in no queue, because their vnode cannot claim at the moment.</summary>
     private void AddPostponed(LateJobs late, LedGroup group)
     {
         var reason = group switch
@@ -110,12 +104,12 @@ public sealed partial class TriggerEngine
             return;
         }
 
-        var now = group.Clock.Now + (_now - group.Clock.ReadAt);
-        for (var id = group.FirstPending; id != PendingJobs.None; id = _pending[id].GroupNext)
+        var now = group.Clock.Now + (context.Now - group.Clock.ReadAt);
+        for (var id = group.FirstPending; id != PendingJobs.None; id = waiting[id].GroupNext)
         {
-            if (!_pending[id].IsQueued)
+            if (!waiting[id].IsQueued)
             {
-                late.Add(reason, 1, now - _pending[id].Due);
+                late.Add(reason, 1, now - waiting[id].Due);
             }
         }
     }

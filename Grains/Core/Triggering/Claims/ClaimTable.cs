@@ -1,0 +1,127 @@
+namespace TimeMachine.Core.Triggering.Claims;
+
+/// <summary>Keeps the slots and the timers of claims.</summary>
+internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
+{
+    /// <summary>Fewer stale timers are not worth a pass over all timers.</summary>
+    private const int StaleTimersMin = 256;
+
+    private readonly PriorityQueue<ClaimRecord, (long At, long Order)> _claimTimers = new();
+
+    /// <summary>Committed claims, each with the time from which it counts as long.</summary>
+    private readonly Queue<(ClaimRecord Claim, MonoMs LongAt)> _aging = new();
+
+    private int _claimTimersMax = StaleTimersMin;
+
+    public int TimerCount => _claimTimers.Count;
+
+    public MonoMs NextDeadline => _claimTimers.TryPeek(out _, out var due) ? new MonoMs(due.At) : MonoMs.Never;
+
+    public void TakeSlots(ClaimRecord claim)
+    {
+        claim.Slots = ClaimSlots.NodeAndGate;
+        queues.Shares.Take(claim.Queue!);
+    }
+
+    /// <summary>Frees the claim's place in its route's limits, once the recipient is no longer busy with it.</summary>
+    public void FreeGate(ClaimRecord claim)
+    {
+        if (claim.Slots != ClaimSlots.NodeAndGate || claim.IsResponseOpen)
+        {
+            return;
+        }
+
+        claim.Slots = ClaimSlots.Node;
+        context.Gate.Unreserve(claim.Queue!.Key, context.Now, claim.IsWritten);
+        queues.Unblock(claim.Queue);
+    }
+
+    /// <summary>Frees all slots of a claim, unless its response is still arriving.</summary>
+    public void FreeSlots(ClaimRecord claim)
+    {
+        FreeGate(claim);
+        if (!claim.HoldsSlot || claim.IsResponseOpen)
+        {
+            return;
+        }
+
+        claim.Slots = ClaimSlots.None;
+        queues.Shares.Free(claim.Queue!);
+        claim.Queue!.LongCount -= claim.IsLong ? 1 : 0;
+        claim.Window!.EndProbe(claim.Probe);
+        queues.Unblock(claim.Queue);
+    }
+
+    /// <summary>Ends a claim on this node.</summary>
+    public void Settle(ClaimRecord claim)
+    {
+        FreeSlots(claim);
+        claim.Stage = ClaimStage.Settled;
+        claim.Group.Remove(claim);
+        claim.TimerAt = default;
+    }
+
+    public void CountAsLongFrom(ClaimRecord claim, MonoMs at) => _aging.Enqueue((claim, at));
+
+    /// <summary>Marks a route as slow when one of its claims holds a slot for long.</summary>
+    public void NoteLongClaims()
+    {
+        while (_aging.TryPeek(out var next) && (next.LongAt <= context.Now || !next.Claim.HoldsSlot))
+        {
+            _aging.Dequeue();
+            if (next.Claim.HoldsSlot)
+            {
+                next.Claim.IsLong = true;
+                next.Claim.Queue!.LongCount++;
+                queues.Shares.SetSlow(next.Claim.Queue, isSlow: true);
+            }
+        }
+    }
+
+    public void SetTimer(ClaimRecord claim, MonoMs at)
+    {
+        claim.TimerAt = at;
+        _claimTimers.Enqueue(claim, (at.Value, context.NextId()));
+    }
+
+    /// <summary>Returns the next claim whose timer has expired; null if there is none.</summary>
+    public ClaimRecord? TakeExpired()
+    {
+        while (_claimTimers.TryPeek(out var claim, out var due)
+            && (due.At <= context.Now.Value || IsStale(claim, due.At)))
+        {
+            _claimTimers.Dequeue();
+            if (!IsStale(claim, due.At))
+            {
+                claim.TimerAt = default;
+                return claim;
+            }
+        }
+
+        if (_claimTimers.Count > _claimTimersMax)
+        {
+            DropStaleTimers();
+        }
+
+        return null;
+    }
+
+    private static bool IsStale(ClaimRecord claim, long timerAt) => claim.TimerAt.Value != timerAt;
+
+    /// <summary>A stale timer behind a valid one would keep its claim and the meta in memory for a minute.</summary>
+    private void DropStaleTimers()
+    {
+        var valid = new List<(ClaimRecord, (long, long))>();
+        foreach (var (claim, due) in _claimTimers.UnorderedItems)
+        {
+            if (!IsStale(claim, due.At))
+            {
+                valid.Add((claim, due));
+            }
+        }
+
+        _claimTimers.Clear();
+        _claimTimers.EnqueueRange(valid);
+        _claimTimersMax = (2 * valid.Count) + StaleTimersMin;
+    }
+}

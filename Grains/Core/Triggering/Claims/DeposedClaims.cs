@@ -1,0 +1,124 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Triggering.Claims;
+
+/// <summary>The attempts of groups that this node no longer leads. It reports them to the new leader while they are
+/// open, and then forwards their outcomes. So a change of leaders alone causes no second request and leaves no job
+/// unknown.</summary>
+internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
+{
+    private const int TellSoonMs = 50;
+    private const int TellEveryMs = 250;
+
+    /// <summary>For this long the new leader may be unknown, so reports are sent more often.</summary>
+    private const int TellSoonForMs = 1_000;
+
+    private readonly Dictionary<(GroupId Group, CommandNumber Claim), ClaimRecord> _deposed = [];
+    private readonly List<Forward> _forwards = [];
+    private readonly List<(GroupId Group, CommandNumber Claim)> _openHere = [];
+    private MonoMs _deposedAt;
+    private MonoMs _tellAt;
+
+    public bool HasOpenHere =>
+        _deposed.Count > 0 || _forwards.Exists(forward => forward.TriesLeft > Options.ForwardTries - 2);
+
+    public MonoMs NextDeadline => IsEmpty ? MonoMs.Never : MonoMs.Min(_tellAt, NextForward());
+
+    private bool IsEmpty => _deposed.Count == 0 && _forwards.Count == 0;
+
+    private TriggerOptions Options => context.Options;
+
+    public void OnLeadingEnded() => _deposedAt = _tellAt = context.Now;
+
+    public void Add(ClaimRecord claim) => _deposed.Add((claim.Group.Id, claim.Number), claim);
+
+    public ClaimRecord? Find(GroupId group, CommandNumber number) =>
+        _deposed.TryGetValue((group, number), out var claim) ? claim : null;
+
+    public void ForwardOutcome(ClaimRecord claim, JobCommand outcome)
+    {
+        _deposed.Remove((claim.Group.Id, claim.Number));
+        _forwards.Add(new Forward(claim.Group.Id, outcome, context.Now, Options.ForwardTries));
+    }
+
+    /// <summary>Called when this node leads the group again. Returns the claim if its attempt is open, or its outcome
+    /// if that is known.</summary>
+    public (ClaimRecord? Open, JobCommand? Outcome) TakeBack(GroupId group, CommandNumber number)
+    {
+        _deposed.Remove((group, number), out var open);
+        return (open, _forwards.Find(forward => forward.Group == group && forward.Outcome.Claim == number)?.Outcome);
+    }
+
+    public void StopForwarding(GroupId group) => _forwards.RemoveAll(forward => forward.Group == group);
+
+    public void Flush(TriggerOutput output)
+    {
+        if (!IsEmpty)
+        {
+            ReportOpen(output);
+            SendForwards(output);
+        }
+    }
+
+    private void ReportOpen(TriggerOutput output)
+    {
+        if (context.Now < _tellAt)
+        {
+            return;
+        }
+
+        _tellAt = context.Now + (context.Now - _deposedAt < TellSoonForMs ? TellSoonMs : TellEveryMs);
+        _openHere.Clear();
+        _openHere.AddRange(_deposed.Keys);
+        foreach (var forward in _forwards)
+        {
+            _openHere.Add((forward.Group, forward.Outcome.Claim));
+        }
+
+        _openHere.Sort(static (a, b) => a.Group.Value.CompareTo(b.Group.Value));
+        for (var i = 0; i < _openHere.Count;)
+        {
+            var group = _openHere[i].Group;
+            var end = _openHere.FindIndex(i, open => open.Group != group);
+            end = end < 0 ? _openHere.Count : end;
+            output.OpenHere.Add(new OpenAttempts(
+                group, [.. _openHere.GetRange(i, end - i).ConvertAll(static open => open.Claim)]));
+            i = end;
+        }
+    }
+
+    /// <summary>Sends each outcome several times, because a message may be lost.</summary>
+    private void SendForwards(TriggerOutput output)
+    {
+        for (var i = 0; i < _forwards.Count; i++)
+        {
+            var forward = _forwards[i];
+            if (context.Now < forward.NextAt)
+            {
+                continue;
+            }
+
+            output.Forwards.Add(new ForwardedOutcome(forward.Group, outbox.Encode(forward.Outcome)));
+            _forwards[i] = forward with
+            {
+                NextAt = context.Now + Options.ForwardEveryMs,
+                TriesLeft = forward.TriesLeft - 1,
+            };
+        }
+
+        _forwards.RemoveAll(static forward => forward.TriesLeft == 0);
+    }
+
+    private MonoMs NextForward()
+    {
+        var next = MonoMs.Never;
+        foreach (var forward in _forwards)
+        {
+            next = MonoMs.Min(next, forward.NextAt);
+        }
+
+        return next;
+    }
+
+    private sealed record Forward(GroupId Group, JobCommand Outcome, MonoMs NextAt, int TriesLeft);
+}

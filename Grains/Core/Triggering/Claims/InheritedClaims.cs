@@ -1,0 +1,132 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering.Due;
+
+namespace TimeMachine.Core.Triggering.Claims;
+
+/// <summary>Handles the open claims of earlier leaders.</summary>
+/// <remarks>The new leader cannot know whether such a claim was sent, so it never sends it. It first waits briefly,
+/// because the old leader may still report the attempt. Without a report, an at-most-once job becomes unknown. An
+/// at-least-once job passes admission again, and a new claim supersedes the old one. A late outcome of the old claim
+/// then has the wrong number, and cannot end the new attempt.</remarks>
+internal sealed class InheritedClaims(
+    TriggerContext context, WaitingJobs waiting, ClaimTable table, DeposedClaims deposed, Outcomes outcomes)
+{
+    private TriggerOptions Options => context.Options;
+
+    public void Inherit(LedGroup group, IReadOnlyList<ClaimView> claims)
+    {
+        foreach (var view in claims)
+        {
+            if (!TryTakeBack(group, view))
+            {
+                context.Counters.ClaimsInherited++;
+                var claim = RecordOf(group, view);
+                group.Add(claim);
+                table.SetTimer(claim, context.Now + Options.InheritGraceMs);
+            }
+        }
+
+        deposed.StopForwarding(group.Id);
+    }
+
+    /// <summary>Extends the wait for claims whose attempts another node reports as open.</summary>
+    public void OnOpenElsewhere(LedGroup group, ReadOnlySpan<CommandNumber> claims)
+    {
+        foreach (var number in claims)
+        {
+            if (group.ClaimsByNumber.TryGetValue(number, out var claim) && claim.Stage == ClaimStage.Inherited)
+            {
+                waiting.RemoveSuperseding(group, claim.Key, number);
+                table.SetTimer(claim, context.Now + Options.OpenElsewhereMs);
+            }
+        }
+    }
+
+    /// <summary>Ends the wait for the old leader's report.</summary>
+    public void Decide(ClaimRecord claim)
+    {
+        var group = claim.Group;
+        if (waiting.TryFind(group, claim.Key, out var id))
+        {
+            waiting.Remove(id);
+        }
+
+        if (group.TryFindProposed(claim.Key, claim.Version, out var proposed) && proposed.Supersedes == claim.Number)
+        {
+            return;
+        }
+
+        if (claim.IsStopped)
+        {
+            outcomes.Resolve(claim, claim.OutcomeOf(OutcomeKind.Abandon) with { Error = AttemptError.LeaderLost });
+        }
+        else if (claim.Mode == DeliveryMode.AtMostOnce)
+        {
+            outcomes.Resolve(claim, claim.OutcomeOf(OutcomeKind.Unknown) with { Error = AttemptError.LeaderLost });
+        }
+        else
+        {
+            ArmSuperseding(claim);
+        }
+    }
+
+    /// <summary>Resolves an inherited claim whose job has expired or lost its route.</summary>
+    public void End(LedGroup group, CommandNumber number, JobCommandKind why)
+    {
+        if (!group.ClaimsByNumber.TryGetValue(number, out var claim))
+        {
+            return;
+        }
+
+        var isGone = why == JobCommandKind.RouteGone;
+        outcomes.Resolve(claim, claim.OutcomeOf(isGone ? OutcomeKind.Dead : OutcomeKind.Postpone) with
+        {
+            Error = isGone ? AttemptError.RouteDeleted : AttemptError.LeaderLost,
+            Due = isGone ? default : group.Clock.Now,
+        });
+    }
+
+    private static ClaimRecord RecordOf(LedGroup group, in ClaimView view) => new()
+    {
+        Group = group,
+        Key = view.Key,
+        Version = view.Version,
+        Attempt = view.Attempt,
+        Mode = view.Mode,
+        Due = view.Due,
+        Stage = ClaimStage.Inherited,
+        Number = view.Number,
+        IsStopped = view.IsStopped,
+        Inherited = view,
+    };
+
+    /// <summary>Continues a claim that this node made in an earlier term, if its attempt is open or its outcome
+    /// known.</summary>
+    private bool TryTakeBack(LedGroup group, in ClaimView view)
+    {
+        var (claim, outcome) = deposed.TakeBack(group.Id, view.Number);
+        if (claim is null && outcome is null)
+        {
+            return false;
+        }
+
+        claim ??= RecordOf(group, view);
+        (claim.Group, claim.IsStopped) = (group, view.IsStopped);
+        group.Add(claim);
+        if (outcome is not null)
+        {
+            outcomes.Resolve(claim, outcome);
+        }
+
+        return true;
+    }
+
+    private void ArmSuperseding(ClaimRecord claim)
+    {
+        var view = claim.Inherited;
+        var job = new DueJob(
+            view.Key, view.Version, view.Due, view.Route, view.Mode, view.ExpiresAt, view.Attempt);
+        var id = waiting.Add(claim.Group, job, inBacklog: false);
+        waiting[id].Supersedes = claim.Number;
+    }
+}

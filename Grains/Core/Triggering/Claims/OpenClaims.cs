@@ -1,0 +1,303 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Routes;
+using TimeMachine.Core.Triggering.Due;
+
+namespace TimeMachine.Core.Triggering.Claims;
+
+/// <summary>Takes each claim through its <see cref="ClaimStage"/>s, from its proposal until its outcome is
+/// applied.</summary>
+internal sealed class OpenClaims
+{
+    private readonly TriggerContext _context;
+    private readonly Outbox _outbox;
+    private readonly DueJobs _due;
+    private readonly ClaimTable _table;
+    private readonly Outcomes _outcomes;
+    private readonly SendCheck _sendCheck;
+
+    public OpenClaims(TriggerContext context, Outbox outbox, RouteQueues queues, DueJobs due)
+    {
+        (_context, _outbox, _due) = (context, outbox, due);
+        _table = new ClaimTable(context, queues);
+        Deposed = new DeposedClaims(context, outbox);
+        _outcomes = new Outcomes(context, outbox, queues, _table, Deposed);
+        _sendCheck = new SendCheck(context, _table, _outcomes);
+        Inherited = new InheritedClaims(context, due.Waiting, _table, Deposed, _outcomes);
+    }
+
+    public DeposedClaims Deposed { get; }
+
+    public InheritedClaims Inherited { get; }
+
+    public int TimerCount => _table.TimerCount;
+
+    public MonoMs NextDeadline => MonoMs.Min(_table.NextDeadline, Deposed.NextDeadline);
+
+    private TriggerOptions Options => _context.Options;
+
+    /// <summary>Proposes a claim for an admitted job. The claim holds its slots from now on.</summary>
+    public void Propose(int id, Route route)
+    {
+        ref var job = ref _due.Waiting[id];
+        var group = job.Group;
+        var dueJob = new DueJob(job.Key, job.Version, job.Due, route.Key, job.Mode, job.ExpiresAt, job.AttemptCount);
+        var claim = new ClaimRecord
+        {
+            Group = group,
+            Key = job.Key,
+            Version = job.Version,
+            Attempt = job.AttemptCount + 1,
+            Mode = job.Mode == DeliveryMode.RouteDefault ? route.Mode : job.Mode,
+            Due = job.Due,
+            Route = route,
+            Queue = job.Queue,
+            Window = job.Queue.Window,
+            Probe = job.Queue.Window.Begin(),
+            Stage = ClaimStage.Proposed,
+            Supersedes = job.Supersedes,
+            SendDeadline = _context.Now + Options.SendWithinMs,
+            Unclaimed = new UnclaimedJob(dueJob, job.InBacklog, IsConfirmed: false),
+        };
+        _due.Waiting.Remove(id);
+        _table.TakeSlots(claim);
+        group.Add(claim);
+        _context.Counters.ClaimsProposed++;
+        _outbox.Post(group, CommandOf(claim, group.Clock.Now), claim);
+    }
+
+    public void OnClaimed(LedGroup group, in JobEffect effect)
+    {
+        if (group.TryFindProposed(effect.Key, effect.Version, out var claim) && claim.Attempt == effect.Attempt)
+        {
+            Commit(claim, effect);
+        }
+        else
+        {
+            ReleaseOrphan(group, effect);
+        }
+    }
+
+    public void OnRefused(LedGroup group, in JobEffect effect)
+    {
+        _context.Counters.ClaimsRefused++;
+        if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
+        {
+            _table.Settle(claim);
+            WaitAgain(claim, isStillWaiting: effect.Code == ErrorCode.Overloaded);
+        }
+    }
+
+    public void OnProposalFailed(LedGroup group, long proposalId)
+    {
+        _due.Hold(group);
+        var failed = group.Claims.FindAll(claim => claim.ProposalId == proposalId);
+        foreach (var claim in failed)
+        {
+            if (claim.Stage == ClaimStage.Proposed)
+            {
+                _table.Settle(claim);
+                WaitAgain(claim, isStillWaiting: true);
+            }
+            else if (claim.Stage == ClaimStage.Resolving)
+            {
+                claim.Stage = ClaimStage.Ended;
+                _table.SetTimer(claim, _context.Now + Options.ProposeAgainMs);
+            }
+        }
+    }
+
+    /// <summary>If a job is cancelled or replaced while its claim is proposed, the refusal must not bring it
+    /// back.</summary>
+    public static void OnDisarmed(LedGroup group, in JobEffect effect)
+    {
+        if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
+        {
+            claim.Unclaimed = null;
+        }
+    }
+
+    public void OnStopped(LedGroup group, in JobEffect effect)
+    {
+        if (!group.ClaimsByNumber.TryGetValue(effect.Claim, out var claim))
+        {
+            return;
+        }
+
+        claim.IsStopped = true;
+        if (claim.Stage == ClaimStage.Ready)
+        {
+            _outcomes.Release(claim);
+        }
+        else if (claim.Stage == ClaimStage.Inherited)
+        {
+            Inherited.Decide(claim);
+        }
+    }
+
+    public SendAnswer BeginSend(ClaimRecord claim, bool isStillLeader) => _sendCheck.BeginSend(claim, isStillLeader);
+
+    public void OnAttemptEnded(ClaimRecord claim, in AttemptResult result)
+    {
+        // Before the write, an attempt can only end because it got no connection.
+        if (claim.IsSending || (claim.Stage == ClaimStage.Ready && result.WroteNothing))
+        {
+            _outcomes.EndAttempt(claim, result);
+        }
+    }
+
+    public void OnResponseClosed(GroupId groupId, CommandNumber claim) => _outcomes.OnResponseClosed(groupId, claim);
+
+    public void OnSettled(LedGroup group, in JobEffect effect)
+    {
+        group.HasDoneSinceFloor = true;
+        if (group.ClaimsByNumber.TryGetValue(effect.Claim, out var claim))
+        {
+            _table.Settle(claim);
+        }
+
+        _due.Waiting.RemoveSuperseding(group, effect.Key, effect.Claim);
+    }
+
+    /// <summary>Releases unsent claims and forwards known outcomes. Open attempts continue. Claims that were only
+    /// proposed are left to the new leader.</summary>
+    public void OnLeadingEnded(LedGroup group)
+    {
+        group.Outbox.Clear();
+        Deposed.OnLeadingEnded();
+        foreach (var claim in group.Claims)
+        {
+            switch (claim.Stage)
+            {
+                case ClaimStage.Inherited or ClaimStage.Proposed:
+                    _table.FreeSlots(claim);
+                    break;
+                case ClaimStage.Ready:
+                    _outcomes.Release(claim);
+                    break;
+                case ClaimStage.Sending or ClaimStage.Overdue:
+                    Deposed.Add(claim);
+                    break;
+                case ClaimStage.Ended or ClaimStage.Resolving:
+                    _outcomes.Resolve(claim, claim.Outcome!);
+                    break;
+                default:
+                    Invariant.Fail("a settled claim is in no group");
+                    break;
+            }
+
+            claim.TimerAt = claim.IsSending ? claim.TimerAt : default;
+        }
+    }
+
+    public void RunTimers()
+    {
+        _table.NoteLongClaims();
+        while (_table.TakeExpired() is { } claim)
+        {
+            OnTimer(claim);
+        }
+    }
+
+    private void OnTimer(ClaimRecord claim)
+    {
+        switch (claim.Stage)
+        {
+            case ClaimStage.Inherited:
+                Inherited.Decide(claim);
+                break;
+            case ClaimStage.Ready:
+                _outcomes.EndAttempt(claim, AttemptResult.NotConnected(Options.ConnectWithinMs));
+                break;
+            case ClaimStage.Sending:
+                // If the process was paused, the sender's report is queued behind this timer. Ending the attempt now
+                // would repeat a job that was delivered.
+                claim.Stage = ClaimStage.Overdue;
+                _table.SetTimer(claim, _context.Now + (Options.AttemptGraceMs / 2));
+                break;
+            case ClaimStage.Overdue:
+                _outcomes.EndAttempt(claim, AttemptResult.Lost(AttemptError.Timeout, claim.Route!.TimeoutMs));
+                break;
+            case ClaimStage.Ended:
+                _outbox.Post(claim.Group, claim.Outcome!, claim);
+                break;
+            case ClaimStage.Proposed or ClaimStage.Resolving:
+                break;
+            default:
+                Invariant.Fail("a settled claim has no timer");
+                break;
+        }
+    }
+
+    private JobCommand CommandOf(ClaimRecord claim, UnixMs time) => new()
+    {
+        Kind = JobCommandKind.Claim,
+        Time = time,
+        Key = claim.Key,
+        Version = claim.Version,
+        Attempt = claim.Attempt,
+        Route = claim.Route!.Key,
+        RouteRevision = claim.Route.Revision,
+        RouteCreated = claim.Route.Created,
+        Mode = claim.Mode,
+        TimeoutMs = claim.Route.TimeoutMs,
+        AttemptsMax = claim.Route.AttemptsMax,
+        RetryForMs = claim.Route.RetryForMs,
+        Due = claim.Due,
+        SendBy = time + Options.SendWithinMs,
+        Claim = claim.Supersedes,
+    };
+
+    /// <summary>Passes a committed claim to the sender.</summary>
+    private void Commit(ClaimRecord claim, in JobEffect effect)
+    {
+        if (claim.Group.ClaimsByNumber.TryGetValue(claim.Supersedes, out var inherited))
+        {
+            _table.Settle(inherited);
+        }
+
+        claim.Stage = ClaimStage.Ready;
+        claim.Number = effect.Claim;
+        claim.TriggerTime = effect.TriggerTime;
+        claim.Salt = effect.Salt;
+        claim.FailedCount = effect.FailedCount;
+        claim.TriedAt = effect.TriedAt;
+        claim.Meta = effect.Meta;
+        claim.Trace = effect.Trace;
+        claim.Group.ClaimsByNumber.Add(claim.Number, claim);
+        _table.SetTimer(claim, _context.Now + Options.ConnectWithinMs);
+        var waitMs = Math.Max(0, claim.Due - claim.Group.Clock.Now);
+        _table.CountAsLongFrom(claim, _context.Now + waitMs + Options.QuickMs);
+        _outbox.Send(new ReadySend(claim.Group.Id, claim.Number, claim.Due, _context.Now + waitMs));
+    }
+
+    /// <summary>Releases a committed claim that this node does not expect, and therefore has not sent.</summary>
+    private void ReleaseOrphan(LedGroup group, in JobEffect effect)
+    {
+        var claim = new ClaimRecord
+        {
+            Group = group,
+            Key = effect.Key,
+            Version = effect.Version,
+            Attempt = effect.Attempt,
+            Mode = effect.Mode,
+            Due = effect.Due,
+            Stage = ClaimStage.Ready,
+            Number = effect.Claim,
+        };
+        group.Add(claim);
+        _outcomes.Release(claim);
+    }
+
+    /// <summary>Lets the job of a failed claim wait again, or the inherited claim that it was to supersede.</summary>
+    private void WaitAgain(ClaimRecord claim, bool isStillWaiting)
+    {
+        if (claim.Group.ClaimsByNumber.TryGetValue(claim.Supersedes, out var inherited))
+        {
+            _table.SetTimer(inherited, _context.Now + Options.ProposeAgainMs);
+        }
+        else if (claim.Unclaimed is { } job)
+        {
+            _due.Return(claim.Group, job with { IsConfirmed = job.IsConfirmed || isStillWaiting });
+        }
+    }
+}

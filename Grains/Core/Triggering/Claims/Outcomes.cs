@@ -1,0 +1,165 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Triggering.Claims;
+
+/// <summary>Turns the result of an attempt into an outcome for the log, and adapts the route's send window to
+/// it.</summary>
+internal sealed class Outcomes(
+    TriggerContext context, Outbox outbox, RouteQueues queues, ClaimTable table, DeposedClaims deposed)
+{
+    /// <summary>The claims whose responses are still arriving.</summary>
+    private readonly Dictionary<(GroupId Group, CommandNumber Claim), ClaimRecord> _responding = [];
+
+    private TriggerOptions Options => context.Options;
+
+    public void EndAttempt(ClaimRecord claim, in AttemptResult result)
+    {
+        if (result.Verdict == AttemptVerdict.NotSent)
+        {
+            Release(claim);
+            return;
+        }
+
+        if (result.IsResponseOpen)
+        {
+            claim.IsResponseOpen = true;
+            _responding.Add((claim.Group.Id, claim.Number), claim);
+        }
+
+        var isOfJob = NoteResult(claim, result);
+        var kind = Judge(claim, result, isOfJob);
+        var dueNow = context.Clock.TryNow(claim.Group.Clock.Voters, context.Now, out var time)
+            ? time
+            : claim.Group.Clock.Now;
+        var outcome = claim.OutcomeOf(kind) with
+        {
+            HttpStatus = result.HttpStatus,
+            Error = result.Error,
+            DurationMs = Math.Max(0, result.DurationMs),
+            Flag = result.WroteNothing,
+            Due = kind is OutcomeKind.Retry or OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default,
+        };
+        Resolve(claim, outcome);
+    }
+
+    public void OnResponseClosed(GroupId groupId, CommandNumber claim)
+    {
+        if (_responding.Remove((groupId, claim), out var record))
+        {
+            record.IsResponseOpen = false;
+            NoteSpeed(record);
+            table.FreeSlots(record);
+        }
+    }
+
+    /// <summary>Ends a claim that sent nothing. The job then waits as it did before.</summary>
+    public void Release(ClaimRecord claim)
+    {
+        context.Counters.SendsReleased++;
+        Resolve(claim, claim.OutcomeOf(OutcomeKind.Release));
+    }
+
+    /// <summary>Proposes an outcome, or forwards it to the new leader. The claim keeps it until it is
+    /// applied.</summary>
+    public void Resolve(ClaimRecord claim, JobCommand outcome)
+    {
+        table.FreeGate(claim);
+        claim.Outcome = outcome;
+        claim.Stage = ClaimStage.Ended;
+        claim.TimerAt = default;
+        if (claim.Group.IsOver)
+        {
+            table.FreeSlots(claim);
+            deposed.ForwardOutcome(claim, outcome);
+        }
+        else
+        {
+            outbox.Post(claim.Group, outcome, claim);
+        }
+    }
+
+    /// <summary>At least once: a job is retried until the recipient accepts it or refuses it for good; the state
+    /// machine ends it by age or attempts. At most once: it is retried only if provably nothing was written.</summary>
+    private static OutcomeKind Judge(ClaimRecord claim, in AttemptResult result, bool isOfJob)
+    {
+        if (result.Verdict == AttemptVerdict.Done)
+        {
+            return OutcomeKind.Complete;
+        }
+
+        if (claim.Mode == DeliveryMode.AtMostOnce && !result.WroteNothing)
+        {
+            return result.Verdict == AttemptVerdict.Unknown ? OutcomeKind.Unknown : OutcomeKind.Dead;
+        }
+
+        if (result.Verdict == AttemptVerdict.Never)
+        {
+            return OutcomeKind.Dead;
+        }
+
+        return isOfJob ? OutcomeKind.Retry : OutcomeKind.Postpone;
+    }
+
+    /// <summary>A failed job waits for its own backoff. A job of a held route waits until the route's next
+    /// probe.</summary>
+    private long DelayMs(ClaimRecord claim, OutcomeKind kind, in AttemptResult result)
+    {
+        var askedMs = (int)Math.Clamp(result.RetryAfterMs, 0, Options.RetryAfterMaxMs);
+        return kind == OutcomeKind.Retry
+            ? Backoff.DelayMs(claim.Route!, claim.FailedCount + 1, askedMs, ref context.Draws)
+            : Math.Max(askedMs, Math.Max(claim.Window!.HeldForMs(context.Now), Options.HoldMinMs));
+    }
+
+    /// <summary>Updates the route's send window.</summary>
+    /// <returns>Whether a failure counts against the job: the recipient was reached, and accepts other jobs.</returns>
+    private bool NoteResult(ClaimRecord claim, in AttemptResult result)
+    {
+        var (queue, window) = (claim.Queue!, claim.Window!);
+        if (!result.WroteNothing && !result.IsResponseOpen && result.Verdict != AttemptVerdict.Unknown)
+        {
+            NoteSpeed(claim);
+        }
+
+        queues.Unblock(queue);
+        if (result.Verdict is AttemptVerdict.Done)
+        {
+            window.NoteDuration(result.DurationMs, claim.Route!.TimeoutMs, context.Now);
+
+            // Responses often arrive together, before waiting jobs have filled the room that the first one adds.
+            var waitingCount = Math.Min(queue.Jobs.Count, queue.ClaimCount - 1);
+            window.OnAccepted(claim.Probe, queue.ClaimCount + waitingCount, context.Now);
+            window.NoteAccepted(claim.SentAt);
+        }
+        else
+        {
+            (queue.LastError, queue.LastStatus) = (result.Error, result.HttpStatus);
+        }
+
+        if (result.Verdict is AttemptVerdict.Done or AttemptVerdict.Never)
+        {
+            return true;
+        }
+
+        if (result.Verdict != AttemptVerdict.HoldRoute && !result.WroteNothing)
+        {
+            window.OnFailed(claim.Key, claim.Probe, result.HttpStatus > 0, context.Now);
+            return true;
+        }
+
+        // A refusal counts against the job only if the recipient has accepted another job since the last one.
+        var isRepeated = !result.WroteNothing && !window.IsHeld && claim.Attempt > 1
+            && claim.TriedAt <= window.AcceptedSentAt;
+        var askedMs = Math.Min(result.RetryAfterMs, Options.RetryAfterMaxMs);
+        window.OnHeld(claim.Probe, askedMs, isRepeated, context.Now);
+        return isRepeated && askedMs == 0;
+    }
+
+    /// <summary>A complete response marks the route as quick, unless another of its claims is long.</summary>
+    private void NoteSpeed(ClaimRecord claim)
+    {
+        if (claim.Queue!.LongCount == 0)
+        {
+            queues.Shares.SetSlow(claim.Queue, isSlow: false);
+        }
+    }
+}

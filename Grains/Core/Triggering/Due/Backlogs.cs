@@ -1,0 +1,238 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Triggering.Due;
+
+/// <summary>Moves the due jobs of a blocked route from the due index to the route's backlog. Scans for other routes
+/// then do not read them, and the due floor can advance. They return in due order once the route can send.</summary>
+internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueues queues, WaitingJobs waiting)
+{
+    private readonly Dictionary<long, (RouteQueue Queue, GroupBacklog Backlog)> _backlogScans = [];
+    private readonly List<int> _leaving = [];
+
+    private TriggerOptions Options => context.Options;
+
+    /// <summary>Called when the log has moved a job to its route's backlog.</summary>
+    public void OnSpilled(LedGroup group, in DueJob job)
+    {
+        if (waiting.TryFind(group, job.Key, out var id))
+        {
+            if (waiting[id].InBacklog && waiting[id].Version == job.Version)
+            {
+                return;
+            }
+
+            waiting.Remove(id);
+        }
+
+        Add(queues.Of(job.Route), group, new DuePosition(job.Due, job.Key));
+    }
+
+    /// <summary>Notes that a backlog has unread jobs from a position on.</summary>
+    public void Add(RouteQueue queue, LedGroup group, DuePosition place)
+    {
+        var backlog = queue.FindBacklog(group);
+        if (backlog is null)
+        {
+            backlog = new GroupBacklog(group, place);
+            queue.Backlogs.Add(backlog);
+        }
+        else if (backlog.HasMore || backlog.Cursor.ScanId != 0)
+        {
+            backlog.Cursor.Lower(place.Due, place.Key);
+        }
+        else
+        {
+            backlog.Cursor.EndScan(place);
+            backlog.HasMore = true;
+        }
+
+        backlog.FiledCount++;
+        if (queue.RetryAt is null)
+        {
+            queues.Activate(queue);
+        }
+    }
+
+    public void Activate(LedGroup group)
+    {
+        foreach (var queue in queues.All)
+        {
+            if (queue.FindBacklog(group) is not null)
+            {
+                queues.Activate(queue);
+            }
+        }
+    }
+
+    public void RemoveAll(LedGroup group)
+    {
+        foreach (var queue in queues.All)
+        {
+            if (queue.FindBacklog(group) is { } backlog)
+            {
+                _backlogScans.Remove(backlog.Cursor.ScanId);
+                queue.Backlogs.Remove(backlog);
+            }
+        }
+    }
+
+    /// <summary>Returns whether the route's next job is in a backlog. While the memory is full, queued jobs go
+    /// first.</summary>
+    public bool MustRead(RouteQueue queue)
+    {
+        if (queue.Backlogs.Count == 0 || queue.OldestUnread() is not { } oldest)
+        {
+            return false;
+        }
+
+        var isOlder = queue.Jobs.Count == 0 || (!queue.PrefersNew && oldest < waiting[queue.Jobs.Min.Id].Due);
+        return isOlder && (queue.Jobs.Count == 0 || !waiting.IsFull);
+    }
+
+    /// <summary>Requests the oldest jobs of each group's backlog. The route is activated when they arrive.</summary>
+    public void Read(RouteQueue queue)
+    {
+        queue.BlockedSince = null;
+        queues.Block(queue, Options.BlockedRetryMs);
+        foreach (var backlog in queue.Backlogs)
+        {
+            if (backlog.Cursor.ScanId != 0 && context.Now - backlog.Cursor.ScanSince >= Options.ScanLostMs)
+            {
+                _backlogScans.Remove(backlog.Cursor.ScanId);
+                backlog.Cursor.GiveUpScan();
+                backlog.Group.EndScan();
+            }
+
+            var isOpen = backlog.HasMore && backlog.Group.HeldUntil is null;
+            if (isOpen && backlog.Cursor.ScanId == 0)
+            {
+                ReadPage(queue, backlog);
+            }
+        }
+    }
+
+    public bool IsAwaited(long scanId) => _backlogScans.ContainsKey(scanId);
+
+    public void OnScanned(in ScanAnswer answer)
+    {
+        var (queue, backlog) = _backlogScans[answer.Id];
+        _backlogScans.Remove(answer.Id);
+        var next = answer.Next;
+        var isComplete = answer.IsComplete;
+        foreach (var job in answer.Jobs)
+        {
+            if (waiting.IsFull)
+            {
+                next = new DuePosition(job.Due, job.Key);
+                isComplete = false;
+                break;
+            }
+
+            if (!waiting.IsKnown(backlog.Group, job) && waiting.TrySupersede(backlog.Group, job))
+            {
+                waiting.Add(backlog.Group, job, inBacklog: true);
+                backlog.FiledCount--;
+            }
+        }
+
+        backlog.HasMore = !isComplete || backlog.Cursor.IsLowered;
+        backlog.FiledCount = backlog.HasMore ? Math.Max(1, backlog.FiledCount) : 0;
+        backlog.Cursor.EndScan(isComplete ? new DuePosition(new UnixMs(long.MaxValue), default) : next);
+        queues.Activate(queue);
+    }
+
+    /// <summary>Moves jobs from the end of a queue to the backlogs, if the route is blocked or memory is
+    /// short.</summary>
+    /// <returns>Whether more jobs should follow in the next turn.</returns>
+    public bool Spill(RouteQueue queue)
+    {
+        var keep = CountToKeep(queue);
+        if (queue.Jobs.Count <= keep || !context.Routes.TryGet(queue.Key, out _))
+        {
+            return false;
+        }
+
+        _leaving.Clear();
+        foreach (var queued in queue.Jobs.Reverse())
+        {
+            var isDone = _leaving.Count >= outbox.MaintenanceLeft || _leaving.Count >= queue.Jobs.Count - keep;
+            if (isDone)
+            {
+                break;
+            }
+
+            if (MaySpill(waiting[queued.Id]))
+            {
+                _leaving.Add(queued.Id);
+            }
+        }
+
+        outbox.MaintenanceLeft -= _leaving.Count;
+        _leaving.ForEach(Spill);
+        return _leaving.Count > 0 && queue.Jobs.Count > keep;
+    }
+
+    private void ReadPage(RouteQueue queue, GroupBacklog backlog)
+    {
+        var cursor = backlog.Cursor;
+        cursor.BeginScan(context.NextId(), default, context.Now);
+        _backlogScans.Add(cursor.ScanId, (queue, backlog));
+        outbox.Scan(backlog.Group, new ScanRequest(
+            backlog.Group.Id,
+            cursor.ScanId,
+            ScanKind.Backlog,
+            queue.Key,
+            cursor.Position,
+            default,
+            Options.BacklogRows));
+    }
+
+    /// <summary>A pause may last long, so its jobs are spilled soon. A held or busy route will soon need its jobs, so
+    /// it keeps a queue of the usual length while there is memory.</summary>
+    private int CountToKeep(RouteQueue queue)
+    {
+        var isBlocked = context.Now - (queue.BlockedSince ?? context.Now) >= Options.RefileAfterMs;
+        if (isBlocked)
+        {
+            return waiting.IsMemoryShort || queue.WaitsFor == LateReason.Paused ? 0 : Options.RouteQueueKeep;
+        }
+
+        // An overflow holds the due floor back, and hides the new jobs behind it.
+        if (queue.OverflowLateMs >= (queue.PrefersNew ? Options.RefileAfterMs : Options.RefileOverflowAfterMs))
+        {
+            return Options.RouteQueueKeep;
+        }
+
+        var isSlow = queue.Jobs.Count > 0
+            && context.Now - waiting[queue.Jobs.Min.Id].QueuedAt >= Options.RefileAfterMs;
+        return waiting.IsMemoryShort && isSlow ? Options.RouteQueueKeep : int.MaxValue;
+    }
+
+    /// <summary>Jobs that expire stay in memory while there is room, so that they expire in time.</summary>
+    private bool MaySpill(in PendingJob job) =>
+        job.Supersedes == CommandNumber.None
+        && (job.ExpiresAt == default || waiting.IsMemoryShort || job.Queue.OverflowLateMs > 0);
+
+    private void Spill(int id)
+    {
+        ref var job = ref waiting[id];
+        if (job.InBacklog)
+        {
+            var (queue, group, place) = (job.Queue, job.Group, new DuePosition(job.Due, job.Key));
+            waiting.Remove(id);
+            Add(queue, group, place);
+            return;
+        }
+
+        context.Counters.JobsRefiled++;
+        outbox.Post(job.Group, new JobCommand
+        {
+            Kind = JobCommandKind.Refile,
+            Time = job.Group.Clock.Now,
+            Key = job.Key,
+            Version = job.Version,
+            Flag = true,
+        });
+        waiting.AwaitRemoval(id);
+    }
+}

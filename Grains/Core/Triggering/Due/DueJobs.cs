@@ -1,0 +1,177 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Triggering.Due;
+
+/// <summary>Finds the due jobs of the led groups, and puts them into their routes' queues.</summary>
+internal sealed class DueJobs
+{
+    private readonly TriggerContext _context;
+    private readonly LedGroups _groups;
+    private readonly RouteQueues _queues;
+    private readonly Overflows _overflows;
+    private readonly DueWindow _window;
+    private readonly DueSweep _sweep;
+
+    public DueJobs(TriggerContext context, LedGroups groups, Outbox outbox, RouteQueues queues)
+    {
+        (_context, _groups, _queues) = (context, groups, queues);
+        Waiting = new WaitingJobs(context, groups, queues);
+        Backlogs = new Backlogs(context, outbox, queues, Waiting);
+        _overflows = new Overflows(context, outbox, queues, Waiting);
+        _window = new DueWindow(context, outbox, Waiting, _overflows);
+        _sweep = new DueSweep(context, groups, outbox, Waiting, _overflows);
+    }
+
+    public WaitingJobs Waiting { get; }
+
+    public Backlogs Backlogs { get; }
+
+    public MonoMs NextDeadline => MonoMs.Min(_groups.NextDeadline, Waiting.NextWheelTurn(), _overflows.NextDeadline);
+
+    private TriggerOptions Options => _context.Options;
+
+    public void OnLeading(LedGroup group, LeadingState state, MonoMs now)
+    {
+        foreach (var route in state.RoutesWithBacklog)
+        {
+            Backlogs.Add(_queues.Of(route), group, default);
+        }
+
+        group.Sweep.NextAt = now + Options.SweepMs + _context.Draws.Below(Options.SweepMs);
+        group.NextFloorAt = now + Options.FloorStepMs;
+        group.NextFinishedFloorAt = now + Options.FinishedFloorEveryMs;
+        _groups.SetTimer(group, now);
+    }
+
+    public void OnLeadingEnded(LedGroup group)
+    {
+        Waiting.RemoveAll(group);
+        Backlogs.RemoveAll(group);
+        _overflows.RemoveAll(group);
+    }
+
+    public void OnApplied(LedGroup group) => _sweep.OnChanged(group);
+
+    /// <summary>Called when a job begins to wait. If a claim for it is in the log, that claim's result
+    /// decides.</summary>
+    public void OnArmed(LedGroup group, in JobEffect effect)
+    {
+        var job = new DueJob(
+            effect.Key, effect.Version, effect.Due, effect.Route, effect.Mode, effect.ExpiresAt, effect.AttemptCount);
+        group.GoneSinceScan.Remove(effect.Key);
+        if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
+        {
+            claim.Unclaimed = new UnclaimedJob(job, effect.InBacklog, IsConfirmed: true);
+        }
+        else if (effect.InBacklog)
+        {
+            Backlogs.OnSpilled(group, job);
+        }
+        else
+        {
+            _window.Add(group, job);
+        }
+
+        if (!effect.InBacklog)
+        {
+            DueSweep.LowerWatermark(group, effect.Due);
+        }
+    }
+
+    /// <summary>Called when a version of a job no longer waits: it was claimed, replaced or ended.</summary>
+    public void OnGone(LedGroup group, in JobEffect effect)
+    {
+        group.HasDoneSinceFloor = true;
+        if (group.ScansUnderWay > 0)
+        {
+            // A running scan may have read the job while it still waited.
+            group.GoneSinceScan[effect.Key] = effect.Version;
+        }
+
+        if (Waiting.TryFind(group, effect.Key, out var id) && Waiting[id].Version <= effect.Version)
+        {
+            Waiting.Remove(id);
+        }
+    }
+
+    /// <summary>Takes back the job of a failed claim. Unless it is certain that the job still waits, it is read from
+    /// disk again.</summary>
+    public void Return(LedGroup group, in UnclaimedJob unclaimed)
+    {
+        var (job, inBacklog, isConfirmed) = unclaimed;
+        if (!isConfirmed && inBacklog)
+        {
+            Backlogs.Add(_queues.Of(job.Route), group, new DuePosition(job.Due, job.Key));
+        }
+        else if (!isConfirmed)
+        {
+            _sweep.SweepSoon(group);
+        }
+        else if (Waiting.TrySupersede(group, job))
+        {
+            Waiting.AddAgain(group, job, inBacklog);
+        }
+    }
+
+    /// <summary>Pauses the claims of a group whose log has refused a proposal. Without the pause, the node would
+    /// propose and be refused in an endless loop.</summary>
+    public void Hold(LedGroup group)
+    {
+        group.HeldUntil = _context.Now + Options.ProposeAgainMs;
+        _groups.HastenTimer(group, group.HeldUntil.Value);
+    }
+
+    /// <summary>Requests the scans that are due for windows and sweeps.</summary>
+    public void RunTimers()
+    {
+        var now = _context.Now;
+        while (_groups.TakeExpired() is { } group)
+        {
+            EndHold(group);
+
+            // The timer is a multiple of SweepMs, so that one turn visits all idle groups.
+            var next = group.HeldUntil ?? now + (Options.SweepMs - (now.Value % Options.SweepMs));
+            next = MonoMs.Min(next, _window.Run(group), _sweep.Run(group));
+            _sweep.MoveFinishedFloor(group);
+            _groups.SetTimer(group, next);
+        }
+    }
+
+    public void ReadOverflows() => _overflows.Run();
+
+    public bool IsAwaited(LedGroup group, long scanId) => group.Window.ScanId == scanId || group.Sweep.ScanId == scanId
+        || Backlogs.IsAwaited(scanId) || _overflows.IsAwaited(scanId);
+
+    /// <summary>Takes the answer to a scan that <see cref="IsAwaited"/>.</summary>
+    public void OnScanned(LedGroup group, in ScanAnswer answer)
+    {
+        if (group.Window.ScanId == answer.Id)
+        {
+            _window.OnScanned(group, answer);
+            _groups.SetTimer(group, _context.Now);
+        }
+        else if (group.Sweep.ScanId == answer.Id)
+        {
+            _sweep.OnScanned(group, answer);
+        }
+        else if (Backlogs.IsAwaited(answer.Id))
+        {
+            Backlogs.OnScanned(answer);
+        }
+        else
+        {
+            _overflows.OnScanned(answer);
+        }
+
+        group.EndScan();
+    }
+
+    private void EndHold(LedGroup group)
+    {
+        if (group.HeldUntil is { } until && until <= _context.Now)
+        {
+            group.HeldUntil = null;
+            Backlogs.Activate(group);
+        }
+    }
+}

@@ -1,0 +1,233 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Triggering.Due;
+
+/// <summary>Scans the due index for overdue jobs, so that a job which memory has lost is found within a second, or
+/// later behind a herd. It also advances the watermark and the floors.</summary>
+internal sealed class DueSweep(
+    TriggerContext context, LedGroups groups, Outbox outbox, WaitingJobs waiting, Overflows overflows)
+{
+    /// <summary>A pass through a herd or through many tombstones must not delay jobs. So after their first pages, the
+    /// passes of all groups together read one page in this time.</summary>
+    private const int SweepPageMs = 20;
+
+    private TriggerOptions Options => context.Options;
+
+    /// <summary>A job below the watermark lowers it. A running pass must not raise it above that job again.</summary>
+    public static void LowerWatermark(LedGroup group, UnixMs due)
+    {
+        group.Watermark = due < group.Watermark ? due : group.Watermark;
+        group.Sweep.Lowered = due < (group.Sweep.Lowered ?? due + 1) ? due : group.Sweep.Lowered;
+    }
+
+    /// <summary>Called when an entry was applied. A group that was quiet is swept every second again.</summary>
+    public void OnChanged(LedGroup group)
+    {
+        group.Sweep.HasChanged = true;
+        group.Sweep.NextAt = MonoMs.Min(group.Sweep.NextAt, context.Now + Options.SweepMs);
+    }
+
+    /// <summary>Starts the next pass soon, because a job was dropped from memory.</summary>
+    public void SweepSoon(LedGroup group)
+    {
+        group.Sweep.HasForgotten = true;
+        group.Sweep.NextAt = context.Now + WaitingJobs.FullRetryMs;
+        groups.HastenTimer(group, group.Sweep.NextAt);
+    }
+
+    /// <summary>Begins or continues a pass if that is due.</summary>
+    /// <returns>The time for the next call.</returns>
+    public MonoMs Run(LedGroup group)
+    {
+        var sweep = group.Sweep;
+        if (sweep.ScanId != 0)
+        {
+            if (context.Now - sweep.ScanSince < Options.ScanLostMs)
+            {
+                return sweep.ScanSince + Options.ScanLostMs;
+            }
+
+            sweep.ScanId = 0;
+            group.EndScan();
+        }
+
+        if (context.Now < sweep.NextAt)
+        {
+            return sweep.NextAt;
+        }
+
+        if (sweep.PausedAt is { } next)
+        {
+            (sweep.PausedAt, sweep.NextAt) = (null, context.Now + Options.SweepMs);
+            ReadPage(group, next);
+            return sweep.NextAt;
+        }
+
+        BeginPass(group);
+        return sweep.NextAt;
+    }
+
+    public void OnScanned(LedGroup group, in ScanAnswer answer)
+    {
+        var sweep = group.Sweep;
+        sweep.ScanId = 0;
+        sweep.AsOf ??= answer.AsOf;
+        sweep.NumbersAhead = answer.NumbersAhead;
+        foreach (var job in answer.Jobs)
+        {
+            sweep.FirstFound ??= job.Due;
+            if (job.Due > sweep.Until)
+            {
+                sweep.IsCalm = false;
+                EndPass(group);
+                return;
+            }
+
+            OnFound(group, job);
+        }
+
+        if (answer.IsComplete)
+        {
+            EndPass(group);
+        }
+        else if (sweep.Counts && !sweep.HasForgotten)
+        {
+            (sweep.PausedAt, sweep.NextAt) = (answer.Next, context.Now + (SweepPageMs * groups.All.Count));
+            groups.HastenTimer(group, sweep.NextAt);
+        }
+        else
+        {
+            // The pass does not pause: a job was dropped from memory, and only a sweep finds it again.
+            ReadPage(group, answer.Next);
+        }
+    }
+
+    public void MoveFinishedFloor(LedGroup group)
+    {
+        if (context.Now < group.NextFinishedFloorAt || !group.Clock.IsValid)
+        {
+            return;
+        }
+
+        group.NextFinishedFloorAt = context.Now + Options.FinishedFloorEveryMs;
+        outbox.Post(group, new JobCommand
+        {
+            Kind = JobCommandKind.AdvanceFinishedFloor,
+            Time = group.Clock.Now,
+            Floor = group.Clock.Now - Options.FinishedRetentionMs,
+            DeadFloor = group.Clock.Now - Options.DeadRetentionMs,
+        });
+    }
+
+    private void BeginPass(LedGroup group)
+    {
+        var sweep = group.Sweep;
+        sweep.NextAt = context.Now + Options.SweepMs;
+        sweep.IsCalm = !sweep.HasChanged;
+        sweep.Until = group.Clock.Now - Options.SweepMs;
+        var reach = sweep.IsCalm ? group.Clock.Now + Options.QuietSweepMs : sweep.Until;
+        sweep.To = reach < group.Window.Position.Due ? reach : group.Window.Position.Due;
+        if (!group.Clock.IsValid || sweep.To <= group.Watermark)
+        {
+            return;
+        }
+
+        sweep.Counts = !sweep.HasForgotten;
+        sweep.HasForgotten = false;
+        sweep.HasChanged = false;
+        sweep.FirstFound = null;
+        sweep.Lowered = null;
+        sweep.AsOf = null;
+        ReadPage(group, new DuePosition(group.Watermark, default));
+    }
+
+    private void ReadPage(LedGroup group, DuePosition from)
+    {
+        var sweep = group.Sweep;
+        sweep.ScanId = context.NextId();
+        sweep.ScanSince = context.Now;
+        var rowsMax = Options.ScanRowsMax;
+        outbox.Scan(group, new ScanRequest(group.Id, sweep.ScanId, ScanKind.Due, default, from, sweep.To, rowsMax));
+    }
+
+    private void OnFound(LedGroup group, in DueJob job)
+    {
+        if (waiting.IsOverlooked(group, job, out var overlooked))
+        {
+            CountMissed(group, job);
+            waiting.TryAdvance(overlooked);
+            return;
+        }
+
+        if (overflows.Contains(group, job))
+        {
+            return;
+        }
+
+        if (waiting.IsKnown(group, job) || waiting.IsFull || !waiting.TrySupersede(group, job))
+        {
+            return;
+        }
+
+        CountMissed(group, job);
+        overflows.AddOrOverflow(group, job);
+    }
+
+    /// <summary>Raises the alarm if a job was missing in memory although it was written before the last pass.</summary>
+    private void CountMissed(LedGroup group, in DueJob job)
+    {
+        var sweep = group.Sweep;
+        var isOld = job.Version.Index - sweep.NumbersAhead <= sweep.KnownThrough;
+        var isAdmissible = !waiting.IsBlocked(job.Route);
+        if (sweep.Counts && !sweep.HasForgotten && isOld && isAdmissible)
+        {
+            context.Counters.WheelMissed++;
+        }
+    }
+
+    private void EndPass(LedGroup group)
+    {
+        var sweep = group.Sweep;
+        var seen = sweep.FirstFound ?? sweep.To;
+        var lagging = group.Clock.Now - Options.WatermarkLagMs;
+        var lowered = sweep.Lowered ?? lagging;
+        group.Watermark = Lowest(seen, lagging, lowered);
+        sweep.KnownThrough = sweep.AsOf ?? sweep.KnownThrough;
+        sweep.NextAt = context.Now + (sweep.IsCalm && !sweep.HasChanged ? Options.QuietSweepMs : Options.SweepMs);
+        MoveDueFloor(group);
+    }
+
+    private static UnixMs Lowest(UnixMs first, UnixMs second, UnixMs third)
+    {
+        var lower = first < second ? first : second;
+        return lower < third ? lower : third;
+    }
+
+    /// <summary>Proposes to ignore the rows below the watermark. The floor stays below open claims, because a released
+    /// job waits in its old row again.</summary>
+    private void MoveDueFloor(LedGroup group)
+    {
+        var floor = group.Watermark;
+        foreach (var claim in group.Claims)
+        {
+            floor = claim.Due < floor ? claim.Due : floor;
+        }
+
+        var isWorthIt = group.HasDoneSinceFloor && floor >= group.FloorProposed + Options.FloorStepMs;
+        if (!isWorthIt || context.Now < group.NextFloorAt || group.Sweep.AsOf is not { } asOf)
+        {
+            return;
+        }
+
+        group.HasDoneSinceFloor = false;
+        group.NextFloorAt = context.Now + Options.FloorStepMs;
+        group.FloorProposed = floor;
+        outbox.Post(group, new JobCommand
+        {
+            Kind = JobCommandKind.AdvanceDueFloor,
+            Time = group.Clock.Now,
+            Floor = floor,
+            AsOf = asOf,
+        });
+    }
+}

@@ -1,0 +1,142 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Triggering;
+
+/// <summary>Collects the commands, scans and sends of a turn. A group's commands become one proposal, unless they are
+/// too large for one entry.</summary>
+internal sealed class Outbox(TriggerContext context)
+{
+    private readonly List<LedGroup> _posting = [];
+    private readonly CommandBatch _batch = new();
+    private readonly List<ScanRequest> _scans = [];
+    private readonly List<ReadySend> _sends = [];
+
+    /// <summary>The cluster's level: no command that needs a higher one is proposed.</summary>
+    public FeatureLevel Level
+    {
+        get => _batch.Level;
+        set => _batch.Level = value;
+    }
+
+    /// <summary>When the posted commands are proposed at the latest; null if there are none.</summary>
+    public MonoMs? ProposeAt { get; private set; }
+
+    /// <summary>How many more jobs this turn may end without an attempt, or move to a backlog.</summary>
+    public int MaintenanceLeft { get; set; }
+
+    private TriggerOptions Options => context.Options;
+
+    public void Hasten() => ProposeAt = ProposeAt is null ? null : context.Now;
+
+    /// <summary>Puts a command into the group's next proposal.</summary>
+    public void Post(LedGroup group, JobCommand command, ClaimRecord? claim = null)
+    {
+        if (group.Outbox.Count == 0)
+        {
+            _posting.Add(group);
+        }
+
+        group.Outbox.Add((command, claim));
+        var isDelivered = command is { Kind: JobCommandKind.Outcome, Outcome: OutcomeKind.Complete };
+        var at = isDelivered ? NextStep(group) : context.Now;
+        ProposeAt = MonoMs.Min(ProposeAt ?? at, at);
+    }
+
+    public void Scan(LedGroup group, in ScanRequest request)
+    {
+        group.ScansUnderWay++;
+        _scans.Add(request);
+    }
+
+    public void Send(in ReadySend send) => _sends.Add(send);
+
+    public void Flush(TriggerOutput output, bool areJobsQueued)
+    {
+        // A queued job may need the slot of a claim, which is free only when the outcome is applied.
+        if (ProposeAt <= context.Now || areJobsQueued)
+        {
+            foreach (var group in _posting)
+            {
+                Propose(group, output);
+            }
+
+            _posting.Clear();
+            ProposeAt = null;
+        }
+
+        _scans.MoveTo(output.Scans);
+        _sends.MoveTo(output.Sends);
+    }
+
+    /// <summary>Returns the payload of an entry with one command.</summary>
+    public byte[] Encode(JobCommand command)
+    {
+        _batch.Clear();
+        _batch.TryAdd(WithRetention(command));
+        return _batch.Payload.ToArray();
+    }
+
+    /// <summary>Puts the retention of a job's database into a command that may end the job.</summary>
+    /// <remarks>All jobs of a vnode share the same floors. If a database has another retention, its jobs count as
+    /// finished that much later or earlier.</remarks>
+    public JobCommand WithRetention(JobCommand command)
+    {
+        var databases = context.Routes.Databases;
+        var mayEnd = command.Kind is not (JobCommandKind.Create or JobCommandKind.Upsert or JobCommandKind.Refile);
+        if (!mayEnd || !databases.HasRetention || command.Key.IsEmpty)
+        {
+            return command;
+        }
+
+        var (finishedMs, deadMs) = databases.RetentionOf(command.Key.Database);
+        var terms = new DatabaseTerms(
+            finishedMs is { } finished ? finished - Options.FinishedRetentionMs : 0,
+            deadMs is { } dead ? dead - Options.DeadRetentionMs : 0);
+        return terms == default ? command : command with { Terms = terms };
+    }
+
+    /// <summary>Returns when the next jobs are claimed. Outcomes that wait until then share their messages and syncs.
+    /// </summary>
+    private MonoMs NextStep(LedGroup group)
+    {
+        var stepMs = Options.ClaimStepMs;
+        return context.Now + ((stepMs - (group.Clock.Now.Value % stepMs)) % stepMs);
+    }
+
+    private void Propose(LedGroup group, TriggerOutput output)
+    {
+        var id = context.NextId();
+        _batch.Clear();
+        foreach (var (incomplete, claim) in group.Outbox)
+        {
+            var command = WithRetention(incomplete);
+            if (!_batch.TryAdd(command))
+            {
+                output.Proposals.Add(new TriggerProposal(group.Id, id, _batch.Payload.ToArray()));
+                id = context.NextId();
+                _batch.Clear();
+                _batch.TryAdd(command);
+            }
+
+            OnProposed(claim, id);
+        }
+
+        if (_batch.Count > 0)
+        {
+            output.Proposals.Add(new TriggerProposal(group.Id, id, _batch.Payload.ToArray()));
+        }
+
+        group.Outbox.Clear();
+    }
+
+    private static void OnProposed(ClaimRecord? claim, long proposalId)
+    {
+        if (claim is null)
+        {
+            return;
+        }
+
+        claim.ProposalId = proposalId;
+        claim.Stage = claim.Stage == ClaimStage.Ended ? ClaimStage.Resolving : claim.Stage;
+    }
+}

@@ -1,0 +1,135 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Triggering;
+
+/// <summary>The queue of due jobs of each route. An active queue waits for its turn in admission. A blocked one waits
+/// for a timer, or for a claim to end.</summary>
+internal sealed class RouteQueues(TriggerContext context)
+{
+    private const int QueuesToCheck = 4;
+    private readonly Dictionary<RouteKey, RouteQueue> _queues = [];
+    private readonly List<RouteQueue> _queueList = [];
+    private readonly Dictionary<string, DatabaseShare> _databases = [];
+    private readonly PriorityQueue<RouteQueue, (long At, long Order)> _blocked = new();
+    private int _nextToCheck;
+
+    public ClaimShares Shares { get; } = new(context.Options.ClaimsMax);
+
+    /// <summary>The databases with active routes, in the order of their turns.</summary>
+    public Queue<DatabaseShare> Turns { get; } = new();
+
+    public IReadOnlyList<RouteQueue> All => _queueList;
+
+    public MonoMs NextDeadline => _blocked.TryPeek(out _, out var due) ? new MonoMs(due.At) : MonoMs.Never;
+
+    private TriggerOptions Options => context.Options;
+
+    public RouteQueue? Find(RouteKey route) => _queues.GetValueOrDefault(route);
+
+    /// <summary>Returns a route's queue, and creates it if necessary.</summary>
+    public RouteQueue Of(RouteKey route)
+    {
+        if (_queues.TryGetValue(route, out var queue))
+        {
+            return queue;
+        }
+
+        var name = route.Database;
+        if (!_databases.TryGetValue(name, out var database))
+        {
+            database = new DatabaseShare(name);
+            _databases.Add(name, database);
+        }
+
+        queue = new RouteQueue(route, database, Options);
+        if (context.Routes.TryGet(route, out var settings))
+        {
+            queue.Adopt(settings);
+        }
+
+        _queues.Add(route, queue);
+        _queueList.Add(queue);
+        return queue;
+    }
+
+    public void Activate(RouteQueue queue)
+    {
+        queue.RetryAt = null;
+        if (queue.IsActive)
+        {
+            return;
+        }
+
+        queue.IsActive = true;
+        queue.Database.Add(queue);
+        if (!queue.Database.IsListed)
+        {
+            queue.Database.IsListed = true;
+            Turns.Enqueue(queue.Database);
+        }
+    }
+
+    public void Block(RouteQueue queue, long retryMs)
+    {
+        queue.IsActive = false;
+        queue.RetryAt = context.Now + retryMs;
+        _blocked.Enqueue(queue, (queue.RetryAt.Value.Value, context.NextId()));
+    }
+
+    public void Unblock(RouteQueue queue)
+    {
+        if (queue.RetryAt is not null)
+        {
+            Activate(queue);
+        }
+    }
+
+    public void UnblockDue()
+    {
+        while (_blocked.TryPeek(out var queue, out var due) && due.At <= context.Now.Value)
+        {
+            _blocked.Dequeue();
+            if (queue.RetryAt is { } retryAt && retryAt.Value == due.At)
+            {
+                Activate(queue);
+            }
+        }
+    }
+
+    public void OnRouteChanged(RouteKey route)
+    {
+        if (_queues.TryGetValue(route, out var queue))
+        {
+            Activate(queue);
+        }
+
+        ForgetSome();
+    }
+
+    /// <summary>Removes the queues of deleted routes. Each change checks only a few queues, so its cost is
+    /// constant.</summary>
+    private void ForgetSome()
+    {
+        for (var i = 0; i < QueuesToCheck && _queueList.Count > 0; i++)
+        {
+            _nextToCheck = (_nextToCheck + 1) % _queueList.Count;
+            if (TryForget(_queueList[_nextToCheck]))
+            {
+                _queueList[_nextToCheck] = _queueList[^1];
+                _queueList.RemoveAt(_queueList.Count - 1);
+            }
+        }
+    }
+
+    private bool TryForget(RouteQueue queue)
+    {
+        var isUsed = queue.Jobs.Count > 0 || queue.Backlogs.Count > 0 || queue.ClaimCount > 0 || queue.PendingCount > 0;
+        if (isUsed || queue.Overflows.Count > 0 || queue.IsActive || context.Routes.TryGet(queue.Key, out _))
+        {
+            return false;
+        }
+
+        queue.RetryAt = null;
+        return _queues.Remove(queue.Key);
+    }
+}

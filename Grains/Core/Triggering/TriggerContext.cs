@@ -1,0 +1,32 @@
+using TimeMachine.Core.Routes;
+
+namespace TimeMachine.Core.Triggering;
+
+/// <summary>The settings, the time and the other inputs that all parts of a <see cref="TriggerEngine"/> read.</summary>
+internal sealed class TriggerContext(
+    TriggerOptions options, ulong seed, RouteTable routes, RouteGate gate, DueClock clock)
+{
+    private SplitMix64 _draws = new(seed);
+    private long _lastId;
+
+    public TriggerOptions Options => options;
+
+    public RouteTable Routes => routes;
+
+    public RouteGate Gate => gate;
+
+    public DueClock Clock => clock;
+
+    public TriggerCounters Counters { get; } = new();
+
+    public ref SplitMix64 Draws => ref _draws;
+
+    public MonoMs Now { get; set; }
+
+    /// <summary>Whether another turn must follow at once.</summary>
+    public bool HasNews { get; set; }
+
+    /// <summary>Returns a new number above 0. It identifies a scan or a proposal, or orders timers of equal
+    /// time.</summary>
+    public long NextId() => ++_lastId;
+}
