@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Hosting;
 using CoreView = TimeMachine.Core.Cluster.ClusterView;
 
 namespace TimeMachine.Grains.Cluster;
@@ -21,8 +22,8 @@ internal sealed class ClusterKeeper(ReconcilerOptions options)
     /// <summary>Returns the reports of admitted disks. When a node has a new disk, its report does not count until the
     /// system group has admitted that disk.</summary>
     public static Dictionary<NodeId, NodeReport> AdmittedOf(
-        IReadOnlyDictionary<NodeId, NodeReport> reports, NodeRegistry nodes) =>
-        reports.Where(pair => nodes.IsAdmitted(pair.Key, pair.Value.Tag))
+        IReadOnlyDictionary<NodeId, NodeReport> reports, AdmittedNodes admitted) =>
+        reports.Where(pair => admitted.Contains(pair.Key, pair.Value.Tag))
             .ToDictionary(static pair => pair.Key, static pair => pair.Value);
 
     /// <summary>Returns steps towards the plan, each with the node that leads the group.</summary>
@@ -75,10 +76,10 @@ internal sealed class ClusterKeeper(ReconcilerOptions options)
 
     /// <summary>Returns commands for the system group that admit or retire nodes.</summary>
     public static List<SystemCommand> AdmissionsOf(
-        ClusterPlan plan, IReadOnlyDictionary<NodeId, NodeReport> reports, NodeCore core, MonoMs now)
+        ClusterPlan plan, IReadOnlyDictionary<NodeId, NodeReport> reports, AdmittedNodes? admitted)
     {
         var commands = new List<SystemCommand>();
-        if (core.SystemMachine is not { } machine)
+        if (admitted is null)
         {
             return commands;
         }
@@ -86,10 +87,10 @@ internal sealed class ClusterKeeper(ReconcilerOptions options)
         foreach (var planned in plan.Nodes)
         {
             var node = new NodeId(planned.Id);
-            var isKnown = machine.Nodes.TryGet(node, out var record) && !record.IsRetired;
+            var isKnown = admitted.Nodes.TryGetValue(node, out var known);
             var report = reports.GetValueOrDefault(node);
-            var isTooOld = report?.LevelMax < machine.Level.Value;
-            if (planned.IsIn && !isTooOld && report is not null && !machine.Nodes.IsAdmitted(node, report.Tag))
+            var isTooOld = report?.LevelMax < admitted.Level.Value;
+            if (planned.IsIn && !isTooOld && report is not null && !admitted.Contains(node, report.Tag))
             {
                 commands.Add(new SystemCommand
                 {
@@ -97,7 +98,7 @@ internal sealed class ClusterKeeper(ReconcilerOptions options)
                     Name = planned.Name,
                     Node = node,
                     Incarnation = report.Tag,
-                    SilentMs = core.SilentMs(node, now),
+                    SilentMs = known.SilentMs,
                     Level = new FeatureLevel((ushort)report.LevelMax),
                 });
             }

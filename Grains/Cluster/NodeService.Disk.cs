@@ -25,7 +25,7 @@ internal sealed partial class NodeService
     /// still valid.</summary>
     private async Task NoteDiskAsync(NodeHost host, CancellationToken token)
     {
-        var mark = await host.AskAsync(static machine => machine.Mark);
+        var mark = (await host.ReadStateAsync()).Mark;
         if (mark.Tag == 0)
         {
             return;

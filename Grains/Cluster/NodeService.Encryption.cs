@@ -1,4 +1,3 @@
-using TimeMachine.Core.Routes;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Sealing;
 
@@ -29,7 +28,7 @@ internal sealed partial class NodeService
 
     private async Task EncryptNextAsync(NodeHost host, StaleRoutes stale)
     {
-        if (await host.AskAsync(CopyRoutesIfLeading) is not { } routes)
+        if (await host.CopyRoutesIfLeadingAsync() is not { } routes)
         {
             return;
         }
@@ -45,17 +44,5 @@ internal sealed partial class NodeService
         {
             LogEncrypted(count);
         }
-    }
-
-    private static RouteTable? CopyRoutesIfLeading(NodeMachine machine)
-    {
-        if (!LeadsSystem(machine))
-        {
-            return null;
-        }
-
-        var routes = new RouteTable();
-        routes.Follow(machine.Core.SystemMachine!.Routes);
-        return routes;
     }
 }

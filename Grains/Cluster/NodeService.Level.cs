@@ -6,10 +6,8 @@ namespace TimeMachine.Grains.Cluster;
 /// before it opens its disk.</content>
 internal sealed partial class NodeService
 {
-    private static readonly TimeSpan LevelRetry = TimeSpan.FromSeconds(10);
     private volatile ushort _level;
     private bool _isTooOld;
-    private long _levelToldAt;
 
     /// <summary>The cluster's level, as last sampled.</summary>
     public FeatureLevel Level => new(_level);
@@ -28,27 +26,5 @@ internal sealed partial class NodeService
 
         _isTooOld = true;
         Refuse(new VersionTooOldException(new FeatureLevel((ushort)level), LevelMax));
-    }
-
-    /// <summary>Stores the level in the plan. The database may be down, so a failed attempt is repeated later.
-    /// </summary>
-    private async Task TellLevelAsync()
-    {
-        var isTold = _level <= _plan!.Level
-            || (_levelToldAt != 0 && _time.GetElapsedTime(_levelToldAt) < LevelRetry);
-        if (isTold)
-        {
-            return;
-        }
-
-        _levelToldAt = _time.GetTimestamp();
-        try
-        {
-            await PlanGrain().RaiseLevelAsync(_level).WaitAsync(ReportWait, _time);
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            LogLevelNotTold(_level, error.Message);
-        }
     }
 }

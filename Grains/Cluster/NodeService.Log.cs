@@ -31,23 +31,11 @@ internal sealed partial class NodeService
     [LoggerMessage(LogLevel.Warning, "Node {Node} stops with {GroupCount} groups that it could not hand over.")]
     private partial void LogLeftLeading(string node, int groupCount);
 
-    [LoggerMessage(LogLevel.Warning, "A round of the cluster's keeper failed; the next comes soon.")]
-    private partial void LogRoundFailed(Exception error);
-
     [LoggerMessage(LogLevel.Warning, "Credentials were not encrypted with the new key. The node tries again.")]
     private partial void LogNotEncrypted(Exception error);
 
-    [LoggerMessage(LogLevel.Debug, "{Kind} of replica {Replica:x} of group {Group} on node {NodeId}.")]
-    private partial void LogStep(Core.Cluster.ReconcileKind kind, ulong replica, int group, int nodeId);
-
     [LoggerMessage(LogLevel.Debug, "Removing replica {Replica:x}: it is no longer a member of group {Group}.")]
     private partial void LogDropped(ulong replica, int group);
-
-    [LoggerMessage(LogLevel.Debug, "Node {Node} could not be asked just now: {Reason}")]
-    private partial void LogNotAsked(string node, string reason);
-
-    [LoggerMessage(LogLevel.Information, "The plan does not have feature level {Level} yet: {Reason}")]
-    private partial void LogLevelNotTold(int level, string reason);
 
     [LoggerMessage(LogLevel.Information, "The credentials of {Count} routes are now encrypted with the first key")]
     private partial void LogEncrypted(int count);

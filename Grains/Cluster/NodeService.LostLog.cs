@@ -12,7 +12,7 @@ internal sealed partial class NodeService
     private async Task WatchLostLogAsync()
     {
         var host = _host!;
-        if (!await host.AskAsync(static machine => machine.IsLogLost))
+        if (!(await host.ReadStateAsync()).IsLogLost)
         {
             return;
         }
@@ -21,8 +21,7 @@ internal sealed partial class NodeService
         var lost = new HashSet<NodeId>();
         var ledAt = _time.GetTimestamp();
         using var timer = new PeriodicTimer(PlanRefresh, _time);
-        while (await timer.WaitForNextTickAsync(_stopping.Token)
-            && await host.AskAsync(static machine => machine.IsLogLost))
+        while (await timer.WaitForNextTickAsync(_stopping.Token) && (await host.ReadStateAsync()).IsLogLost)
         {
             var reports = await ReportsAsync();
             foreach (var (node, report) in reports)

@@ -11,10 +11,10 @@ internal sealed partial class NodeService
     private bool IsStarting => _time.GetElapsedTime(_startingSince) < StartingMax;
 
     /// <summary>Returns the pause of a background loop, which is shorter while the node is starting.</summary>
-    private TimeSpan PauseOf(TimeSpan usual) => IsStarting ? StartingPause : usual;
+    public TimeSpan PauseOf(TimeSpan usual) => IsStarting ? StartingPause : usual;
 
     /// <summary>Returns whether a silo is about to enter the plan. If replicas moved now, they would soon have to
     /// move again.</summary>
-    private bool ExpectsNode(ClusterPlan plan) => IsStarting && Membership.CurrentSnapshot.Members.Values.Any(
+    public bool ExpectsNode(ClusterPlan plan) => IsStarting && Membership.CurrentSnapshot.Members.Values.Any(
         member => member.Status is SiloStatus.Joining or SiloStatus.Active && plan.Find(member.Name) is null);
 }

@@ -23,7 +23,6 @@ internal sealed partial class NodeService
 {
     private static readonly TimeSpan PlanRetry = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PlanRefresh = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan FormedPoll = TimeSpan.FromMilliseconds(10);
     private readonly NodeServiceOptions _options;
     private readonly IGrainFactory _grains;
     private readonly ILocalSiloDetails _silo;
@@ -142,10 +141,11 @@ internal sealed partial class NodeService
     /// <summary>Runs the background loops until all have ended or one fails.</summary>
     private async Task RunLoopsAsync()
     {
+        var keeper = new KeeperLoop(this, _host!, _grains, _time, _log);
         Task[] loops =
         [
-            Task.Run(WatchAsync), Task.Run(RefreshAllAsync), Task.Run(KeepAsync), Task.Run(WatchLostLogAsync),
-            Task.Run(NoteDiskAlwaysAsync), Task.Run(EncryptAgainAsync),
+            Task.Run(WatchAsync), Task.Run(RefreshAllAsync), Task.Run(() => keeper.RunAsync(_stopping.Token)),
+            Task.Run(WatchLostLogAsync), Task.Run(NoteDiskAlwaysAsync), Task.Run(EncryptAgainAsync),
         ];
         await foreach (var ended in Task.WhenEach(loops))
         {
@@ -226,7 +226,7 @@ internal sealed partial class NodeService
         {
             plan = forms ? await ConfirmFormedAsync(host, token) : plan;
             await CheckKnownAsync(host, plan);
-            _targets.Databases = await host.AskAsync(static machine => machine.Core.Routes.Databases);
+            _targets.Databases = host.Routes.Databases;
             _router = new JobRouter(this, new NodeId(self.Id), _grains, PlanChange.MapOf(plan), _time);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
@@ -248,10 +248,9 @@ internal sealed partial class NodeService
     /// node numbers that it gives out may already be in use.</summary>
     private static async Task CheckKnownAsync(NodeHost host, ClusterPlan plan)
     {
-        var unknown = await host.AskAsync(machine => machine.Core.Engine.Groups
-            .SelectMany(static raft => raft.Configuration.Members.ToArray())
+        var unknown = (await host.ListMembersAsync())
             .Select(static member => member.Node.Value)
-            .FirstOrDefault(node => !plan.Nodes.Exists(known => known.Id == node)));
+            .FirstOrDefault(node => !plan.Nodes.Exists(known => known.Id == node));
         if (unknown != 0)
         {
             throw new InvalidDataException(
@@ -264,11 +263,7 @@ internal sealed partial class NodeService
     /// disk is lost earlier, no data is lost.</summary>
     private async Task<ClusterPlan> ConfirmFormedAsync(NodeHost host, CancellationToken token)
     {
-        while (!host.Identity.IsFormed)
-        {
-            await Task.Delay(FormedPoll, _time, token);
-        }
-
+        await host.WaitUntilFormedAsync().WaitAsync(token);
         return await UntilAnsweredAsync(() => PlanGrain().ConfirmFormedAsync(Name), token);
     }
 

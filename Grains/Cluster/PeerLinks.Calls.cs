@@ -2,9 +2,7 @@ using System.Security.Cryptography;
 using Orleans.Concurrency;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Loop;
 using TimeMachine.Core.Routing;
-using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Links;
 
 namespace TimeMachine.Grains.Cluster;
@@ -28,9 +26,7 @@ internal sealed partial class PeerLinks
         && time.GetElapsedTime(Volatile.Read(ref _flushedAt)) <= StallMin
         && _peers.TryGetValue(send.Node, out var peer) && peer.Link is { HasRoom: true };
 
-    /// <summary>Sends a try by the link, with the other messages of this turn. The router gets the answer, if any
-    /// arrives. Only the node's thread may call it.</summary>
-    /// <returns>False if the link is closed; then nothing was sent.</returns>
+    /// <inheritdoc/>
     public bool TryForward(in RouterSend send)
     {
         if (_peers[send.Node].Link is not { WhyClosed: null } link)
@@ -56,7 +52,7 @@ internal sealed partial class PeerLinks
 
     /// <summary>Handles frames on their link's thread. The node's thread is woken once for all of them.</summary>
     /// <returns>False if the sending process is no longer a member.</returns>
-    private bool TryTake(Peer peer, SiloAddress silo, List<Frame> frames)
+    private bool TryTake(NodeId node, Peer peer, SiloAddress silo, List<Frame> frames)
     {
         if (!silo.Equals(peer.Silo))
         {
@@ -66,7 +62,7 @@ internal sealed partial class PeerLinks
         var host = service.Host;
         if (frames.Exists(static frame => frame.Kind != FrameKind.Reply))
         {
-            host?.Post(loop => frames.ForEach(frame => Take(host, loop, peer, frame)));
+            host?.TakeFrames(node, frames);
         }
 
         foreach (var frame in frames)
@@ -84,47 +80,17 @@ internal sealed partial class PeerLinks
         return true;
     }
 
-    private void Take(NodeHost host, NodeLoop loop, Peer peer, Frame frame)
+    /// <inheritdoc/>
+    public void SendReply(NodeId node, ReadOnlySpan<byte> reply)
     {
-        if (frame.Kind == FrameKind.Batch)
+        var peer = _peers[node];
+        if (peer.LinkFor(reply.Length) is { } link)
         {
-            loop.TakeBatch(frame.Body);
-        }
-        else if (frame.Kind == FrameKind.Message)
-        {
-            loop.TakeMessage(frame.Body);
-        }
-        else if (frame.Kind == FrameKind.Call)
-        {
-            TakeCall(host, loop, peer, frame);
-        }
-    }
-
-    private void TakeCall(NodeHost host, NodeLoop loop, Peer peer, Frame frame)
-    {
-        var error = CallFrames.TryReadCall(frame.Body, out var id, out var group, out var request);
-        error = group.IsSystem || request?.LevelNeeded > service.LevelMax ? ErrorCode.MalformedFormat : error;
-        if (error == ErrorCode.None)
-        {
-            loop.Call(host.Expect(call => Reply(peer, id, call.Leader, call.Answer)), group, request!);
-        }
-        else
-        {
-            Reply(peer, id, NodeId.None, new JobAnswer(error));
-        }
-    }
-
-    private void Reply(Peer peer, CallId id, NodeId leader, in JobAnswer answer)
-    {
-        _body.Clear();
-        CallFrames.WriteReply(_body, id, leader, answer);
-        if (peer.LinkFor(_body.Length) is { } link)
-        {
-            link.Add(FrameKind.Reply, _body.Written);
+            link.Add(FrameKind.Reply, reply);
         }
         else if (peer.Silo is not null)
         {
-            peer.Log.TakeReplyAsync(new Immutable<byte[]>(_body.Written.ToArray())).Ignore();
+            peer.Log.TakeReplyAsync(new Immutable<byte[]>(reply.ToArray())).Ignore();
         }
     }
 

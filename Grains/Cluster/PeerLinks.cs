@@ -69,7 +69,7 @@ internal sealed partial class PeerLinks(
     /// <inheritdoc cref="IRaftLogGrain.OfferLinkAsync"/>
     public LinkOffer? Offer(NodeId node, SiloAddress silo, int version) =>
         version == LinkOffer.Version && _peers.TryGetValue(node, out var peer) && silo.Equals(peer.Silo)
-            ? _listener?.Offer(node, frames => TryTake(peer, silo, frames))
+            ? _listener?.Offer(node, frames => TryTake(node, peer, silo, frames))
             : null;
 
     /// <inheritdoc/>

@@ -62,15 +62,13 @@ internal sealed class RaftLogGrain(NodeService service) : Grain, IRaftLogGrain
     /// <inheritdoc/>
     public async Task<long> CountUnfinishedAsync(Immutable<byte[]> route) =>
         RouteKey.TryDecode(route.Value, out var key) && service.Host is { } host
-            ? await host.AskAsync(machine => machine.Core.UnfinishedLed(key))
+            ? await host.CountUnfinishedAsync(key)
             : 0;
 
     /// <inheritdoc/>
     public async Task<long[]> CountDatabaseAsync(Immutable<byte[]> database)
     {
-        var use = service.Host is { } host
-            ? await host.AskAsync(machine => machine.Core.UseOf(database.Value))
-            : default;
+        var use = service.Host is { } host ? await host.CountDatabaseAsync(database.Value) : default;
         return [use.Jobs, use.Bytes];
     }
 
@@ -78,7 +76,7 @@ internal sealed class RaftLogGrain(NodeService service) : Grain, IRaftLogGrain
     public Task<NodeReport?> ReportAsync() => service.ReportAsync();
 
     /// <inheritdoc/>
-    public Task<bool> StepAsync(GroupStep step) => service.StepAsync(step);
+    public async Task<bool> StepAsync(GroupStep step) => service.Host is { } host && await host.StepAsync(step);
 
     /// <inheritdoc/>
     public Task DropLeftoversAsync() => service.DropLeftoversAsync();

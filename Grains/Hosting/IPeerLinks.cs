@@ -1,4 +1,5 @@
 using TimeMachine.Core.Engine;
+using TimeMachine.Core.Routing;
 
 namespace TimeMachine.Grains.Hosting;
 
@@ -10,6 +11,14 @@ public interface IPeerLinks
 
     /// <summary>Sends a message to a node.</summary>
     public void SendMessage(NodeId node, byte[] bytes);
+
+    /// <summary>Sends a try by the link, with the other messages of this turn. The router gets the answer, if any
+    /// arrives.</summary>
+    /// <returns>False if the link is closed; then nothing was sent.</returns>
+    public bool TryForward(in RouterSend send);
+
+    /// <summary>Sends the reply to a try that a node has forwarded. The caller may reuse the bytes.</summary>
+    public void SendReply(NodeId node, ReadOnlySpan<byte> reply);
 
     /// <summary>Called at the end of each turn. Messages may be collected until then.</summary>
     public void Flush();

@@ -3,23 +3,27 @@ using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
+using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Hosting;
 
-/// <summary>Runs a node on its own thread. Other threads may call all public members.</summary>
-public sealed class NodeHost : INodeOutlets, IDisposable
+/// <summary>The only interface of a node. Owns the node's thread, and turns the calls of other threads into inputs
+/// for it. Tasks are canceled if the node closes before it answers.</summary>
+public sealed partial class NodeHost : INodeOutlets, IDisposable
 {
     private const int WaitMsMax = 50;
     private readonly IPeerLinks _peers;
     private readonly IAttemptSender _sender;
+    private readonly TimeProvider _time;
     private readonly Action<Exception> _fail;
     private readonly NodeMachine _machine;
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<CallAnswer>> _calls = new();
     private readonly ConcurrentDictionary<ulong, Action> _questions = new();
     private readonly Dictionary<ulong, Action<CallAnswer>> _callbacks = [];
+    private readonly List<Func<bool>> _waits = [];
     private readonly Thread _thread;
     private ulong _nextToken;
     private volatile bool _isEnding;
@@ -40,14 +44,18 @@ public sealed class NodeHost : INodeOutlets, IDisposable
         TimeProvider time,
         Action<Exception> fail)
     {
-        (_peers, _sender, _fail) = (peers, sender, fail);
+        (_peers, _sender, _time, _fail) = (peers, sender, time, fail);
         _machine = new NodeMachine(options, files, this, time);
         _thread = new Thread(Run) { Name = $"node {options.Self}" };
         _thread.Start();
     }
 
     /// <summary>The identity of the node's disk.</summary>
-    public NodeIdentity Identity => _machine.Identity;
+    public NodeIdentity Identity => _machine.Loop.Identity;
+
+    /// <summary>The node's copy of the routes, databases and keys. Any thread may read it. It may be out of date: see
+    /// <see cref="ConfirmRoutesAsync"/>.</summary>
+    internal RouteTable Routes => _machine.Loop.Core.Routes;
 
     /// <inheritdoc cref="NodeMachine.SyncCount"/>
     public long SyncCount => _machine.SyncCount;
@@ -57,30 +65,16 @@ public sealed class NodeHost : INodeOutlets, IDisposable
     public Task<CallAnswer> CallAsync(GroupId group, JobRequest request)
     {
         var (token, call) = Begin();
-        _machine.Call(token, group, request);
+        _machine.Post(loop => loop.Call(token, group, request));
         return call;
     }
-
-    /// <summary>Returns the token for a call of the loop that needs no task. Only the node's thread may call it.
-    /// </summary>
-    /// <param name="onAnswer">Runs on the node's thread and must not block. It gets OutcomeUnknown if the node closes
-    /// first.</param>
-    internal ulong Expect(Action<CallAnswer> onAnswer)
-    {
-        var token = Interlocked.Increment(ref _nextToken);
-        _callbacks.Add(token, onAnswer);
-        return token;
-    }
-
-    /// <inheritdoc cref="NodeMachine.Post(Action{NodeLoop})"/>
-    internal void Post(Action<NodeLoop> input) => _machine.Post(input);
 
     /// <summary>Lists jobs of a vnode.</summary>
     /// <returns>The answer with one page of jobs.</returns>
     public Task<CallAnswer> ListAsync(GroupId group, JobListRequest request)
     {
         var (token, call) = Begin();
-        _machine.CallList(token, group, request);
+        _machine.Post(loop => loop.CallList(token, group, request));
         return call;
     }
 
@@ -89,38 +83,56 @@ public sealed class NodeHost : INodeOutlets, IDisposable
     public Task<CallAnswer> CallSystemAsync(SystemCommand command)
     {
         var (token, call) = Begin();
-        _machine.CallSystem(token, command);
+        _machine.Post(loop => loop.CallSystem(token, command));
         return call;
     }
 
-    /// <summary>Runs a function on the node's thread. The task is canceled if the node closes first.</summary>
-    public Task<T> AskAsync<T>(Func<NodeMachine, T> question)
+    /// <summary>Runs a function on the node's thread. Only this class, tests and benchmarks may call it.</summary>
+    /// <param name="question">The function. If it throws, the task fails and the node continues.</param>
+    /// <param name="until">If given, the function runs again after each turn until this accepts its result. An idle
+    /// node makes a turn at least every <see cref="WaitMsMax"/> ms.</param>
+    internal Task<T> AskLoopAsync<T>(Func<NodeLoop, T> question, Func<T, bool>? until = null)
     {
-        ArgumentNullException.ThrowIfNull(question);
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         var number = Interlocked.Increment(ref _nextToken);
         _questions[number] = () => answer.TrySetCanceled();
         _machine.Post(() =>
         {
-            _questions.TryRemove(number, out _);
+            if (!TryAnswer())
+            {
+                _waits.Add(TryAnswer);
+            }
+        });
+        CancelIfClosed();
+        return answer.Task;
+
+        bool TryAnswer()
+        {
             try
             {
-                answer.TrySetResult(question(_machine));
+                var result = question(_machine.Loop);
+                if (until is not null && !until(result))
+                {
+                    return false;
+                }
+
+                answer.TrySetResult(result);
             }
             catch (Exception error) when (error is not OutOfMemoryException)
             {
                 answer.TrySetException(error);
             }
-        });
-        CancelIfClosed();
-        return answer.Task;
+
+            _questions.TryRemove(number, out _);
+            return true;
+        }
     }
 
-    /// <inheritdoc cref="NodeMachine.TakeBatch"/>
-    public void TakeBatch(ReadOnlyMemory<byte> bytes) => _machine.TakeBatch(bytes);
+    /// <summary>Queues a peer's batch. The caller must not use the bytes again.</summary>
+    public void TakeBatch(ReadOnlyMemory<byte> bytes) => _machine.Post(loop => loop.TakeBatch(bytes));
 
-    /// <inheritdoc cref="NodeMachine.TakeMessage"/>
-    public void TakeMessage(ReadOnlyMemory<byte> bytes) => _machine.TakeMessage(bytes);
+    /// <summary>Queues another node's message. The caller must not use the bytes again.</summary>
+    public void TakeMessage(ReadOnlyMemory<byte> bytes) => _machine.Post(loop => loop.TakeMessage(bytes));
 
     /// <inheritdoc/>
     void INodeOutlets.SendBatch(in PeerBatch batch) => _peers.SendBatch(batch.Peer, batch.Lane, batch.Bytes.Span);
@@ -200,6 +212,7 @@ public sealed class NodeHost : INodeOutlets, IDisposable
             {
                 _machine.Turn();
                 _peers.Flush();
+                _waits.RemoveAll(static tryAnswer => tryAnswer());
                 _machine.Wait(WaitMsMax);
             }
 

@@ -1,12 +1,10 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using TimeMachine.Core.Engine;
-using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
-using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Storage;
 using TimeMachine.Storage.Files;
@@ -38,7 +36,6 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private readonly BackgroundThreads _checkpoints;
     private readonly BackgroundThreads _images;
     private readonly BackgroundThreads _notes;
-    private readonly NodeLoop _loop;
     private readonly int _claimStepMs;
     private long _syncCount;
     private int _inlineWriteCount;
@@ -73,7 +70,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         };
         try
         {
-            _loop = new NodeLoop(OptionsOf(options), ports);
+            Loop = new NodeLoop(OptionsOf(options), ports);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -84,53 +81,11 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         }
     }
 
-    /// <summary>The core. Only the node's thread may use it.</summary>
-    public NodeCore Core => _loop.Core;
-
-    /// <summary>The identity of the disk.</summary>
-    public NodeIdentity Identity => _loop.Identity;
-
-    /// <summary>Monotonic time since the start.</summary>
-    public MonoMs Now => _loop.Now;
-
-    /// <inheritdoc cref="NodeLoop.Refused"/>
-    public long Refused => _loop.Refused;
+    /// <summary>The loop. Only the node's thread may use it.</summary>
+    public NodeLoop Loop { get; }
 
     /// <summary>How often the log was synced. Thread-safe.</summary>
     public long SyncCount => Interlocked.Read(ref _syncCount);
-
-    /// <summary>Collects answers that need no log entry. Only the node's thread may use it.</summary>
-    public NodeOutput Output => _loop.Output;
-
-    /// <summary>The groups of <see cref="NodeLoop.Stopped"/>.</summary>
-    public IReadOnlyCollection<GroupId> Stopped => [.. _loop.Stopped.Keys];
-
-    /// <summary>Replica ids of this disk that will never vote or acknowledge again. Their peers replace them.</summary>
-    public IEnumerable<ReplicaId> DeadReplicas => Core.Engine.DeadReplicas.Concat(_loop.Stopped.Values);
-
-    /// <inheritdoc cref="NodeLoop.IsLogLost"/>
-    public bool IsLogLost => _loop.IsLogLost;
-
-    /// <inheritdoc cref="NodeLoop.Mark"/>
-    public DiskMark Mark => _loop.Mark;
-
-    /// <inheritdoc cref="NodeLoop.LostAtStart"/>
-    public IReadOnlyList<(GroupId Group, ReplicaId Replica)> LostAtStart => _loop.LostAtStart;
-
-    /// <inheritdoc cref="NodeLoop.ImagesInstalled"/>
-    public int ImagesInstalled => _loop.ImagesInstalled;
-
-    /// <inheritdoc cref="NodeLoop.CheckpointsWithoutRoom"/>
-    public int CheckpointsWithoutRoom => _loop.CheckpointsWithoutRoom;
-
-    /// <inheritdoc cref="NodeLoop.BlocksReleased"/>
-    public long BlocksReleased => _loop.BlocksReleased;
-
-    /// <inheritdoc cref="NodeLoop.CheckpointOf"/>
-    public LogIndex CheckpointOf(GroupId group) => _loop.CheckpointOf(group);
-
-    /// <inheritdoc cref="NodeLoop.Drop"/>
-    public void Drop(GroupId group) => _loop.Drop(group);
 
     /// <summary>Queues an action for the node's thread. Thread-safe.</summary>
     public void Post(Action input) => Post(_inputs, _ => input());
@@ -143,30 +98,6 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         inputs.Enqueue(input);
         _news.Set();
     }
-
-    /// <summary>Queues a client's request. Thread-safe. The answer goes to <see cref="INodeOutlets.Answer"/>.</summary>
-    /// <param name="token">Identifies the call in its answer. Unique, below 2^61.</param>
-    /// <param name="group">The vnode's group.</param>
-    /// <param name="request">The validated request.</param>
-    public void Call(ulong token, GroupId group, JobRequest request) => Post(loop => loop.Call(token, group, request));
-
-    /// <summary>Queues a request that lists jobs of a vnode. Thread-safe.</summary>
-    /// <param name="token">Identifies the call in its answer. Unique, below 2^61.</param>
-    /// <param name="group">The vnode's group.</param>
-    /// <param name="request">The range and filter.</param>
-    public void CallList(ulong token, GroupId group, JobListRequest request) =>
-        Post(loop => loop.CallList(token, group, request));
-
-    /// <summary>Queues a command for the system group. Thread-safe.</summary>
-    /// <param name="token">Identifies the call in its answer. Unique, below 2^61.</param>
-    /// <param name="command">The validated command.</param>
-    public void CallSystem(ulong token, SystemCommand command) => Post(loop => loop.CallSystem(token, command));
-
-    /// <summary>Queues a peer's batch. Thread-safe. The caller must not use the bytes again.</summary>
-    public void TakeBatch(ReadOnlyMemory<byte> bytes) => Post(loop => loop.TakeBatch(bytes));
-
-    /// <summary>Queues another node's message. Thread-safe. The caller must not use the bytes again.</summary>
-    public void TakeMessage(ReadOnlyMemory<byte> bytes) => Post(loop => loop.TakeMessage(bytes));
 
     /// <summary>Runs one iteration of the event loop, and waits if there was no work.</summary>
     /// <param name="waitMsMax">The maximum wait for new inputs, in ms.</param>
@@ -184,15 +115,15 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         // Sync reports go first: replicas on other nodes wait for them.
         while (_logInputs.TryDequeue(out var synced))
         {
-            synced(_loop);
+            synced(Loop);
         }
 
         for (var left = InputsMax; left > 0 && _inputs.TryDequeue(out var input); left--)
         {
-            input(_loop);
+            input(Loop);
         }
 
-        _loop.Turn();
+        Loop.Turn();
     }
 
     /// <inheritdoc/>
@@ -252,7 +183,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     public void Dispose()
     {
         EndThreads();
-        _loop.Dispose();
+        Loop.Dispose();
         _disk.Dispose();
     }
 
@@ -294,13 +225,13 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     /// <param name="waitMsMax">The maximum wait, in ms.</param>
     public void Wait(int waitMsMax)
     {
-        var now = Now;
-        var waitMs = Math.Clamp(_loop.NextDeadline - now, 0, waitMsMax);
+        var now = Loop.Now;
+        var waitMs = Math.Clamp(Loop.NextDeadline - now, 0, waitMsMax);
 
         // The flag is set before the inputs are checked. An outcome that saw its old value is then already queued.
-        _mayOutcomesWait = waitMs <= _claimStepMs && Core.Trigger.QueuedCount == 0;
+        _mayOutcomesWait = waitMs <= _claimStepMs && Loop.Core.Trigger.QueuedCount == 0;
         _news.Reset();
-        if (!HasInputs && !_loop.HasWork)
+        if (!HasInputs && !Loop.HasWork)
         {
             _news.Wait(_clock.Until(now + waitMs));
         }

@@ -2,11 +2,8 @@ using System.Collections.Concurrent;
 using Orleans.Concurrency;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Loop;
-using TimeMachine.Core.Node;
 using TimeMachine.Core.Routing;
 using TimeMachine.Grains.Cluster;
-using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Routing;
@@ -15,6 +12,7 @@ namespace TimeMachine.Grains.Routing;
 internal sealed partial class JobRouter : IThreadPoolWorkItem
 {
     private readonly ConcurrentQueue<(ulong TryId, RouterAnswer Answer)> _answers = new();
+    private readonly Action<ulong, RouterAnswer> _onAnswer;
     private int _isScheduled;
 
     /// <summary>Takes the answer to a try. Never blocks: a thread of the pool handles all waiting answers together.
@@ -72,24 +70,7 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
 
         if (direct.Count > 0)
         {
-            host!.Post(loop => SendDirectly(host, loop, direct));
-        }
-    }
-
-    /// <summary>Runs on the node's thread.</summary>
-    private void SendDirectly(NodeHost host, NodeLoop loop, List<RouterSend> sends)
-    {
-        foreach (var send in sends)
-        {
-            if (send.Node == _self)
-            {
-                var tryId = send.TryId;
-                loop.Call(host.Expect(call => OnAnswer(tryId, AnswerOf(call))), send.Group, send.Request);
-            }
-            else if (!_service.Peers.TryForward(send))
-            {
-                OnAnswer(send.TryId, new RouterAnswer(new JobAnswer(ErrorCode.Unavailable)));
-            }
+            host!.TakeTries(direct, _onAnswer);
         }
     }
 
@@ -121,8 +102,7 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
         send.Request.Write(writer);
         var bytes = new Immutable<byte[]>(writer.Written.ToArray());
         var reply = await _grains.Vnode(send.Group.VNode, node).CallAsync(bytes).ConfigureAwait(false);
-        return AnswerOf(CallReply.Decode(reply.Value));
+        var call = CallReply.Decode(reply.Value);
+        return new RouterAnswer(call.Answer, call.Leader);
     }
-
-    private static RouterAnswer AnswerOf(in CallAnswer call) => new(call.Answer, call.Leader);
 }

@@ -39,6 +39,7 @@ internal sealed partial class JobRouter : IDisposable
         _leaders = new LeaderCache(map);
         _router = new Router(new RouterOptions(), _leaders, (ulong)_begun);
         _intake = new Intake(new IntakeOptions(), _leaders);
+        _onAnswer = (tryId, answer) => OnAnswer(tryId, answer);
         _refusals = new DelayedRefusals(time);
         _timer = time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }

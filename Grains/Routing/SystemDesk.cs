@@ -5,7 +5,6 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
-using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Routing;
@@ -16,7 +15,7 @@ internal sealed partial class SystemDesk(
     NodeService service, IGrainFactory grains, TimeProvider time, ILogger<SystemDesk> log)
 {
     private const int RetryMs = 50;
-    private const int TableWaitMs = 3_000;
+    private static readonly TimeSpan TableWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
 
     /// <summary>The time limit for deleting a route, which waits until all vnodes have agreed and no node can send to
@@ -83,7 +82,10 @@ internal sealed partial class SystemDesk(
             RouteTable? routes = null;
             try
             {
-                routes = await ProveAsync().ConfigureAwait(false);
+                if (service.Host is { } host && await host.ConfirmRoutesAsync(TableWait).ConfigureAwait(false))
+                {
+                    routes = host.Routes;
+                }
             }
             catch (Exception error) when (error is not OutOfMemoryException)
             {
@@ -103,28 +105,6 @@ internal sealed partial class SystemDesk(
             _isProving = readers.Count > 0;
             return _isProving;
         }
-    }
-
-    private async Task<RouteTable?> ProveAsync()
-    {
-        if (service.Host is not { } host)
-        {
-            return null;
-        }
-
-        var begun = time.GetTimestamp();
-        var after = await host.AskAsync(static machine => AskSoon(machine)).ConfigureAwait(false);
-        while (time.GetElapsedTime(begun).TotalMilliseconds < TableWaitMs)
-        {
-            if (await host.AskAsync(machine => IsProven(machine, after)).ConfigureAwait(false))
-            {
-                return await host.AskAsync(static machine => machine.Core.Routes).ConfigureAwait(false);
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(1), time).ConfigureAwait(false);
-        }
-
-        return null;
     }
 
     /// <summary>Counts a route's unfinished jobs on the leaders of the vnodes. Nodes that do not respond are counted as
@@ -166,18 +146,6 @@ internal sealed partial class SystemDesk(
             LogNotCounted(log, node, error);
             return default;
         }
-    }
-
-    private static long AskSoon(NodeMachine machine)
-    {
-        machine.Core.Gate.AskSoon();
-        return machine.Core.Gate.LastRequest;
-    }
-
-    private static bool IsProven(NodeMachine machine, long after)
-    {
-        machine.Core.Gate.IsConfirmed(machine.Now);
-        return machine.Core.Gate.ConfirmedRequest > after;
     }
 
     private static bool IsFinal(ErrorCode code, SystemCommandKind kind) => code switch

@@ -32,6 +32,7 @@ internal static class SourceRules
             ["no regions"] = Regions,
             ["no sleep, wall clock or unseeded chance in tests"] = NondeterministicTests,
             ["no lock, task or shared state in Core"] = ImpureCore,
+            ["a node is used only through its host"] = NodeInternals,
         };
 
     private static IEnumerable<string> MethodLength(SourceFile file) =>
@@ -69,6 +70,12 @@ internal static class SourceRules
                where NameOf(type) != name && !IsTiny(type)
                select file.At(type, $"{NameOf(type)} has no file of its own");
     }
+
+    private static IEnumerable<string> NodeInternals(SourceFile file) =>
+        from name in file.Root.DescendantNodes().OfType<SimpleNameSyntax>()
+        where name.Identifier.Text is "NodeMachine" or "NodeLoop" or "NodeCore" or "NodeEngine" or "AskLoopAsync"
+        where !file.IsUnder("Grains/Core") && !file.IsUnder("Grains/Hosting") && !file.IsUnder("tests")
+        select file.At(name, $"{name} is used outside Grains/Hosting");
 
     // .NET gives no error when these fail to reach the disk.
     private static IEnumerable<string> UncheckedSync(SourceFile file) =>

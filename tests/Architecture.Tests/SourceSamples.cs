@@ -26,6 +26,8 @@ internal static class SourceSamples
         ("nothing unfinished", InCore, "// TO" + "DO: later\nclass Sample { }"),
         ("nothing unfinished", InCore, "/// <summary>FIX" + "ME</summary>\nclass Sample { }"),
         ("nothing unfinished", InCore, InMethod("throw new NotImplementedException();")),
+        ("a node is used only through its host", "Grains/Cluster/Sample.cs", InMethod("host.AskLoopAsync(Read);")),
+        ("a node is used only through its host", "Grains/Cluster/Sample.cs", "class Sample { NodeLoop _loop; }"),
         ("no regions", InCore, "#region Fields\n#endregion\nclass Sample { }"),
         ("no sleep, wall clock or unseeded chance in tests", InTests, InMethod("Thread.Sleep(10);")),
         ("no sleep, wall clock or unseeded chance in tests", InTests, InMethod("await Task.Delay(10);")),

@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Log;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
+using TimeMachine.Core.Routing;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Hosting;
@@ -101,11 +103,11 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
 
     /// <summary>The syncs of all logs since their start.</summary>
     public async Task<long> SyncsAsync() =>
-        (await AskAllAsync(static machine => machine.Core.Engine.Log.SyncedBatch)).Sum();
+        (await AskAllAsync(static loop => loop.Core.Engine.Log.SyncedBatch)).Sum();
 
     /// <summary>Asks every node on its own thread.</summary>
-    public Task<T[]> AskAllAsync<T>(Func<NodeMachine, T> question) =>
-        Task.WhenAll(_nodes.Select(node => node.AskAsync(question)));
+    public Task<T[]> AskAllAsync<T>(Func<NodeLoop, T> question) =>
+        Task.WhenAll(_nodes.Select(node => node.AskLoopAsync(question)));
 
     /// <inheritdoc/>
     public void Send(in SendRequest attempt, IAttemptLink link) => _ = AcceptAsync(link);
@@ -143,14 +145,14 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
                 [ConfigurationChangeKind.AddLearner, ConfigurationChangeKind.Promote])
             {
                 var change = new ConfigurationChange(kind, replicas[node], home);
-                await UntilAnyAsync(group, (machine, raft) => IsChanged(machine.Core.Engine, raft, change));
-                await UntilAnyAsync(group, (machine, _) => machine.Core.Self == home);
+                await UntilAnyAsync(group, (loop, raft) => IsChanged(loop.Core.Engine, raft, change));
+                await UntilAnyAsync(group, (loop, _) => loop.Core.Self == home);
             }
         }
 
         if (group.Value % Size is > 0 and var leader)
         {
-            await UntilAnyAsync(group, (machine, raft) => IsLedBy(machine, raft, replicas[leader]));
+            await UntilAnyAsync(group, (loop, raft) => IsLedBy(loop, raft, replicas[leader]));
         }
     }
 
@@ -166,22 +168,22 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
         return false;
     }
 
-    private static bool IsLedBy(NodeMachine machine, RaftCore raft, ReplicaId leader)
+    private static bool IsLedBy(NodeLoop loop, RaftCore raft, ReplicaId leader)
     {
         if (raft.Self == leader)
         {
             return raft.Role == RaftRole.Leader;
         }
 
-        machine.Core.Engine.TransferLeadership(raft.Group, leader, machine.Now);
+        loop.Core.Engine.TransferLeadership(raft.Group, leader, loop.Now);
         return false;
     }
 
     /// <summary>Waits until a condition holds for any replica of a group.</summary>
-    private async Task UntilAnyAsync(GroupId group, Func<NodeMachine, RaftCore, bool> holds)
+    private async Task UntilAnyAsync(GroupId group, Func<NodeLoop, RaftCore, bool> holds)
     {
         var begun = Stopwatch.GetTimestamp();
-        while (!(await AskAllAsync(machine => machine.Core.Engine.Find(group) is { } raft && holds(machine, raft)))
+        while (!(await AskAllAsync(loop => loop.Core.Engine.Find(group) is { } raft && holds(loop, raft)))
             .Contains(true))
         {
             await PauseAsync(group, begun);
@@ -203,5 +205,9 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
             nodes[peer.Value - 1]?.TakeBatch(bytes.ToArray());
 
         public void SendMessage(NodeId node, byte[] bytes) => nodes[node.Value - 1]?.TakeMessage(bytes);
+
+        public bool TryForward(in RouterSend send) => false;
+
+        public void SendReply(NodeId node, ReadOnlySpan<byte> reply) => throw new NotSupportedException();
     }
 }

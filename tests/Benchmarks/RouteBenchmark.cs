@@ -2,6 +2,7 @@ using System.Diagnostics;
 using TimeMachine.Benchmarks.Storage;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Log;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Hosting;
@@ -53,7 +54,7 @@ internal static class RouteBenchmark
         var shares = await SharesAsync(cluster, () => DriveAsync(cluster, routes, busy, limit, Seconds));
 
         // The first node leads the system group.
-        var loadMs = await cluster.Nodes[0].AskAsync(LoadMs);
+        var loadMs = await cluster.Nodes[0].AskLoopAsync(LoadMs);
         Report.Cells(
             (routes, 8), (busy, 8), (limit, 8), (idle[0] * 100, 8), (shares[0] * 100, 10), (shares[1] * 100, 12),
             (loadMs, 9));
@@ -97,24 +98,24 @@ internal static class RouteBenchmark
     /// <summary>Holds a slot of a route as long as an attempt, if it has one.</summary>
     private static async Task UseAsync(NodeHost node, RouteKey key)
     {
-        var held = await node.AskAsync(machine => machine.Core.Routes.TryGet(key, out var route)
-            && machine.Core.Gate.TryReserve(route, machine.Now)
-            && machine.Core.Gate.TryTakeWriteSlot(route, machine.Now) ? route : null);
+        var held = await node.AskLoopAsync(loop => loop.Core.Routes.TryGet(key, out var route)
+            && loop.Core.Gate.TryReserve(route, loop.Now)
+            && loop.Core.Gate.TryTakeWriteSlot(route, loop.Now) ? route : null);
         if (held is not null)
         {
             await Task.Delay(AttemptMs);
-            await node.AskAsync(machine =>
+            await node.AskLoopAsync(loop =>
             {
-                machine.Core.Gate.Unreserve(held, machine.Now, written: true);
+                loop.Core.Gate.Unreserve(held, loop.Now, written: true);
                 return true;
             });
         }
     }
 
     /// <summary>How long a node's thread is busy when it takes over an image or starts.</summary>
-    private static double LoadMs(NodeMachine machine)
+    private static double LoadMs(NodeLoop loop)
     {
-        var replica = machine.Core.Find(GroupId.System)!;
+        var replica = loop.Core.Find(GroupId.System)!;
         replica.WriteCheckpoint();
         var begun = Stopwatch.GetTimestamp();
         SystemStateMachine.Load(replica.Store, new SystemOptions());

@@ -33,22 +33,22 @@ public sealed class DiskNode : INodeOutlets, IDisposable
     }
 
     /// <summary>The core.</summary>
-    public NodeCore Core => _machine.Core;
+    public NodeCore Core => _machine.Loop.Core;
 
     /// <summary>Monotonic time since the start of this life.</summary>
-    public MonoMs Now => _machine.Now;
+    public MonoMs Now => _machine.Loop.Now;
 
     /// <summary>Told of each answer, in order.</summary>
     public Action<CallAnswer> Answered { get; set; } = static _ => { };
 
     /// <summary>Where calls put answers that need no log.</summary>
-    public NodeOutput Output => _machine.Output;
+    public NodeOutput Output => _machine.Loop.Output;
 
     /// <summary>How many checkpoints found no room.</summary>
-    public int CheckpointsWithoutRoom => _machine.CheckpointsWithoutRoom;
+    public int CheckpointsWithoutRoom => _machine.Loop.CheckpointsWithoutRoom;
 
     /// <summary>The applied index of a group's last checkpoint that is durable.</summary>
-    public LogIndex CheckpointOf(GroupId group) => _machine.CheckpointOf(group);
+    public LogIndex CheckpointOf(GroupId group) => _machine.Loop.CheckpointOf(group);
 
     /// <summary>Runs turns until a condition holds.</summary>
     /// <exception cref="TimeoutException">It does not within five minutes.</exception>

@@ -32,7 +32,7 @@ public sealed class DamagedDiskTests : IDisposable
         Damage(harmed);
         if (isLeader)
         {
-            leader.Core.Engine.TransferLeadership(Group, lost, leader.Machine.Now);
+            leader.Core.Engine.TransferLeadership(Group, lost, leader.Loop.Now);
         }
 
         for (var job = 0; job < Jobs; job++)
@@ -42,7 +42,7 @@ public sealed class DamagedDiskTests : IDisposable
 
         _cluster.RunUntil(() => _cluster[harmed].Core.Engine.IsDead(lost));
         Assert.Null(_cluster[harmed].Core.Find(Group));
-        Assert.Empty(_cluster[harmed].Machine.Stopped);
+        Assert.Empty(_cluster[harmed].Loop.Stopped);
         _cluster.RunUntil(() => StoresOf(harmed).Length == 0);
         _cluster.Remove(harmed, Group, lost);
         _cluster.Grow(harmed, Group);
@@ -63,7 +63,7 @@ public sealed class DamagedDiskTests : IDisposable
         var answer = _cluster.Get(0, "1");
 
         Assert.Equal(ErrorCode.VNodeDamaged, answer.Code);
-        Assert.Equal(Group, Assert.Single(_cluster[1].Machine.Stopped));
+        Assert.Equal(Group, Assert.Single(_cluster[1].Loop.Stopped.Keys));
         Assert.Equal(ErrorCode.None, _cluster.Create(1, "other", delayMs: 3_600_000).Code);
         Assert.Equal(ErrorCode.VNodeDamaged, _cluster.Get(0, "2").Code);
         Assert.Equal(files, FilesOf(1));
@@ -84,7 +84,7 @@ public sealed class DamagedDiskTests : IDisposable
     private void AwaitCheckpoint(int node) => _cluster.RunUntil(() =>
         _cluster[node].Core.Find(Group) is { } replica
         && replica.Point.Index > default(LogIndex)
-        && _cluster[node].Machine.CheckpointOf(Group) == replica.Point.Index);
+        && _cluster[node].Loop.CheckpointOf(Group) == replica.Point.Index);
 
     /// <summary>Every other job is cancelled, which makes every replica read it; the rest is read from the leader.
     /// </summary>

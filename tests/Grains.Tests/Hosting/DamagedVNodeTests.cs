@@ -23,7 +23,7 @@ public sealed class DamagedVNodeTests
         }
 
         cluster.RunUntil(() => MachineCluster.Groups.All(group =>
-            node.Machine.CheckpointOf(group) == node.Core.Find(group)!.Point.Index));
+            node.Loop.CheckpointOf(group) == node.Core.Find(group)!.Point.Index));
         for (var vnode = 0; vnode < damagedCount; vnode++)
         {
             DamageRows(cluster, new GroupId(vnode + 1));
@@ -35,8 +35,8 @@ public sealed class DamagedVNodeTests
             cluster.Create(2, $"new{job}", delayMs: 3_600_000, metaBytes: 400);
         }
 
-        Assert.Equal(damagedCount, node.Machine.Stopped.Count);
-        cluster.RunUntil(() => node.Machine.CheckpointOf(Third) == node.Core.Find(Third)!.Point.Index);
+        Assert.Equal(damagedCount, node.Loop.Stopped.Count);
+        cluster.RunUntil(() => node.Loop.CheckpointOf(Third) == node.Core.Find(Third)!.Point.Index);
         Assert.Equal(0, node.Core.CallCount);
     }
 
@@ -65,14 +65,14 @@ public sealed class DamagedVNodeTests
         FlipBit(Path.Combine(cluster.DataOf(1), "..", "raft", $"{place.Slot:D5}.log"), place.Offset + 100);
 
         // Until the oldest segment is used again, which reads the entry.
-        for (var job = 0; node.Machine.Stopped.Count == 0; job++)
+        for (var job = 0; node.Loop.Stopped.Count == 0; job++)
         {
             cluster.Create(1, $"{job}", delayMs: 3_600_000, metaBytes: 4_000);
         }
 
-        Assert.Equal(First, Assert.Single(node.Machine.Stopped));
-        var end = node.Machine.Now + 2_000;
-        cluster.RunUntil(() => node.Machine.Now > end);
+        Assert.Equal(First, Assert.Single(node.Loop.Stopped.Keys));
+        var end = node.Loop.Now + 2_000;
+        cluster.RunUntil(() => node.Loop.Now > end);
         Assert.Equal(ErrorCode.None, cluster.Create(1, "other", delayMs: 3_600_000).Code);
     }
 
@@ -104,7 +104,7 @@ public sealed class DamagedVNodeTests
 
         var turns = 0;
         cluster.RunUntil(() => ++turns > 50);
-        node.Machine.Drop(Third);
+        node.Loop.Drop(Third);
         cluster.Remove(2, Third, replicas[Third]);
         cluster.AddLearner(2, Third);
         cluster.RunUntil(() => node.Core.Engine.Find(Third) is { } raft && raft.Log.LastIndex.Value > 0);

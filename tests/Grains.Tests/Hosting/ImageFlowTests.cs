@@ -39,8 +39,8 @@ public sealed class ImageFlowTests : IDisposable
         using var gate = _disk.HoldAt(DiskOperation.Rename, name: "current");
         AddLearners();
         _cluster.RunUntil(() => gate.IsReached);
-        var untilMs = _cluster[1].Machine.Now + (10 * _cluster.ChunkRetryMs);
-        _cluster.RunUntil(() => _cluster[1].Machine.Now > untilMs);
+        var untilMs = _cluster[1].Loop.Now + (10 * _cluster.ChunkRetryMs);
+        _cluster.RunUntil(() => _cluster[1].Loop.Now > untilMs);
 
         gate.Open();
         _cluster.RunUntil(() => VNodes.All(vnode => _cluster.HasCaughtUp(2, vnode)));
@@ -60,7 +60,7 @@ public sealed class ImageFlowTests : IDisposable
 
         foreach (var group in VNodes)
         {
-            _cluster[2].Machine.Drop(group);
+            _cluster[2].Loop.Drop(group);
         }
 
         _cluster.RunUntil(() => _cluster[2].Core.Replicas.Count == 0);
@@ -77,8 +77,7 @@ public sealed class ImageFlowTests : IDisposable
         {
             if (before == group.Value - 1)
             {
-                var machine = _cluster[2].Machine;
-                machine.Post(() => machine.Drop(group));
+                _cluster[2].Machine.Post(loop => loop.Drop(group));
             }
         };
         AddLearners();
@@ -123,7 +122,7 @@ public sealed class ImageFlowTests : IDisposable
         _learners.ForEach(learner => _cluster.Remove(2, learner.Group, learner.Replica));
         _cluster.Grow(2);
 
-        Assert.True(_cluster[2].Machine.ImagesInstalled >= MachineCluster.VNodeCount);
+        Assert.True(_cluster[2].Loop.ImagesInstalled >= MachineCluster.VNodeCount);
         _cluster.ShouldAgree();
     }
 

@@ -39,9 +39,9 @@ public sealed class LostLogTests : IDisposable
         _cluster.Start(lost);
         _cluster.Create(0, "new", delayMs: 3_600_000);
 
-        Assert.True(_cluster[lost].Machine.IsLogLost);
+        Assert.True(_cluster[lost].Loop.IsLogLost);
         Assert.Empty(_cluster[lost].Core.Replicas);
-        Assert.False(_cluster[lost].Machine.Identity.Owns(before));
+        Assert.False(_cluster[lost].Loop.Identity.Owns(before));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class LostLogTests : IDisposable
         _cluster.Stop(lost);
         TakeLogAway(lost);
         _cluster.Start(lost);
-        var tag = _cluster[lost].Machine.Identity.Tag;
+        var tag = _cluster[lost].Loop.Identity.Tag;
 
         foreach (var (group, replica) in before)
         {
@@ -63,10 +63,10 @@ public sealed class LostLogTests : IDisposable
         }
 
         _cluster.ShouldAgree();
-        Assert.False(_cluster[lost].Machine.IsLogLost);
+        Assert.False(_cluster[lost].Loop.IsLogLost);
         _cluster.Stop(lost);
         _cluster.Start(lost);
-        Assert.Equal(tag, _cluster[lost].Machine.Identity.Tag);
+        Assert.Equal(tag, _cluster[lost].Loop.Identity.Tag);
         _cluster.ShouldAgree();
         ShouldHaveAllJobs();
     }
@@ -81,17 +81,17 @@ public sealed class LostLogTests : IDisposable
         _cluster.Start(lost);
         _cluster.Create(0, "later", delayMs: 3_600_000);
         _cluster.ShouldAgree();
-        _cluster.Known[lost] = _cluster[lost].Machine.Mark;
+        _cluster.Known[lost] = _cluster[lost].Loop.Mark;
         _cluster.Stop(lost);
         _cluster.Start(lost);
-        Assert.False(_cluster[lost].Machine.IsLogLost);
+        Assert.False(_cluster[lost].Loop.IsLogLost);
         _cluster.Stop(lost);
 
         Restore(copy, lost);
         _cluster.Start(lost);
 
-        Assert.True(_cluster[lost].Machine.IsLogLost);
-        Assert.False(_cluster[lost].Machine.Identity.Owns(before));
+        Assert.True(_cluster[lost].Loop.IsLogLost);
+        Assert.False(_cluster[lost].Loop.Identity.Owns(before));
     }
 
     [Fact]
@@ -106,13 +106,13 @@ public sealed class LostLogTests : IDisposable
         cluster.Start(3);
         cluster.Grow(2);
         cluster.Grow(3);
-        cluster.RunUntil(() => MachineCluster.Groups.All(group => cluster[1].Machine.CheckpointOf(group).Value > 0));
+        cluster.RunUntil(() => MachineCluster.Groups.All(group => cluster[1].Loop.CheckpointOf(group).Value > 0));
         cluster.Stop(1);
         Directory.Delete(cluster.LogOf(1), recursive: true);
 
         cluster.Start(1);
 
-        Assert.True(cluster[1].Machine.IsLogLost);
+        Assert.True(cluster[1].Loop.IsLogLost);
     }
 
     [Fact]
@@ -133,9 +133,9 @@ public sealed class LostLogTests : IDisposable
         File.WriteAllBytes(identity, copy);
         _cluster.Start(lost);
 
-        Assert.True(_cluster[lost].Machine.IsLogLost);
-        Assert.False(_cluster[lost].Machine.Identity.Owns(before));
-        Assert.False(_cluster[lost].Machine.Identity.Owns(second));
+        Assert.True(_cluster[lost].Loop.IsLogLost);
+        Assert.False(_cluster[lost].Loop.Identity.Owns(before));
+        Assert.False(_cluster[lost].Loop.Identity.Owns(second));
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed class LostLogTests : IDisposable
         _cluster.Start(1);
         _cluster.Start(2);
         RunFor(turns: 500);
-        Assert.True(_cluster[1].Machine.IsLogLost && _cluster[2].Machine.IsLogLost);
+        Assert.True(_cluster[1].Loop.IsLogLost && _cluster[2].Loop.IsLogLost);
 
         Swap();
         _cluster.Start(1);
@@ -193,15 +193,15 @@ public sealed class LostLogTests : IDisposable
         _cluster.Start(lost);
         _cluster.Create(0, "new", delayMs: 3_600_000);
         _cluster.RunUntil(() => _cluster.HasCaughtUp(lost, Group));
-        var (machine, log) = (_cluster[lost].Machine, _cluster[lost].Core.Engine.Log);
-        _cluster.RunUntil(() => machine.Identity.LogEpoch == log.SyncedEpoch);
+        var (loop, log) = (_cluster[lost].Loop, _cluster[lost].Core.Engine.Log);
+        _cluster.RunUntil(() => loop.Identity.LogEpoch == log.SyncedEpoch);
         Assert.True(log.TryLocate(Group, _cluster[lost].Core.Engine.Find(Group)!.Log.LastIndex, out var last));
         _cluster.Stop(lost);
         File.Delete(Path.Combine(_cluster.LogOf(lost), $"{last.Slot:D5}.log"));
 
         _cluster.Start(lost);
 
-        Assert.True(_cluster[lost].Machine.IsLogLost);
+        Assert.True(_cluster[lost].Loop.IsLogLost);
     }
 
     public void Dispose() => _cluster.Dispose();
@@ -222,13 +222,13 @@ public sealed class LostLogTests : IDisposable
         }
 
         _cluster.RunUntil(() => Enumerable.Range(1, nodes).All(node =>
-            _cluster[node].Machine.Identity.LogEpoch > 0
+            _cluster[node].Loop.Identity.LogEpoch > 0
             && MachineCluster.Groups.All(group => IsCheckpointed(_cluster[node], group))));
     }
 
     /// <summary>Whether the rows on disk know the newest configuration.</summary>
     private static bool IsCheckpointed(MachineNode node, GroupId group) =>
-        node.Core.Find(group) is { } replica && node.Machine.CheckpointOf(group) == replica.Point.Index;
+        node.Core.Find(group) is { } replica && node.Loop.CheckpointOf(group) == replica.Point.Index;
 
     private void ShouldHaveAllJobs()
     {

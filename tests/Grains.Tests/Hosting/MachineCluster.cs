@@ -134,11 +134,11 @@ internal sealed class MachineCluster : IDisposable
     /// <summary>The node that leads a group with a quorum behind it.</summary>
     public MachineNode? LeaderOf(GroupId group) => _nodes.Values.FirstOrDefault(node =>
         node.Core.Engine.Find(group) is { HasCommittedInTerm: true } raft
-        && raft.IsLeaderConfirmed(node.Machine.Now));
+        && raft.IsLeaderConfirmed(node.Loop.Now));
 
     /// <summary>The node that answers for a group: its leader, or one whose only copy is damaged.</summary>
     private MachineNode? ServerOf(GroupId group) =>
-        LeaderOf(group) ?? _nodes.Values.FirstOrDefault(node => node.Machine.Stopped.Contains(group));
+        LeaderOf(group) ?? _nodes.Values.FirstOrDefault(node => node.Loop.Stopped.ContainsKey(group));
 
     public bool AreAllLed() => Groups.All(group => LeaderOf(group) is not null);
 
@@ -165,7 +165,7 @@ internal sealed class MachineCluster : IDisposable
     public JobAnswer Call(int vnode, JobRequest request)
     {
         var group = GroupId.Of(new VNodeId(vnode));
-        return Call(group, (node, token) => node.Machine.Call(token, group, request));
+        return Call(group, (node, token) => node.Machine.Post(loop => loop.Call(token, group, request)));
     }
 
     public JobAnswer Create(
@@ -200,7 +200,7 @@ internal sealed class MachineCluster : IDisposable
             RequestId = new RequestId(++_token),
             Route = new Route { Key = Route, WebhookUrl = "http://recipient.test/hook" },
         };
-        var answer = Call(GroupId.System, (node, token) => node.Machine.CallSystem(token, command));
+        var answer = Call(GroupId.System, (node, token) => node.Machine.Post(loop => loop.CallSystem(token, command)));
         Assert.Equal(ErrorCode.None, answer.Code);
     }
 
@@ -212,10 +212,10 @@ internal sealed class MachineCluster : IDisposable
             Kind = SystemCommandKind.AdmitNode,
             Name = $"node{node}",
             Node = new NodeId(node),
-            Incarnation = this[node].Machine.Identity.Tag,
+            Incarnation = this[node].Loop.Identity.Tag,
             Level = this[node].Core.Engine.LevelMax,
         };
-        var answer = Call(GroupId.System, (leader, token) => leader.Machine.CallSystem(token, command));
+        var answer = Call(GroupId.System, (at, token) => at.Machine.Post(loop => loop.CallSystem(token, command)));
         Assert.Equal(ErrorCode.None, answer.Code);
     }
 
@@ -241,7 +241,7 @@ internal sealed class MachineCluster : IDisposable
     /// <summary>Makes a replica of a node a learner of a group.</summary>
     public ReplicaId AddLearner(int node, GroupId group)
     {
-        var replica = this[node].Machine.Identity.Replica(++_serial);
+        var replica = this[node].Loop.Identity.Replica(++_serial);
         Change(group, new ConfigurationChange(ConfigurationChangeKind.AddLearner, replica, new NodeId(node)));
         return replica;
     }
@@ -292,5 +292,5 @@ internal sealed class MachineCluster : IDisposable
     }
 
     private static string Describe(MachineNode node) =>
-        $"{node.Core.Self}: {node.Core.Describe(node.Machine.Now)}";
+        $"{node.Core.Self}: {node.Core.Describe(node.Loop.Now)}";
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Engine;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Hosting;
@@ -19,7 +20,9 @@ internal sealed class MachineNode : INodeOutlets, IDisposable
 
     public NodeMachine Machine { get; }
 
-    public NodeCore Core => Machine.Core;
+    public NodeLoop Loop => Machine.Loop;
+
+    public NodeCore Core => Loop.Core;
 
     public Dictionary<ulong, CallAnswer> Answers { get; } = [];
 
@@ -35,7 +38,7 @@ internal sealed class MachineNode : INodeOutlets, IDisposable
         var bytes = batch.Bytes.ToArray();
         _cluster.Deliver(this, batch.Peer, node =>
         {
-            node.Machine.TakeBatch(bytes);
+            node.Machine.Post(loop => loop.TakeBatch(bytes));
             _cluster.BatchDelivered(node.Core.Self, bytes);
         });
     }
@@ -43,7 +46,7 @@ internal sealed class MachineNode : INodeOutlets, IDisposable
     public void SendMessage(in NodeEnvelope message)
     {
         var bytes = message.Bytes;
-        _cluster.Deliver(this, message.To, node => node.Machine.TakeMessage(bytes));
+        _cluster.Deliver(this, message.To, node => node.Machine.Post(loop => loop.TakeMessage(bytes)));
     }
 
     public void BeginAttempt(in SendRequest attempt, IAttemptLink link)

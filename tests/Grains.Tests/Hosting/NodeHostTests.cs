@@ -2,6 +2,7 @@ using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Routes;
+using TimeMachine.Core.Routing;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Hosting;
@@ -49,14 +50,7 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
     [Fact]
     public async Task A_job_is_created_sent_and_told_as_delivered()
     {
-        await AskUntilOkAsync(() => _host.CallSystemAsync(new SystemCommand
-        {
-            Kind = SystemCommandKind.AdmitNode,
-            Name = "node1",
-            Node = new NodeId(1),
-            Incarnation = _host.Identity.Tag,
-            Level = FeatureLevel.Newest,
-        }));
+        await AdmitAsync();
         var route = RouteKey.Of("shop", "hook");
         await AskUntilOkAsync(() => _host.CallSystemAsync(new SystemCommand
         {
@@ -91,9 +85,38 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
     public async Task A_question_that_fails_fails_its_caller_and_not_the_node()
     {
         await Assert.ThrowsAsync<InvalidOperationException>(
-            () => _host.AskAsync<int>(_ => throw new InvalidOperationException("no")));
+            () => _host.AskLoopAsync<int>(_ => throw new InvalidOperationException("no")));
 
-        Assert.Equal(new NodeId(1), await _host.AskAsync(machine => machine.Core.Self));
+        Assert.Equal(new NodeId(1), await _host.AskLoopAsync(loop => loop.Core.Self));
+    }
+
+    [Fact]
+    public async Task A_wait_ends_when_its_condition_holds()
+    {
+        var confirmed = _host.ConfirmRoutesAsync(Patience);
+
+        await AdmitAsync();
+
+        Assert.True(await confirmed);
+    }
+
+    [Fact]
+    public async Task A_wait_whose_condition_never_holds_ends_at_its_time_limit()
+    {
+        var confirmed = _host.ConfirmRoutesAsync(TimeSpan.FromMilliseconds(100));
+
+        Assert.False(await confirmed.WaitAsync(Patience, TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public async Task A_wait_is_canceled_when_the_node_closes()
+    {
+        var wait = _host.AskLoopAsync(static loop => loop.Now, until: static _ => false);
+        await _host.ReadStateAsync();
+
+        _host.Dispose();
+
+        Assert.True(wait.IsCanceled);
     }
 
     [Theory]
@@ -116,8 +139,20 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
             () => Task.WhenAll(asked).WaitAsync(Patience, TestContext.Current.CancellationToken));
     }
 
+    private async Task AdmitAsync()
+    {
+        await AskUntilOkAsync(() => _host.CallSystemAsync(new SystemCommand
+        {
+            Kind = SystemCommandKind.AdmitNode,
+            Name = "node1",
+            Node = new NodeId(1),
+            Incarnation = _host.Identity.Tag,
+            Level = FeatureLevel.Newest,
+        }));
+    }
+
     private Task Ask(bool isQuestion) => isQuestion
-        ? _host.AskAsync(static machine => machine.Core.Self)
+        ? _host.AskLoopAsync(static loop => loop.Core.Self)
         : _host.CallAsync(new GroupId(1), new JobRequest { Kind = JobRequestKind.Get, Key = Key });
 
     void IPeerLinks.SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes) => Assert.Fail("it is alone");
@@ -127,6 +162,10 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
     }
 
     void IPeerLinks.SendMessage(NodeId node, byte[] bytes) => Assert.Fail("it is alone");
+
+    bool IPeerLinks.TryForward(in RouterSend send) => false;
+
+    void IPeerLinks.SendReply(NodeId node, ReadOnlySpan<byte> reply) => Assert.Fail("it is alone");
 
     void IAttemptSender.Send(in SendRequest attempt, IAttemptLink link) => _ = SendAsync(attempt, link);
 

@@ -10,7 +10,7 @@ public sealed class NodeMachineTests : IDisposable
     [Fact]
     public void A_new_disk_that_forms_leads_every_group_and_goes_on_after_a_restart()
     {
-        var identity = _cluster.Start(1, forms: true).Machine.Identity;
+        var identity = _cluster.Start(1, forms: true).Loop.Identity;
         _cluster.RunUntil(_cluster.AreAllLed);
         _cluster.PutRoute();
         var created = _cluster.Create(1, "a", delayMs: 3_600_000);
@@ -19,8 +19,8 @@ public sealed class NodeMachineTests : IDisposable
         _cluster.Start(1, forms: true);
         var found = _cluster.Get(1, "a");
 
-        Assert.Equal(identity.Tag, _cluster[1].Machine.Identity.Tag);
-        Assert.True(_cluster[1].Machine.Identity.IsFormed);
+        Assert.Equal(identity.Tag, _cluster[1].Loop.Identity.Tag);
+        Assert.True(_cluster[1].Loop.Identity.IsFormed);
         Assert.Equal(created.Version, found.Version);
         Assert.Equal(JobState.Scheduled, found.State);
     }
@@ -98,7 +98,7 @@ public sealed class NodeMachineTests : IDisposable
         cluster.RunUntil(() => MachineCluster.Groups.All(group =>
             cluster[2].Core.Find(group)!.Point.Index == cluster[1].Core.Find(group)!.Point.Index));
 
-        Assert.True(cluster[2].Machine.ImagesInstalled >= MachineCluster.VNodeCount);
+        Assert.True(cluster[2].Loop.ImagesInstalled >= MachineCluster.VNodeCount);
         Assert.All(MachineCluster.Groups, group => Assert.Equal(
             cluster[1].Core.Find(group)!.Machine.ContentHash, cluster[2].Core.Find(group)!.Machine.ContentHash));
         Assert.Equal(JobState.Scheduled, cluster.Get(199 % MachineCluster.VNodeCount, "199").State);
@@ -115,8 +115,8 @@ public sealed class NodeMachineTests : IDisposable
         }
 
         var group = GroupId.Of(new VNodeId(0));
-        var machine = _cluster[1].Machine;
-        _cluster.RunUntil(() => machine.CheckpointOf(group) == machine.Core.Find(group)!.Point.Index);
+        var loop = _cluster[1].Loop;
+        _cluster.RunUntil(() => loop.CheckpointOf(group) == loop.Core.Find(group)!.Point.Index);
         _cluster.Stop(1);
         Assert.NotEmpty(FilesOf(1, group));
         foreach (var path in FilesOf(1, group))
@@ -127,8 +127,8 @@ public sealed class NodeMachineTests : IDisposable
         _cluster.Start(1, forms: true);
 
         Assert.Equal(JobState.Scheduled, _cluster.Get(0, "30").State);
-        Assert.Empty(_cluster[1].Machine.LostAtStart);
-        Assert.Empty(_cluster[1].Machine.Stopped);
+        Assert.Empty(_cluster[1].Loop.LostAtStart);
+        Assert.Empty(_cluster[1].Loop.Stopped);
     }
 
     [Fact]
@@ -142,13 +142,13 @@ public sealed class NodeMachineTests : IDisposable
         }
 
         var group = GroupId.Of(new VNodeId(0));
-        var before = _cluster[1].Machine;
+        var before = _cluster[1].Loop;
         _cluster.RunUntil(() => before.CheckpointOf(group) == before.Core.Find(group)!.Point.Index);
         _cluster.Stop(1);
 
         _cluster.Start(1, forms: true);
         Assert.Equal(JobState.Scheduled, _cluster.Get(0, "30").State);
-        _cluster.RunUntil(() => _cluster[1].Machine.BlocksReleased > 0);
+        _cluster.RunUntil(() => _cluster[1].Loop.BlocksReleased > 0);
 
         Assert.Equal(JobState.Scheduled, _cluster.Get(0, "30").State);
     }
@@ -157,7 +157,7 @@ public sealed class NodeMachineTests : IDisposable
     public void A_disk_is_not_opened_under_the_number_of_another_node()
     {
         _cluster.Start(1, forms: true);
-        _cluster.RunUntil(() => _cluster.AreAllLed() && _cluster[1].Machine.Identity.IsFormed);
+        _cluster.RunUntil(() => _cluster.AreAllLed() && _cluster[1].Loop.Identity.IsFormed);
         _cluster.Stop(1);
 
         Assert.Throws<InvalidDataException>(() => _cluster.Start(1, number: 2));
@@ -170,7 +170,7 @@ public sealed class NodeMachineTests : IDisposable
     public void A_disk_that_holds_data_and_no_identity_is_left_as_it_is()
     {
         _cluster.Start(1, forms: true);
-        _cluster.RunUntil(() => _cluster.AreAllLed() && _cluster[1].Machine.Identity.IsFormed);
+        _cluster.RunUntil(() => _cluster.AreAllLed() && _cluster[1].Loop.Identity.IsFormed);
         _cluster.Stop(1);
         var identity = Path.Combine(_cluster.DataOf(1), "identity");
         var bytes = File.ReadAllBytes(identity);
@@ -198,7 +198,7 @@ public sealed class NodeMachineTests : IDisposable
         var stores = Path.Combine(_cluster.DataOf(1), "store");
         Assert.Equal(MachineCluster.VNodeCount + 1, Directory.GetDirectories(stores).Length);
 
-        _cluster[1].Machine.Drop(new GroupId(2));
+        _cluster[1].Loop.Drop(new GroupId(2));
         _cluster.RunUntil(() => Directory.GetDirectories(stores).Length == MachineCluster.VNodeCount);
 
         Assert.Null(_cluster[1].Core.Find(new GroupId(2)));

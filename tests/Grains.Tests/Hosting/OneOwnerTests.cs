@@ -20,7 +20,7 @@ public sealed class OneOwnerTests : IDisposable
         _cluster.Stop(1);
         _cluster.Start(1);
         Assert.Equal(ErrorCode.None, _cluster.Get(0, "a").Code);
-        Assert.Empty(_cluster[1].Machine.Stopped);
+        Assert.Empty(_cluster[1].Loop.Stopped);
     }
 
     [Fact]

@@ -1,0 +1,39 @@
+namespace TimeMachine.Grains.Cluster;
+
+/// <content>Stops the node gracefully.</content>
+internal sealed partial class NodeService
+{
+    private static readonly TimeSpan HandoverMax = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan FinishMax = TimeSpan.FromSeconds(3);
+
+    /// <inheritdoc/>
+    public async Task HandOverAsync(CancellationToken cancellationToken)
+    {
+        _isStopping = true;
+        if (_host is { } host && await host.HandOverAsync(HandoverMax, cancellationToken) is > 0 and var left)
+        {
+            LogLeftLeading(Name, left);
+        }
+    }
+
+    /// <summary>Hands over this node's leaderships, so that no recipient gets a job twice; then closes the disk.
+    /// </summary>
+    private async Task StopAsync(CancellationToken cancellationToken)
+    {
+        _isStopping = true;
+        await _stopping.CancelAsync();
+        await _ended.WaitAsync(CancellationToken.None);
+        if (_host is not { } host)
+        {
+            return;
+        }
+
+        await HandOverAsync(cancellationToken);
+
+        // Some vnodes may have no other node. Without their outcomes, the jobs would be sent again after the restart.
+        await host.FinishClaimsAsync(FinishMax, cancellationToken);
+        await NoteDiskAsync(host, CancellationToken.None);
+        _host = null;
+        await Task.Run(host.Dispose, CancellationToken.None);
+    }
+}

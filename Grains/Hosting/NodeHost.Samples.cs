@@ -1,0 +1,125 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Loop;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Raft;
+using TimeMachine.Grains.Cluster;
+
+namespace TimeMachine.Grains.Hosting;
+
+/// <content>Samples the node's readiness, metrics and keys.</content>
+public sealed partial class NodeHost
+{
+    private const long OldestDueMsMax = 5_000;
+
+    /// <summary>Takes a sample, and resets the counts of undelivered jobs.</summary>
+    /// <param name="troubled">The routes that failed before.</param>
+    /// <param name="databases">The databases that have their own metrics: their names, as text and in UTF-8.</param>
+    /// <returns>Why the node is not ready, or an empty text; its metrics; its keys, unless they were never confirmed.
+    /// </returns>
+    internal Task<(string NotReady, NodeFigures Figures, KeyCopy? Keys)> SampleAsync(
+        IReadOnlyList<RouteKey> troubled, IReadOnlyList<KeyValuePair<string, byte[]>> databases)
+    {
+        // This is earlier than the sample, which only shortens the time for which the keys are trusted.
+        var askedAt = _time.GetTimestamp();
+        return AskLoopAsync(
+            loop => (NotReadyReason(loop), FiguresOf(loop, troubled, databases), KeysOf(loop, askedAt)));
+    }
+
+    /// <summary>Returns why the node cannot do its work; empty if it can.</summary>
+    private static string NotReadyReason(NodeLoop loop)
+    {
+        if (loop.IsLogLost)
+        {
+            return "the node's log is lost, and the other nodes have not filled it again yet";
+        }
+
+        var core = loop.Core;
+        if (core.Engine.LevelMissing is var missing && missing > FeatureLevel.First)
+        {
+            return VersionTooOldException.TextOf(missing, core.Engine.LevelMax);
+        }
+
+        if (!core.Gate.IsConfirmed(loop.Now))
+        {
+            return "the system group has not confirmed the routes for a while";
+        }
+
+        if (!core.Clock.MayLead(loop.Now))
+        {
+            return "the node's clock is off";
+        }
+
+        if (loop.Stopped.Count > 0)
+        {
+            return $"{loop.Stopped.Count} vnodes are damaged and have no other copy";
+        }
+
+        return core.Trigger.FindLate().OldestOfNodeMs > OldestDueMsMax ? "due jobs are not sent" : "";
+    }
+
+    private static KeyCopy? KeysOf(NodeLoop loop, long askedAt)
+    {
+        var (core, now) = (loop.Core, loop.Now);
+        core.Gate.IsConfirmed(now);
+        if (core.Gate.ConfirmedRequest == 0)
+        {
+            return null;
+        }
+
+        var time = core.TryDueNow(GroupId.System, now, out var due) ? due : core.Clock.Own(now);
+        return new KeyCopy(core.Routes.Keys, askedAt, now - core.Gate.ConfirmedBy, time.Value);
+    }
+
+    private static NodeFigures FiguresOf(
+        NodeLoop loop, IReadOnlyList<RouteKey> troubled, IReadOnlyList<KeyValuePair<string, byte[]>> databases)
+    {
+        var core = loop.Core;
+        var trigger = core.Trigger;
+        var late = trigger.FindLate();
+        var undelivered = core.Tally.TakeUndelivered();
+        return new NodeFigures
+        {
+            Level = core.Engine.Level.Value,
+            LevelMax = core.Engine.LevelMax.Value,
+            LevelMissing = core.Engine.LevelMissing.Value,
+            OldestDueUnsentMs = late.OldestOfNodeMs,
+            Late = late,
+            ClockSkewMs = core.Clock.SkewMs(loop.Now),
+            DueAheadOfWallMs = core.Clock.AheadOfWallMs,
+            ArmedJobs = trigger.PendingCount,
+            OpenClaims = trigger.ClaimCount,
+            HeldRoutes = late.HeldRoutes,
+            Held = late.Held,
+            Leaders = core.Engine.Groups.Count(static raft => raft.Role == RaftRole.Leader && !raft.Group.IsSystem),
+            Replicas = core.Replicas.Count(static replica => !replica.Group.IsSystem),
+            DamagedVNodes = loop.Stopped.Count,
+            UnappliedEntries = core.Engine.Groups.Sum(static raft => raft.Log.LastIndex - raft.AppliedIndex),
+            LogSegments = core.Engine.Log.SegmentCount,
+            IsStorageFull = core.Engine.IsStorageFullOn(core.Self),
+            RefusedMessages = loop.Refused,
+            WheelMissed = trigger.Counters.WheelMissed,
+            ClaimsProposed = trigger.Counters.ClaimsProposed,
+            ClaimsRefused = trigger.Counters.ClaimsRefused,
+            ClaimsInherited = trigger.Counters.ClaimsInherited,
+            SendsReleased = trigger.Counters.SendsReleased,
+            JobsExpired = trigger.Counters.JobsExpired,
+            JobsCreated = core.Tally.CreatedCount,
+            Pending = PendingOf(core, databases),
+            Undelivered = undelivered,
+            AcceptedSentAt = troubled.Concat(undelivered.Keys).Concat(late.Held.Select(held => held.Route))
+                .Distinct().Where(route => core.Routes.TryGet(route, out _))
+                .ToDictionary(static route => route, trigger.AcceptedSentAt),
+        };
+    }
+
+    /// <summary>Returns the unfinished jobs of the databases that have their own metrics, and those of all others
+    /// together.</summary>
+    private static List<KeyValuePair<string, long>> PendingOf(
+        NodeCore core, IReadOnlyList<KeyValuePair<string, byte[]>> databases)
+    {
+        var pending = databases.Select(
+            database => KeyValuePair.Create(database.Key, core.UnfinishedOf(database.Value))).ToList();
+        var rest = core.UnfinishedCount - pending.Sum(static database => database.Value);
+        return rest == 0 ? pending : [.. pending, new(RouteTallies.Other, rest)];
+    }
+}
