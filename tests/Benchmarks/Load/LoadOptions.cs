@@ -12,7 +12,7 @@ internal sealed record LoadOptions
                                 triggers-1000 triggers-5000 triggers-10000 bulk
                  only if named: triggers-RATE peak kill overload herd pending
                  --seconds N    length of each measurement (10)       --rounds N    repeats; medians are shown (5)
-                 --warm-up N    seconds of load before a round (15)   --jobs N      for herd (1 M) and pending (10 M)
+                 --warm-up N    seconds of load before a round (30)   --jobs N      for herd (1 M) and pending (10 M)
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
                  --cluster URL,URL,URL  a running test cluster        --key-file FILE  its API key
@@ -25,7 +25,7 @@ internal sealed record LoadOptions
 
     public int Seconds { get; init; } = 10;
 
-    public int WarmUpSeconds { get; init; } = 15;
+    public int WarmUpSeconds { get; init; } = 30;
 
     public int Rounds { get; init; } = 5;
 
