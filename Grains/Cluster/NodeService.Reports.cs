@@ -35,14 +35,15 @@ internal sealed partial class NodeService
         }
 
         // A replica that is created from here on may be unknown to reports that are under way.
-        var present = (await host.ReportAsync()).Replicas.Select(static replica => replica.Replica).ToHashSet();
+        var own = await host.ReportAsync();
+        var present = own.Replicas.Select(static replica => replica.Replica).ToHashSet();
         var all = await ReportsAsync();
 
         // A node that leaves the cluster ends its replica of the system group too.
         var state = await host.ReadStateAsync();
         var reports = state.Admitted is { } admitted ? ClusterKeeper.AdmittedOf(all, admitted) : all;
         await Task.WhenAll(ClusterKeeper.LeftoversOf(reports)
-            .Where(found => found.Node == Self && present.Contains(found.Replica.Replica))
+            .Where(found => found.Node.Value == own.Node && present.Contains(found.Replica.Replica))
             .Select(found => DropAsync(host, found.Replica)));
     }
 

@@ -15,6 +15,7 @@ public sealed partial class NodeHost
 
     /// <summary>Waits until <see cref="Routes"/> has every change that was acknowledged before this call.</summary>
     /// <returns>False if the system group has not confirmed that within the time limit.</returns>
+    /// <remarks>Each turn checks all open waits. So the caller lets its clients share one call at a time.</remarks>
     internal async Task<bool> ConfirmRoutesAsync(TimeSpan limit)
     {
         var isOver = StartTimeLimit(limit, CancellationToken.None);

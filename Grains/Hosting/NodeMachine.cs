@@ -81,7 +81,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         }
     }
 
-    /// <summary>The loop. Only the node's thread may use it.</summary>
+    /// <summary>The loop. Other threads than the node's may read only its identity and its route table.</summary>
     public NodeLoop Loop { get; }
 
     /// <summary>How often the log was synced. Thread-safe.</summary>

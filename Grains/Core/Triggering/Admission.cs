@@ -270,8 +270,8 @@ internal sealed class Admission(
         database.ClaimsMax = context.Routes.Databases.Of(database.Name).ClaimsMax ?? int.MaxValue;
     }
 
-    /// <summary>Routes of a database without room get no turn. While memory is short, their jobs are spilled
-    /// here.</summary>
+    /// <summary>A database at its claim limit admits nothing. While memory is short, this moves its queued jobs to
+    /// backlogs.</summary>
     private void RelieveMemory()
     {
         if (!due.Waiting.IsMemoryShort || queues.Turns.Count == 0)

@@ -77,8 +77,8 @@ internal sealed class Outbox(TriggerContext context)
     }
 
     /// <summary>Puts the retention of a job's database into a command that may end the job.</summary>
-    /// <remarks>All jobs of a vnode share the same floors. If a database has another retention, its jobs count as
-    /// finished that much later or earlier.</remarks>
+    /// <remarks>A vnode removes the finished jobs of all databases at the same age. A database's own retention
+    /// therefore shifts the job's finish time.</remarks>
     public JobCommand WithRetention(JobCommand command)
     {
         var databases = context.Routes.Databases;

@@ -72,8 +72,8 @@ public sealed class TriggerEngine
     /// <summary>The number of claims that hold a slot of the node.</summary>
     public int ClaimCount => _queues.Shares.ClaimCount;
 
-    /// <summary>Whether this node still makes attempts for groups that it no longer leads, or has sent one of their
-    /// outcomes fewer than two times.</summary>
+    /// <summary>Whether an attempt of a formerly led group is still open, or its outcome has not yet been forwarded
+    /// twice.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;
 
     /// <summary>When <see cref="Advance"/> must be called again, if no input arrives before.</summary>
@@ -97,6 +97,7 @@ public sealed class TriggerEngine
         {
             if (!_due.Waiting.TryAdvance(id))
             {
+                // A queued job's timer is for its expiry.
                 _admission.EndIfExpired(id);
             }
         }
@@ -109,7 +110,7 @@ public sealed class TriggerEngine
             _admission.AdmitAll();
         }
 
-        // Claims and outcomes go to the log, and committed claims to the sender.
+        // Outputs the proposals that are due, the scans, and the committed claims for the sender.
         _outbox.Flush(output, areJobsQueued: QueuedCount > 0);
         _claims.Deposed.Flush(output);
         _nextDeadline = FindNextDeadline();
@@ -291,7 +292,7 @@ public sealed class TriggerEngine
     /// <summary>Counts the late jobs. Visits each route, and each job of a vnode that cannot claim.</summary>
     public LateJobs FindLate() => new LateJobCounter(_context, _groups, _queues, _due.Waiting).Count();
 
-    /// <summary>Returns when the newest job was sent that a route's recipient accepted from this node; the epoch if it
+    /// <summary>Returns the send time of the last job that a route's recipient accepted from this node; the epoch if it
     /// accepted none since the route last changed.</summary>
     public UnixMs AcceptedSentAt(RouteKey route) => _queues.Find(route)?.Window.AcceptedSentAt ?? default;
 

@@ -67,7 +67,7 @@ internal static class TriggerMutants
         new("inherited-at-most-once-sent-again", Inherited, "else if (claim.Mode == DeliveryMode.AtMostOnce)",
             "else if (claim.Mode == default)", "The state machine refuses: the job never ends."),
         new("refused-send-keeps-its-slot", "Outcomes.cs", "context.Counters.SendsReleased++;",
-            "claim.Slots = claim.HoldsSlot ? ClaimSlots.Node : ClaimSlots.None;"),
+            "context.Counters.SendsReleased++; claim.Slots = claim.HoldsSlot ? ClaimSlots.Node : ClaimSlots.None;"),
         new("refused-claim-forgets-its-job", Claims,
             "WaitAgain(claim, isStillWaiting: effect.Code == ErrorCode.Overloaded);", "",
             "Vnodes take few claims at a time, so that some are refused.")

@@ -89,7 +89,7 @@ internal sealed class OpenClaims
 
     public void OnProposalFailed(LedGroup group, long proposalId)
     {
-        _due.Hold(group);
+        _due.SuspendClaims(group);
         var failed = group.Claims.FindAll(claim => claim.ProposalId == proposalId);
         foreach (var claim in failed)
         {
@@ -138,7 +138,7 @@ internal sealed class OpenClaims
 
     public void OnAttemptEnded(ClaimRecord claim, in AttemptResult result)
     {
-        // Before the write, an attempt can only end because it got no connection.
+        // Before the write, only a result that wrote nothing can end the attempt.
         if (claim.IsSending || (claim.Stage == ClaimStage.Ready && result.WroteNothing))
         {
             _outcomes.EndAttempt(claim, result);
@@ -288,7 +288,8 @@ internal sealed class OpenClaims
         _outcomes.Release(claim);
     }
 
-    /// <summary>Lets the job of a failed claim wait again, or the inherited claim that it was to supersede.</summary>
+    /// <summary>After a failed claim, the job waits again. If it has an inherited claim, that claim's timer restarts
+    /// instead.</summary>
     private void WaitAgain(ClaimRecord claim, bool isStillWaiting)
     {
         if (claim.Group.ClaimsByNumber.TryGetValue(claim.Supersedes, out var inherited))

@@ -146,7 +146,8 @@ internal sealed class Outcomes(
             return true;
         }
 
-        // A refusal counts against the job only if the recipient has accepted another job since the last one.
+        // A refusal counts against the job only if the recipient has accepted another job since this job's
+        // previous attempt.
         var isRepeated = !result.WroteNothing && !window.IsHeld && claim.Attempt > 1
             && claim.TriedAt <= window.AcceptedSentAt;
         var askedMs = Math.Min(result.RetryAfterMs, Options.RetryAfterMaxMs);

@@ -21,8 +21,8 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
 
         if (!isStillLeader || !context.Gate.IsConfirmed(context.Now))
         {
-            // Soon the quorum answers again, or the leadership ends. Releasing the claim now would only cause the next
-            // one, and add load to a log that is already slow.
+            // The leadership or the routes are not confirmed at the moment. Releasing the claim now would only cause
+            // the next one, and add load to a log that is already slow.
             return AskAgain(LeaderRetryMs);
         }
 

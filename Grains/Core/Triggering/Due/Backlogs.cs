@@ -141,8 +141,8 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         queues.Activate(queue);
     }
 
-    /// <summary>Moves jobs from the end of a queue to the backlogs, if the route is blocked or memory is
-    /// short.</summary>
+    /// <summary>Moves jobs from the end of a queue to the backlogs, if the route is blocked, its overflow is late, or
+    /// memory is short.</summary>
     /// <returns>Whether more jobs should follow in the next turn.</returns>
     public bool Spill(RouteQueue queue)
     {

@@ -52,8 +52,8 @@ internal sealed class DueJobs
 
     public void OnApplied(LedGroup group) => _sweep.OnChanged(group);
 
-    /// <summary>Called when a job begins to wait. If a claim for it is in the log, that claim's result
-    /// decides.</summary>
+    /// <summary>Called when a job begins to wait. If its claim is already proposed, it waits only if that claim
+    /// fails.</summary>
     public void OnArmed(LedGroup group, in JobEffect effect)
     {
         var job = new DueJob(
@@ -115,19 +115,20 @@ internal sealed class DueJobs
 
     /// <summary>Pauses the claims of a group whose log has refused a proposal. Without the pause, the node would
     /// propose and be refused in an endless loop.</summary>
-    public void Hold(LedGroup group)
+    public void SuspendClaims(LedGroup group)
     {
         group.HeldUntil = _context.Now + Options.ProposeAgainMs;
         _groups.HastenTimer(group, group.HeldUntil.Value);
     }
 
-    /// <summary>Requests the scans that are due for windows and sweeps.</summary>
+    /// <summary>Runs the expired timers of groups: resumes claims, requests scans and advances the finished
+    /// floor.</summary>
     public void RunTimers()
     {
         var now = _context.Now;
         while (_groups.TakeExpired() is { } group)
         {
-            EndHold(group);
+            ResumeClaimsIfDue(group);
 
             // The timer is a multiple of SweepMs, so that one turn visits all idle groups.
             var next = group.HeldUntil ?? now + (Options.SweepMs - (now.Value % Options.SweepMs));
@@ -166,7 +167,7 @@ internal sealed class DueJobs
         group.EndScan();
     }
 
-    private void EndHold(LedGroup group)
+    private void ResumeClaimsIfDue(LedGroup group)
     {
         if (group.HeldUntil is { } until && until <= _context.Now)
         {

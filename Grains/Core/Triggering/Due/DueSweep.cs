@@ -2,8 +2,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering.Due;
 
-/// <summary>Scans the due index for overdue jobs, so that a job which memory has lost is found within a second, or
-/// later behind a herd. It also advances the watermark and the floors.</summary>
+/// <summary>Scans the due index for overdue jobs that are missing in memory, and usually finds them within two seconds.
+/// It also advances the watermark and the floors.</summary>
 internal sealed class DueSweep(
     TriggerContext context, LedGroups groups, Outbox outbox, WaitingJobs waiting, Overflows overflows)
 {

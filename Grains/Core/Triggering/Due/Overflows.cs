@@ -15,8 +15,8 @@ internal sealed class Overflows(TriggerContext context, Outbox outbox, RouteQueu
     /// <summary>A route may use three shares for jobs that are due within this time.</summary>
     private const int ImminentMs = 200;
 
-    /// <summary>A share is this part of the free memory, so it shrinks when many routes are busy (Choudhury and Hahne,
-    /// "Dynamic queue length thresholds", 1998).</summary>
+    /// <summary>A share is the free memory divided by this number, so it shrinks when many routes are busy (Choudhury
+    /// and Hahne, "Dynamic queue length thresholds", 1998).</summary>
     private const int SharesOfFreeMemory = 64;
 
     private const int OverflowRows = 256;
