@@ -39,7 +39,7 @@ internal sealed partial class NodeService
         var present = own.Replicas.Select(static replica => replica.Replica).ToHashSet();
         var all = await ReportsAsync();
 
-        // A node that leaves the cluster ends its replica of the system group too.
+        // A node that is leaving may have removed its replica of the system group. It then uses all reports.
         var state = await host.ReadStateAsync();
         var reports = state.Admitted is { } admitted ? ClusterKeeper.AdmittedOf(all, admitted) : all;
         await Task.WhenAll(ClusterKeeper.LeftoversOf(reports)

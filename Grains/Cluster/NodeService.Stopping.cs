@@ -30,7 +30,7 @@ internal sealed partial class NodeService
 
         await HandOverAsync(cancellationToken);
 
-        // Some vnodes may have no other node. Without their outcomes, the jobs would be sent again after the restart.
+        // This node may still lead vnodes. Unless it commits their outcomes, it repeats those jobs after a restart.
         await host.FinishClaimsAsync(FinishMax, cancellationToken);
         await NoteDiskAsync(host, CancellationToken.None);
         _host = null;

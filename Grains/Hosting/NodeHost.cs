@@ -10,8 +10,8 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Hosting;
 
-/// <summary>The only interface of a node. Owns the node's thread, and turns the calls of other threads into inputs
-/// for it. Tasks are canceled if the node closes before it answers.</summary>
+/// <summary>Owns the node's thread and queues the calls of other threads for it. All other code uses the node through
+/// this class. Tasks are canceled if the node closes before it answers.</summary>
 public sealed partial class NodeHost : INodeOutlets, IDisposable
 {
     private const int WaitMsMax = 50;

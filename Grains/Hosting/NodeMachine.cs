@@ -81,7 +81,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         }
     }
 
-    /// <summary>The loop. Other threads than the node's may read only its identity and its route table.</summary>
+    /// <summary>The loop, which belongs to the node's thread. Other threads may read only its identity and its route
+    /// table.</summary>
     public NodeLoop Loop { get; }
 
     /// <summary>How often the log was synced. Thread-safe.</summary>

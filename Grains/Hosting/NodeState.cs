@@ -2,7 +2,7 @@ using TimeMachine.Core.Node;
 
 namespace TimeMachine.Grains.Hosting;
 
-/// <summary>The state by which a node's background loops decide, at one moment.</summary>
+/// <summary>A copy of the node's state for its background loops.</summary>
 internal sealed record NodeState
 {
     /// <summary>The moment, by the node's monotonic clock.</summary>

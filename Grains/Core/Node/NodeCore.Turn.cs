@@ -8,7 +8,7 @@ namespace TimeMachine.Core.Node;
 /// <content>The turn, and applying what it gave out.</content>
 public sealed partial class NodeCore
 {
-    /// <summary>The search for old checkpoints visits all replicas, so most turns skip it.</summary>
+    /// <summary>The search for due checkpoints visits all replicas, so most turns skip it.</summary>
     private const int CheckpointSearchMs = 100;
 
     private readonly ApplyOutput _applied = new();

@@ -43,7 +43,7 @@ internal enum ClaimSlots : byte
     NodeAndGate,
 }
 
-/// <summary>The job of a proposed claim, as it waits again if the claim fails.</summary>
+/// <summary>The state to which a job returns if its proposed claim fails.</summary>
 /// <param name="Job">The job.</param>
 /// <param name="InBacklog">Whether its row is in its route's backlog.</param>
 /// <param name="IsConfirmed">Whether it is certain that the job still waits.</param>

@@ -16,7 +16,7 @@ namespace TimeMachine.Core.Triggering;
 /// </list>
 /// </summary>
 /// <remarks>
-/// A claim precedes each send, because it gives the decision to send a place in the log. If a cancel is committed
+/// A claim precedes each send, so that the log orders sends and cancels. If a cancel is committed
 /// first, the claim is refused and nothing is sent. A leader that was replaced cannot commit a claim. And after a
 /// crash, the next leader knows which jobs may have been sent.
 /// <para>All state here is derived; the replicated state is authoritative. A sweep finds lost jobs again, and the state
@@ -292,8 +292,8 @@ public sealed class TriggerEngine
     /// <summary>Counts the late jobs. Visits each route, and each job of a vnode that cannot claim.</summary>
     public LateJobs FindLate() => new LateJobCounter(_context, _groups, _queues, _due.Waiting).Count();
 
-    /// <summary>Returns the send time of the last job that a route's recipient accepted from this node; the epoch if it
-    /// accepted none since the route last changed.</summary>
+    /// <summary>Returns the send time of the last job that a route's recipient accepted from this node. Returns 0 if it
+    /// has accepted none since the route last changed.</summary>
     public UnixMs AcceptedSentAt(RouteKey route) => _queues.Find(route)?.Window.AcceptedSentAt ?? default;
 
     /// <inheritdoc cref="Outbox.WithRetention"/>

@@ -14,8 +14,8 @@ internal sealed class RecipientStream(Socket socket) : NetworkStream(socket, own
     public bool SpeaksTls { get; private set; }
 
     /// <inheritdoc/>
-    /// <remarks>The node's thread may begin a read. If bytes are waiting, the thread pool completes it. Otherwise, a
-    /// recipient that sends without a pause could keep the node's thread busy.</remarks>
+    /// <remarks>The node's thread may begin a read. If bytes are waiting, the thread pool completes it. So a
+    /// recipient that sends without a pause cannot keep the node's thread busy.</remarks>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         var read = _hasRead || buffer.IsEmpty

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>Holds the keys or the values of a <see cref="Memtable"/> in large blocks. They are found by number, not by
-/// reference, so the garbage collector has no work for a single row.</summary>
+/// <summary>Holds the keys or the values of a memtable in large blocks. Rows are addressed by block number and offset,
+/// so the garbage collector does not track them individually.</summary>
 internal sealed class RowMemory
 {
     /// <summary>Small enough to stay out of the large object heap, which only a full collection frees.</summary>

@@ -8,7 +8,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
 
     private readonly PriorityQueue<ClaimRecord, (long At, long Order)> _claimTimers = new();
 
-    /// <summary>Committed claims, each with the time from which it counts as long.</summary>
+    /// <summary>The committed claims, each with the time at which it makes its route count as slow.</summary>
     private readonly Queue<(ClaimRecord Claim, MonoMs LongAt)> _aging = new();
 
     private int _claimTimersMax = StaleTimersMin;
@@ -63,7 +63,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
 
     public void CountAsLongFrom(ClaimRecord claim, MonoMs at) => _aging.Enqueue((claim, at));
 
-    /// <summary>Marks a route as slow when one of its claims holds a slot for long.</summary>
+    /// <summary>Marks a route as slow when one of its claims has held a slot for too long.</summary>
     public void NoteLongClaims()
     {
         while (_aging.TryPeek(out var next) && (next.LongAt <= context.Now || !next.Claim.HoldsSlot))

@@ -138,7 +138,7 @@ internal sealed class OpenClaims
 
     public void OnAttemptEnded(ClaimRecord claim, in AttemptResult result)
     {
-        // Before the write, only a result that wrote nothing can end the attempt.
+        // Until BeginSend allows the write, the sender can only report that it has sent nothing.
         if (claim.IsSending || (claim.Stage == ClaimStage.Ready && result.WroteNothing))
         {
             _outcomes.EndAttempt(claim, result);

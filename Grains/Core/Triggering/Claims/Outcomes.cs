@@ -78,8 +78,9 @@ internal sealed class Outcomes(
         }
     }
 
-    /// <summary>At least once: a job is retried until the recipient accepts it or refuses it for good; the state
-    /// machine ends it by age or attempts. At most once: it is retried only if provably nothing was written.</summary>
+    /// <summary>An at-least-once job is retried until the recipient accepts it or rejects it permanently, or until it
+    /// reaches its limit of age or attempts. An at-most-once job is retried only if it is certain that no byte was
+    /// sent.</summary>
     private static OutcomeKind Judge(ClaimRecord claim, in AttemptResult result, bool isOfJob)
     {
         if (result.Verdict == AttemptVerdict.Done)
@@ -155,7 +156,8 @@ internal sealed class Outcomes(
         return isRepeated && askedMs == 0;
     }
 
-    /// <summary>A complete response marks the route as quick, unless another of its claims is long.</summary>
+    /// <summary>A complete response marks the route as quick, unless another of its attempts is taking a long
+    /// time.</summary>
     private void NoteSpeed(ClaimRecord claim)
     {
         if (claim.Queue!.LongCount == 0)

@@ -11,7 +11,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
 
     private TriggerOptions Options => context.Options;
 
-    /// <summary>Called when the log has moved a job to its route's backlog.</summary>
+    /// <summary>Called after a committed command has moved a job to its route's backlog.</summary>
     public void OnSpilled(LedGroup group, in DueJob job)
     {
         if (waiting.TryFind(group, job.Key, out var id))

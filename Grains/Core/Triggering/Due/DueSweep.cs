@@ -203,7 +203,7 @@ internal sealed class DueSweep(
         return lower < third ? lower : third;
     }
 
-    /// <summary>Proposes to ignore the rows below the watermark. The floor stays below open claims, because a released
+    /// <summary>Proposes to raise the due floor to the watermark. The floor stays below open claims, because a released
     /// job waits in its old row again.</summary>
     private void MoveDueFloor(LedGroup group)
     {

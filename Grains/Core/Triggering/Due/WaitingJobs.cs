@@ -12,8 +12,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     /// <summary>The clocks of different voters differ slightly. Only a larger step moves the wheel back.</summary>
     private const int StandBackMs = 50;
 
-    /// <summary>A job that a proposed command should remove is handled again if it is still here after this
-    /// time.</summary>
+    /// <summary>The time to wait for a command that removes a job, in ms. After it, the job is queued again.</summary>
     private const int LeavingMs = 2_000;
 
     private readonly PendingJobs _pending = new();
@@ -38,7 +37,8 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
 
     public bool IsBlocked(RouteKey route) => queues.Of(route).BlockedSince is not null;
 
-    /// <summary>Returns whether memory has the same or newer knowledge of a job than the scan that found it.</summary>
+    /// <summary>Returns whether a scanned job can be ignored, because this version or a newer one is already in memory,
+    /// claimed or finished.</summary>
     public bool IsKnown(LedGroup group, in DueJob job)
     {
         if (group.GoneSinceScan.TryGetValue(job.Key, out var gone) && gone >= job.Version)
