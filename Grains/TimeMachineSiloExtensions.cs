@@ -33,6 +33,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton(new RouteSeal(options.RouteKeys));
         services.AddSingleton<WebhookTargets>();
         services.AddSingleton<WebhookSender>();
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeMetrics>(provider, options.Node));
         services.AddSingleton<NodeService>();
         services.AddSingleton<INodeReadiness>(provider => provider.GetRequiredService<NodeService>());
         services.AddSingleton<INodeKeys>(provider => provider.GetRequiredService<NodeService>());

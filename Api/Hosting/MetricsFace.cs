@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -9,15 +10,19 @@ namespace TimeMachine.Api.Hosting;
 /// </summary>
 public sealed partial class MetricsFace : IDisposable
 {
-    private readonly MetricsText _metrics = new(static instrument => IsShown(instrument.Meter.Name));
+    private readonly MetricsText _metrics;
     private readonly ILogger<MetricsFace> _log;
 
-    /// <summary>Begins to listen; an instrument shows from its first measurement on.</summary>
-    public MetricsFace(ILogger<MetricsFace> log) => _log = log;
-
-    /// <summary>Whether the instruments of a meter are shown.</summary>
-    public static bool IsShown(string meter) =>
-        meter is "TimeMachine" or "Microsoft.Orleans" or "System.Runtime";
+    /// <summary>Begins to listen. An instrument appears with its first measurement.</summary>
+    /// <remarks>Meters of other hosts in the same process are ignored, or one node would show another's values.
+    /// </remarks>
+    public MetricsFace(IMeterFactory meters, ILogger<MetricsFace> log)
+    {
+        _log = log;
+        _metrics = new MetricsText(instrument =>
+            instrument.Meter is { Name: "TimeMachine" or "Microsoft.Orleans" or "System.Runtime", Scope: var scope }
+            && (scope is null || scope == meters));
+    }
 
     /// <summary>Maps the endpoint.</summary>
     public void Map(WebApplication app)

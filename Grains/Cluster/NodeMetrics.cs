@@ -8,7 +8,7 @@ namespace TimeMachine.Grains.Cluster;
 
 /// <summary>The meter of a node. Values from the node's thread are sampled, and at most about a second old; attempts
 /// are measured as they happen.</summary>
-internal sealed class NodeMetrics : IDisposable
+internal sealed class NodeMetrics
 {
     public const string MeterName = "TimeMachine";
     private const double MsPerSecond = 1_000;
@@ -19,14 +19,15 @@ internal sealed class NodeMetrics : IDisposable
         HistogramBucketBoundaries = [.. Enumerable.Range(0, 20).Select(static i => 0.000_25 * (1 << i))],
     };
 
-    private readonly Meter _meter = new(MeterName);
+    private readonly Meter _meter;
     private readonly Histogram<double> _lateness;
     private readonly Histogram<double> _duration;
     private volatile NodeFigures _figures = new();
 
     /// <summary>Creates the meter.</summary>
-    public NodeMetrics(NodeSettings node, TimeProvider time)
+    public NodeMetrics(NodeSettings node, IMeterFactory meters, TimeProvider time)
     {
+        _meter = meters.Create(MeterName);
         Routes = new RouteMetrics(_meter, node.RouteMetricsMax, time);
         DiskMetrics.Add(_meter, node);
         _lateness = _meter.CreateHistogram(
@@ -99,9 +100,6 @@ internal sealed class NodeMetrics : IDisposable
             new KeyValuePair<string, object?>("outcome", AttemptClass.Of(result).Outcome));
         Routes.OnEnded(route, result);
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _meter.Dispose();
 
     private void Gauge(string name, string description, Func<NodeFigures, double> read) =>
         _meter.CreateObservableGauge(name, () => read(_figures), description: description);

@@ -47,6 +47,7 @@ internal sealed partial class NodeService
         ILocalSiloDetails silo,
         WebhookTargets targets,
         WebhookSender sender,
+        NodeMetrics metrics,
         TimeProvider time,
         ILogger<NodeService> log)
     {
@@ -54,7 +55,7 @@ internal sealed partial class NodeService
         Peers = new PeerLinks(this, options.Links, grains, time, log);
         Membership = membership;
         (_targets, _sender) = (targets, sender);
-        (_metrics, _troubles) = (new NodeMetrics(options.Node, time), new RouteTroubles(time, log));
+        (_metrics, _troubles) = (metrics, new RouteTroubles(time, log));
     }
 
     /// <summary>The node's name.</summary>
@@ -104,7 +105,6 @@ internal sealed partial class NodeService
         _router?.Dispose();
         _host?.Dispose();
         Peers.Dispose();
-        _metrics.Dispose();
         _stopping.Dispose();
         _ended.Dispose();
     }

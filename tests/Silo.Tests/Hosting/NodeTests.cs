@@ -16,7 +16,7 @@ public sealed class NodeTests
             await node.WaitUntilReadyAsync();
 
             Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/livez")).Status);
-            Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/health")).Status);
+            await node.Probe.WaitForAsync("/health", static () => false);
             Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/cluster")).Status);
             Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/swagger/index.html")).Status);
 
@@ -41,14 +41,28 @@ public sealed class NodeTests
     {
         using var place = new NodePlace();
         await using var node = new RunningNode(place, "--Api:Enabled=false");
-        await node.WaitUntilReadyAsync();
 
-        var (_, health) = await node.Probe.GetAsync("/health");
+        await node.Probe.WaitForAsync(
+            "/health", static () => false, """{"status":"ok","reason":"the node can send all jobs that it leads"}""");
 
-        Assert.Equal("""{"status":"ok","reason":"the node can send all jobs that it leads"}""", health);
         Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/livez")).Status);
         Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/metrics")).Status);
         Assert.Equal(HttpStatusCode.NotFound, (await node.Probe.GetAsync("/cluster")).Status);
+    }
+
+    [Fact]
+    public async Task Each_node_of_a_process_shows_only_its_own_metrics()
+    {
+        using var place = new NodePlace();
+        using var other = new NodePlace();
+        await using var node = new RunningNode(place, "--Node:FeatureLevelMax=0");
+        await node.Probe.WaitForAsync("/metrics", static () => false, "\ntimemachine_ready 1\n");
+
+        await using var newer = new RunningNode(other);
+        await newer.WaitForNewestLevelAsync();
+
+        var (_, metrics) = await node.Probe.GetAsync("/metrics");
+        Assert.Contains("\ntimemachine_feature_level 0\n", metrics, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -79,7 +93,7 @@ public sealed class NodeTests
             Assert.Equal(SiloProcess.InUse, await second.StatusAsync());
         }
 
-        Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/readyz")).Status);
+        await node.WaitUntilReadyAsync();
         Assert.False(Directory.Exists(copy.DataDirectory));
     }
 

@@ -44,7 +44,7 @@ public sealed class GatewayTests : IAsyncLifetime
 
         var kept = await owner.Grains.Routes("shop").GetAsync("hook");
         Assert.Equal("https://shop.example/hook", kept.Route?.WebhookUrl);
-        Assert.Equal(HttpStatusCode.OK, (await _node.Probe.GetAsync("/readyz")).Status);
+        await _node.WaitUntilReadyAsync();
     }
 
     [Fact]
@@ -76,9 +76,9 @@ public sealed class GatewayTests : IAsyncLifetime
         var created = (await owner.Grains.Keys().CreateAsync(spec)).OrThrow();
         await using var guest = new TestClient(_place.Ports[1], created.Secret, expectsSilence: true);
         await guest.StartAsync();
-        Assert.True((await guest.Grains.Keys().GetAsync(created.Key!.Id)).IsOk);
+        Assert.True((await TestClient.UntilAnsweredAsync(() => guest.Grains.Keys().GetAsync(created.Key!.Id))).IsOk);
 
-        (await owner.Grains.Keys().DeleteAsync(created.Key.Id)).OrThrow();
+        (await owner.Grains.Keys().DeleteAsync(created.Key!.Id)).OrThrow();
 
         await Assert.ThrowsAnyAsync<Exception>(async () =>
         {

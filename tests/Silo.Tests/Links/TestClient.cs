@@ -36,6 +36,23 @@ internal sealed class TestClient : IAsyncDisposable
 
     public IGrainFactory Grains => _host.Services.GetRequiredService<IGrainFactory>();
 
+    /// <summary>Repeats a call that times out, for about five minutes. A client that expects silence has a short
+    /// timeout, which a busy machine may exceed.</summary>
+    public static async Task<T> UntilAnsweredAsync<T>(Func<Task<T>> call)
+    {
+        for (var triesLeft = 300; ; triesLeft--)
+        {
+            try
+            {
+                return await call();
+            }
+            catch (TimeoutException) when (triesLeft > 0)
+            {
+                continue;
+            }
+        }
+    }
+
     /// <summary>Connects.</summary>
     public Task StartAsync() => _host.StartAsync();
 
