@@ -43,7 +43,7 @@ public static class TimeMachineSiloExtensions
         silo.AddOutgoingGrainCallFilter<NodeCallFilter>();
         silo.AddIncomingGrainCallFilter<ClientFilter>();
         silo.AddIncomingGrainCallFilter<ClientAudit>();
-        services.AddSingleton<SystemDesk>();
+        services.AddSingleton<SystemGroupClient>();
         services.AddSingleton<RouteTests>();
         services.AddSingleton<JobLister>();
         services.AddSingleton<NodeJobs>();

@@ -135,13 +135,13 @@ internal static class ApiProcess
         // The process answers probes while it looks for the cluster.
         builder.Services.Configure<HostOptions>(host => host.ServicesStartConcurrently = true);
         EndingServer.Wrap(builder.Services);
-        builder.Services.AddSingleton<MetricsFace>();
+        builder.Services.AddSingleton<MetricsEndpoint>();
         builder.Services.AddHostedService<CertificateWatch>();
         builder.Services.AddTimeMachineApi(api);
         builder.UseOrleansClient(cluster.Apply);
         var app = builder.Build();
         app.MapTimeMachine();
-        app.Services.GetRequiredService<MetricsFace>().Map(app);
+        app.Services.GetRequiredService<MetricsEndpoint>().Map(app);
         PlainHttp.WarnIfOpen(app.Logger, api, addresses);
         return app;
     }

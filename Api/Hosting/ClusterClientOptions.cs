@@ -169,7 +169,7 @@ internal sealed class ClusterClientOptions
             {
                 var refused = new RefusedLinks(logs.CreateLogger<RefusedLinks>(), clock);
                 connections.ConfigureConnection(pipe => pipe.Use(next => tls is null
-                    ? link => FirstWord.WatchAsync(link, next, () => refused.TellSilence(link, PlainHint))
+                    ? link => SilentCloseDetector.WatchAsync(link, next, () => refused.TellSilence(link, PlainHint))
                     : link => tls.AsClientAsync(link, next, refused)));
             });
     }

@@ -55,7 +55,7 @@ public sealed class MutualTls(TlsFiles files)
         var options = ClientOptionsOf(identity, peer);
         return WrapAsync(
             link,
-            secure => FirstWord.WatchAsync(secure, next, () => refused.TellSilence(secure, Hint)),
+            secure => SilentCloseDetector.WatchAsync(secure, next, () => refused.TellSilence(secure, Hint)),
             (stream, cancellation) => stream.AuthenticateAsClientAsync(options, cancellation),
             (_, error) => refused.TellHandshake(link, peer.Problem ?? ReasonOf(error)));
     }

@@ -20,7 +20,7 @@ namespace TimeMachine.Grains.Front;
 /// <param name="time">The clock of a node that does not know the cluster's yet.</param>
 [StatelessWorker]
 [Reentrant]
-internal sealed class BackupGrain(NodeService service, JobLister lister, SystemDesk desk, TimeProvider time)
+internal sealed class BackupGrain(NodeService service, JobLister lister, SystemGroupClient desk, TimeProvider time)
     : Grain, IBackupGrain
 {
     private const int RecordsPerPage = 1_000;
@@ -235,7 +235,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemD
         }
 
         var answers = await router.AskAllAsync(
-            [.. requests.Select(static request => request with { RequestId = Identified.RequestIdOf(null, 0, 0) })]);
+            [.. requests.Select(static request => request with { RequestId = RequestIds.RequestIdOf(null, 0, 0) })]);
         var restored = answers.Sum(static answer => answer.RestoredCount);
         var failed = Array.FindIndex(answers, static answer => !answer.IsOk);
         return new RestoreReply
@@ -274,7 +274,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemD
     private static SystemCommand CommandOf(Route route, JobRestore restore) => new()
     {
         Kind = SystemCommandKind.RestoreRoute,
-        RequestId = Identified.RequestIdOf(null, 0, 0),
+        RequestId = RequestIds.RequestIdOf(null, 0, 0),
         Route = route,
         NumbersFrom = restore.NumbersFrom,
     };
@@ -285,7 +285,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemD
         return new SystemCommand
         {
             Kind = SystemCommandKind.CreateKey,
-            RequestId = Identified.RequestIdOf(null, 0, 0),
+            RequestId = RequestIds.RequestIdOf(null, 0, 0),
             ApiKey = isShorter ? key with { ExpiresAt = new UnixMs(expireAtMs!.Value) } : key,
         };
     }
@@ -293,7 +293,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemD
     private static SystemCommand CommandOf(Database database) => new()
     {
         Kind = SystemCommandKind.PutDatabase,
-        RequestId = Identified.RequestIdOf(null, 0, 0),
+        RequestId = RequestIds.RequestIdOf(null, 0, 0),
         Database = database,
     };
 }

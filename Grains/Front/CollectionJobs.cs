@@ -143,9 +143,9 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             Meta = job.Meta,
             Trace = TraceOf(options),
             ExpireAfterMs = job.ExpireAfterMs ?? 0,
-            IfMatch = Identified.IfMatchOf(options),
+            IfMatch = RequestIds.IfMatchOf(options),
         };
-        var content = options?.IdempotencyKey is null ? 0 : (ulong)request.Sameness();
+        var content = options?.IdempotencyKey is null ? 0 : (ulong)request.Fingerprint();
         return request with { RequestId = RequestIdOf(kind, id, options, item, content) };
     }
 
@@ -168,11 +168,11 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             Key = JobKey.Of(name.Database, name.Collection, id),
             TriggerTime = move?.TriggerTimeMs is { } triggerMs ? new UnixMs(triggerMs) : null,
             DelayMs = move?.DelayMs ?? 0,
-            IfMatch = Identified.IfMatchOf(options),
+            IfMatch = RequestIds.IfMatchOf(options),
         };
         return await AskAsync(kind == JobRequestKind.Get
             ? request
-            : request with { RequestId = RequestIdOf(kind, id, options, 0, (ulong)request.Sameness()) });
+            : request with { RequestId = RequestIdOf(kind, id, options, 0, (ulong)request.Fingerprint()) });
     }
 
     private async Task<JobReply> AskAsync(JobRequest request)
@@ -186,10 +186,10 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
 
     /// <summary>The id of a job that came without: the same for every repeat of one request.</summary>
     private string IdOf(RequestOptions? options, int item) => options?.IdempotencyKey is { } key
-        ? Convert.ToHexStringLower(Identified.HashOf(key, item, "id", name.Database, name.Collection))
+        ? Convert.ToHexStringLower(RequestIds.HashOf(key, item, "id", name.Database, name.Collection))
         : Guid.CreateVersion7().ToString("N");
 
     private RequestId RequestIdOf(
         JobRequestKind kind, string id, RequestOptions? options, int item, ulong content) =>
-        Identified.RequestIdOf(options, content, item, kind.ToString(), name.Database, name.Collection, id);
+        RequestIds.RequestIdOf(options, content, item, kind.ToString(), name.Database, name.Collection, id);
 }

@@ -16,7 +16,7 @@ namespace TimeMachine.Grains.Front;
 /// <param name="node">The node's settings, which have the defaults and the upper bounds.</param>
 [StatelessWorker]
 [Reentrant]
-internal sealed class DatabasesGrain(SystemDesk desk, NodeServiceOptions node) : Grain, IDatabasesGrain
+internal sealed class DatabasesGrain(SystemGroupClient desk, NodeServiceOptions node) : Grain, IDatabasesGrain
 {
     /// <inheritdoc/>
     public async Task<DatabaseReply> GetAsync(string name)
@@ -84,10 +84,10 @@ internal sealed class DatabasesGrain(SystemDesk desk, NodeServiceOptions node) :
         var answer = await desk.AskAsync(new SystemCommand
         {
             Kind = SystemCommandKind.PutDatabase,
-            RequestId = Identified.RequestIdOf(
+            RequestId = RequestIds.RequestIdOf(
                 options, XxHash64.HashToUInt64(writer.Written), 0, "database", "put", record.Name),
             Database = record,
-            IfMatch = Identified.IfMatchOf(options),
+            IfMatch = RequestIds.IfMatchOf(options),
         });
         return new DatabaseReply
         {

@@ -18,7 +18,7 @@ namespace TimeMachine.Grains.Front;
 /// <param name="time">The clock of a node that does not know the cluster's yet.</param>
 [StatelessWorker]
 [Reentrant]
-internal sealed class KeysGrain(SystemDesk desk, NodeService service, TimeProvider time) : Grain, IKeysGrain
+internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, TimeProvider time) : Grain, IKeysGrain
 {
     private const int KeyBytes = 32;
     private const int IdBytes = 8;
@@ -51,7 +51,7 @@ internal sealed class KeysGrain(SystemDesk desk, NodeService service, TimeProvid
         var answer = await desk.AskAsync(new SystemCommand
         {
             Kind = SystemCommandKind.CreateKey,
-            RequestId = Identified.RequestIdOf(null, 0, 0),
+            RequestId = RequestIds.RequestIdOf(null, 0, 0),
             ApiKey = record,
         });
         if (!answer.IsOk)
@@ -97,7 +97,7 @@ internal sealed class KeysGrain(SystemDesk desk, NodeService service, TimeProvid
         var answer = await desk.AskAsync(new SystemCommand
         {
             Kind = SystemCommandKind.DeleteKey,
-            RequestId = Identified.RequestIdOf(null, 0, 0),
+            RequestId = RequestIds.RequestIdOf(null, 0, 0),
             Name = id,
         });
         return new ApiKeyReply { Error = Replies.ErrorOf(answer) };

@@ -24,7 +24,7 @@ namespace TimeMachine.Grains.Front;
 [StatelessWorker]
 [Reentrant]
 internal sealed class RoutesGrain(
-    SystemDesk desk,
+    SystemGroupClient desk,
     WebhookTargets targets,
     WebhookSender sender,
     RouteTests tests,
@@ -228,7 +228,7 @@ internal sealed class RoutesGrain(
             Key = values.Key,
             Route = values,
             Fields = fields,
-            IfMatch = Identified.IfMatchOf(options),
+            IfMatch = RequestIds.IfMatchOf(options),
         });
         return reply.Error?.Code == ErrorCodes.InvalidRequest
             ? reply with { Error = await ExplainAsync(new RouteEdit(values, fields), options) ?? reply.Error }
@@ -267,7 +267,7 @@ internal sealed class RoutesGrain(
             Kind = kind,
             RequestId = RequestIdOf(kind.ToString(), id, options, force ? 1U : 0U),
             Key = RouteKey.Of(_database, id),
-            IfMatch = Identified.IfMatchOf(options),
+            IfMatch = RequestIds.IfMatchOf(options),
             IsForced = force,
         });
     }
@@ -288,7 +288,7 @@ internal sealed class RoutesGrain(
     private ErrorReply? NameErrorOf(string? id) => NameRules.Check("db", _database) ?? NameRules.Check("id", id);
 
     private RequestId RequestIdOf(string verb, string id, RequestOptions? options, ulong content) =>
-        Identified.RequestIdOf(options, content, 0, "route", verb, _database, id);
+        RequestIds.RequestIdOf(options, content, 0, "route", verb, _database, id);
 
     private static ulong HashOf(CoreRoute values, CoreFields fields)
     {

@@ -34,7 +34,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private readonly NodeClock _clock;
     private readonly NodeDisk _disk;
     private readonly BackgroundThreads _checkpoints;
-    private readonly BackgroundThreads _images;
+    private readonly BackgroundThreads _snapshots;
     private readonly BackgroundThreads _notes;
     private readonly int _claimStepMs;
     private long _syncCount;
@@ -58,7 +58,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         (_outlets, _clock, _claimStepMs) = (outlets, new NodeClock(time), options.Node.Trigger.ClaimStepMs);
         _disk = new NodeDisk(options, files, this);
         _checkpoints = new BackgroundThreads("checkpoints", options.Node.Checkpoints.AtOnceMax, OnFailed);
-        _images = new BackgroundThreads("images", count: 1, OnFailed);
+        _snapshots = new BackgroundThreads("snapshots", count: 1, OnFailed);
         _notes = new BackgroundThreads("notes", count: 1, OnFailed);
         var ports = new LoopPorts
         {
@@ -145,7 +145,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     void IBackground.Run(BackgroundLane lane, Action work) =>
         (lane switch
         {
-            BackgroundLane.Images => _images,
+            BackgroundLane.Snapshots => _snapshots,
             BackgroundLane.Notes => _notes,
             _ => _checkpoints,
         }).Run(work);
@@ -214,7 +214,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
 
     private void EndThreads()
     {
-        _images.Dispose();
+        _snapshots.Dispose();
         _notes.Dispose();
         _checkpoints.Dispose();
         _disk.EndWriting();

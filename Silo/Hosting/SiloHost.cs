@@ -42,7 +42,7 @@ internal static class SiloHost
         });
         builder.Services.AddHostedService<CertificateWatch>();
         builder.Services.AddRoutingCore();
-        builder.Services.AddSingleton<MetricsFace>();
+        builder.Services.AddSingleton<MetricsEndpoint>();
         Telemetry.Add(builder, settings);
         builder.Host.UseOrleans(silo =>
         {
@@ -58,9 +58,9 @@ internal static class SiloHost
             });
         });
         builder.Services.AddHostedService<HandoverFirst>();
-        AddFaces(builder.Services, settings);
+        AddEndpointServices(builder.Services, settings);
         var app = builder.Build();
-        MapFaces(app, settings);
+        MapEndpoints(app, settings);
         return app;
     }
 
@@ -109,28 +109,28 @@ internal static class SiloHost
 
     private static LogLevel LevelOf(string name) => Enum.Parse<LogLevel>(name, ignoreCase: true);
 
-    private static void AddFaces(IServiceCollection services, SiloSettings settings)
+    private static void AddEndpointServices(IServiceCollection services, SiloSettings settings)
     {
         if (settings.Api.Enabled)
         {
-            RestFace.AddServices(services, settings.Api);
+            RestEndpoints.AddServices(services, settings.Api);
         }
         else
         {
-            HealthFace.AddServices(services);
+            HealthEndpoints.AddServices(services);
         }
     }
 
-    private static void MapFaces(WebApplication app, SiloSettings settings)
+    private static void MapEndpoints(WebApplication app, SiloSettings settings)
     {
-        app.Services.GetRequiredService<MetricsFace>().Map(app);
+        app.Services.GetRequiredService<MetricsEndpoint>().Map(app);
         if (settings.Api.Enabled)
         {
-            RestFace.Map(app);
+            RestEndpoints.Map(app);
         }
         else
         {
-            HealthFace.Map(app);
+            HealthEndpoints.Map(app);
         }
     }
 }

@@ -73,7 +73,7 @@ internal static class SourceRules
 
     private static IEnumerable<string> NodeInternals(SourceFile file) =>
         from name in file.Root.DescendantNodes().OfType<SimpleNameSyntax>()
-        where name.Identifier.Text is "NodeMachine" or "NodeLoop" or "NodeCore" or "NodeEngine" or "AskLoopAsync"
+        where name.Identifier.Text is "NodeMachine" or "NodeLoop" or "NodeCore" or "MultiRaft" or "AskLoopAsync"
         where !file.IsUnder("Grains/Core") && !file.IsUnder("Grains/Hosting") && !file.IsUnder("tests")
         select file.At(name, $"{name} is used outside Grains/Hosting");
 

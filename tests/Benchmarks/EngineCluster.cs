@@ -10,7 +10,7 @@ namespace TimeMachine.Benchmarks;
 internal sealed class EngineCluster
 {
     private const int Nodes = 3;
-    private readonly NodeEngine[] _engines = new NodeEngine[Nodes];
+    private readonly MultiRaft[] _engines = new MultiRaft[Nodes];
     private readonly EngineOutput[] _outputs = new EngineOutput[Nodes];
     private readonly Queue<(int To, byte[] Bytes, int Length)> _wire = new();
     private readonly Stack<byte[]> _spare = new();
@@ -28,7 +28,7 @@ internal sealed class EngineCluster
             var self = new NodeId(node + 1);
             var identity = (ulong)node + 1;
             var fresh = LogRecovery.Recover(log with { LogId = identity }, [], _now).Log!;
-            _engines[node] = new NodeEngine(options, self, fresh, [], identity);
+            _engines[node] = new MultiRaft(options, self, fresh, [], identity);
             _outputs[node] = new EngineOutput();
             while (_engines[node].Log.TryTakePrepare(_now, out var prepare))
             {

@@ -156,7 +156,7 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
         }
     }
 
-    private static bool IsChanged(NodeEngine engine, RaftCore raft, in ConfigurationChange change)
+    private static bool IsChanged(MultiRaft engine, RaftCore raft, in ConfigurationChange change)
     {
         if (raft.ConfigurationIndex <= raft.CommitIndex && raft.Configuration.TryGet(change.Replica, out var member)
             && (change.Kind == ConfigurationChangeKind.AddLearner || member.Kind == MemberKind.Voter))

@@ -112,7 +112,7 @@ internal static class RouteBenchmark
         }
     }
 
-    /// <summary>How long a node's thread is busy when it takes over an image or starts.</summary>
+    /// <summary>How long a node's thread is busy when it takes over a snapshot or starts.</summary>
     private static double LoadMs(NodeLoop loop)
     {
         var replica = loop.Core.Find(GroupId.System)!;

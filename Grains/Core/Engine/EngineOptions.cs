@@ -39,18 +39,18 @@ public sealed record EngineOptions
     /// no more than its share. Older entries are read from disk.</summary>
     public long CacheBytes { get; init; } = 8L * 1024 * 1024;
 
-    /// <summary>The bytes of one part of an image, 1 KiB to 256 KiB.</summary>
+    /// <summary>The bytes of one part of a snapshot, 1 KiB to 256 KiB.</summary>
     public int ChunkBytes { get; init; } = 256 * 1024;
 
-    /// <summary>How long a part of an image waits for its answer before it is sent again, in ms.</summary>
+    /// <summary>How long a part of a snapshot waits for its answer before it is sent again, in ms.</summary>
     public int ChunkRetryMs { get; init; } = 1_000;
 
     /// <summary>How often a part is sent to a peer that does not answer before the transfer is given up.</summary>
     public int ChunkTriesMax { get; init; } = 5;
 
-    /// <summary>The maximum number of images that a node sends to another node at once. It limits the memory that the
-    /// images use when the other node needs one for each of its groups.</summary>
-    public int ImagesMax { get; init; } = 16;
+    /// <summary>The maximum number of snapshots that a node sends to another node at once. It limits the memory that
+    /// the snapshots use when the other node needs one for each of its groups.</summary>
+    public int SnapshotsMax { get; init; } = 16;
 
     /// <summary>How often the log's kept range is looked at, in ms.</summary>
     public int CompactionMs { get; init; } = 1_000;

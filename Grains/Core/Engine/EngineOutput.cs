@@ -23,13 +23,13 @@ public readonly record struct RoleChange(GroupId Group, RaftRole Role, Term Term
 public sealed record EntryReadRequest(
     GroupId Group, ReplicaId Peer, LogIndex First, IReadOnlyList<LogLocation> Locations);
 
-/// <summary>A part of an image is wanted; answered by OnChunkRead. Offset 0 opens the image.</summary>
-public readonly record struct ChunkRead(GroupId Group, ReplicaId Peer, ulong ImageId, long Offset, int BytesMax);
+/// <summary>A part of a snapshot is wanted; answered by OnChunkRead. Offset 0 opens the snapshot.</summary>
+public readonly record struct ChunkRead(GroupId Group, ReplicaId Peer, ulong SnapshotId, long Offset, int BytesMax);
 
-/// <summary>A part of an image arrived; answered by OnChunkStaged or, for the last, by OnImageInstalled.</summary>
+/// <summary>A part of a snapshot arrived; answered by OnChunkStaged or, for the last, by OnSnapshotInstalled.</summary>
 public readonly record struct ChunkArrival(
     GroupId Group,
-    ulong ImageId,
+    ulong SnapshotId,
     long Offset,
     ReadOnlyMemory<byte> Bytes,
     bool IsLast,
@@ -71,13 +71,13 @@ public sealed class EngineOutput
     /// <summary>Entries wanted from disk.</summary>
     public List<EntryReadRequest> EntryReads { get; } = [];
 
-    /// <summary>Parts of images wanted from the job store.</summary>
+    /// <summary>Parts of snapshots wanted from the job store.</summary>
     public List<ChunkRead> ChunkReads { get; } = [];
 
-    /// <summary>Images that nobody wants more of: what was opened for them may be closed.</summary>
-    public List<ulong> ImagesEnded { get; } = [];
+    /// <summary>Snapshots that nobody wants more of: what was opened for them may be closed.</summary>
+    public List<ulong> SnapshotsEnded { get; } = [];
 
-    /// <summary>Parts of images that arrived.</summary>
+    /// <summary>Parts of snapshots that arrived.</summary>
     public List<ChunkArrival> ChunkArrivals { get; } = [];
 
     /// <summary>Replicas that leaders want here.</summary>
@@ -104,7 +104,7 @@ public sealed class EngineOutput
         RoleChanges.Clear();
         EntryReads.Clear();
         ChunkReads.Clear();
-        ImagesEnded.Clear();
+        SnapshotsEnded.Clear();
         ChunkArrivals.Clear();
         ReplicasWanted.Clear();
         ClockReadings.Clear();

@@ -23,11 +23,11 @@ internal sealed class GroupSlot(RaftCore core)
     /// <summary>Where the replicas live that have spoken to this one; the configuration knows the others.</summary>
     public Dictionary<ReplicaId, NodeId> Senders { get; } = [];
 
-    /// <summary>Images on their way to peers.</summary>
-    public Dictionary<ReplicaId, ImageTransfer> Transfers { get; } = [];
+    /// <summary>Snapshots on their way to peers.</summary>
+    public Dictionary<ReplicaId, SnapshotTransfer> Transfers { get; } = [];
 
-    /// <summary>The image that is arriving; null if none.</summary>
-    public ImageArrival? Arrival { get; set; }
+    /// <summary>The snapshot that is arriving; null if none.</summary>
+    public SnapshotArrival? Arrival { get; set; }
 
     /// <summary>What was told of the group last, so that changes are seen.</summary>
     public RoleChange Told { get; set; }

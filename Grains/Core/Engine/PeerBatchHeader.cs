@@ -8,7 +8,7 @@ public enum Lane : byte
     /// <summary>Votes, heartbeats and answers.</summary>
     Control = 1,
 
-    /// <summary>Entries and parts of images.</summary>
+    /// <summary>Entries and parts of snapshots.</summary>
     Data = 2,
 }
 

@@ -109,7 +109,7 @@ public sealed record JobCommand
     public long ExpireAfterMs { get; init; }
 
     /// <summary>Create, upsert: the hash of the fields as sent.</summary>
-    public UInt128 Sameness { get; init; }
+    public UInt128 Fingerprint { get; init; }
 
     /// <summary>All requests but create: the version that must be there; -1 for none; null for any.</summary>
     public CommandNumber? IfMatch { get; init; }
@@ -182,7 +182,7 @@ public sealed record JobCommand
         Meta = request.Meta,
         Trace = request.Trace,
         ExpireAfterMs = request.ExpireAfterMs,
-        Sameness = request.Kind is JobRequestKind.Create or JobRequestKind.Upsert ? request.Sameness() : default,
+        Fingerprint = request.Kind is JobRequestKind.Create or JobRequestKind.Upsert ? request.Fingerprint() : default,
         IfMatch = request.IfMatch,
     };
 

@@ -154,7 +154,7 @@ internal static class JobCommandCodec
         command.Trace.Write(writer, command.Mode);
         writer.Bytes(command.Meta.Span);
         writer.VarI64(command.ExpireAfterMs);
-        writer.U128(command.Sameness);
+        writer.U128(command.Fingerprint);
         writer.Optional(command.IfMatch);
     }
 
@@ -173,7 +173,7 @@ internal static class JobCommandCodec
             Trace = trace,
             Meta = reader.Slice(payload, MetaBytesMax),
             ExpireAfterMs = reader.VarI64(),
-            Sameness = reader.U128(),
+            Fingerprint = reader.U128(),
             IfMatch = reader.OptionalNumber(),
         };
 

@@ -64,7 +64,7 @@ public sealed partial record JobRequest
     /// <summary>What to deliver, byte for byte.</summary>
     public ReadOnlyMemory<byte> Meta { get; init; }
 
-    /// <summary>The trace that its deliveries go on with; no part of <see cref="Sameness"/>.</summary>
+    /// <summary>The trace that its deliveries go on with; no part of <see cref="Fingerprint"/>.</summary>
     public TraceContext Trace { get; init; }
 
     /// <summary>The lowest level at which it may be sent to another node.</summary>
@@ -77,7 +77,7 @@ public sealed partial record JobRequest
     public CommandNumber? IfMatch { get; init; }
 
     /// <summary>A hash of the fields as sent: two creates with the same are the same.</summary>
-    public UInt128 Sameness()
+    public UInt128 Fingerprint()
     {
         var writer = new ByteWriter(64 + Meta.Length);
         writer.Bool(TriggerTime is not null);

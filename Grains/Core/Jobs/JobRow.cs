@@ -41,7 +41,7 @@ internal sealed record JobRow
 
     public long ExpireAfterMs { get; init; }
 
-    public UInt128 Sameness { get; init; }
+    public UInt128 Fingerprint { get; init; }
 
     public ReadOnlyMemory<byte> Meta { get; init; }
 
@@ -111,7 +111,7 @@ internal sealed record JobRow
         writer.VarI64(RouteRevision.Value);
         Trace.Write(writer, Mode);
         writer.VarI64(ExpireAfterMs);
-        writer.U128(Sameness);
+        writer.U128(Fingerprint);
         writer.Bytes(Meta.Span);
         writer.VarInt(AttemptCount);
         writer.VarInt(FailedCount);
@@ -148,7 +148,7 @@ internal sealed record JobRow
             Mode = TraceContext.ReadMode(ref reader, out var trace),
             Trace = trace,
             ExpireAfterMs = reader.VarI64(),
-            Sameness = reader.U128(),
+            Fingerprint = reader.U128(),
             Meta = reader.Slice(value, JobCommandCodec.MetaBytesMax),
             AttemptCount = reader.VarInt(),
             FailedCount = reader.VarInt(),

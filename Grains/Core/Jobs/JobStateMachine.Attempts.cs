@@ -149,7 +149,7 @@ public sealed partial class JobStateMachine
 
         if (!_claims.TryGetValue(command.Key, out var claim) || claim.Number != command.Claim)
         {
-            return IsLateTruth(command, row) ? TellTruth(command, row) : Ignored(command, row);
+            return IsLateOutcome(command, row) ? ApplyLateOutcome(command, row) : Ignored(command, row);
         }
 
         if (command.Outcome == OutcomeKind.Abandon && !claim.IsStopped)
@@ -251,18 +251,18 @@ public sealed partial class JobStateMachine
         return isGivenUp ? JobState.Dead : JobState.Retrying;
     }
 
-    private static bool IsLateTruth(JobCommand command, JobRow row) =>
+    private static bool IsLateOutcome(JobCommand command, JobRow row) =>
         row.State == JobState.Unknown && row.LastClaim == command.Claim
         && command.Outcome is OutcomeKind.Complete or OutcomeKind.Dead;
 
-    private JobAnswer TellTruth(JobCommand command, JobRow row)
+    private JobAnswer ApplyLateOutcome(JobCommand command, JobRow row)
     {
         var state = command.Outcome == OutcomeKind.Complete ? JobState.Delivered : JobState.Dead;
         var next = row with
         {
             LastStatus = command.HttpStatus,
             LatenessMs = Lateness(command, row),
-            Attempts = WithTruth(command, row),
+            Attempts = WithLateOutcome(command, row),
         };
         Finish(command.Key, row, next, state);
         EmitSettled(command, row, state);
@@ -331,7 +331,7 @@ public sealed partial class JobStateMachine
     /// The record of the attempt whose outcome was unknown, set right. A deleted route leaves a record with the number
     /// of the next attempt, so the last one counts.
     /// </summary>
-    private static List<AttemptRecord> WithTruth(JobCommand command, JobRow row)
+    private static List<AttemptRecord> WithLateOutcome(JobCommand command, JobRow row)
     {
         var attempts = new List<AttemptRecord>(row.Attempts);
         var at = attempts.FindLastIndex(attempt => attempt.Number == row.AttemptCount);

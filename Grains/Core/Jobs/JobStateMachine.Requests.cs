@@ -25,7 +25,7 @@ public sealed partial class JobStateMachine
             return repeated;
         }
 
-        var isSame = row.Sameness == command.Sameness;
+        var isSame = row.Fingerprint == command.Fingerprint;
         if (isSame && IsToRun(command.Key, row))
         {
             return CheckRoute(row.Route, command) ?? Present(command, row);
@@ -77,7 +77,7 @@ public sealed partial class JobStateMachine
             RouteRevision = command.RouteRevision,
             Mode = command.Mode,
             ExpireAfterMs = command.ExpireAfterMs,
-            Sameness = command.Sameness,
+            Fingerprint = command.Fingerprint,
             Meta = command.Meta,
             Trace = command.Trace,
             Requests = Remember(old, command, answer),

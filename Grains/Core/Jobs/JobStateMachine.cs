@@ -32,7 +32,7 @@ public sealed partial class JobStateMachine : IStateMachine, IJobReader
     /// </summary>
     public LogIndex Numbered => Applied + NumbersAhead;
 
-    /// <summary>Opens the state over the rows of a store: new, or as of a checkpoint or image.</summary>
+    /// <summary>Opens the state over the rows of a store: new, or as of a checkpoint or snapshot.</summary>
     /// <exception cref="InvariantViolationException">The meta row is malformed: the store is damaged.</exception>
     public static JobStateMachine Load(IRowStore store, JobOptions options)
     {

@@ -30,6 +30,6 @@ internal enum LogRecordOrigin : byte
     /// </summary>
     Rewrite = 1,
 
-    /// <summary>A GroupStart only: an image was installed, so the log restarts behind it.</summary>
+    /// <summary>A GroupStart only: a snapshot was installed, so the log restarts behind it.</summary>
     Restart = 2,
 }

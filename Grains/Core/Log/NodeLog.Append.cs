@@ -79,9 +79,9 @@ public sealed partial class NodeLog
         return status;
     }
 
-    /// <summary>An image was installed and is durable: the log restarts behind it. The hard state stays.</summary>
+    /// <summary>A snapshot was installed and is durable: the log restarts behind it. The hard state stays.</summary>
     /// <param name="group">A live, undamaged group.</param>
-    /// <param name="baseIndex">The last index that the image holds.</param>
+    /// <param name="baseIndex">The last index that the snapshot holds.</param>
     /// <param name="baseTerm">Its term.</param>
     /// <param name="configuration">The encoded configuration in force there; copied.</param>
     /// <exception cref="InvariantViolationException">No such group, or too long a configuration.</exception>

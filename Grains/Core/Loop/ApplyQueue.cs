@@ -36,7 +36,7 @@ internal sealed class ApplyQueue
         }
     }
 
-    /// <summary>Drops a group's entries up to the index of an installed image. Later entries stay.</summary>
+    /// <summary>Drops a group's entries up to the index of an installed snapshot. Later entries stay.</summary>
     public void SkipThrough(GroupId group, LogIndex index)
     {
         if (_ranges.Remove(group, out var range) && range.Last > index)

@@ -4,13 +4,13 @@ namespace TimeMachine.Core.Loop;
 /// submitted; only checkpoints may overlap.</summary>
 public enum BackgroundLane
 {
-    /// <summary>Writes arriving images and deletes rows that are no longer needed.</summary>
-    Images = 1,
+    /// <summary>Writes arriving snapshots and deletes rows that are no longer needed.</summary>
+    Snapshots = 1,
 
     /// <summary>Makes checkpoints durable.</summary>
     Checkpoints = 2,
 
-    /// <summary>Records the log's progress in the node's identity. It must not wait for long image writes.</summary>
+    /// <summary>Records the log's progress in the node's identity. It must not wait for long snapshot writes.</summary>
     Notes = 3,
 }
 

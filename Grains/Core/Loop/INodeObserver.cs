@@ -56,8 +56,8 @@ public interface INodeObserver
     {
     }
 
-    /// <summary>Called after an image has replaced a replica's rows.</summary>
-    public void OnInstalled(in ChunkArrival image)
+    /// <summary>Called after a snapshot has replaced a replica's rows.</summary>
+    public void OnInstalled(in ChunkArrival snapshot)
     {
     }
 }

@@ -3,8 +3,8 @@ using TimeMachine.Core.Replication;
 namespace TimeMachine.Core.Loop;
 
 /// <summary>
-/// An image that a replica receives while it still uses its present rows. Used in the background only. Disposing of it
-/// discards an unfinished image.
+/// A snapshot that a replica receives while it still uses its present rows. Used in the background only. Disposing of
+/// it discards an unfinished snapshot.
 /// </summary>
 public interface IReplicaInstall : IDisposable
 {
@@ -12,12 +12,12 @@ public interface IReplicaInstall : IDisposable
     public bool IsWhole { get; }
 
     /// <summary>Adds the next part.</summary>
-    /// <returns>None, or why the image is refused.</returns>
+    /// <returns>None, or why the snapshot is refused.</returns>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public ErrorCode Take(ReadOnlySpan<byte> part);
 
-    /// <summary>Makes the image the replica's durable rows.</summary>
-    /// <returns>The new store; null if the image is not whole.</returns>
+    /// <summary>Makes the snapshot the replica's durable rows.</summary>
+    /// <returns>The new store; null if the snapshot is not whole.</returns>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public IReplicaStore? Finish();
 

@@ -16,7 +16,7 @@ public interface IRowDisk
     /// <summary>Deletes a replica's rows. Its store must be closed.</summary>
     public void Delete(GroupId group, ReplicaId replica);
 
-    /// <summary>Begins to receive an image while the replica still uses its present rows. Called in the background.
+    /// <summary>Begins to receive a snapshot while the replica still uses its present rows. Called in the background.
     /// </summary>
     /// <exception cref="RowsDamagedException">The present rows are damaged.</exception>
     /// <exception cref="DiskFullException">There is no room.</exception>

@@ -7,11 +7,11 @@ namespace TimeMachine.Core.Loop;
 /// retried.</content>
 public sealed partial class NodeLoop
 {
-    private const int TendEveryMs = 1_000;
+    private const int MaintainEveryMs = 1_000;
     private readonly Dictionary<GroupId, LogIndex> _checkpoints = [];
     private readonly Dictionary<GroupId, IReplicaStore> _running = [];
     private readonly Dictionary<IReplicaStore, (GroupId Group, ReplicaId Replica)> _closing = [];
-    private MonoMs _tendsAt;
+    private MonoMs _maintainAt;
 
     /// <summary>How many checkpoints failed because the disk was full.</summary>
     public int CheckpointsWithoutRoom { get; private set; }
@@ -96,14 +96,14 @@ public sealed partial class NodeLoop
 
     /// <summary>Runs once a second. The trees release blocks only when asked: without this, a node would keep
     /// everything that it ever read in memory.</summary>
-    private void TendStores()
+    private void MaintainStores()
     {
-        if (Now < _tendsAt)
+        if (Now < _maintainAt)
         {
             return;
         }
 
-        _tendsAt = Now + TendEveryMs;
+        _maintainAt = Now + MaintainEveryMs;
         RevertAgain();
         foreach (var store in _stores.Values)
         {

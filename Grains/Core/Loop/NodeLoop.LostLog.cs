@@ -105,7 +105,7 @@ public sealed partial class NodeLoop
     {
         foreach (var found in _rowsBefore.Where(found => found.Group == group))
         {
-            _background.Run(BackgroundLane.Images, () => _rows.Delete(found.Group, found.Replica));
+            _background.Run(BackgroundLane.Snapshots, () => _rows.Delete(found.Group, found.Replica));
         }
 
         _rowsBefore.RemoveAll(found => found.Group == group);

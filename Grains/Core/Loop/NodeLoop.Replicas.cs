@@ -120,7 +120,7 @@ public sealed partial class NodeLoop
             else if (endedBy <= synced)
             {
                 _toDelete.RemoveAt(i);
-                _background.Run(BackgroundLane.Images, () => _rows.Delete(group, replica));
+                _background.Run(BackgroundLane.Snapshots, () => _rows.Delete(group, replica));
             }
         }
     }
@@ -137,9 +137,9 @@ public sealed partial class NodeLoop
         Core.Remove(group, Now, _output);
         _toApply.Remove(group);
         _observer.OnEnded(group, replica);
-        if (_incoming.TryGetValue(group, out var image))
+        if (_incoming.TryGetValue(group, out var snapshot))
         {
-            image.IsReplicaEnded = true;
+            snapshot.IsReplicaEnded = true;
         }
 
         DropIncoming(group);

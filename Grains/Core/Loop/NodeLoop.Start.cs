@@ -71,7 +71,7 @@ public sealed partial class NodeLoop
 
         _observer.OnRecovered(recovered);
         var dead = recovered.DeadReplicas.Select(replica => replica.Replica);
-        var engine = new NodeEngine(_options.Node.Engine, _options.Self, recovered.Log, dead, _options.Seed);
+        var engine = new MultiRaft(_options.Node.Engine, _options.Self, recovered.Log, dead, _options.Seed);
         var core = new NodeCore(_options.Node, engine, Identity.Tag, _options.Seed);
         foreach (var group in recovered.Groups)
         {

@@ -153,10 +153,10 @@ public sealed partial class NodeLoop : IDisposable
         Answer();
         _observer.OnStep(LoopStep.Answered, _output);
         ReadForPeers(engine);
-        TakeImages(engine);
+        TakeSnapshots(engine);
         TakeWanted(engine);
         BeginCheckpoints();
-        TendStores();
+        MaintainStores();
         Send();
 
         // A replica that was lost in this turn had open calls.
@@ -167,7 +167,7 @@ public sealed partial class NodeLoop : IDisposable
     /// <summary>Closes the rows. Background work must have ended before.</summary>
     public void Dispose()
     {
-        CloseImages();
+        CloseSnapshots();
         CloseStores();
     }
 

@@ -4,11 +4,11 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>How far a store's rows go, kept in the store itself: written with each checkpoint and image.</summary>
+/// <summary>How far a store's rows go, kept in the store itself: written with each checkpoint and snapshot.</summary>
 /// <param name="Index">The last applied entry.</param>
 /// <param name="Term">Its term.</param>
 /// <param name="Configuration">The configuration as of that entry.</param>
-/// <param name="AppliedBy">The replica that applied that entry: of an image, the sender's or an earlier one; none if
+/// <param name="AppliedBy">The replica that applied that entry: of a snapshot, the sender's or an earlier one; none if
 /// nothing is applied.</param>
 public readonly record struct AppliedPoint(LogIndex Index, Term Term, Configuration Configuration, ReplicaId AppliedBy)
 {

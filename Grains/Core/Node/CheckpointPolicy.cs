@@ -106,16 +106,16 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     }
 
     /// <summary>
-    /// Begins no checkpoint of a group while an image is made its durable state: what is older must not take the place
-    /// of the image once the log counts on it.
+    /// Begins no checkpoint of a group while a snapshot is made its durable state: what is older must not take the
+    /// place of the snapshot once the log counts on it.
     /// </summary>
-    public void Hold(GroupId group, ulong imageId) => Find(group).HeldFor = imageId;
+    public void Hold(GroupId group, ulong snapshotId) => Find(group).HeldFor = snapshotId;
 
-    /// <summary>Ends the hold of an image; that of a newer image goes on.</summary>
-    public void Release(GroupId group, ulong imageId)
+    /// <summary>Ends the hold of a snapshot; that of a newer snapshot goes on.</summary>
+    public void Release(GroupId group, ulong snapshotId)
     {
         var progress = _byGroup.GetValueOrDefault(group);
-        if (progress is not null && progress.HeldFor == imageId)
+        if (progress is not null && progress.HeldFor == snapshotId)
         {
             progress.HeldFor = null;
         }

@@ -65,7 +65,7 @@ public sealed class GroupReplica(
         Point = new AppliedPoint(entry.Index, entry.Term, configuration, Id);
     }
 
-    /// <summary>Writes into the store what makes its rows a whole checkpoint or image.</summary>
+    /// <summary>Writes into the store what makes its rows a whole checkpoint or snapshot.</summary>
     public void WriteCheckpoint()
     {
         Machine.WriteCheckpoint();

@@ -70,7 +70,7 @@ public sealed partial class NodeCore
     }
 
     /// <summary>Makes the envelope of a message. The cluster has reached the level of its kind.</summary>
-    private NodeEnvelope Envelop(NodeId to, NodeMessageKind kind, GroupId group, ReadOnlyMemory<byte> body)
+    private NodeEnvelope Wrap(NodeId to, NodeMessageKind kind, GroupId group, ReadOnlyMemory<byte> body)
     {
         Invariant.Require(to != Self);
         var message = new NodeMessage(kind, Self, group, ReplicaId.None, body) { Level = Engine.Level };

@@ -244,7 +244,7 @@ public sealed partial class NodeCore
         _writer.Clear();
         fenced.Write(_writer);
         _fenceMessages.Add(
-            Envelop(call.Asker, NodeMessageKind.FenceResponse, GroupId.System, _writer.WrittenMemory));
+            Wrap(call.Asker, NodeMessageKind.FenceResponse, GroupId.System, _writer.WrittenMemory));
     }
 
     private void TakeFenced(RouteFence fenced)

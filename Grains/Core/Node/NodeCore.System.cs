@@ -302,7 +302,7 @@ public sealed partial class NodeCore
     }
 
     private void Post(NodeMessageKind kind, NodeId to, NodeOutput output) =>
-        output.Messages.Add(Envelop(to, kind, GroupId.System, _writer.WrittenMemory));
+        output.Messages.Add(Wrap(to, kind, GroupId.System, _writer.WrittenMemory));
 
     private void TakeResponse(LeaseResponse response, MonoMs now)
     {

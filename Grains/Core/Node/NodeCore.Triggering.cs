@@ -232,7 +232,7 @@ public sealed partial class NodeCore
 
     private void Tell(
         NodeId node, NodeMessageKind kind, GroupId group, ReadOnlyMemory<byte> body, NodeOutput output) =>
-        output.Messages.Add(Envelop(node, kind, group, body));
+        output.Messages.Add(Wrap(node, kind, group, body));
 
     private void TakeForwarded(in NodeMessage message)
     {

@@ -24,7 +24,7 @@ public sealed partial class NodeCore
     /// <param name="engine">Its engine, fresh.</param>
     /// <param name="incarnation">The random number on its disk.</param>
     /// <param name="seed">A number that no other life of this process had.</param>
-    public NodeCore(NodeOptions options, NodeEngine engine, ulong incarnation, ulong seed)
+    public NodeCore(NodeOptions options, MultiRaft engine, ulong incarnation, ulong seed)
     {
         var draws = new SplitMix64(seed);
         _options = options;
@@ -39,7 +39,7 @@ public sealed partial class NodeCore
     }
 
     /// <summary>The engine.</summary>
-    public NodeEngine Engine { get; }
+    public MultiRaft Engine { get; }
 
     /// <summary>This node.</summary>
     public NodeId Self => Engine.Self;
@@ -54,7 +54,7 @@ public sealed partial class NodeCore
     /// <param name="recovered">What log and store say; it is to be opened.</param>
     /// <param name="store">Its rows.</param>
     /// <param name="now">The time.</param>
-    /// <returns>False if its rows are of an image that the log has no room to begin behind.</returns>
+    /// <returns>False if its rows are of a snapshot that the log has no room to begin behind.</returns>
     public bool Open(in RecoveredReplica recovered, IRowStore store, MonoMs now)
     {
         Invariant.Require(recovered.Verdict == ReplicaVerdict.Open);
@@ -117,38 +117,38 @@ public sealed partial class NodeCore
     }
 
     /// <summary>
-    /// The last part of an image is there: asks whether to make it the replica's durable state. No checkpoint begins
-    /// until <see cref="InstallImage"/> takes it or <see cref="FailImage"/>; one that runs already is older and must be
-    /// durable first.
+    /// The last part of a snapshot is there: asks whether to make it the replica's durable state. No checkpoint begins
+    /// until <see cref="InstallSnapshot"/> takes it or <see cref="FailSnapshot"/>; one that runs already is older and
+    /// must be durable first.
     /// </summary>
-    /// <returns>False if the replica is as far by itself; the host drops the image.</returns>
+    /// <returns>False if the replica is as far by itself; the host drops the snapshot.</returns>
     public bool BeginInstall(in ChunkArrival arrival)
     {
         if (Find(arrival.Group) is not { IsDamaged: false } replica || replica.Point.Index >= arrival.Index)
         {
-            Engine.OnImageFailed(arrival);
+            Engine.OnSnapshotFailed(arrival);
             return false;
         }
 
-        _checkpoints.Hold(arrival.Group, arrival.ImageId);
+        _checkpoints.Hold(arrival.Group, arrival.SnapshotId);
         return true;
     }
 
-    /// <summary>An image could not be made durable; the leader sends it again.</summary>
-    public void FailImage(in ChunkArrival arrival)
+    /// <summary>A snapshot could not be made durable; the leader sends it again.</summary>
+    public void FailSnapshot(in ChunkArrival arrival)
     {
-        _checkpoints.Release(arrival.Group, arrival.ImageId);
-        Engine.OnImageFailed(arrival);
+        _checkpoints.Release(arrival.Group, arrival.SnapshotId);
+        Engine.OnSnapshotFailed(arrival);
     }
 
-    /// <summary>An image is durable: its rows take the place of the replica's.</summary>
-    /// <returns>False if they do not: they are no whole image, or the image is not wanted any more. The host makes the
-    /// rows before it durable again, then calls <see cref="FailImage"/>.</returns>
-    public bool InstallImage(in ChunkArrival arrival, IRowStore store, MonoMs now, NodeOutput output)
+    /// <summary>A snapshot is durable: its rows take the place of the replica's.</summary>
+    /// <returns>False if they do not: they are no whole snapshot, or the snapshot is not wanted any more. The host
+    /// makes the rows before it durable again, then calls <see cref="FailSnapshot"/>.</returns>
+    public bool InstallSnapshot(in ChunkArrival arrival, IRowStore store, MonoMs now, NodeOutput output)
     {
         var old = Find(arrival.Group);
         if (old is null || !AppliedPoint.TryRead(store, out var point) || point.Index != arrival.Index
-            || !Engine.OnImageInstalled(arrival))
+            || !Engine.OnSnapshotInstalled(arrival))
         {
             return false;
         }

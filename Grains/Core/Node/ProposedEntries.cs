@@ -8,7 +8,7 @@ public readonly record struct ProposedEntry(LogIndex Index, Term Term, List<ulon
 
 /// <summary>
 /// The proposals of one group that are neither applied nor known to be lost. An entry is lost for certain when another
-/// term's entry is applied at its index, or its index lies within an image that was installed.
+/// term's entry is applied at its index, or its index lies within a snapshot that was installed.
 /// </summary>
 public sealed class ProposedEntries
 {

@@ -18,14 +18,14 @@ public enum ReplicaVerdict : byte
 /// <param name="Verdict">Whether to open it.</param>
 /// <param name="Start">What its Raft begins with; default unless it is opened.</param>
 /// <param name="Point">How far its store goes.</param>
-/// <param name="MustRestartLog">Whether the log on disk does not know yet of the store's image.</param>
+/// <param name="MustRestartLog">Whether the log on disk does not know yet of the store's snapshot.</param>
 public readonly record struct RecoveredReplica(
     ReplicaVerdict Verdict, RaftStart Start, AppliedPoint Point, bool MustRestartLog);
 
 /// <summary>
 /// Puts a group's log and its store together after a restart. The store is that of the last finished checkpoint; the
-/// log must hold every entry behind it. Only an image may be ahead of the log, if a crash came before the log recorded
-/// its installation: the image stands, and the log begins behind it.
+/// log must hold every entry behind it. Only a snapshot may be ahead of the log, if a crash came before the log
+/// recorded its installation: the snapshot stands, and the log begins behind it.
 /// </summary>
 /// <remarks>A replica applies only entries that are synced on its own disk. So if it is ahead of its log by entries
 /// that it applied itself, or by a commit index that it wrote down, the disk lost a part of the log.</remarks>

@@ -9,7 +9,7 @@ internal enum ProgressState : byte
     /// <summary>The match is known: appends follow each other within the window.</summary>
     Replicate,
 
-    /// <summary>An image is on its way: no appends.</summary>
+    /// <summary>A snapshot is on its way: no appends.</summary>
     Snapshot,
 }
 
@@ -84,7 +84,7 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
 
     public void BecomeSnapshot() => Reset(ProgressState.Snapshot);
 
-    /// <summary>The image on its way is of this index: the peer will need the entries behind it.</summary>
+    /// <summary>The snapshot on its way is of this index: the peer will need the entries behind it.</summary>
     public void OnSnapshotRead(LogIndex index) => Next = index > Match ? index + 1 : Match + 1;
 
     /// <summary>A round of heartbeats is sent: unless an earlier one is, its answer is timed.</summary>

@@ -29,7 +29,7 @@ public sealed partial class RaftCore
                 TakeHeartbeat(message);
                 break;
             default:
-                TakeImageOffer(message);
+                TakeSnapshotOffer(message);
                 break;
         }
     }

@@ -98,8 +98,8 @@ public sealed partial class RaftCore
 
     /// <summary>
     /// Whether a write that was synced just now holds the entries that the log holds. Index and term alone do not prove
-    /// it: an entry that was dropped, for another one or for an image, and came back is on disk in a later write. So a
-    /// write that was given out before entries were dropped counts only below them.
+    /// it: an entry that was dropped, for another one or for a snapshot, and came back is on disk in a later write. So
+    /// a write that was given out before entries were dropped counts only below them.
     /// </summary>
     private bool IsStillInLog(LogIndex index, Term term, long generation) =>
         index <= _handedToPersist

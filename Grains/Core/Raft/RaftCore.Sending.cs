@@ -12,7 +12,7 @@ public sealed partial class RaftCore
     /// <param name="peer">For whom they were read.</param>
     /// <param name="first">The index asked for.</param>
     /// <param name="entries">The entries from there on without a gap; none means that they cannot be read, so that the
-    /// peer gets an image.</param>
+    /// peer gets a snapshot.</param>
     public void OnEntriesRead(ReplicaId peer, LogIndex first, ReadOnlySpan<Entry> entries)
     {
         if (Find(peer) is not { ReadingSince: not null } progress)

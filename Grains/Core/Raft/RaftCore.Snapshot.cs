@@ -1,12 +1,12 @@
 namespace TimeMachine.Core.Raft;
 
-/// <content>Images of the state machine instead of entries (paper 7). Their bytes are the engine's.</content>
+/// <content>Snapshots of the state machine instead of entries (paper 7). Their bytes are the engine's.</content>
 public sealed partial class RaftCore
 {
-    /// <summary>An image's transfer ended: appends go on behind it, or the peer is probed again once it is
+    /// <summary>A snapshot's transfer ended: appends go on behind it, or the peer is probed again once it is
     /// heard.</summary>
     /// <param name="peer">The receiver.</param>
-    /// <param name="index">The image's index.</param>
+    /// <param name="index">The snapshot's index.</param>
     /// <param name="delivered">Whether the peer has it durably.</param>
     public void OnSnapshotSendFinished(ReplicaId peer, LogIndex index, bool delivered)
     {
@@ -26,9 +26,9 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>The first part of an image for a peer was read.</summary>
+    /// <summary>The first part of a snapshot for a peer was read.</summary>
     /// <param name="peer">The peer.</param>
-    /// <param name="index">The image's index.</param>
+    /// <param name="index">The snapshot's index.</param>
     public void OnSnapshotRead(ReplicaId peer, LogIndex index)
     {
         if (Find(peer) is { State: ProgressState.Snapshot } progress)
@@ -38,7 +38,7 @@ public sealed partial class RaftCore
     }
 
     /// <summary>Returns the index after which active peers still need entries from this leader. If the log drops those
-    /// entries during a long image transfer, the peer needs another image at once and never catches up.</summary>
+    /// entries during a long snapshot transfer, the peer needs another snapshot at once and never catches up.</summary>
     public LogIndex NeededAfter(MonoMs now)
     {
         var index = Log.LastIndex;
@@ -54,13 +54,13 @@ public sealed partial class RaftCore
     }
 
     /// <summary>Whether <see cref="OnSnapshotInstalled"/> would begin the log anew. If not, the log on disk must stay:
-    /// this replica has acknowledged entries behind the image.</summary>
+    /// this replica has acknowledged entries behind the snapshot.</summary>
     public bool MustRestartLog(LogIndex index, Term term) =>
         index > CommitIndex && !(Log.Matches(index, term) && index <= PersistedIndex);
 
-    /// <summary>An image is durable on this replica's disk: the state machine is at its index, and unless the log holds
-    /// that entry too, the log begins anew behind it.</summary>
-    /// <param name="index">The image's index.</param>
+    /// <summary>A snapshot is durable on this replica's disk: the state machine is at its index, and unless the log
+    /// holds that entry too, the log begins anew behind it.</summary>
+    /// <param name="index">The snapshot's index.</param>
     /// <param name="term">The term of the entry at the index.</param>
     /// <param name="configuration">The configuration as of the index.</param>
     public void OnSnapshotInstalled(LogIndex index, Term term, Configuration configuration)
@@ -86,7 +86,7 @@ public sealed partial class RaftCore
 
     private void RestartLog(LogIndex index, Term term, Configuration configuration)
     {
-        // A leader's log holds every committed entry, so it is never behind an image.
+        // A leader's log holds every committed entry, so it is never behind a snapshot.
         Invariant.Require(Role != RaftRole.Leader);
         StepDown(_lastNow);
         var lastBefore = Log.LastIndex;
@@ -96,8 +96,8 @@ public sealed partial class RaftCore
         _handedToPersist = index;
     }
 
-    /// <summary>A leader offers an image: a log that reaches as far needs none, and says so.</summary>
-    private void TakeImageOffer(in RaftMessage message)
+    /// <summary>A leader offers a snapshot: a log that reaches as far needs none, and says so.</summary>
+    private void TakeSnapshotOffer(in RaftMessage message)
     {
         if (Log.Matches(message.Index, message.LogTerm))
         {

@@ -219,8 +219,8 @@ public sealed class RaftLog
         }
     }
 
-    /// <summary>Begins anew behind an image.</summary>
-    /// <param name="index">The image's index.</param>
+    /// <summary>Begins anew behind a snapshot.</summary>
+    /// <param name="index">The snapshot's index.</param>
     /// <param name="term">Its term.</param>
     /// <param name="configuration">The configuration as of that index.</param>
     public void Restore(LogIndex index, Term term, Configuration configuration)

@@ -27,7 +27,7 @@ public enum RaftMessageKind : byte
     /// <summary>The answer to it.</summary>
     HeartbeatResponse = 8,
 
-    /// <summary>A part of an image (paper 7).</summary>
+    /// <summary>A part of a snapshot (paper 7).</summary>
     InstallSnapshot = 9,
 
     /// <summary>The answer to it.</summary>
@@ -57,7 +57,7 @@ public record struct RaftMessage
     public Term Term { get; set; }
 
     /// <summary>AppendEntries: the entry before. Votes: the candidate's last. AppendResponse: the match, or what was
-    /// refused. Heartbeat: the last entry that the receiver acknowledged in this term. InstallSnapshot: the image's
+    /// refused. Heartbeat: the last entry that the receiver acknowledged in this term. InstallSnapshot: the snapshot's
     /// index.</summary>
     public LogIndex Index { get; set; }
 
@@ -94,19 +94,19 @@ public record struct RaftMessage
     /// <summary>AppendEntries: the encoded entries, of incoming messages and of those read from disk.</summary>
     public ReadOnlyMemory<byte> EntriesBytes { get; set; }
 
-    /// <summary>Images: the transfer.</summary>
+    /// <summary>Snapshots: the transfer.</summary>
     public ulong SnapshotId { get; set; }
 
-    /// <summary>Images: where the part begins; in answers: what is wanted next.</summary>
+    /// <summary>Snapshots: where the part begins; in answers: what is wanted next.</summary>
     public long Offset { get; set; }
 
-    /// <summary>Images: whether it ends here; in answers: whether it is installed.</summary>
+    /// <summary>Snapshots: whether it ends here; in answers: whether it is installed.</summary>
     public bool IsLast { get; set; }
 
-    /// <summary>Images: the part.</summary>
+    /// <summary>Snapshots: the part.</summary>
     public ReadOnlyMemory<byte> ChunkBytes { get; set; }
 
-    /// <summary>Images: the configuration as of the index.</summary>
+    /// <summary>Snapshots: the configuration as of the index.</summary>
     public ReadOnlyMemory<byte> ConfigurationBytes { get; set; }
 
     /// <summary>AppendEntries: the last entry.</summary>

@@ -60,7 +60,7 @@ public static class RaftMessageCodec
                 WriteNumber(writer, message.Applied.Value);
                 break;
             case RaftMessageKind.InstallSnapshot:
-                WriteImage(writer, message);
+                WriteSnapshot(writer, message);
                 break;
             case RaftMessageKind.InstallSnapshotResponse:
                 writer.U64(message.SnapshotId);
@@ -194,7 +194,7 @@ public static class RaftMessageCodec
         WriteNumber(writer, message.Applied.Value);
     }
 
-    private static void WriteImage(ByteWriter writer, in RaftMessage message)
+    private static void WriteSnapshot(ByteWriter writer, in RaftMessage message)
     {
         WritePoint(writer, message);
         writer.U64(message.SnapshotId);
@@ -237,7 +237,7 @@ public static class RaftMessageCodec
                 message.Applied = new LogIndex(ReadNumber(ref reader));
                 break;
             case RaftMessageKind.InstallSnapshot:
-                ReadImage(ref reader, ref message, bytes);
+                ReadSnapshot(ref reader, ref message, bytes);
                 break;
             case RaftMessageKind.InstallSnapshotResponse:
                 message.SnapshotId = reader.U64();
@@ -269,7 +269,7 @@ public static class RaftMessageCodec
         }
     }
 
-    private static void ReadImage(ref ByteReader reader, ref RaftMessage message, ReadOnlyMemory<byte> bytes)
+    private static void ReadSnapshot(ref ByteReader reader, ref RaftMessage message, ReadOnlyMemory<byte> bytes)
     {
         ReadPoint(ref reader, ref message);
         message.SnapshotId = reader.U64();

@@ -6,7 +6,7 @@ public readonly record struct ReadResult(ulong Token, LogIndex ReadIndex, bool I
 /// <summary>Entries that a peer needs and that are not in memory.</summary>
 public readonly record struct EntryRead(ReplicaId Peer, LogIndex First, LogIndex Last, int BytesMax);
 
-/// <summary>A peer's next entry is gone from the log: it needs an image.</summary>
+/// <summary>A peer's next entry is gone from the log: it needs a snapshot.</summary>
 public readonly record struct SnapshotNeed(ReplicaId Peer);
 
 /// <summary>Everything that follows from a group's inputs since the last time. The caller owns it and uses it
@@ -47,7 +47,7 @@ public sealed class RaftReady
     /// <summary>Entries wanted from disk.</summary>
     public List<EntryRead> EntryReads { get; } = [];
 
-    /// <summary>Peers that need an image.</summary>
+    /// <summary>Peers that need a snapshot.</summary>
     public List<SnapshotNeed> SnapshotNeeds { get; } = [];
 
     /// <summary>Whether role, term or leader changed.</summary>

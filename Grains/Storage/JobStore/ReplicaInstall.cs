@@ -5,7 +5,7 @@ using TimeMachine.Storage.Files;
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>
-/// Stores the rows of an image beside a replica's present rows, and replaces these in one step. A crash before that
+/// Stores the rows of a snapshot beside a replica's present rows, and replaces these in one step. A crash before that
 /// step leaves the present rows. Not thread-safe.
 /// </summary>
 public sealed class ReplicaInstall : IReplicaInstall
@@ -14,7 +14,7 @@ public sealed class ReplicaInstall : IReplicaInstall
     private readonly StorePaths _paths;
     private readonly JobStoreOptions _options;
     private readonly RowTree _rows;
-    private readonly ImageReader _reader;
+    private readonly SnapshotReader _reader;
     private bool _isFinished;
 
     private ReplicaInstall(StorePaths before, StorePaths paths, RowTree rows, JobStoreOptions options)
@@ -23,7 +23,7 @@ public sealed class ReplicaInstall : IReplicaInstall
         _paths = paths;
         _rows = rows;
         _options = options;
-        _reader = new ImageReader(rows);
+        _reader = new SnapshotReader(rows);
     }
 
     /// <summary>Begins an installation, and removes the files of an unfinished one.</summary>
@@ -41,11 +41,11 @@ public sealed class ReplicaInstall : IReplicaInstall
         return new ReplicaInstall(before, paths, RowTree.Open(files, paths.Rows, options), options);
     }
 
-    /// <summary>Whether the last part of the image has arrived.</summary>
+    /// <summary>Whether the last part of the snapshot has arrived.</summary>
     public bool IsWhole => _reader.IsWhole;
 
-    /// <summary>Stores the next part of the image.</summary>
-    /// <returns>None, or the reason why the image is refused; the caller must then dispose of the
+    /// <summary>Stores the next part of the snapshot.</summary>
+    /// <returns>None, or the reason why the snapshot is refused; the caller must then dispose of the
     /// installation.</returns>
     /// <exception cref="StorageFullException">The disk has no room.</exception>
     public ErrorCode Take(ReadOnlySpan<byte> part)
@@ -59,8 +59,8 @@ public sealed class ReplicaInstall : IReplicaInstall
         return error;
     }
 
-    /// <summary>Makes the image's rows durable, and replaces the replica's present rows by them.</summary>
-    /// <returns>The replica's new store; null if the image is incomplete. The caller must close the old
+    /// <summary>Makes the snapshot's rows durable, and replaces the replica's present rows by them.</summary>
+    /// <returns>The replica's new store; null if the snapshot is incomplete. The caller must close the old
     /// store.</returns>
     /// <exception cref="StorageFullException">The disk has no room.</exception>
     public ReplicaStore? Finish()

@@ -6,7 +6,7 @@ namespace TimeMachine.Storage.JobStore;
 
 /// <summary>
 /// The file paths of one replica. The rows belong to a generation, and one file names the present
-/// generation. An image is written as the next generation; rewriting that file makes it the present one atomically.
+/// generation. A snapshot is written as the next generation; rewriting that file makes it the present one atomically.
 /// </summary>
 /// <remarks>Format: docs/formats/job-store.md.</remarks>
 internal sealed class StorePaths

@@ -8,14 +8,14 @@ internal sealed record BenchmarkOptions
 {
     public const string Usage =
         "usage: dotnet run -c Release --project tests/Benchmarks -- storage "
-        + "[log|creates|queue|pending|upkeep|image]...\n"
-        + "         [--seconds N] a row, default 60    [--jobs N] pending 10,000,000, queue 5,000,000, image "
+        + "[log|creates|queue|pending|upkeep|snapshot]...\n"
+        + "         [--seconds N] a row, default 60    [--jobs N] pending 10,000,000, queue 5,000,000, snapshot "
         + "1,000,000, upkeep 86,400,000\n"
         + "         [--trees N] of creates and queue, default 12 and 1    [--fresh-mib N] of rows not on disk, default "
         + "the product's\n"
         + "         [--directory D] on the disk to measure, default the current one";
 
-    private static readonly string[] All = ["log", "creates", "queue", "pending", "upkeep", "image"];
+    private static readonly string[] All = ["log", "creates", "queue", "pending", "upkeep", "snapshot"];
 
     /// <summary>Which tables to print.</summary>
     public IReadOnlyList<string> Parts { get; private init; } = All;

@@ -59,7 +59,7 @@ internal sealed class JobSource(ulong seed)
             Route = Route,
             RouteRevision = new CommandNumber(1),
             Meta = _meta.AsMemory(0, length),
-            Sameness = _draw.Next(),
+            Fingerprint = _draw.Next(),
         };
     }
 }

@@ -17,7 +17,7 @@ internal static class StorageBenchmark
                 "queue" => QueueBenchmark.Run(options),
                 "pending" => PendingBenchmark.Run(options),
                 "upkeep" => UpkeepBenchmark.Run(options),
-                _ => ImageBenchmark.Run(options),
+                _ => SnapshotBenchmark.Run(options),
             };
         }
 

@@ -61,7 +61,7 @@ public sealed class BlockedTurnTests
     }
 
     [Fact]
-    public void A_replica_is_not_opened_behind_an_image_that_the_log_has_no_room_to_begin_behind()
+    public void A_replica_is_not_opened_behind_a_snapshot_that_the_log_has_no_room_to_begin_behind()
     {
         var engine = _node.Engine;
         var members = new Configuration([CalmVoter]);

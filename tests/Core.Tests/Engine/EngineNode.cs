@@ -19,7 +19,7 @@ internal sealed class EngineNode
     {
         LogOptions = log ?? SmallLog;
         _disk = new TestDisk(LogOptions.SegmentBytes);
-        Engine = new NodeEngine(
+        Engine = new MultiRaft(
             options, new NodeId(node), LogRecovery.Recover(LogOptions, [], default).Log!, [], (ulong)node);
         Prepare(default);
     }
@@ -33,12 +33,12 @@ internal sealed class EngineNode
 
     public LogOptions LogOptions { get; }
 
-    public NodeEngine Engine { get; }
+    public MultiRaft Engine { get; }
 
     /// <summary>How many entries were read from the disk for a peer.</summary>
     public int DiskReads { get; private set; }
 
-    /// <summary>The parts of images that were asked for; the test gives them.</summary>
+    /// <summary>The parts of snapshots that were asked for; the test gives them.</summary>
     public List<ChunkRead> ChunkReads { get; } = [];
 
     /// <summary>What the last turn gave out of reads.</summary>
@@ -59,7 +59,7 @@ internal sealed class EngineNode
     /// <summary>Whether slots that are to be prepared stay under way.</summary>
     public bool IsPrepareHeld { get; set; }
 
-    /// <summary>The parts of images that arrived; the test answers them.</summary>
+    /// <summary>The parts of snapshots that arrived; the test answers them.</summary>
     public List<ChunkArrival> Arrivals { get; } = [];
 
     /// <summary>How many slots were prepared.</summary>

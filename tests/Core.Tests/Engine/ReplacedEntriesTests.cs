@@ -29,15 +29,15 @@ public sealed class ReplacedEntriesTests
     private RaftCore Core => _node.Engine.Find(Group)!;
 
     [Fact]
-    public void Entries_that_wait_for_room_are_dropped_when_an_image_takes_their_place()
+    public void Entries_that_wait_for_room_are_dropped_when_a_snapshot_takes_their_place()
     {
-        var image = ReceiveImage(20);
+        var snapshot = ReceiveSnapshot(20);
         FillUp();
         Receive(Append(First, 1, (0, 0), commit: 0, (1, Large), (1, Large), (1, Large)));
         Assert.Equal((0, 3), (Core.PersistedIndex.Value, Core.Log.LastIndex.Value));
 
         MakeRoom();
-        var isTaken = _node.Engine.OnImageInstalled(image);
+        var isTaken = _node.Engine.OnSnapshotInstalled(snapshot);
         Receive(Append(First, 1, (20, 1), commit: 21, (1, 10)));
         Turn();
 
@@ -48,15 +48,15 @@ public sealed class ReplacedEntriesTests
     }
 
     [Fact]
-    public void Entries_that_came_since_an_image_do_not_go_to_the_log_in_place_of_those_that_waited()
+    public void Entries_that_came_since_a_snapshot_do_not_go_to_the_log_in_place_of_those_that_waited()
     {
-        var image = ReceiveImage(2, term: 2);
+        var snapshot = ReceiveSnapshot(2, term: 2);
         Receive(Append(First, 2, (0, 0), commit: 0, (1, 10), (1, 10), (1, 10)));
         FillUp();
         Receive(Append(First, 2, (3, 1), commit: 0, (1, Large), (1, Large), (1, Large)));
 
         MakeRoom();
-        var isTaken = _node.Engine.OnImageInstalled(image);
+        var isTaken = _node.Engine.OnSnapshotInstalled(snapshot);
         Receive(Append(First, 2, (2, 2), commit: 5, (2, 10), (2, 10), (2, 10)));
         Turn();
 
@@ -84,12 +84,12 @@ public sealed class ReplacedEntriesTests
     }
 
     [Fact]
-    public void A_write_from_before_an_image_does_not_count_for_entries_that_came_after_it()
+    public void A_write_from_before_a_snapshot_does_not_count_for_entries_that_came_after_it()
     {
-        var image = ReceiveImage(20);
+        var snapshot = ReceiveSnapshot(20);
         _node.IsSyncHeld = true;
         Receive(Append(Second, 2, (0, 0), commit: 0, [.. Enumerable.Repeat((1, 10), 22)]));
-        Assert.True(_node.Engine.OnImageInstalled(image));
+        Assert.True(_node.Engine.OnSnapshotInstalled(snapshot));
         Turn();
         Receive(Append(Second, 2, (20, 1), commit: 22, (1, 10), (1, 10)));
         Assert.Equal(3, _node.UnsyncedCount);
@@ -104,12 +104,12 @@ public sealed class ReplacedEntriesTests
     }
 
     [Fact]
-    public void An_image_is_not_taken_when_entries_that_reach_further_came_in_the_same_turn()
+    public void A_snapshot_is_not_taken_when_entries_that_reach_further_came_in_the_same_turn()
     {
-        var image = ReceiveImage(2);
+        var snapshot = ReceiveSnapshot(2);
         Deliver(Append(First, 1, (0, 0), commit: 3, (1, 10), (1, 10), (1, 10)));
 
-        var isTaken = _node.Engine.OnImageInstalled(image);
+        var isTaken = _node.Engine.OnSnapshotInstalled(snapshot);
         Turn();
 
         Assert.False(isTaken);
@@ -117,11 +117,11 @@ public sealed class ReplacedEntriesTests
     }
 
     [Fact]
-    public void What_a_group_held_before_an_image_is_there_for_the_others()
+    public void What_a_group_held_before_a_snapshot_is_there_for_the_others()
     {
         Receive(Append(First, 1, (0, 0), commit: 1, (1, Large), (1, Large)));
 
-        var isTaken = _node.Engine.OnImageInstalled(ReceiveImage(5, term: 2));
+        var isTaken = _node.Engine.OnSnapshotInstalled(ReceiveSnapshot(5, term: 2));
         for (var i = 0; i < 60; i++)
         {
             Assert.Equal(ProposeStatus.Accepted, _node.Engine.Propose(Busy, new byte[1_000], out _));
@@ -136,8 +136,8 @@ public sealed class ReplacedEntriesTests
         Member from, int term, (int Index, int Term) before, int commit, params (int Term, int Bytes)[] entries) =>
         PeerMessages.Append((Group, from, Follower), term, before, commit, entries);
 
-    /// <summary>The only part of an image arrives; what becomes of it is up to the test.</summary>
-    private ChunkArrival ReceiveImage(int index, int term = 1)
+    /// <summary>The only part of a snapshot arrives; what becomes of it is up to the test.</summary>
+    private ChunkArrival ReceiveSnapshot(int index, int term = 1)
     {
         Receive(new RaftMessage
         {

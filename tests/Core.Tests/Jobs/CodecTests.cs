@@ -272,7 +272,7 @@ public sealed class CodecTests
         Mode = DeliveryMode.AtLeastOnce,
         Meta = new byte[] { 0xAB, 0xCD },
         ExpireAfterMs = 60_000,
-        Sameness = 3,
+        Fingerprint = 3,
         Salt = 0x0123_4567_89AB_CDEF,
     };
 

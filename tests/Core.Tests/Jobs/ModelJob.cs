@@ -16,7 +16,7 @@ internal sealed class ModelJob
     public RouteKey Route;
     public CommandNumber RouteRevision;
     public DeliveryMode Mode;
-    public UInt128 Sameness;
+    public UInt128 Fingerprint;
     public byte[] Meta = [];
     public int AttemptCount;
     public int Failed;

@@ -27,9 +27,9 @@ public sealed partial class ModelTests
         return draws.Below(32) switch
         {
             < 5 => DrawWrite(ref draws, asked) with
-            { Kind = JobCommandKind.Create, Sameness = 1 + (UInt128)draws.Below(2) },
+            { Kind = JobCommandKind.Create, Fingerprint = 1 + (UInt128)draws.Below(2) },
             < 7 => DrawWrite(ref draws, asked) with
-            { Kind = JobCommandKind.Upsert, Sameness = 1 + (UInt128)draws.Below(2) },
+            { Kind = JobCommandKind.Upsert, Fingerprint = 1 + (UInt128)draws.Below(2) },
             7 => asked,
             8 => DrawMove(ref draws, asked) with { Kind = JobCommandKind.RunNow, TriggerTime = asked.Time },
             30 or 31 => DrawMove(ref draws, asked),

@@ -74,7 +74,7 @@ public sealed partial class ModelTests
     {
         var draws = new SplitMix64(seed);
         var log = new List<byte[]>();
-        var images = new List<(MemoryRowStore Store, int Entries)>();
+        var snapshots = new List<(MemoryRowStore Store, int Entries)>();
         for (var i = 0; i < 400; i++)
         {
             _now += draws.Below(300);
@@ -82,12 +82,12 @@ public sealed partial class ModelTests
             if (draws.Chance(1, 20))
             {
                 _machine.WriteCheckpoint();
-                images.Add((_store.Clone(), log.Count));
+                snapshots.Add((_store.Clone(), log.Count));
             }
         }
 
         _machine.WriteCheckpoint();
-        foreach (var (store, entries) in images)
+        foreach (var (store, entries) in snapshots)
         {
             var replica = JobStateMachine.Load(store, Options);
             foreach (var payload in log.Skip(entries))

@@ -29,13 +29,13 @@ public sealed class PresentJobTests
     public void A_create_over_a_finished_job_is_refused_and_says_what_is_there(JobState state)
     {
         var created = _vnode.Now;
-        var first = _vnode.CreateOf("a") with { ExpireAfterMs = 60_000, Sameness = 5 };
+        var first = _vnode.CreateOf("a") with { ExpireAfterMs = 60_000, Fingerprint = 5 };
         var version = _vnode.Apply(first).Version;
         End("a", state);
         _vnode.Now += 100;
 
         var same = _vnode.Apply(first with { RequestId = _vnode.NewRequest() });
-        var other = _vnode.Apply(first with { RequestId = _vnode.NewRequest(), Sameness = 6 });
+        var other = _vnode.Apply(first with { RequestId = _vnode.NewRequest(), Fingerprint = 6 });
         var repeated = _vnode.Apply(first);
 
         Assert.Equal((ErrorCode.JobExists, state, version), (same.Code, same.State, same.Version));
@@ -51,11 +51,11 @@ public sealed class PresentJobTests
         _vnode.Create("stopped");
         _vnode.Claim("stopped");
         _vnode.Ask(JobCommandKind.Cancel, "stopped");
-        _vnode.Apply(_vnode.CreateOf("late") with { ExpireAfterMs = 1_000, Sameness = 5 });
+        _vnode.Apply(_vnode.CreateOf("late") with { ExpireAfterMs = 1_000, Fingerprint = 5 });
         _vnode.Now += 1_001;
 
         var stopped = _vnode.Apply(_vnode.CreateOf("stopped") with { TriggerTime = _vnode.Now - 1_001 });
-        var late = _vnode.Apply(_vnode.CreateOf("late") with { ExpireAfterMs = 1_000, Sameness = 5 });
+        var late = _vnode.Apply(_vnode.CreateOf("late") with { ExpireAfterMs = 1_000, Fingerprint = 5 });
 
         Assert.Equal((ErrorCode.JobExists, JobState.Claimed), (stopped.Code, stopped.State));
         Assert.Equal((ErrorCode.JobExists, JobState.Expired, true), (late.Code, late.State, late.HasSameContent));

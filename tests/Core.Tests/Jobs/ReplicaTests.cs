@@ -62,7 +62,7 @@ public sealed class ReplicaTests
     }
 
     [Fact]
-    public void The_rows_of_an_image_are_the_whole_state()
+    public void The_rows_of_a_snapshot_are_the_whole_state()
     {
         var vnode = new AVnode();
         vnode.Create("a");

@@ -58,7 +58,7 @@ public sealed class TraceContextTests
         Assert.True(TraceContext.TryParse(Asked, out var asked));
         var plain = RequestWith(default);
         var traced = RequestWith(asked);
-        Assert.Equal(plain.Sameness(), traced.Sameness());
+        Assert.Equal(plain.Fingerprint(), traced.Fingerprint());
         Assert.Equal(asked, JobCommand.From(Through(traced), new UnixMs(5), salt: 1).Trace);
         Assert.Equal(Bytes(plain).Length + 25, Bytes(traced).Length);
         Assert.Equal(plain.Mode, Through(traced).Mode);

@@ -97,7 +97,7 @@ internal sealed partial class VnodeModel(JobOptions options)
         }
 
         var isOver = !job.IsLive || job.Claim is { IsStopped: true } || (job.Claim is null && IsExpired(job));
-        if (isOver || job.Sameness != command.Sameness)
+        if (isOver || job.Fingerprint != command.Fingerprint)
         {
             return No(ErrorCode.JobExists);
         }
@@ -161,7 +161,7 @@ internal sealed partial class VnodeModel(JobOptions options)
             Route = command.Route,
             RouteRevision = command.RouteRevision,
             Mode = command.Mode,
-            Sameness = command.Sameness,
+            Fingerprint = command.Fingerprint,
             Meta = command.Meta.ToArray(),
             Requests = old?.Requests ?? [],
             Forgotten = old?.Forgotten ?? [],

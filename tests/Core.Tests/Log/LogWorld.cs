@@ -209,7 +209,8 @@ internal sealed class LogWorld
         Model.ShouldBe(Recovered, latest);
         foreach (var (id, group) in Model.Groups)
         {
-            // The record of an installed image may be lost though the image is there: then its index is not in the log.
+            // The record of an installed snapshot may be lost though the snapshot is there: then its index is not in
+            // the log.
             var known = latest.Groups.GetValueOrDefault(id);
             var checkpoint = known?.Replica == group.Replica ? known.Checkpoint : group.Checkpoint;
             group.Checkpoint = checkpoint > group.Last ? group.Last : checkpoint;

@@ -9,7 +9,7 @@ public sealed class ApplyQueueTests
     private readonly ApplyQueue _queue = new();
 
     [Fact]
-    public void Entries_after_an_installed_image_are_still_applied()
+    public void Entries_after_an_installed_snapshot_are_still_applied()
     {
         _queue.Add(Range(first: 5, last: 20));
 
@@ -23,7 +23,7 @@ public sealed class ApplyQueueTests
     [Theory]
     [InlineData(20)]
     [InlineData(1_000)]
-    public void Entries_that_an_installed_image_contains_are_dropped(long index)
+    public void Entries_that_an_installed_snapshot_contains_are_dropped(long index)
     {
         _queue.Add(Range(first: 5, last: 20));
 

@@ -68,20 +68,20 @@ public sealed class CheckpointPolicyTests
     }
 
     [Fact]
-    public void While_an_image_becomes_the_durable_state_no_checkpoint_begins()
+    public void While_a_snapshot_becomes_the_durable_state_no_checkpoint_begins()
     {
         _policy.Add(Group, new LogIndex(5));
-        _policy.Hold(Group, imageId: 1);
+        _policy.Hold(Group, snapshotId: 1);
 
         Applied(40);
         Assert.Empty(_taken);
 
-        _policy.Hold(Group, imageId: 2);
-        _policy.Release(Group, imageId: 1);
+        _policy.Hold(Group, snapshotId: 2);
+        _policy.Release(Group, snapshotId: 1);
         Applied(41);
         Assert.Empty(_taken);
 
-        _policy.Release(Group, imageId: 2);
+        _policy.Release(Group, snapshotId: 2);
         Applied(42);
         Assert.Single(_taken);
     }

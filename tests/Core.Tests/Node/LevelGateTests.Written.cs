@@ -16,7 +16,7 @@ public sealed partial class LevelGateTests
         JobCommandKind: Create Upsert Cancel RunNow Redrive Claim Outcome Expire RouteGone Refile
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore
         JobCommand: Terms Kind RequestId Time Key Version Salt TriggerTime Route RouteRevision RouteFloor
-          RouteCreated Mode Meta Trace=1 ExpireAfterMs Sameness IfMatch Attempt TimeoutMs AttemptsMax
+          RouteCreated Mode Meta Trace=1 ExpireAfterMs Fingerprint IfMatch Attempt TimeoutMs AttemptsMax
           RetryForMs Due SendBy Claim Outcome At HttpStatus Error DurationMs Flag Floor DeadFloor AsOf
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
@@ -29,7 +29,7 @@ public sealed partial class LevelGateTests
         JobView: Key State Version TriggerTime Due CreatedAt Route Mode ExpireAfterMs Meta AttemptCount
           Attempts LastStatus LatenessMs IsStopped Row
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Route RouteRevision Mode ExpireAfterMs
-          Sameness Meta Trace AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
+          Fingerprint Meta Trace AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
           Place IsStopped

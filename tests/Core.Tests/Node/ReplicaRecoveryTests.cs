@@ -5,7 +5,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Tests.Node;
 
-/// <summary>The log of a group ends at entry 8; its rows are those of a checkpoint or an image.</summary>
+/// <summary>The log of a group ends at entry 8; its rows are those of a checkpoint or a snapshot.</summary>
 public sealed class ReplicaRecoveryTests
 {
     private const int LogEnd = 8;
@@ -23,7 +23,7 @@ public sealed class ReplicaRecoveryTests
     }
 
     [Fact]
-    public void An_image_that_is_ahead_of_the_log_stands()
+    public void A_snapshot_that_is_ahead_of_the_log_stands()
     {
         var judged = Judge(applied: 12, Leader, commit: LogEnd);
 

@@ -21,7 +21,7 @@ internal sealed class TestNode
         Id = new NodeId(node);
         _disk = new TestDisk(_log.SegmentBytes);
         var log = LogRecovery.Recover(_log, [], default).Log!;
-        var engine = new NodeEngine(options.Engine, Id, log, [], (ulong)node);
+        var engine = new MultiRaft(options.Engine, Id, log, [], (ulong)node);
         Core = new NodeCore(options, engine, (ulong)node, (ulong)node);
         Prepare(default);
     }

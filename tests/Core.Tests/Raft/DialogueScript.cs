@@ -201,7 +201,7 @@ internal sealed class DialogueScript
             RaftMessageKind.AppendResponse => $"{text} yes to {message.Index}",
             RaftMessageKind.Heartbeat => $"{text} commit {message.Commit} round {message.ReadRound}",
             RaftMessageKind.HeartbeatResponse => $"{text} round {message.ReadRound} applied {message.Applied}",
-            RaftMessageKind.InstallSnapshot => $"{text} image {message.Index}@{message.LogTerm}",
+            RaftMessageKind.InstallSnapshot => $"{text} snapshot {message.Index}@{message.LogTerm}",
             _ => text,
         };
     }

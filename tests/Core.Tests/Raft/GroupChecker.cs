@@ -18,9 +18,9 @@ internal sealed class GroupChecker
 
     public int LeaderCount => _leaders.Count;
 
-    public int ImageCount { get; private set; }
+    public int SnapshotCount { get; private set; }
 
-    public void OnImage() => ImageCount++;
+    public void OnSnapshot() => SnapshotCount++;
 
     /// <summary>Log Matching: an entry of an index and term has one content and one entry before it.</summary>
     public void OnAppended(RaftLog log, in Entry entry)
@@ -97,8 +97,8 @@ internal sealed class GroupChecker
     /// <summary>Leader Completeness: the newest leader has all that was committed before.</summary>
     private void AssertComplete(RaftCore leader)
     {
-        var isBehindImage = Committed < leader.Log.SnapshotIndex;
-        Assert.True(isBehindImage || leader.Log.Matches(Committed, _committed[Committed]),
+        var isBehindSnapshot = Committed < leader.Log.SnapshotIndex;
+        Assert.True(isBehindSnapshot || leader.Log.Matches(Committed, _committed[Committed]),
             $"the leader of term {leader.Term} lacks the committed entry {Committed}");
     }
 

@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Tests.Raft;
 
 /// <summary>
 /// A group under faults, all from one seed: messages are lost, doubled and reordered, syncs are late, crashes lose or
-/// tear what was not synced, members come and go, logs are compacted and images sent. Checked after every step.
+/// tear what was not synced, members come and go, logs are compacted and snapshots sent. Checked after every step.
 /// </summary>
 internal sealed class RandomGroup
 {
@@ -237,7 +237,7 @@ internal sealed class RandomGroup
         foreach (var need in replica.TakeSnapshotNeeds())
         {
             replica.Transfers.Add((need.Peer, Now + TransferMsMax));
-            Post(replica, replica.Image(need.Peer));
+            Post(replica, replica.Snapshot(need.Peer));
         }
 
         foreach (var (peer, _) in replica.Transfers.FindAll(transfer => transfer.Till <= Now))
@@ -285,13 +285,13 @@ internal sealed class RandomGroup
             _checker.Observe(to.Core, _replicas);
             if (message.Kind == RaftMessageKind.InstallSnapshot)
             {
-                InstallImage(to, message);
+                InstallSnapshot(to, message);
             }
         }
     }
 
-    /// <summary>The image arrives whole, or the transfer fails; the sender hears of it at once.</summary>
-    private void InstallImage(RandomReplica to, in RaftMessage message)
+    /// <summary>The snapshot arrives whole, or the transfer fails; the sender hears of it at once.</summary>
+    private void InstallSnapshot(RandomReplica to, in RaftMessage message)
     {
         var isDelivered = message.Term == to.Core!.Term && to.TryInstall(message);
         Find(message.From).Core?.OnSnapshotSendFinished(message.To, message.Index, isDelivered);

@@ -24,7 +24,7 @@ internal sealed class RandomReplica(
 
     public bool IsRemoved { get; set; }
 
-    /// <summary>Images on their way, and when they are given up.</summary>
+    /// <summary>Snapshots on their way, and when they are given up.</summary>
     public List<(ReplicaId Peer, long Till)> Transfers { get; } = [];
 
     public long NextBeat { get; set; }
@@ -131,7 +131,7 @@ internal sealed class RandomReplica(
         return needs;
     }
 
-    public RaftMessage Image(ReplicaId peer) => new()
+    public RaftMessage Snapshot(ReplicaId peer) => new()
     {
         Kind = RaftMessageKind.InstallSnapshot,
         Group = TestReplica.Group,
@@ -145,7 +145,7 @@ internal sealed class RandomReplica(
         ConfigurationBytes = Core.Log.ConfigurationAt(_state.Index).Encode(),
     };
 
-    /// <summary>Takes a whole image, as an engine does: the store first, then the log, then the core.</summary>
+    /// <summary>Takes a whole snapshot, as an engine does: the store first, then the log, then the core.</summary>
     public bool TryInstall(in RaftMessage message)
     {
         Assert.True(Configuration.TryDecode(message.ConfigurationBytes.Span, out var configuration));
@@ -161,7 +161,7 @@ internal sealed class RandomReplica(
             _disk.Restart(message.Index, message.LogTerm, configuration);
         }
 
-        checker.OnImage();
+        checker.OnSnapshot();
         _state = (message.Index, message.SnapshotId);
         _checkpoint = _state;
         Core.OnSnapshotInstalled(message.Index, message.LogTerm, configuration);

@@ -301,7 +301,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public void Entries_that_disk_cannot_give_are_replaced_by_an_image()
+    public void Entries_that_disk_cannot_give_are_replaced_by_a_snapshot()
     {
         var group = new TestGroup(3) { AnswersReads = false }.Start();
         group.Elect(1);

@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Tests.Raft;
 public sealed class SnapshotTests
 {
     [Fact]
-    public void A_peer_whose_next_entry_is_compacted_gets_an_image_and_then_entries()
+    public void A_peer_whose_next_entry_is_compacted_gets_a_snapshot_and_then_entries()
     {
         var group = Compacted(out var leader);
 
@@ -22,7 +22,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void No_appends_go_to_a_peer_while_its_image_is_on_its_way()
+    public void No_appends_go_to_a_peer_while_its_snapshot_is_on_its_way()
     {
         var group = Compacted(out var leader);
         group.AnswersReads = false;
@@ -58,7 +58,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_log_that_reaches_the_images_point_is_kept_and_says_so()
+    public void A_log_that_reaches_the_snapshots_point_is_kept_and_says_so()
     {
         var group = new TestGroup(3).Start();
         group[1].Core.Step(Say.Append(2, 1, 1, (0, 0), [1, 1, 1, 1]), group.Now);
@@ -75,7 +75,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void An_installed_image_replaces_a_log_that_differs()
+    public void An_installed_snapshot_replaces_a_log_that_differs()
     {
         var group = new TestGroup(3).WithLog(1, 1, 1, 1, 1).Start();
         group[1].Core.Step(Offer(index: 3, term: 2), group.Now);
@@ -83,7 +83,7 @@ public sealed class SnapshotTests
         group[1].Disk.Restart(new LogIndex(3), new Term(2), group[1].Core.Configuration);
 
         group[1].Core.OnSnapshotInstalled(new LogIndex(3), new Term(2), group[1].Core.Configuration);
-        group[1].OnImage(new LogIndex(3));
+        group[1].OnSnapshot(new LogIndex(3));
         group[1].Work();
 
         var core = group[1].Core;
@@ -95,7 +95,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void An_image_never_drops_entries_that_were_acknowledged_behind_it()
+    public void A_snapshot_never_drops_entries_that_were_acknowledged_behind_it()
     {
         var group = new TestGroup(3).Start();
         group[1].Core.Step(Offer(index: 2, term: 1), group.Now);
@@ -112,7 +112,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void An_image_that_arrives_late_changes_nothing()
+    public void A_snapshot_that_arrives_late_changes_nothing()
     {
         var group = new TestGroup(1).Start();
         group.Elect(1);

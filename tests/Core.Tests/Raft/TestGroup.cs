@@ -43,7 +43,7 @@ internal sealed class TestGroup
     /// <summary>Called for each message that is delivered.</summary>
     public Action<RaftMessage> Delivered { get; set; } = static _ => { };
 
-    /// <summary>Whether reads from disk and images are answered by <see cref="Settle"/>.</summary>
+    /// <summary>Whether reads from disk and snapshots are answered by <see cref="Settle"/>.</summary>
     public bool AnswersReads { get; set; } = true;
 
     public IEnumerable<TestReplica> All => _replicas.Values;
@@ -346,7 +346,7 @@ internal sealed class TestGroup
             }
 
             to.Core.OnSnapshotInstalled(message.Index, message.LogTerm, configuration);
-            to.OnImage(message.Index);
+            to.OnSnapshot(message.Index);
             to.Applied.Clear();
             to.Applied.AddRange(_replicas[message.From.Value].Applied);
         }

@@ -78,8 +78,8 @@ internal sealed class TestReplica(ReplicaId id, Configuration configuration, Raf
         return _ready;
     }
 
-    /// <summary>The state machine was replaced by an image.</summary>
-    public void OnImage(LogIndex index) => HandedToApply = index > HandedToApply ? index : HandedToApply;
+    /// <summary>The state machine was replaced by a snapshot.</summary>
+    public void OnSnapshot(LogIndex index) => HandedToApply = index > HandedToApply ? index : HandedToApply;
 
     public void ApplyAll()
     {

@@ -26,7 +26,7 @@ internal sealed class MachineCluster : IDisposable
 
     public MachineNode this[int node] => _nodes[new NodeId(node)];
 
-    /// <summary>The rows of the log that are kept: little, so that who was away needs images.</summary>
+    /// <summary>The rows of the log that are kept: little, so that who was away needs snapshots.</summary>
     public LogOptions Log { get; init; } = new()
     {
         SegmentBytes = 256 * 1024,
@@ -39,7 +39,7 @@ internal sealed class MachineCluster : IDisposable
     /// <summary>When a node makes checkpoints.</summary>
     public CheckpointOptions Checkpoints { get; init; } = new() { EntriesMax = 20, AgeMsMax = 500 };
 
-    /// <summary>How long a part of an image waits for its answer, in ms.</summary>
+    /// <summary>How long a part of a snapshot waits for its answer, in ms.</summary>
     public int ChunkRetryMs { get; init; } = 1_000;
 
     /// <summary>Disks of nodes that are not simply the machine's.</summary>

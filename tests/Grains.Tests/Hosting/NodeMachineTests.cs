@@ -72,7 +72,7 @@ public sealed class NodeMachineTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_was_away_for_too_long_gets_images()
+    public void A_node_that_was_away_for_too_long_gets_snapshots()
     {
         using var cluster = new MachineCluster
         {
@@ -98,7 +98,7 @@ public sealed class NodeMachineTests : IDisposable
         cluster.RunUntil(() => MachineCluster.Groups.All(group =>
             cluster[2].Core.Find(group)!.Point.Index == cluster[1].Core.Find(group)!.Point.Index));
 
-        Assert.True(cluster[2].Loop.ImagesInstalled >= MachineCluster.VNodeCount);
+        Assert.True(cluster[2].Loop.SnapshotsInstalled >= MachineCluster.VNodeCount);
         Assert.All(MachineCluster.Groups, group => Assert.Equal(
             cluster[1].Core.Find(group)!.Machine.ContentHash, cluster[2].Core.Find(group)!.Machine.ContentHash));
         Assert.Equal(JobState.Scheduled, cluster.Get(199 % MachineCluster.VNodeCount, "199").State);

@@ -32,7 +32,7 @@ public sealed class UnreadableSectorTests : IDisposable
     }
 
     [Fact]
-    public void In_an_entry_that_a_peer_needs_it_makes_the_peer_get_an_image()
+    public void In_an_entry_that_a_peer_needs_it_makes_the_peer_get_a_snapshot()
     {
         var node = _cluster.Start(1, forms: true);
         _cluster.PutRoute();

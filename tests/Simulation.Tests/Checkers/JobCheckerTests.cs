@@ -59,8 +59,8 @@ public sealed class JobCheckerTests
     [Fact]
     public void A_create_of_unknown_outcome_may_be_lost_or_appear()
     {
-        _stage.Invoke(JobActionKind.Create, new RequestId(77), sameness: 5);
-        _stage.Invoke(JobActionKind.Create, new RequestId(1), sameness: 5);
+        _stage.Invoke(JobActionKind.Create, new RequestId(77), fingerprint: 5);
+        _stage.Invoke(JobActionKind.Create, new RequestId(1), fingerprint: 5);
         var number = _stage.Next();
         _stage.Observer.Jobs.ClientCommitted(new ClientFact
         {
@@ -69,7 +69,7 @@ public sealed class JobCheckerTests
             Request = new RequestId(1),
             Key = "sim/jobs/a",
             Kind = JobActionKind.Create,
-            Sameness = 5,
+            Fingerprint = 5,
             Answer = new AnswerFact { IsNew = true, Version = number, Status = JobStatus.Scheduled },
             TriggerMs = _stage.NowMs + 1_000_000,
         });

@@ -57,7 +57,7 @@ public sealed class JobModelTests
         var id = "abc"[(int)draws.Below(3)].ToString();
         return draws.Below(13) switch
         {
-            0 => Create(id) with { Sameness = (UInt128)(1 + (2 * draws.Below(3))) },
+            0 => Create(id) with { Fingerprint = (UInt128)(1 + (2 * draws.Below(3))) },
             1 => Create(id) with { Kind = JobCommandKind.Upsert, IfMatch = DrawMatch(ref draws, id) },
             2 => Ask(JobCommandKind.Cancel, id),
             3 => Ask(JobCommandKind.RunNow, id),
@@ -118,7 +118,7 @@ public sealed class JobModelTests
         Key = Key(id),
         TriggerTime = new UnixMs(_nowMs),
         Route = RouteKey.Of("sim", "good"),
-        Sameness = 5,
+        Fingerprint = 5,
     };
 
     private JobCommand Ask(JobCommandKind kind, string id) => new()

@@ -48,13 +48,13 @@ internal sealed class JobStage
             Route = Route,
         };
         fact = with is null ? fact : with(fact);
-        var operation = Invoke(fact.Kind, fact.Request, fact.Sameness);
+        var operation = Invoke(fact.Kind, fact.Request, fact.Fingerprint);
         Observer.Jobs.ClientCommitted(fact);
         operation.Answered(fact.Answer, NowMs * 1_000);
         return number;
     }
 
-    public ClientOperation Invoke(JobActionKind kind, RequestId request, ulong sameness = 0)
+    public ClientOperation Invoke(JobActionKind kind, RequestId request, ulong fingerprint = 0)
     {
         var operation = new ClientOperation
         {
@@ -63,7 +63,7 @@ internal sealed class JobStage
             Kind = kind,
             Key = "sim/jobs/a",
             InvokeUs = NowMs * 1_000,
-            Sameness = sameness,
+            Fingerprint = fingerprint,
         };
         Operations.Add(operation);
         return operation;
@@ -72,7 +72,7 @@ internal sealed class JobStage
     public CommandNumber Create(long triggerMs = StartMs) => Client(
         JobActionKind.Create,
         new AnswerFact { IsNew = true, Status = JobStatus.Scheduled },
-        fact => fact with { Sameness = 5, TriggerMs = triggerMs });
+        fact => fact with { Fingerprint = 5, TriggerMs = triggerMs });
 
     public CommandNumber Claim(CommandNumber version, Func<ClaimFact, ClaimFact>? with = null)
     {

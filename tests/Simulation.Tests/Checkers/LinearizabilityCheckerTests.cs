@@ -149,7 +149,7 @@ public sealed class LinearizabilityCheckerTests
         {
             Kind = JobActionKind.Create,
             Number = version,
-            Sameness = (ulong)version.Value,
+            Fingerprint = (ulong)version.Value,
             Answer = new AnswerFact { IsNew = true, Version = version },
         },
         invoke,

@@ -370,13 +370,13 @@ public sealed class RaftCheckerTests
     }
 
     [Fact]
-    public void An_image_of_what_is_not_committed_is_found()
+    public void A_snapshot_of_what_is_not_committed_is_found()
     {
         _stage.WithOneCommitted().Append(_stage.A, 2, RaftStage.Fact(1, 11));
 
-        _stage.Raft.ImageInstalled(_stage.C, new LogIndex(2), new Term(1), 7);
+        _stage.Raft.SnapshotInstalled(_stage.C, new LogIndex(2), new Term(1), 7);
 
-        _stage.ShouldHaveFound("image");
+        _stage.ShouldHaveFound("snapshot");
     }
 
     [Fact]

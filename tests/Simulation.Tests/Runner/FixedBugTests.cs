@@ -24,7 +24,7 @@ public sealed class FixedBugTests
     [InlineData(200767, "a system replica that was made anew emptied the routes of a node that counted as confirmed")]
     [InlineData(202812, "a bit was flipped in what had been written over a write that was known to be synced")]
     [InlineData(100434, "the run of a redriven job was called a claim for a dead life of its route")]
-    [InlineData(309307, "what an image of the committed past made void was called lost")]
+    [InlineData(309307, "what a snapshot of the committed past made void was called lost")]
     [InlineData(4647, "a disk counted as healthy while its slow syncs were still queued")]
     [InlineData(9198, "a leader's refusals counted as silence, because earlier tries had gone to a dead node")]
     public void A_seed_that_found_something_finds_nothing_any_more(ulong seed, string what)
@@ -37,7 +37,7 @@ public sealed class FixedBugTests
     }
 
     [Fact]
-    public void A_replica_that_installs_an_image_while_applies_are_held_back_applies_the_later_entries()
+    public void A_replica_that_installs_a_snapshot_while_applies_are_held_back_applies_the_later_entries()
     {
         var result = SeedRunner.RunOne(30280, new NodeSetup(isMixed: true));
 

@@ -14,13 +14,13 @@ public readonly record struct LogDiskOptions(
 }
 
 /// <summary>The checkpoint disk of a node.</summary>
-/// <param name="WriteUs">The least time until an image is durable.</param>
+/// <param name="WriteUs">The least time until a snapshot is durable.</param>
 /// <param name="WriteJitterUs">The mean of the additional time, which has a long tail.</param>
-/// <param name="MicrosPerKib">Time for each 1,024 bytes of image.</param>
+/// <param name="MicrosPerKib">Time for each 1,024 bytes of snapshot.</param>
 public readonly record struct CheckpointDiskOptions(
     int WriteUs = 2_000, int WriteJitterUs = 5_000, int MicrosPerKib = 20)
 {
-    /// <summary>Whether a write takes tenths of a second. Images then come in larger parts, as they do in the product:
-    /// otherwise an image would take minutes, and a small log could not keep the entries after it.</summary>
+    /// <summary>Whether a write takes tenths of a second. Snapshots then come in larger parts, as they do in the
+    /// product: otherwise a snapshot would take minutes, and a small log could not keep the entries after it.</summary>
     public bool IsSlow => WriteJitterUs >= 20_000;
 }

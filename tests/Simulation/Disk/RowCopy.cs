@@ -1,17 +1,17 @@
 namespace TimeMachine.Simulation.Disk;
 
-/// <summary>An immutable copy of the images of a checkpoint disk.</summary>
+/// <summary>An immutable copy of the snapshots of a checkpoint disk.</summary>
 public sealed record RowCopy
 {
-    internal RowCopy(IReadOnlyDictionary<long, StoredImage> images) => Images = images;
+    internal RowCopy(IReadOnlyDictionary<long, StoredSnapshot> snapshots) => Snapshots = snapshots;
 
-    /// <summary>No images: the volume is not mounted.</summary>
-    public static RowCopy Empty { get; } = new(new Dictionary<long, StoredImage>());
+    /// <summary>No snapshots: the volume is not mounted.</summary>
+    public static RowCopy Empty { get; } = new(new Dictionary<long, StoredSnapshot>());
 
-    internal IReadOnlyDictionary<long, StoredImage> Images { get; }
+    internal IReadOnlyDictionary<long, StoredSnapshot> Snapshots { get; }
 }
 
-/// <summary>A durable image.</summary>
-/// <param name="Image">An immutable object.</param>
+/// <summary>A durable snapshot.</summary>
+/// <param name="Snapshot">An immutable object.</param>
 /// <param name="IsDamaged">Whether its checksums fail.</param>
-internal readonly record struct StoredImage(object Image, bool IsDamaged);
+internal readonly record struct StoredSnapshot(object Snapshot, bool IsDamaged);

@@ -93,7 +93,7 @@ public sealed partial class Nemesis
             return false;
         }
 
-        var fromKey = isAll || active.Draws.Chance(1, 2) ? 0 : _swarm.FirstImageKey;
+        var fromKey = isAll || active.Draws.Chance(1, 2) ? 0 : _swarm.FirstSnapshotKey;
         for (var node = 1; node <= _swarm.NodeCount; node++)
         {
             var host = _network.HostAt(node);

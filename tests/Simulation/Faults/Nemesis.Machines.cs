@@ -102,7 +102,7 @@ public sealed partial class Nemesis
                 CrashIf(isBroken && active.Draws.Chance(3, 4), host, active);
                 return isBroken;
             case FaultKind.DamagedCheckpoint:
-                var isDamaged = host.CheckpointDisk.TryDamageOne(_swarm.FirstImageKey);
+                var isDamaged = host.CheckpointDisk.TryDamageOne(_swarm.FirstSnapshotKey);
                 CrashIf(isDamaged && active.Draws.Chance(3, 4), host, active);
                 return isDamaged;
             default:

@@ -46,8 +46,8 @@ public sealed record SwarmConfig
     /// <summary>The checkpoint disk of each node.</summary>
     public required CheckpointDiskOptions CheckpointDisk { get; init; }
 
-    /// <summary>Images of the checkpoint disk below this key are a node's identity and are not damaged.</summary>
-    public long FirstImageKey { get; init; } = 16;
+    /// <summary>Snapshots of the checkpoint disk below this key are a node's identity and are not damaged.</summary>
+    public long FirstSnapshotKey { get; init; } = 16;
 
     /// <summary>A good wall clock is off by at most this, in milliseconds.</summary>
     public int GoodClockErrorMs { get; init; } = 5;

@@ -69,8 +69,8 @@ public static class Swarming
         };
     }
 
-    /// <summary>In a third of the runs, checkpoints and images take seconds, so that other events happen during them. A
-    /// large herd is excluded, because its images would take longer than the run.</summary>
+    /// <summary>In a third of the runs, checkpoints and snapshots take seconds, so that other events happen during
+    /// them. A large herd is excluded, because its snapshots would take longer than the run.</summary>
     private static CheckpointDiskOptions DrawCheckpointDisk(Draws draws, int herdSize)
     {
         var slowness = draws.Chance(1, 3) && herdSize < LargeHerd ? 20 : 1;

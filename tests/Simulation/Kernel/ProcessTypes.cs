@@ -90,7 +90,7 @@ public enum DiskKind
     /// <summary>The node's log.</summary>
     Log = 1,
 
-    /// <summary>Checkpoints and other named images.</summary>
+    /// <summary>Checkpoints and other named snapshots.</summary>
     Checkpoint = 2,
 }
 

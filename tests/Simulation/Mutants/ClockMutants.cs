@@ -7,7 +7,7 @@ internal static class ClockMutants
     private const string Applies = "NodeLoop.Applies.cs";
     private const string Waiting = "WaitingJobs.cs";
     private const string Due = "DueClock.cs";
-    private const string Turn = "Engine/NodeEngine.Turn.cs";
+    private const string Turn = "Engine/MultiRaft.Turn.cs";
 
     public static IReadOnlyList<Mutant> All { get; } =
     [

@@ -16,7 +16,7 @@ internal static class LogMutants
             "if (index <= log.Checkpoint)", "if (index <= log.Checkpoint + 1_000_000)"),
         new("dead-replica-forgotten", Recycling,
             "if (_dead[at].Epoch <= victim.Epoch &&", "if (_dead[at].Epoch > victim.Epoch &&"),
-        new("later-batches-counted-as-synced", "NodeEngine.Inputs.cs",
+        new("later-batches-counted-as-synced", "MultiRaft.Inputs.cs",
             "while (_notes.TryPeek(out var note) && note.Batch <= batch)", "while (_notes.TryPeek(out var note))"),
     ];
 }

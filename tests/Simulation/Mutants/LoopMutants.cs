@@ -1,18 +1,19 @@
 namespace TimeMachine.Simulation.Mutants;
 
-/// <summary>Deliberate bugs of the loop that drives a node: applies, checkpoints, images, replicas, starts.</summary>
+/// <summary>Deliberate bugs of the loop that drives a node: applies, checkpoints, snapshots, replicas,
+/// starts.</summary>
 internal static class LoopMutants
 {
     private const string Applies = "NodeLoop.Applies.cs";
     private const string Checkpoints = "NodeLoop.Checkpoints.cs";
-    private const string Images = "NodeLoop.Images.cs";
+    private const string Snapshots = "NodeLoop.Snapshots.cs";
     private const string Replicas = "NodeLoop.Replicas.cs";
 
     public static IReadOnlyList<Mutant> All { get; } =
     [
         .. OfApplies,
         .. OfCheckpoints,
-        .. OfImages,
+        .. OfSnapshots,
         .. OfReplicas,
         .. OfStarts,
     ];
@@ -35,20 +36,20 @@ internal static class LoopMutants
             "Core.OnCheckpointEnded(group, Core.Find(group)!.Point.Index, Now);"),
         new("checkpoint-without-its-index", Checkpoints,
             "replica.WriteCheckpoint();\n                var jobs", "var jobs", "Entries are applied again."),
-        new("checkpoint-while-an-image-is-installed", "NodeCore.cs",
-            "_checkpoints.Hold(arrival.Group, arrival.ImageId);", "_ = arrival;",
-            "An older state takes the place of the image after the log counts on it."),
+        new("checkpoint-while-a-snapshot-is-installed", "NodeCore.cs",
+            "_checkpoints.Hold(arrival.Group, arrival.SnapshotId);", "_ = arrival;",
+            "An older state takes the place of the snapshot after the log counts on it."),
     ];
 
-    private static IEnumerable<Mutant> OfImages =>
+    private static IEnumerable<Mutant> OfSnapshots =>
     [
-        new("image-finished-beside-a-checkpoint", Images,
-            "if (!_running.ContainsKey(image.Group))", "if (image.Last is not null)"),
-        new("image-named-by-a-later-index", Images, "var point = image.Point;", "var point = replica.Point;")
+        new("snapshot-finished-beside-a-checkpoint", Snapshots,
+            "if (!_running.ContainsKey(snapshot.Group))", "if (snapshot.Last is not null)"),
+        new("snapshot-named-by-a-later-index", Snapshots, "var point = snapshot.Point;", "var point = replica.Point;")
         {
             Also = ("NodeCore.cs", " || point.Index != arrival.Index\n            || !Eng", "\n            || !Eng"),
         },
-        new("part-that-cannot-be-read-not-answered", Images,
+        new("part-that-cannot-be-read-not-answered", Snapshots,
             "private void GiveUp(in ChunkRead read) => Core.Engine.OnChunkRead(read, default, default, null, default);",
             "private void GiveUp(in ChunkRead read) => _ = read;", "The transfer never ends."),
     ];
@@ -57,7 +58,7 @@ internal static class LoopMutants
     [
         new("ended-replica-created-again", Replicas, "&& !Core.Engine.IsDead(wanted.Replica);", ";")
         {
-            Also = ("NodeEngine.Inputs.cs", "isFromLeader && !_dead.Contains(message.To)", "isFromLeader"),
+            Also = ("MultiRaft.Inputs.cs", "isFromLeader && !_dead.Contains(message.To)", "isFromLeader"),
         },
         new("damage-found-while-applying-ignored", "NodeCore.Turn.cs",
             "how far it is.\n            MarkDamaged(replica, now, output);", "how far it is."),

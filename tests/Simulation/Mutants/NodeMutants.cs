@@ -10,7 +10,7 @@ internal static class NodeMutants
 
     public static IReadOnlyList<Mutant> All { get; } =
     [
-        new("rebuilt-replica-keeps-its-id", "Engine/NodeEngine.cs", "_dead.Add(replica);", "_ = replica;",
+        new("rebuilt-replica-keeps-its-id", "Engine/MultiRaft.cs", "_dead.Add(replica);", "_ = replica;",
             "A damaged replica comes back empty under the id that voted and acknowledged before."),
         new("damaged-checkpoint-opened", "ReplicaRecovery.cs", "if (point.Index < group.BaseIndex)",
             "if (point.Index < group.BaseIndex && point.Index.Value < 0)"),

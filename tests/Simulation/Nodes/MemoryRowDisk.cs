@@ -21,7 +21,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
     {
         if (stored.IsDamaged(group, replica))
         {
-            throw new RowsDamagedException($"the image of group {group} is damaged");
+            throw new RowsDamagedException($"the snapshot of group {group} is damaged");
         }
 
         stored.OnOpened(group, replica);
@@ -52,7 +52,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
     /// <inheritdoc/>
     public void CutShort(Action work)
     {
-        // An image is replaced as a whole or not at all.
+        // A snapshot is replaced as a whole or not at all.
     }
 
     /// <inheritdoc/>
@@ -64,7 +64,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
     /// <inheritdoc/>
     public void Wipe()
     {
-        // The images were wiped with the checkpoint disk.
+        // The snapshots were wiped with the checkpoint disk.
     }
 
     private static void RequireRoom(StoredReplicas stored)
@@ -129,13 +129,13 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
         private readonly ReplicaId _replica;
         private readonly TurnMeter _meter;
         private readonly MemoryRowStore _rows = new();
-        private readonly ImageReader _reader;
+        private readonly SnapshotReader _reader;
         private StoredReplica? _before;
 
         public Install(StoredReplicas stored, GroupId group, ReplicaId replica, TurnMeter meter)
         {
             (_stored, _group, _replica, _meter) = (stored, group, replica, meter);
-            _reader = new ImageReader(_rows);
+            _reader = new SnapshotReader(_rows);
         }
 
         public bool IsWhole => _reader.IsWhole;
@@ -174,7 +174,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
 
         public void DeleteBefore()
         {
-            // The image has replaced it.
+            // The snapshot has replaced it.
         }
 
         public void Dispose()

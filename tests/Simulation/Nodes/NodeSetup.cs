@@ -37,7 +37,7 @@ public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false) : ISi
         {
             var node = new SimNode(run, plan, observer) { Versions = versions };
             var host = run.AddNode(address, node);
-            var stored = new StoredReplicas(host, run.Swarm.FirstImageKey);
+            var stored = new StoredReplicas(host, run.Swarm.FirstSnapshotKey);
             node.Attach(host, hasFiles
                 ? new FileRowDisk(stored, world.Seed + (ulong)address)
                 : new MemoryRowDisk(stored, node.Meter));

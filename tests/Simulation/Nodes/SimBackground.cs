@@ -9,7 +9,7 @@ namespace TimeMachine.Simulation.Nodes;
 /// may leave it done, half done or not begun.</summary>
 internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
 {
-    private readonly Lane _images = new();
+    private readonly Lane _snapshots = new();
     private readonly Lane _checkpoints = new();
     private readonly Lane _notes = new();
     private readonly List<Action> _posted = [];
@@ -32,7 +32,7 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     public void End(BackgroundLane lane)
     {
         Of(lane).Work.Dequeue()();
-        if (lane == BackgroundLane.Images)
+        if (lane == BackgroundLane.Snapshots)
         {
             node.CrashIf(CrashPoint.WithinSnapshotInstall);
         }
@@ -53,7 +53,7 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     /// <summary>Simulates a crash: some of the open work is done, but its results are lost.</summary>
     public void Crash(ISimRowDisk rows)
     {
-        Lane[] lanes = [_images, _checkpoints, _notes];
+        Lane[] lanes = [_snapshots, _checkpoints, _notes];
         foreach (var lane in lanes)
         {
             var done = lane.Work.Count == 0 ? 0 : run.World.Draws.Disk.Index(lane.Work.Count + 1);
@@ -85,7 +85,7 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
 
     private Lane Of(BackgroundLane lane) => lane switch
     {
-        BackgroundLane.Images => _images,
+        BackgroundLane.Snapshots => _snapshots,
         BackgroundLane.Notes => _notes,
         _ => _checkpoints,
     };

@@ -193,7 +193,7 @@ public sealed class SimHerd : ISimProcess
                 Kind = plan.Kind,
                 Key = plan.Key,
                 InvokeUs = NodeSetup.EpochUs,
-                Sameness = plan.Sameness,
+                Fingerprint = plan.Fingerprint,
             });
         }
     }

@@ -193,11 +193,11 @@ public sealed partial class SimNode
     }
 
     /// <inheritdoc/>
-    public void OnInstalled(in ChunkArrival image)
+    public void OnInstalled(in ChunkArrival snapshot)
     {
         _run.World.Count(NodeCounters.Snapshots);
-        var hash = _core!.Find(image.Group)!.Machine.ContentHash;
-        _observer.Raft.ImageInstalled(_watches[image.Group], image.Index, image.Term, hash);
+        var hash = _core!.Find(snapshot.Group)!.Machine.ContentHash;
+        _observer.Raft.SnapshotInstalled(_watches[snapshot.Group], snapshot.Index, snapshot.Term, hash);
     }
 
     /// <summary>Notes that the node is about to begin a new log.</summary>

@@ -79,7 +79,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         HasRefused || _hasUnopened
         || Host.LogDisk.HasHiddenFlip || Host.LogDisk.IsReplaced || Host.CheckpointDisk.IsReplaced
         || (_tagWithoutLog != 0 && _tagWithoutLog == _disk?.Identity.Tag)
-        || Host.CheckpointDisk.IsDamaged(_run.Swarm.FirstImageKey + group.Value);
+        || Host.CheckpointDisk.IsDamaged(_run.Swarm.FirstSnapshotKey + group.Value);
 
     private NodeId Id => new(Host.Address);
 

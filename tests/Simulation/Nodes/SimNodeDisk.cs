@@ -42,9 +42,9 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     /// <inheritdoc/>
     public NodeIdentity? ReadIdentity(out bool exists)
     {
-        exists = node.Host.CheckpointDisk.Read(IdentityKey, out var image) != ImageStatus.Missing;
-        Identity = image as NodeIdentity ?? Identity;
-        return image as NodeIdentity;
+        exists = node.Host.CheckpointDisk.Read(IdentityKey, out var snapshot) != SnapshotStatus.Missing;
+        Identity = snapshot as NodeIdentity ?? Identity;
+        return snapshot as NodeIdentity;
     }
 
     /// <inheritdoc/>

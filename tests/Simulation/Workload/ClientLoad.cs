@@ -138,7 +138,7 @@ public sealed class ClientLoad
             Kind = plan.Kind,
             Key = plan.Key,
             InvokeUs = _clock.NowUs,
-            Sameness = plan.Kind is JobActionKind.Create or JobActionKind.Upsert ? plan.Sameness : 0,
+            Fingerprint = plan.Kind is JobActionKind.Create or JobActionKind.Upsert ? plan.Fingerprint : 0,
             IfMatch = plan.IfMatch,
         };
         _operations.Add(operation);

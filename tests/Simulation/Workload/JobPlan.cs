@@ -43,7 +43,7 @@ public sealed record JobPlan
     public string Key => $"{Database}/{Collection}/{Id}";
 
     /// <summary>A hash of the fields as sent; never 0.</summary>
-    public ulong Sameness => JobChecker.SamenessOf(ToRequest(RequestId.None).Sameness());
+    public ulong Fingerprint => JobChecker.FingerprintOf(ToRequest(RequestId.None).Fingerprint());
 
     /// <summary>One request in four belongs to a trace.</summary>
     private bool HasTrace(RequestId request) => request != RequestId.None && (request.Value & 3) == 0

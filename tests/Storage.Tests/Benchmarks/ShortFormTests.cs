@@ -12,7 +12,7 @@ public sealed class ShortFormTests
     [InlineData("queue", "triggers/s")]
     [InlineData("pending", "opened in")]
     [InlineData("upkeep", "finished jobs")]
-    [InlineData("image", "while an image goes out")]
+    [InlineData("snapshot", "while a snapshot goes out")]
     public async Task Each_table_is_printed(string part, string column)
     {
         var directory = Directory.CreateTempSubdirectory("short-form-");

@@ -5,17 +5,17 @@ using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Storage.Tests.JobStore;
 
-/// <summary>An image takes the place of a replica's rows as a whole, or not at all.</summary>
+/// <summary>A snapshot takes the place of a replica's rows as a whole, or not at all.</summary>
 public sealed class InstallTests
 {
     private const int Entries = 60;
     private const int EntriesBefore = 12;
     private const int PartBytes = 500;
     private static readonly List<ReadOnlyMemory<byte>> Script = JobScript.Draw(seed: 6, Entries, ids: 90);
-    private static readonly (List<byte[]> Parts, UInt128 Hash) Image = MakeImage();
+    private static readonly (List<byte[]> Parts, UInt128 Hash) Snapshot = MakeSnapshot();
 
     [Fact]
-    public void An_image_taken_while_writing_goes_on_is_the_rows_of_its_moment()
+    public void A_snapshot_taken_while_writing_goes_on_is_the_rows_of_its_moment()
     {
         using var run = new ReplicaRun(new SimFileSystem());
         Script.Take(30).ToList().ForEach(entry => run.Apply(entry));
@@ -36,7 +36,7 @@ public sealed class InstallTests
     }
 
     [Fact]
-    public void What_the_image_replaced_goes_or_comes_back_as_the_replica_decides()
+    public void What_the_snapshot_replaced_goes_or_comes_back_as_the_replica_decides()
     {
         var files = new SimFileSystem();
         var before = Prepare(files);
@@ -53,32 +53,32 @@ public sealed class InstallTests
 
         Assert.DoesNotContain(directory, files.Directories(ReplicaRun.Directory));
         using var installed = new ReplicaRun(files);
-        Assert.Equal(Image.Hash, installed.Machine.ContentHash);
+        Assert.Equal(Snapshot.Hash, installed.Machine.ContentHash);
     }
 
     private static (ReplicaInstall Install, string Before) Finished(SimFileSystem files)
     {
         var before = Assert.Single(files.Directories(ReplicaRun.Directory));
         var install = ReplicaInstall.Begin(files, ReplicaRun.Directory, ReplicaRun.SmallOptions);
-        Image.Parts.ForEach(part => Assert.Equal(ErrorCode.None, install.Take(part)));
+        Snapshot.Parts.ForEach(part => Assert.Equal(ErrorCode.None, install.Take(part)));
         install.Finish()!.Dispose();
         return (install, before);
     }
 
     [Fact]
-    public void An_image_that_is_cut_or_damaged_leaves_what_was()
+    public void A_snapshot_that_is_cut_or_damaged_leaves_what_was()
     {
         var files = new SimFileSystem();
         var before = Prepare(files);
         using (var cut = ReplicaInstall.Begin(files, ReplicaRun.Directory, ReplicaRun.SmallOptions))
         {
-            Image.Parts.SkipLast(1).ToList().ForEach(part => Assert.Equal(ErrorCode.None, cut.Take(part)));
+            Snapshot.Parts.SkipLast(1).ToList().ForEach(part => Assert.Equal(ErrorCode.None, cut.Take(part)));
             Assert.Null(cut.Finish());
         }
 
         using (var damaged = ReplicaInstall.Begin(files, ReplicaRun.Directory, ReplicaRun.SmallOptions))
         {
-            var parts = Image.Parts.ConvertAll(static part => part.ToArray());
+            var parts = Snapshot.Parts.ConvertAll(static part => part.ToArray());
             parts[^1][^1] ^= 1;
             parts.SkipLast(1).ToList().ForEach(part => Assert.Equal(ErrorCode.None, damaged.Take(part)));
             Assert.Equal(ErrorCode.MalformedFormat, damaged.Take(parts[^1]));
@@ -95,11 +95,11 @@ public sealed class InstallTests
     [InlineData(CrashKind.KeepPrefix)]
     [InlineData(CrashKind.OutOfOrder)]
     [InlineData(CrashKind.TornTail)]
-    public void A_crash_anywhere_leaves_the_rows_before_or_those_of_the_image(CrashKind kind)
+    public void A_crash_anywhere_leaves_the_rows_before_or_those_of_the_snapshot(CrashKind kind)
     {
         var (old, done) = (0, 0);
 
-        // At each operation while the image comes in, and where it takes the place of the rows.
+        // At each operation while the snapshot comes in, and where it takes the place of the rows.
         for (var at = 1; at < 60; at++)
         {
             var isInstalled = at < 45 ? CrashAt(kind, "/rows-2/", at) : CrashAt(kind, "/current", at - 44);
@@ -107,7 +107,7 @@ public sealed class InstallTests
             done += isInstalled ? 1 : 0;
         }
 
-        Assert.True(old > 20 && done > 5, $"{old} with the rows before, {done} with the image");
+        Assert.True(old > 20 && done > 5, $"{old} with the rows before, {done} with the snapshot");
     }
 
     /// <summary>Lets the disk die at an operation, counted from the first on a path that has a part in it.</summary>
@@ -135,7 +135,7 @@ public sealed class InstallTests
         var isInstalled = run.Applied.Value == Entries;
         Assert.True(isInstalled || !isDone);
         Assert.Equal(isInstalled ? Entries : EntriesBefore, run.Applied.Value);
-        Assert.Equal(isInstalled ? Image.Hash : before, run.Machine.ContentHash);
+        Assert.Equal(isInstalled ? Snapshot.Hash : before, run.Machine.ContentHash);
         Assert.Equal(run.Machine.ContentHash, run.Machine.RecomputeContentHash());
         return isInstalled;
     }
@@ -144,7 +144,7 @@ public sealed class InstallTests
     {
         try
         {
-            Install(files, Image.Parts);
+            Install(files, Snapshot.Parts);
             return true;
         }
         catch (Exception error) when (error is IOException or StoreDamagedException)
@@ -175,7 +175,7 @@ public sealed class InstallTests
         Assert.NotNull(store);
     }
 
-    private static (List<byte[]> Parts, UInt128 Hash) MakeImage()
+    private static (List<byte[]> Parts, UInt128 Hash) MakeSnapshot()
     {
         using var run = new ReplicaRun(new SimFileSystem());
         Script.ForEach(entry => run.Apply(entry));
@@ -186,7 +186,7 @@ public sealed class InstallTests
 
     private static List<byte[]> PartsOf(RowSnapshot snapshot)
     {
-        var writer = new ImageWriter(snapshot);
+        var writer = new SnapshotWriter(snapshot);
         var parts = new List<byte[]>();
         for (var isLast = false; !isLast;)
         {

@@ -25,7 +25,7 @@ public sealed record ClientFact
     public long TimeMs { get; init; }
 
     /// <summary>Create, upsert: a hash of the fields as sent.</summary>
-    public ulong Sameness { get; init; }
+    public ulong Fingerprint { get; init; }
 
     /// <summary>The version that must be present; -1: none may be; 0: any.</summary>
     public CommandNumber IfMatch { get; init; }

@@ -10,7 +10,7 @@ public sealed record JobAction
     public CommandNumber Number { get; init; }
 
     /// <summary>Create, upsert: a hash of the fields as sent.</summary>
-    public ulong Sameness { get; init; }
+    public ulong Fingerprint { get; init; }
 
     /// <summary>The version that must be present; -1: none may be; 0: any.</summary>
     public CommandNumber IfMatch { get; init; }

@@ -156,7 +156,7 @@ public sealed partial class JobChecker
             },
             Answer = FactOf(answer),
             TimeMs = command.Time.Value,
-            Sameness = SamenessOf(command.Sameness),
+            Fingerprint = FingerprintOf(command.Fingerprint),
             IfMatch = command.IfMatch ?? default,
             TriggerMs = command.TriggerTime.Value,
             Route = command.Route.ToString(),
@@ -164,8 +164,8 @@ public sealed partial class JobChecker
             ExpireAfterMs = command.ExpireAfterMs,
         };
 
-    /// <summary>A request's sameness as the checkers keep it: never 0.</summary>
-    public static ulong SamenessOf(UInt128 sameness) => (ulong)sameness | 1;
+    /// <summary>A request's fingerprint as the checkers keep it: never 0.</summary>
+    public static ulong FingerprintOf(UInt128 fingerprint) => (ulong)fingerprint | 1;
 
     private static ClaimFact ClaimFactOf(GroupId group, CommandNumber number, Term term, JobCommand command) => new()
     {

@@ -222,7 +222,7 @@ public sealed partial class JobChecker
         {
             Kind = operation.Kind,
             Number = isCommitted ? record!.First.Number : default,
-            Sameness = operation.Sameness,
+            Fingerprint = operation.Fingerprint,
             IfMatch = operation.IfMatch,
             Answer = operation.Answer ?? record?.First.Answer,
         };

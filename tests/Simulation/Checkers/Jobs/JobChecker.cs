@@ -64,7 +64,7 @@ public sealed partial class JobChecker
         {
             Kind = fact.Kind,
             Number = fact.Number,
-            Sameness = fact.Sameness,
+            Fingerprint = fact.Fingerprint,
             IfMatch = fact.IfMatch,
             Answer = fact.Answer,
         });

@@ -40,7 +40,7 @@ public static class JobModel
         var answer = action.Answer;
         if (row.Status == JobStatus.Absent)
         {
-            next = Written(action, action.Sameness);
+            next = Written(action, action.Fingerprint);
             return answer is null || (Ok(answer) && answer.Value.IsNew && answer.Value.Version == action.Number);
         }
 
@@ -50,7 +50,7 @@ public static class JobModel
         var isSame = answer is null || isLate || (Ok(answer) && !answer.Value.IsNew
             && answer.Value.Version == row.Version && answer.Value.Status == row.Status);
         var isToRun = !row.IsFinished && !row.IsStopped;
-        return row.Sameness == action.Sameness && isToRun ? isSame : isOther;
+        return row.Fingerprint == action.Fingerprint && isToRun ? isSame : isOther;
     }
 
     private static bool Upsert(in JobRow row, JobAction action, out JobRow next)
@@ -65,7 +65,7 @@ public static class JobModel
                 || (isMismatch && code is ErrorCode.VersionMismatch or ErrorCode.JobNotFound);
         }
 
-        next = Written(action, action.Sameness);
+        next = Written(action, action.Fingerprint);
         return IsWritten(action);
     }
 
@@ -137,7 +137,7 @@ public static class JobModel
 
         if (row.Status == JobStatus.Scheduled && !IsMismatch(row, action))
         {
-            next = Written(action, row.Sameness);
+            next = Written(action, row.Fingerprint);
             return IsWritten(action);
         }
 
@@ -149,7 +149,7 @@ public static class JobModel
         next = row;
         if (row.IsWaiting && !IsTooLate(row, action) && !IsMismatch(row, action))
         {
-            next = Written(action, row.Sameness);
+            next = Written(action, row.Fingerprint);
             return IsWritten(action);
         }
 
@@ -288,11 +288,11 @@ public static class JobModel
         return !action.TookEffect || ((row.IsWaiting || isInherited) && row.Version == action.Version);
     }
 
-    private static JobRow Written(JobAction action, ulong sameness) => new()
+    private static JobRow Written(JobAction action, ulong fingerprint) => new()
     {
         Status = JobStatus.Scheduled,
         Version = action.Number,
-        Sameness = sameness,
+        Fingerprint = fingerprint,
     };
 
     private static bool Ok(AnswerFact? answer) => answer is { Code: ErrorCode.None };

@@ -10,7 +10,7 @@ public readonly record struct JobRow
     public CommandNumber Version { get; init; }
 
     /// <summary>The hash of the create or upsert that made it.</summary>
-    public ulong Sameness { get; init; }
+    public ulong Fingerprint { get; init; }
 
     /// <summary>The current claim, or that of an attempt whose end is unknown.</summary>
     public CommandNumber Claim { get; init; }

@@ -6,7 +6,7 @@ namespace TimeMachine.Simulation.Checkers.Raft;
 /// entries.</param>
 /// <param name="Facts">The entries.</param>
 /// <param name="Hard">The hard state, if written.</param>
-/// <param name="Reset">An image's point at which the log begins again, if any.</param>
+/// <param name="Reset">A snapshot's point at which the log begins again, if any.</param>
 public sealed record PendingWrite(
     ReplicaWatch Replica,
     LogIndex First,

@@ -43,19 +43,19 @@ public sealed partial class RaftChecker
     }
 
     /// <summary>
-    /// An image took the place of a replica's state, and of its log unless that holds the image's last entry on disk:
-    /// call it when the core is told so.
+    /// A snapshot took the place of a replica's state, and of its log unless that holds the snapshot's last entry on
+    /// disk: call it when the core is told so.
     /// </summary>
     /// <param name="watch">The replica.</param>
-    /// <param name="index">The image's applied index.</param>
+    /// <param name="index">The snapshot's applied index.</param>
     /// <param name="term">The term of the entry there.</param>
-    /// <param name="contentHash">The content hash of the state loaded from the image.</param>
-    public void ImageInstalled(ReplicaWatch watch, LogIndex index, Term term, UInt128 contentHash)
+    /// <param name="contentHash">The content hash of the state loaded from the snapshot.</param>
+    public void SnapshotInstalled(ReplicaWatch watch, LogIndex index, Term term, UInt128 contentHash)
     {
         reach.Hit(Reach.SnapshotInstalled);
         if (index > watch.Shadow.Committed)
         {
-            violations.Add("image", $"{watch} took an image at {index}, committed is {watch.Shadow.Committed}");
+            violations.Add("snapshot", $"{watch} took a snapshot at {index}, committed is {watch.Shadow.Committed}");
         }
 
         var isKept = index <= watch.State.Commit

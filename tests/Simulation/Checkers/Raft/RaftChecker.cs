@@ -103,7 +103,7 @@ public sealed partial class RaftChecker(ViolationLog violations, ReachCounters r
         CheckContent(watch, recovered.Applied, recovered.ContentHash);
     }
 
-    /// <summary>Whether an image, durable before its node ended, says that the group committed another entry at its
+    /// <summary>Whether a snapshot, durable before its node ended, says that the group committed another entry at its
     /// index than the synced log has: what that log has there and behind was never committed, and is void.</summary>
     private static bool IsOtherPast(ReplicaWatch watch, RecoveredReplica recovered) =>
         watch.Disk.Log.TryGet(recovered.BaseIndex, out var synced) && synced.Term != recovered.BaseTerm

@@ -5,7 +5,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Tests.Node;
 
-public sealed class ImageTests
+public sealed class SnapshotTests
 {
     private static readonly Gen<MemoryRowStore> Stores = Gen.Select(
         Gen.Byte.Array[1, 40], Gen.Byte.Array[0, 700]).List[0, 60].Select(static rows =>
@@ -21,17 +21,18 @@ public sealed class ImageTests
     });
 
     [Fact]
-    public void Whatever_its_parts_an_image_brings_all_rows() =>
+    public void Whatever_its_parts_a_snapshot_brings_all_rows() =>
         Gen.Select(Stores, Gen.Int[1, 600], Gen.Int[1, 600]).SampleFixed((store, partBytes, takenBytes) =>
         {
-            var image = Whole(store, partBytes);
+            var snapshot = Whole(store, partBytes);
             var copy = new MemoryRowStore();
-            var reader = new ImageReader(copy);
+            var reader = new SnapshotReader(copy);
 
-            for (var at = 0; at < image.Length; at += takenBytes)
+            for (var at = 0; at < snapshot.Length; at += takenBytes)
             {
                 Assert.False(reader.IsWhole);
-                Assert.Equal(ErrorCode.None, reader.Take(image.AsSpan(at, Math.Min(takenBytes, image.Length - at))));
+                var part = snapshot.AsSpan(at, Math.Min(takenBytes, snapshot.Length - at));
+                Assert.Equal(ErrorCode.None, reader.Take(part));
             }
 
             Assert.True(reader.IsWhole);
@@ -47,28 +48,28 @@ public sealed class ImageTests
             store.Put([1, i], [i, i, i]);
         }
 
-        var image = Whole(store, 64);
-        for (var bit = 0; bit < image.Length * 8; bit++)
+        var snapshot = Whole(store, 64);
+        for (var bit = 0; bit < snapshot.Length * 8; bit++)
         {
-            image[bit / 8] ^= (byte)(1 << (bit % 8));
-            var reader = new ImageReader(new MemoryRowStore());
+            snapshot[bit / 8] ^= (byte)(1 << (bit % 8));
+            var reader = new SnapshotReader(new MemoryRowStore());
 
-            var error = reader.Take(image);
+            var error = reader.Take(snapshot);
 
             Assert.False(error == ErrorCode.None && reader.IsWhole, $"bit {bit}");
-            image[bit / 8] ^= (byte)(1 << (bit % 8));
+            snapshot[bit / 8] ^= (byte)(1 << (bit % 8));
         }
     }
 
     [Fact]
-    public void A_cut_image_is_not_whole_and_what_comes_behind_one_is_refused()
+    public void A_cut_snapshot_is_not_whole_and_what_comes_behind_one_is_refused()
     {
-        var image = Whole(new MemoryRowStore(), 64);
-        var reader = new ImageReader(new MemoryRowStore());
+        var snapshot = Whole(new MemoryRowStore(), 64);
+        var reader = new SnapshotReader(new MemoryRowStore());
 
-        Assert.Equal(ErrorCode.None, reader.Take(image.AsSpan(0, image.Length - 1)));
+        Assert.Equal(ErrorCode.None, reader.Take(snapshot.AsSpan(0, snapshot.Length - 1)));
         Assert.False(reader.IsWhole);
-        Assert.Equal(ErrorCode.None, reader.Take(image.AsSpan(image.Length - 1)));
+        Assert.Equal(ErrorCode.None, reader.Take(snapshot.AsSpan(snapshot.Length - 1)));
         Assert.True(reader.IsWhole);
         Assert.Equal(ErrorCode.MalformedFormat, reader.Take([0]));
     }
@@ -76,7 +77,7 @@ public sealed class ImageTests
     [Fact]
     public void A_newer_version_rows_out_of_order_and_endless_lengths_are_refused()
     {
-        Assert.Equal(ErrorCode.UnsupportedFormat, new ImageReader(new MemoryRowStore()).Take([2]));
+        Assert.Equal(ErrorCode.UnsupportedFormat, new SnapshotReader(new MemoryRowStore()).Take([2]));
         Assert.Equal(ErrorCode.MalformedFormat, Take([1, 1, 1, 5, 0, 1, 1, 5, 0]));
         Assert.Equal(ErrorCode.MalformedFormat, Take([1, 1, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F]));
         Assert.Equal(ErrorCode.MalformedFormat, Take([1, 1, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80]));
@@ -84,10 +85,10 @@ public sealed class ImageTests
     }
 
     [Fact]
-    public void Random_bytes_neither_throw_nor_bring_a_whole_image() =>
+    public void Random_bytes_neither_throw_nor_bring_a_whole_snapshot() =>
         Gen.Byte.Array[0, 200].SampleFixed(static bytes =>
         {
-            var reader = new ImageReader(new MemoryRowStore());
+            var reader = new SnapshotReader(new MemoryRowStore());
             var error = reader.Take(bytes);
             Assert.False(error == ErrorCode.None && reader.IsWhole && bytes.Length < 6);
         });
@@ -103,20 +104,21 @@ public sealed class ImageTests
         Assert.Equal(Form, Convert.ToHexString(Whole(store, 7)));
     }
 
-    private static ErrorCode Take(ReadOnlySpan<byte> image) => new ImageReader(new MemoryRowStore()).Take(image);
+    private static ErrorCode Take(ReadOnlySpan<byte> snapshot) =>
+        new SnapshotReader(new MemoryRowStore()).Take(snapshot);
 
     private static byte[] Whole(MemoryRowStore store, int partBytes)
     {
-        var writer = new ImageWriter(new StoreRows(store));
-        var (image, part) = (new ByteWriter(), new byte[partBytes]);
+        var writer = new SnapshotWriter(new StoreRows(store));
+        var (snapshot, part) = (new ByteWriter(), new byte[partBytes]);
         for (var isLast = false; !isLast;)
         {
             var length = writer.Fill(part, out isLast);
             Assert.True(isLast || length == partBytes);
-            image.Raw(part.AsSpan(0, length));
+            snapshot.Raw(part.AsSpan(0, length));
         }
 
-        return image.Written.ToArray();
+        return snapshot.Written.ToArray();
     }
 
     private static List<string> Rows(MemoryRowStore store)

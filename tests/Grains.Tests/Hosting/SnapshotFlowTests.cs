@@ -5,8 +5,8 @@ using TimeMachine.StorageFaults.Files;
 
 namespace TimeMachine.Grains.Tests.Hosting;
 
-/// <summary>Images that take long, that are begun twice, and whose replica ends on the way.</summary>
-public sealed class ImageFlowTests : IDisposable
+/// <summary>Snapshots that take long, that are begun twice, and whose replica ends on the way.</summary>
+public sealed class SnapshotFlowTests : IDisposable
 {
     private readonly FaultyFileSystem _disk = new(RealFileSystem.EndingTheProcess());
     private readonly MachineCluster _cluster = new()
@@ -23,7 +23,7 @@ public sealed class ImageFlowTests : IDisposable
         },
     };
 
-    private readonly HashSet<(GroupId Group, ulong Image)> _begun = [];
+    private readonly HashSet<(GroupId Group, ulong Snapshot)> _begun = [];
     private readonly Dictionary<GroupId, int> _parts = [];
     private readonly List<(GroupId Group, ReplicaId Replica)> _learners = [];
 
@@ -33,7 +33,7 @@ public sealed class ImageFlowTests : IDisposable
     private Action<GroupId, int> _partCame = static (_, _) => { };
 
     [Fact]
-    public void The_leader_waits_for_an_image_that_takes_long_to_finish()
+    public void The_leader_waits_for_a_snapshot_that_takes_long_to_finish()
     {
         StartNodes();
         using var gate = _disk.HoldAt(DiskOperation.Rename, name: "current");
@@ -51,7 +51,7 @@ public sealed class ImageFlowTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_that_ends_while_its_image_is_being_finished_leaves_nothing_behind()
+    public void A_replica_that_ends_while_its_snapshot_is_being_finished_leaves_nothing_behind()
     {
         StartNodes();
         using var gate = _disk.HoldAt(DiskOperation.Rename, name: "current");
@@ -70,7 +70,7 @@ public sealed class ImageFlowTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_may_end_behind_any_part_of_its_image()
+    public void A_replica_may_end_behind_any_part_of_its_snapshot()
     {
         StartNodes();
         _partCame = (group, before) =>
@@ -122,7 +122,7 @@ public sealed class ImageFlowTests : IDisposable
         _learners.ForEach(learner => _cluster.Remove(2, learner.Group, learner.Replica));
         _cluster.Grow(2);
 
-        Assert.True(_cluster[2].Loop.ImagesInstalled >= MachineCluster.VNodeCount);
+        Assert.True(_cluster[2].Loop.SnapshotsInstalled >= MachineCluster.VNodeCount);
         _cluster.ShouldAgree();
     }
 

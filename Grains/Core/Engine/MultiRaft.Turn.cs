@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Engine;
 public readonly record struct TurnContext(MonoMs Now, UnixMs DueNow, UnixMs WallNow);
 
 /// <content>The turn.</content>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     private readonly RaftReady _ready = new();
 
@@ -67,7 +67,7 @@ public sealed partial class NodeEngine
         output.Clear();
         _framesUsed = 0;
         Tick(turn.Now);
-        BeatHearts(turn.Now);
+        SendHeartbeats(turn.Now);
         HastenReads(turn.Now);
         Compact(turn.Now);
         MoveNoted(output);
@@ -75,7 +75,7 @@ public sealed partial class NodeEngine
         RequestWaitingReads(output);
         CollectAll(output);
         SealAll(turn.Now, output);
-        TendLog(turn.Now, output);
+        MaintainLog(turn.Now, output);
         FlushLinks(turn, output);
 
         // While one group waits for room, no entries are written, so the room that they have taken stays taken.
@@ -110,7 +110,7 @@ public sealed partial class NodeEngine
         core.Role == RaftRole.Leader && core.TransferTarget == ReplicaId.None ? MonoMs.Never : core.NextDeadline;
 
     /// <summary>One heartbeat round of all led groups at once, so that it makes one batch a peer.</summary>
-    private void BeatHearts(MonoMs now)
+    private void SendHeartbeats(MonoMs now)
     {
         if (now < _nextHeartbeat)
         {
@@ -118,7 +118,7 @@ public sealed partial class NodeEngine
         }
 
         _nextHeartbeat = now + _options.Raft.HeartbeatMs;
-        RetryImages(now);
+        RetrySnapshots(now);
         foreach (var slot in _open)
         {
             if (slot.Core.Role == RaftRole.Leader)
@@ -149,7 +149,7 @@ public sealed partial class NodeEngine
         _wanted.MoveTo(output.ReplicasWanted);
         _readings.MoveTo(output.ClockReadings);
         _arrivals.MoveTo(output.ChunkArrivals);
-        _imagesEnded.MoveTo(output.ImagesEnded);
+        _snapshotsEnded.MoveTo(output.SnapshotsEnded);
     }
 
     private void CollectAll(EngineOutput output)
@@ -208,11 +208,11 @@ public sealed partial class NodeEngine
         }
 
         RequestReads(slot, output);
-        StartImages(slot, output);
-        TellRole(slot, output);
+        StartSnapshots(slot, output);
+        ReportRole(slot, output);
     }
 
-    private static void TellRole(GroupSlot slot, EngineOutput output)
+    private static void ReportRole(GroupSlot slot, EngineOutput output)
     {
         var core = slot.Core;
         var change = new RoleChange(core.Group, core.Role, core.Term, core.Leader);
@@ -234,7 +234,7 @@ public sealed partial class NodeEngine
         var hasRoom = _log.HasRoomForPeers;
         foreach (var slot in _open)
         {
-            LetGo(slot, hasRoom, now);
+            ReleaseEntries(slot, hasRoom, now);
             var kept = _log.FirstKept(slot.Core.Group);
             if (kept > slot.Core.Log.FirstIndex)
             {
@@ -247,7 +247,7 @@ public sealed partial class NodeEngine
 
     /// <summary>Tells the log which entries it may drop: those that a checkpoint covers and no active peer
     /// needs.</summary>
-    private void LetGo(GroupSlot slot, bool hasRoom, MonoMs now)
+    private void ReleaseEntries(GroupSlot slot, bool hasRoom, MonoMs now)
     {
         var needed = hasRoom ? slot.Core.NeededAfter(now) : slot.Checkpoint;
         _log.SetCheckpoint(slot.Core.Group, needed < slot.Checkpoint ? needed : slot.Checkpoint);

@@ -3,20 +3,20 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Tests.Engine;
 
-/// <summary>A node that was away needs images of its groups, because the log has moved on.</summary>
-public sealed class ImageTransferTests
+/// <summary>A node that was away needs snapshots of its groups, because the log has moved on.</summary>
+public sealed class SnapshotTransferTests
 {
     private const int GroupCount = 5;
-    private const int ImagesMax = 2;
+    private const int SnapshotsMax = 2;
     private static readonly GroupId Busy = new(GroupCount + 1);
     private readonly EngineNode[] _nodes;
     private readonly Dictionary<ulong, LogIndex> _points = [];
     private bool _isCut;
     private long _nowMs = 1;
 
-    public ImageTransferTests()
+    public SnapshotTransferTests()
     {
-        var options = new EngineOptions { CacheEntries = 2, ImagesMax = ImagesMax };
+        var options = new EngineOptions { CacheEntries = 2, SnapshotsMax = SnapshotsMax };
         _nodes = [new EngineNode(1, options), new EngineNode(2, options)];
         foreach (var group in Groups)
         {
@@ -34,9 +34,9 @@ public sealed class ImageTransferTests
 
     private static IEnumerable<GroupId> Groups => Enumerable.Range(1, GroupCount).Select(group => new GroupId(group));
 
-    private NodeEngine Leader => _nodes[0].Engine;
+    private MultiRaft Leader => _nodes[0].Engine;
 
-    private NodeEngine Follower => _nodes[1].Engine;
+    private MultiRaft Follower => _nodes[1].Engine;
 
     [Fact]
     public void A_transfer_waits_for_a_disk_that_takes_a_minute_for_a_part()
@@ -47,12 +47,12 @@ public sealed class ImageTransferTests
         Run(milliseconds: 60_000);
         var askedBefore = _nodes[0].ChunkReads.Count(other => other.Group == read.Group);
 
-        Follower.OnChunkStaged(_nodes[1].Arrivals.Single(arrival => arrival.ImageId == read.ImageId));
+        Follower.OnChunkStaged(_nodes[1].Arrivals.Single(arrival => arrival.SnapshotId == read.SnapshotId));
         Run(milliseconds: 2_000);
 
         Assert.Equal(1, askedBefore);
         var next = _nodes[0].ChunkReads.Last(other => other.Group == read.Group);
-        Assert.Equal((read.ImageId, 100), (next.ImageId, next.Offset));
+        Assert.Equal((read.SnapshotId, 100), (next.SnapshotId, next.Offset));
     }
 
     [Fact]
@@ -63,26 +63,26 @@ public sealed class ImageTransferTests
         Give(read);
         Run(milliseconds: 10);
         MoveOn();
-        var arrival = _nodes[1].Arrivals.Single(part => part.ImageId == read.ImageId);
+        var arrival = _nodes[1].Arrivals.Single(part => part.SnapshotId == read.SnapshotId);
 
         Follower.OnChunkStaged(arrival);
         Run(milliseconds: 10);
-        Give(_nodes[0].ChunkReads.Last(other => other.ImageId == read.ImageId), isLast: true);
+        Give(_nodes[0].ChunkReads.Last(other => other.SnapshotId == read.SnapshotId), isLast: true);
         Run(milliseconds: 10);
-        Assert.True(Follower.OnImageInstalled(_nodes[1].Arrivals.Last(part => part.ImageId == read.ImageId)));
+        Assert.True(Follower.OnSnapshotInstalled(_nodes[1].Arrivals.Last(part => part.SnapshotId == read.SnapshotId)));
         Run(milliseconds: 5_000);
 
         Assert.Equal(Leader.Find(read.Group)!.AppliedIndex, Follower.Find(read.Group)!.AppliedIndex);
         Assert.All(
             _nodes[0].ChunkReads.Where(other => other.Group == read.Group),
-            other => Assert.Equal(read.ImageId, other.ImageId));
+            other => Assert.Equal(read.SnapshotId, other.SnapshotId));
     }
 
     [Fact]
-    public void A_node_sends_a_few_images_at_once_and_the_others_afterwards()
+    public void A_node_sends_a_few_snapshots_at_once_and_the_others_afterwards()
     {
         Run(milliseconds: 5_000);
-        Assert.Equal(ImagesMax, _nodes[0].ChunkReads.Count);
+        Assert.Equal(SnapshotsMax, _nodes[0].ChunkReads.Count);
 
         for (var given = 0; given < GroupCount; given++)
         {
@@ -99,8 +99,8 @@ public sealed class ImageTransferTests
     private void Give(in ChunkRead read, bool isLast = false)
     {
         var raft = Leader.Find(read.Group)!;
-        var point = _points.TryGetValue(read.ImageId, out var known) ? known : raft.AppliedIndex;
-        _points[read.ImageId] = point;
+        var point = _points.TryGetValue(read.SnapshotId, out var known) ? known : raft.AppliedIndex;
+        _points[read.SnapshotId] = point;
         Leader.OnChunkRead(read, point, raft.Term, raft.Configuration, (new byte[100], isLast));
     }
 

@@ -4,7 +4,7 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <content>Entries that lagging peers need from the log on disk.</content>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     // One a peer at most: what it is asked for anew takes the place of what waits.
     private readonly List<(GroupSlot Slot, EntryRead Read)> _waitingReads = [];

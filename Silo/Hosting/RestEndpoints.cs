@@ -3,7 +3,7 @@ using TimeMachine.Api;
 namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Where the REST interface of Api joins the node, behind <c>TimeMachine:Api:Enabled</c>.</summary>
-internal static class RestFace
+internal static class RestEndpoints
 {
     /// <summary>Adds the services that the endpoints need.</summary>
     public static void AddServices(IServiceCollection services, ApiOptions settings)

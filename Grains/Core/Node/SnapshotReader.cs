@@ -4,10 +4,10 @@ using TimeMachine.Core.Replication;
 namespace TimeMachine.Core.Node;
 
 /// <summary>
-/// Puts the rows of an image into an empty store, part by part as they come. Holds what is left of one row at a time.
+/// Puts the rows of a snapshot into an empty store, part by part as they come. Holds what is left of one row at a time.
 /// </summary>
-/// <param name="store">The store: to be thrown away unless the image turns out to be whole.</param>
-public sealed class ImageReader(IRowStore store)
+/// <param name="store">The store: to be thrown away unless the snapshot turns out to be whole.</param>
+public sealed class SnapshotReader(IRowStore store)
 {
     private readonly ByteWriter _rest = new(4_096);
     private byte[] _lastKey = [];
@@ -69,13 +69,13 @@ public sealed class ImageReader(IRowStore store)
             _crc = Crc32C.Of(bytes[..1]);
             var version = bytes[0];
             bytes = bytes[1..];
-            return version == ImageFormat.Version ? ErrorCode.None : ErrorCode.UnsupportedFormat;
+            return version == SnapshotFormat.Version ? ErrorCode.None : ErrorCode.UnsupportedFormat;
         }
 
         return bytes[0] switch
         {
-            ImageFormat.Row => TakeRow(ref bytes),
-            ImageFormat.End => TakeEnd(ref bytes),
+            SnapshotFormat.Row => TakeRow(ref bytes),
+            SnapshotFormat.End => TakeEnd(ref bytes),
             _ => ErrorCode.MalformedFormat,
         };
     }
@@ -83,13 +83,13 @@ public sealed class ImageReader(IRowStore store)
     private ErrorCode TakeRow(ref ReadOnlySpan<byte> bytes)
     {
         var at = 1;
-        var error = TryField(bytes, ref at, ImageFormat.KeyBytesMax, out var key);
+        var error = TryField(bytes, ref at, SnapshotFormat.KeyBytesMax, out var key);
         if (error != ErrorCode.None || at == 0)
         {
             return error;
         }
 
-        error = TryField(bytes, ref at, ImageFormat.ValueBytesMax, out var value);
+        error = TryField(bytes, ref at, SnapshotFormat.ValueBytesMax, out var value);
         if (error != ErrorCode.None || at == 0)
         {
             return error;
@@ -110,14 +110,14 @@ public sealed class ImageReader(IRowStore store)
 
     private ErrorCode TakeEnd(ref ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < 1 + ImageFormat.ChecksumBytes)
+        if (bytes.Length < 1 + SnapshotFormat.ChecksumBytes)
         {
             return ErrorCode.None;
         }
 
-        var trailer = new ByteReader(bytes.Slice(1, ImageFormat.ChecksumBytes));
+        var trailer = new ByteReader(bytes.Slice(1, SnapshotFormat.ChecksumBytes));
         IsWhole = trailer.U32() == Crc32C.Of(bytes[..1], _crc);
-        bytes = bytes[(1 + ImageFormat.ChecksumBytes)..];
+        bytes = bytes[(1 + SnapshotFormat.ChecksumBytes)..];
         return IsWhole ? ErrorCode.None : ErrorCode.MalformedFormat;
     }
 

@@ -5,7 +5,7 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <content>Decides which entries from other nodes fit into the log.</content>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     /// <summary>Returns a message with as many of its entries as the log has room for.</summary>
     private RaftMessage Fit(RaftCore core, in RaftMessage message)

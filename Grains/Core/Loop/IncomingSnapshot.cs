@@ -2,11 +2,11 @@ using TimeMachine.Core.Engine;
 
 namespace TimeMachine.Core.Loop;
 
-/// <summary>An image that arrives for a replica of this node.</summary>
+/// <summary>A snapshot that arrives for a replica of this node.</summary>
 /// <param name="group">The group.</param>
 /// <param name="replica">The replica.</param>
 /// <param name="id">The number of the transfer.</param>
-internal sealed class IncomingImage(GroupId group, ReplicaId replica, ulong id)
+internal sealed class IncomingSnapshot(GroupId group, ReplicaId replica, ulong id)
 {
     public GroupId Group { get; } = group;
 
@@ -17,10 +17,10 @@ internal sealed class IncomingImage(GroupId group, ReplicaId replica, ulong id)
     /// <summary>The rows received so far. Used by background work only.</summary>
     public IReplicaInstall? Install { get; set; }
 
-    /// <summary>Whether the replica ended while its image was being finished: the rows are deleted once they are
+    /// <summary>Whether the replica ended while its snapshot was being finished: the rows are deleted once they are
     /// closed.</summary>
     public bool IsReplicaEnded { get; set; }
 
-    /// <summary>The last part; set once the core has accepted the image.</summary>
+    /// <summary>The last part; set once the core has accepted the snapshot.</summary>
     public ChunkArrival? Last { get; set; }
 }

@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Engine;
 /// What goes to the log, and what waits for its sync. A group whose records find no room blocks the turn: later groups
 /// with records keep their output until there is room, so nothing overtakes. Groups that write nothing go on.
 /// </content>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     private const int RewriteReadsMax = 256;
 
@@ -113,7 +113,7 @@ public sealed partial class NodeEngine
         return true;
     }
 
-    /// <summary>An image or other entries may have taken the place of those that waited for room. What took it is
+    /// <summary>A snapshot or other entries may have taken the place of those that waited for room. What took it is
     /// given out by a later Ready, together with what is before it.</summary>
     private static LogIndex LastToWrite(PendingRecords pending)
     {
@@ -201,7 +201,7 @@ public sealed partial class NodeEngine
         _sealed.MoveTo(output.Logs);
     }
 
-    private void TendLog(MonoMs now, EngineOutput output)
+    private void MaintainLog(MonoMs now, EngineOutput output)
     {
         while (_log.TryTakePrepare(now, out var prepare))
         {

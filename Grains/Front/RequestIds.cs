@@ -8,7 +8,7 @@ using TimeMachine.Grains.Interfaces;
 namespace TimeMachine.Grains.Front;
 
 /// <summary>What the options of a request say to the core: which request it is, and what must be there.</summary>
-internal static class Identified
+internal static class RequestIds
 {
     private static readonly CommandNumber Absent = new(-1);
     private static readonly ulong Process = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));

@@ -12,7 +12,7 @@ namespace TimeMachine.Core.Engine;
 /// The order: messages that acknowledge or vote are kept here until the host has reported the sync of
 /// everything they speak of; a leader's appends leave at once.
 /// </remarks>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     private readonly EngineOptions _options;
     private readonly NodeLog _log;
@@ -40,7 +40,7 @@ public sealed partial class NodeEngine
     /// <param name="log">The node's log, fresh or recovered; the engine owns it from now on.</param>
     /// <param name="deadReplicas">Replica ids of this node that must never vote or acknowledge again.</param>
     /// <param name="seed">A number that no other life of this process had: draws timeouts and the session.</param>
-    public NodeEngine(
+    public MultiRaft(
         EngineOptions options, NodeId self, NodeLog log, IEnumerable<ReplicaId> deadReplicas, ulong seed)
     {
         _options = options;
@@ -85,7 +85,7 @@ public sealed partial class NodeEngine
     /// <summary>Opens a replica that this node's log already knows.</summary>
     /// <param name="start">What the log and the checkpoint say.</param>
     /// <param name="restart">The configuration at the log's beginning, if the log on disk does not know of that
-    /// beginning yet: it comes from an image that was made durable right before a crash. Else null.</param>
+    /// beginning yet: it comes from a snapshot that was made durable right before a crash. Else null.</param>
     /// <param name="now">The time.</param>
     /// <returns>False if the log has no room for the new beginning: nothing is opened.</returns>
     /// <exception cref="InvariantViolationException">The group is open, or the replica id is dead.</exception>
@@ -157,7 +157,7 @@ public sealed partial class NodeEngine
         var slot = Require(group);
         foreach (var transfer in slot.Transfers.Values)
         {
-            _imagesEnded.Add(transfer.ImageId);
+            _snapshotsEnded.Add(transfer.SnapshotId);
             _transfersTo[transfer.Node]--;
         }
 

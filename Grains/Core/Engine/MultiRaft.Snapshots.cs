@@ -3,21 +3,21 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <content>
-/// Images of replicas (Raft snapshots): the leader asks its host for one part at a time and repeats it until the peer
-/// has staged it; the follower hands parts to its host and acknowledges the last once the whole is durable.
+/// Snapshots of replicas (Raft snapshots): the leader asks its host for one part at a time and repeats it until the
+/// peer has staged it; the follower hands parts to its host and acknowledges the last once the whole is durable.
 /// </content>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     private readonly List<ChunkRead> _chunkReads = [];
-    private readonly List<ulong> _imagesEnded = [];
+    private readonly List<ulong> _snapshotsEnded = [];
     private readonly Dictionary<NodeId, int> _transfersTo = [];
 
-    /// <summary>A part of an image was read, or (null configuration) the image cannot be read.</summary>
+    /// <summary>A part of a snapshot was read, or (null configuration) the snapshot cannot be read.</summary>
     /// <param name="request">What was asked for.</param>
-    /// <param name="index">The image's index: its state has applied exactly the entries up to here.</param>
+    /// <param name="index">The snapshot's index: its state has applied exactly the entries up to here.</param>
     /// <param name="term">The term of the entry at the index.</param>
     /// <param name="configuration">The configuration at the index; null gives the transfer up.</param>
-    /// <param name="part">The bytes, and whether the image ends with them; only a last part may be empty.</param>
+    /// <param name="part">The bytes, and whether the snapshot ends with them; only a last part may be empty.</param>
     public void OnChunkRead(
         in ChunkRead request,
         LogIndex index,
@@ -26,7 +26,7 @@ public sealed partial class NodeEngine
         (ReadOnlyMemory<byte> Bytes, bool IsLast) part)
     {
         var slot = Slot(request.Group);
-        if (slot is null || !TryFindTransfer(slot, request.Peer, request.ImageId, out var transfer)
+        if (slot is null || !TryFindTransfer(slot, request.Peer, request.SnapshotId, out var transfer)
             || transfer.Offset != request.Offset)
         {
             return;
@@ -50,7 +50,7 @@ public sealed partial class NodeEngine
             Term = slot.Core.Term,
             Index = index,
             LogTerm = term,
-            SnapshotId = transfer.ImageId,
+            SnapshotId = transfer.SnapshotId,
             Offset = transfer.Offset,
             IsLast = part.IsLast,
             ChunkBytes = part.Bytes,
@@ -64,7 +64,8 @@ public sealed partial class NodeEngine
     public void OnChunkStaged(in ChunkArrival arrival)
     {
         var slot = Slot(arrival.Group);
-        if (slot?.Arrival is { } staged && staged.ImageId == arrival.ImageId && staged.NextOffset == arrival.Offset)
+        if (slot?.Arrival is { } staged && staged.SnapshotId == arrival.SnapshotId
+            && staged.NextOffset == arrival.Offset)
         {
             staged.NextOffset = arrival.Offset + arrival.Bytes.Length;
             staged.IsStaging = false;
@@ -73,15 +74,15 @@ public sealed partial class NodeEngine
     }
 
     /// <summary>
-    /// The whole image is durable in the job store: the group's log begins anew behind it, and the leader is told once
-    /// that is synced too. Each last part that was given out ends by this or by <see cref="OnImageFailed"/>: no other
-    /// image is taken before.
+    /// The whole snapshot is durable in the job store: the group's log begins anew behind it, and the leader is told
+    /// once that is synced too. Each last part that was given out ends by this or by <see cref="OnSnapshotFailed"/>: no
+    /// other snapshot is taken before.
     /// </summary>
-    /// <returns>False if the image is not wanted any more, or the log has no room just now.</returns>
-    public bool OnImageInstalled(in ChunkArrival arrival)
+    /// <returns>False if the snapshot is not wanted any more, or the log has no room just now.</returns>
+    public bool OnSnapshotInstalled(in ChunkArrival arrival)
     {
         var slot = Slot(arrival.Group);
-        if (slot?.Arrival is not { } staged || staged.ImageId != arrival.ImageId)
+        if (slot?.Arrival is not { } staged || staged.SnapshotId != arrival.SnapshotId)
         {
             return false;
         }
@@ -112,17 +113,17 @@ public sealed partial class NodeEngine
         return true;
     }
 
-    /// <summary>The host could not stage or install the image: the leader begins again.</summary>
-    public void OnImageFailed(in ChunkArrival arrival)
+    /// <summary>The host could not stage or install the snapshot: the leader begins again.</summary>
+    public void OnSnapshotFailed(in ChunkArrival arrival)
     {
         var slot = Slot(arrival.Group);
-        if (slot?.Arrival is { } staged && staged.ImageId == arrival.ImageId)
+        if (slot?.Arrival is { } staged && staged.SnapshotId == arrival.SnapshotId)
         {
             slot.Arrival = null;
         }
     }
 
-    private void AnswerChunk(GroupSlot slot, ImageArrival staged, bool isLast) =>
+    private void AnswerChunk(GroupSlot slot, SnapshotArrival staged, bool isLast) =>
         SendAfterSync(slot, new RaftMessage
         {
             Kind = RaftMessageKind.InstallSnapshotResponse,
@@ -130,12 +131,12 @@ public sealed partial class NodeEngine
             From = slot.Core.Self,
             To = staged.From,
             Term = slot.Core.Term,
-            SnapshotId = staged.ImageId,
+            SnapshotId = staged.SnapshotId,
             Offset = staged.NextOffset,
             IsLast = isLast,
         });
 
-    private void StartImages(GroupSlot slot, EngineOutput output)
+    private void StartSnapshots(GroupSlot slot, EngineOutput output)
     {
         foreach (var need in _ready.SnapshotNeeds)
         {
@@ -146,7 +147,7 @@ public sealed partial class NodeEngine
 
             TryFindNode(slot, need.Peer, out var node);
             var count = _transfersTo.GetValueOrDefault(node);
-            if (count >= _options.ImagesMax)
+            if (count >= _options.SnapshotsMax)
             {
                 // The leader probes the peer again after the next heartbeats.
                 slot.Core.OnSnapshotSendFinished(need.Peer, default, delivered: false);
@@ -154,7 +155,7 @@ public sealed partial class NodeEngine
             else
             {
                 _transfersTo[node] = count + 1;
-                var transfer = new ImageTransfer(_seeds.Next() | 1, need.Peer, node);
+                var transfer = new SnapshotTransfer(_seeds.Next() | 1, need.Peer, node);
                 slot.Transfers.Add(need.Peer, transfer);
                 _chunkReads.Add(ReadOf(slot, transfer));
             }
@@ -163,10 +164,10 @@ public sealed partial class NodeEngine
         _chunkReads.MoveTo(output.ChunkReads);
     }
 
-    private ChunkRead ReadOf(GroupSlot slot, ImageTransfer transfer) =>
-        new(slot.Core.Group, transfer.Peer, transfer.ImageId, transfer.Offset, _options.ChunkBytes);
+    private ChunkRead ReadOf(GroupSlot slot, SnapshotTransfer transfer) =>
+        new(slot.Core.Group, transfer.Peer, transfer.SnapshotId, transfer.Offset, _options.ChunkBytes);
 
-    private void RetryImages(MonoMs now)
+    private void RetrySnapshots(MonoMs now)
     {
         foreach (var slot in _open)
         {
@@ -175,14 +176,14 @@ public sealed partial class NodeEngine
                 continue;
             }
 
-            foreach (var transfer in new List<ImageTransfer>(slot.Transfers.Values))
+            foreach (var transfer in new List<SnapshotTransfer>(slot.Transfers.Values))
             {
-                RetryImage(slot, transfer, now);
+                RetrySnapshot(slot, transfer, now);
             }
         }
     }
 
-    private void RetryImage(GroupSlot slot, ImageTransfer transfer, MonoMs now)
+    private void RetrySnapshot(GroupSlot slot, SnapshotTransfer transfer, MonoMs now)
     {
         if (slot.Core.Role != RaftRole.Leader || transfer.Tries > _options.ChunkTriesMax)
         {
@@ -199,7 +200,7 @@ public sealed partial class NodeEngine
     }
 
     /// <summary>The engine's share of a message that the group's Raft has taken in already.</summary>
-    private void OnImageMessage(GroupSlot slot, in RaftMessage message, MonoMs now)
+    private void OnSnapshotMessage(GroupSlot slot, in RaftMessage message, MonoMs now)
     {
         if (message.Term != slot.Core.Term)
         {
@@ -224,14 +225,14 @@ public sealed partial class NodeEngine
             return;
         }
 
-        if (message.Offset == 0 && slot.Arrival?.ImageId != message.SnapshotId
+        if (message.Offset == 0 && slot.Arrival?.SnapshotId != message.SnapshotId
             && slot.Arrival is not { IsFinishing: true })
         {
-            slot.Arrival = new ImageArrival(message.SnapshotId, message.From, message.Term);
+            slot.Arrival = new SnapshotArrival(message.SnapshotId, message.From, message.Term);
         }
 
         var arrival = slot.Arrival;
-        if (arrival is null || arrival.ImageId != message.SnapshotId)
+        if (arrival is null || arrival.SnapshotId != message.SnapshotId)
         {
             return;
         }
@@ -247,7 +248,7 @@ public sealed partial class NodeEngine
             arrival.IsFinishing = message.IsLast;
             _arrivals.Add(new ChunkArrival(
                 slot.Core.Group,
-                arrival.ImageId,
+                arrival.SnapshotId,
                 message.Offset,
                 message.ChunkBytes,
                 message.IsLast,
@@ -282,16 +283,16 @@ public sealed partial class NodeEngine
         }
     }
 
-    private void EndTransfer(GroupSlot slot, ImageTransfer transfer, bool isDelivered)
+    private void EndTransfer(GroupSlot slot, SnapshotTransfer transfer, bool isDelivered)
     {
         slot.Transfers.Remove(transfer.Peer);
         _transfersTo[transfer.Node]--;
-        _imagesEnded.Add(transfer.ImageId);
+        _snapshotsEnded.Add(transfer.SnapshotId);
         Touch(slot);
         slot.Core.OnSnapshotSendFinished(transfer.Peer, transfer.Index, isDelivered);
     }
 
     private static bool TryFindTransfer(
-        GroupSlot slot, ReplicaId peer, ulong imageId, out ImageTransfer transfer) =>
-        slot.Transfers.TryGetValue(peer, out transfer!) && transfer.ImageId == imageId;
+        GroupSlot slot, ReplicaId peer, ulong snapshotId, out SnapshotTransfer transfer) =>
+        slot.Transfers.TryGetValue(peer, out transfer!) && transfer.SnapshotId == snapshotId;
 }

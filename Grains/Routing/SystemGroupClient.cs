@@ -11,8 +11,8 @@ namespace TimeMachine.Grains.Routing;
 
 /// <summary>Sends commands to the leader of the system group, and reads this node's copy of the routes after proving
 /// that it is current.</summary>
-internal sealed partial class SystemDesk(
-    NodeService service, IGrainFactory grains, TimeProvider time, ILogger<SystemDesk> log)
+internal sealed partial class SystemGroupClient(
+    NodeService service, IGrainFactory grains, TimeProvider time, ILogger<SystemGroupClient> log)
 {
     private const int RetryMs = 50;
     private static readonly TimeSpan TableWait = TimeSpan.FromSeconds(3);

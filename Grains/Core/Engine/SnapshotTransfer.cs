@@ -2,11 +2,11 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>An image on its way to a peer that lags behind the log: one part at a time.</summary>
-internal sealed class ImageTransfer(ulong imageId, ReplicaId peer, NodeId node)
+/// <summary>A snapshot on its way to a peer that lags behind the log: one part at a time.</summary>
+internal sealed class SnapshotTransfer(ulong snapshotId, ReplicaId peer, NodeId node)
 {
     /// <summary>The number of this transfer; parts of another are ignored.</summary>
-    public ulong ImageId { get; } = imageId;
+    public ulong SnapshotId { get; } = snapshotId;
 
     /// <summary>The replica that gets it.</summary>
     public ReplicaId Peer { get; } = peer;
@@ -26,6 +26,6 @@ internal sealed class ImageTransfer(ulong imageId, ReplicaId peer, NodeId node)
     /// <summary>The part under way.</summary>
     public RaftMessage Part { get; set; }
 
-    /// <summary>The index of the image.</summary>
+    /// <summary>The index of the snapshot.</summary>
     public LogIndex Index { get; set; }
 }

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Engine;
 
 /// <content>The cluster's feature level, as this node knows it.</content>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     /// <summary>The cluster's level. Nothing that needs a higher one is written here.</summary>
     public FeatureLevel Level => _log.Level;

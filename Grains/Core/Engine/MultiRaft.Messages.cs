@@ -4,7 +4,7 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <content>Messages to peers: lanes, the window of unseen data, and what waits for a sync.</content>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     private void Send(GroupSlot slot)
     {

@@ -7,12 +7,12 @@ namespace TimeMachine.Api.Tls;
 /// Notices a connection that ends before its other side has said anything. A node refuses so: the caller of TLS 1.3 has
 /// ended its own handshake by then, and one that speaks without TLS has had none.
 /// </summary>
-internal sealed class FirstWord : PipeReader
+internal sealed class SilentCloseDetector : PipeReader
 {
     private readonly PipeReader _input;
     private bool _hasHeard;
 
-    private FirstWord(PipeReader input) => _input = input;
+    private SilentCloseDetector(PipeReader input) => _input = input;
 
     /// <summary>Lets a connection run.</summary>
     /// <param name="link">The connection.</param>
@@ -21,7 +21,7 @@ internal sealed class FirstWord : PipeReader
     public static async Task WatchAsync(ConnectionContext link, ConnectionDelegate next, Action onSilence)
     {
         var pipes = link.Transport;
-        var input = new FirstWord(pipes.Input);
+        var input = new SilentCloseDetector(pipes.Input);
         try
         {
             link.Transport = new Pipes(input, pipes.Output);

@@ -4,7 +4,7 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <content>What the host tells the engine between turns.</content>
-public sealed partial class NodeEngine
+public sealed partial class MultiRaft
 {
     /// <summary>Appends commands to a group that this node leads.</summary>
     /// <param name="group">The group.</param>
@@ -177,7 +177,7 @@ public sealed partial class NodeEngine
         if (slot is not null && index > slot.Checkpoint)
         {
             slot.Checkpoint = index;
-            LetGo(slot, _log.HasRoomForPeers, _sealNow);
+            ReleaseEntries(slot, _log.HasRoomForPeers, _sealNow);
         }
     }
 
@@ -252,7 +252,7 @@ public sealed partial class NodeEngine
         slot.Senders[message.From] = from;
         Touch(slot);
         slot.Core.Step(taken, now);
-        OnImageMessage(slot, taken, now);
+        OnSnapshotMessage(slot, taken, now);
     }
 
     private void NoteWanted(NodeId from, in RaftMessage message)

@@ -1,10 +1,10 @@
 namespace TimeMachine.Core.Engine;
 
-/// <summary>An image that is arriving from the leader.</summary>
-internal sealed class ImageArrival(ulong imageId, ReplicaId from, Term term)
+/// <summary>A snapshot that is arriving from the leader.</summary>
+internal sealed class SnapshotArrival(ulong snapshotId, ReplicaId from, Term term)
 {
     /// <summary>The number of the transfer.</summary>
-    public ulong ImageId { get; } = imageId;
+    public ulong SnapshotId { get; } = snapshotId;
 
     /// <summary>The leader that sends it.</summary>
     public ReplicaId From { get; } = from;
@@ -18,7 +18,7 @@ internal sealed class ImageArrival(ulong imageId, ReplicaId from, Term term)
     /// <summary>Whether a part is being staged: repeats are ignored meanwhile.</summary>
     public bool IsStaging { get; set; }
 
-    /// <summary>Whether that part is the last: the image is being made the replica's own, which may take longer than
+    /// <summary>Whether that part is the last: the snapshot is being made the replica's own, which may take longer than
     /// its leader waits.</summary>
     public bool IsFinishing { get; set; }
 }

@@ -7,14 +7,14 @@ using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Benchmarks.Storage;
 
-/// <summary>An image of a replica, out and in, and what it costs those who apply meanwhile.</summary>
-internal static class ImageBenchmark
+/// <summary>A snapshot of a replica, out and in, and what it costs those who apply meanwhile.</summary>
+internal static class SnapshotBenchmark
 {
     private const long Jobs = 1_000_000;
     private const int PartBytes = 256 * 1024;
 
-    /// <summary>How fast an image goes out beside applies: above the least that is asked for. The product sends part by
-    /// part, each when the one before is confirmed, and is slower.</summary>
+    /// <summary>How fast a snapshot goes out beside applies: above the least that is asked for. The product sends part
+    /// by part, each when the one before is confirmed, and is slower.</summary>
     private const double PacedPerSecond = 250_000;
     private static readonly UnixMs Start = new(1_800_000_000_000);
 
@@ -23,8 +23,8 @@ internal static class ImageBenchmark
     public static bool Run(BenchmarkOptions options)
     {
         var jobs = options.Jobs ?? Jobs;
-        Report.Title($"image: {jobs:N0} jobs, parts of 256 KiB");
-        using var directory = new ScratchDirectory(options, "image");
+        Report.Title($"snapshot: {jobs:N0} jobs, parts of 256 KiB");
+        using var directory = new ScratchDirectory(options, "snapshot");
         using var tree = new JobTree(Path.Combine(directory.Path, "1"), new JobStoreOptions());
         using var merger = new Merger([tree], 256L * 1024 * 1024);
         var source = new JobSource(3);
@@ -44,8 +44,8 @@ internal static class ImageBenchmark
         var loss = 1 - (beside / alone);
         var megabytes = parts.Sum(static part => (long)part.Length) / 1e6;
         Report.Line($"out {outRate,10:N0} jobs/s   in {inRate,10:N0} jobs/s   {megabytes:N0} MB");
-        Report.Line($"applies: {alone:N0}/s alone, {beside:N0}/s while an image goes out: {loss:P0} less");
-        Report.Line($"that image: {pacedRate:N0} jobs/s, paced");
+        Report.Line($"applies: {alone:N0}/s alone, {beside:N0}/s while a snapshot goes out: {loss:P0} less");
+        Report.Line($"that snapshot: {pacedRate:N0} jobs/s, paced");
         var isGood = Math.Min(outRate, pacedRate) >= 200_000 && inRate >= 75_000 && loss <= 0.3;
         Report.Verdict(isGood, $">= 200,000/s out, >= 75,000/s in, applies lose <= 30 %");
         return isGood;
@@ -76,7 +76,7 @@ internal static class ImageBenchmark
         new AppliedPoint(tree.Machine.Applied, new Term(1), Configuration.Empty, ReplicaId.None).Write(tree.Store.Rows);
         using var snapshot = tree.Store.Rows.Snapshot();
         var watch = Stopwatch.StartNew();
-        var writer = new ImageWriter(snapshot);
+        var writer = new SnapshotWriter(snapshot);
         for (var isLast = false; !isLast;)
         {
             var part = new byte[PartBytes];
@@ -88,21 +88,21 @@ internal static class ImageBenchmark
     }
 
     private static double Beside(
-        JobTree tree, Merger merger, JobSource source, long imageBytes, out double pacedRate)
+        JobTree tree, Merger merger, JobSource source, long snapshotBytes, out double pacedRate)
     {
         using var snapshot = tree.Store.Rows.Snapshot();
         var isOver = false;
-        var imageJobs = tree.Machine.LiveCount;
+        var snapshotJobs = tree.Machine.LiveCount;
         var time = TimeSpan.Zero;
         var thread = new Thread(() =>
         {
-            var (writer, part) = (new ImageWriter(snapshot), new byte[PartBytes]);
+            var (writer, part) = (new SnapshotWriter(snapshot), new byte[PartBytes]);
             var watch = Stopwatch.StartNew();
             var sent = 0L;
             for (var isLast = false; !isLast;)
             {
                 sent += writer.Fill(part, out isLast);
-                var due = TimeSpan.FromSeconds(sent / (double)imageBytes * imageJobs / PacedPerSecond);
+                var due = TimeSpan.FromSeconds(sent / (double)snapshotBytes * snapshotJobs / PacedPerSecond);
                 if (due > watch.Elapsed)
                 {
                     Thread.Sleep(due - watch.Elapsed);
@@ -115,7 +115,7 @@ internal static class ImageBenchmark
         thread.Start();
         var rate = ApplyRate(tree, merger, source, _ => Volatile.Read(ref isOver));
         thread.Join();
-        pacedRate = imageJobs / time.TotalSeconds;
+        pacedRate = snapshotJobs / time.TotalSeconds;
         return rate;
     }
 

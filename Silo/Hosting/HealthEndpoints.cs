@@ -6,7 +6,7 @@ namespace TimeMachine.Silo.Hosting;
 /// Health of a node that serves no REST interface, at the same paths and with the same statuses: <c>/livez</c> answers
 /// as long as the process does, <c>/readyz</c> and <c>/health</c> are 503 while the node cannot do its work.
 /// </summary>
-internal static class HealthFace
+internal static class HealthEndpoints
 {
     /// <summary>Adds the service that the endpoints need.</summary>
     public static void AddServices(IServiceCollection services) => services.AddSingleton<NodeReadiness>();

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Node;
 
-/// <summary>The form of an image: see docs/formats/image.md.</summary>
-internal static class ImageFormat
+/// <summary>The form of a snapshot: see docs/formats/snapshot.md.</summary>
+internal static class SnapshotFormat
 {
     /// <summary>The version written today.</summary>
     public const byte Version = 1;

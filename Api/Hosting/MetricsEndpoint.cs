@@ -8,15 +8,15 @@ namespace TimeMachine.Api.Hosting;
 
 /// <summary><c>/metrics</c>: what the meters of ours, of Orleans and of the runtime measure, as Prometheus text.
 /// </summary>
-public sealed partial class MetricsFace : IDisposable
+public sealed partial class MetricsEndpoint : IDisposable
 {
     private readonly MetricsText _metrics;
-    private readonly ILogger<MetricsFace> _log;
+    private readonly ILogger<MetricsEndpoint> _log;
 
     /// <summary>Begins to listen. An instrument appears with its first measurement.</summary>
     /// <remarks>Meters of other hosts in the same process are ignored, or one node would show another's values.
     /// </remarks>
-    public MetricsFace(IMeterFactory meters, ILogger<MetricsFace> log)
+    public MetricsEndpoint(IMeterFactory meters, ILogger<MetricsEndpoint> log)
     {
         _log = log;
         _metrics = new MetricsText(instrument =>

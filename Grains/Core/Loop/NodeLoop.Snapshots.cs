@@ -1,0 +1,297 @@
+using System.Linq;
+using TimeMachine.Core.Engine;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Loop;
+
+/// <content>Sends and receives snapshots.</content>
+public sealed partial class NodeLoop
+{
+    private readonly Dictionary<ulong, OutgoingSnapshot> _outgoing = [];
+    private readonly Dictionary<GroupId, IncomingSnapshot> _incoming = [];
+    private readonly List<IncomingSnapshot> _unreverted = [];
+
+    /// <summary>How many snapshots have replaced a replica's rows.</summary>
+    public int SnapshotsInstalled { get; private set; }
+
+    private void TakeSnapshots(EngineOutput engine)
+    {
+        foreach (var read in engine.ChunkReads)
+        {
+            ReadChunk(read);
+        }
+
+        foreach (var ended in engine.SnapshotsEnded)
+        {
+            if (_outgoing.Remove(ended, out var snapshot))
+            {
+                snapshot.Rows.Dispose();
+            }
+        }
+
+        foreach (var arrival in engine.ChunkArrivals)
+        {
+            Stage(arrival with { Bytes = arrival.Bytes.ToArray() });
+        }
+    }
+
+    private void ReadChunk(in ChunkRead read)
+    {
+        if (Core.Find(read.Group) is not { IsDamaged: false } replica)
+        {
+            GiveUp(read);
+            return;
+        }
+
+        try
+        {
+            if (!_outgoing.TryGetValue(read.SnapshotId, out var snapshot))
+            {
+                if (read.Offset != 0)
+                {
+                    // The snapshot that the transfer began with is gone.
+                    GiveUp(read);
+                    return;
+                }
+
+                replica.WriteCheckpoint();
+                var rows = _stores[read.Group].Snapshot();
+                snapshot = new OutgoingSnapshot(read.Group, rows, new SnapshotWriter(rows), replica.Point);
+                _outgoing[read.SnapshotId] = snapshot;
+            }
+
+            var bytes = new byte[read.BytesMax];
+            var length = snapshot.Writer.Fill(bytes, out var isLast);
+            var point = snapshot.Point;
+            Core.Engine.OnChunkRead(
+                read, point.Index, point.Term, point.Configuration, (bytes.AsMemory(0, length), isLast));
+        }
+        catch (RowsDamagedException)
+        {
+            LoseReplica(read.Group);
+        }
+        catch (DiskFullException)
+        {
+            // There is no room for a snapshot: the transfer starts again later.
+            GiveUp(read);
+        }
+    }
+
+    /// <summary>Answers a request for a part without data. The engine waits for an answer to each request.</summary>
+    private void GiveUp(in ChunkRead read) => Core.Engine.OnChunkRead(read, default, default, null, default);
+
+    private void Stage(ChunkArrival arrival)
+    {
+        if (Core.Engine.Find(arrival.Group) is not { } raft)
+        {
+            // The replica was lost in this turn.
+            return;
+        }
+
+        var isKnown = _incoming.TryGetValue(arrival.Group, out var snapshot);
+        if (isKnown && snapshot!.Last is not null)
+        {
+            // The previous snapshot is not installed yet. Until then, the replica's own generation is not known.
+            Core.Engine.OnSnapshotFailed(arrival);
+            return;
+        }
+
+        if (!isKnown || snapshot!.Id != arrival.SnapshotId)
+        {
+            DropIncoming(arrival.Group);
+            snapshot = new IncomingSnapshot(arrival.Group, raft.Self, arrival.SnapshotId);
+            _incoming[arrival.Group] = snapshot;
+        }
+
+        _background.Run(BackgroundLane.Snapshots, () => TakePart(snapshot, arrival));
+    }
+
+    /// <summary>Runs in the background.</summary>
+    private void TakePart(IncomingSnapshot snapshot, ChunkArrival arrival)
+    {
+        try
+        {
+            snapshot.Install ??= _rows.BeginInstall(snapshot.Group, snapshot.Replica);
+            var error = snapshot.Install.Take(arrival.Bytes.Span);
+            var isGood = error == ErrorCode.None && (!arrival.IsLast || snapshot.Install.IsWhole);
+            _background.Post(() => EndPart(snapshot, arrival, isGood));
+        }
+        catch (DiskFullException)
+        {
+            _background.Post(() => EndPart(snapshot, arrival, isGood: false));
+        }
+        catch (RowsDamagedException)
+        {
+            // The generation of the present rows is unreadable, so a snapshot could not be distinguished from them.
+            _background.Post(() => LoseIfPresent(snapshot));
+        }
+    }
+
+    private void LoseIfPresent(IncomingSnapshot snapshot)
+    {
+        if (_incoming.GetValueOrDefault(snapshot.Group) == snapshot)
+        {
+            LoseReplica(snapshot.Group);
+        }
+    }
+
+    private void EndPart(IncomingSnapshot snapshot, in ChunkArrival arrival, bool isGood)
+    {
+        if (_incoming.GetValueOrDefault(snapshot.Group) != snapshot)
+        {
+            return;
+        }
+
+        if (!isGood)
+        {
+            DropIncoming(snapshot.Group);
+            Core.FailSnapshot(arrival);
+        }
+        else if (!arrival.IsLast)
+        {
+            Core.Engine.OnChunkStaged(arrival);
+        }
+        else if (Core.BeginInstall(arrival))
+        {
+            snapshot.Last = arrival;
+            if (!_running.ContainsKey(snapshot.Group))
+            {
+                Finish(snapshot);
+            }
+        }
+        else
+        {
+            DropIncoming(snapshot.Group);
+        }
+    }
+
+    /// <summary>Finishes a snapshot that waited for a checkpoint. The checkpoint is older, so it must end first.
+    /// </summary>
+    private void FinishWaitingInstall(GroupId group)
+    {
+        if (_incoming.TryGetValue(group, out var snapshot) && snapshot.Last is not null)
+        {
+            Finish(snapshot);
+        }
+    }
+
+    private void Finish(IncomingSnapshot snapshot) => _background.Run(BackgroundLane.Snapshots, () =>
+    {
+        try
+        {
+            var store = snapshot.Install!.Finish();
+            _background.Post(() => EndInstall(snapshot, store));
+        }
+        catch (Exception error) when (error is DiskFullException or RowsDamagedException)
+        {
+            _background.Post(() => EndInstall(snapshot, store: null));
+        }
+    });
+
+    private void EndInstall(IncomingSnapshot snapshot, IReplicaStore? store)
+    {
+        var group = snapshot.Group;
+        if (_incoming.GetValueOrDefault(group) != snapshot)
+        {
+            store?.Dispose();
+            if (snapshot.IsReplicaEnded)
+            {
+                DeleteOnceEnded(group, snapshot.Replica);
+            }
+
+            return;
+        }
+
+        if (store is null)
+        {
+            DropIncoming(group);
+            Core.FailSnapshot(snapshot.Last!.Value);
+            return;
+        }
+
+        if (!Core.InstallSnapshot(snapshot.Last!.Value, store.Rows, Now, _output))
+        {
+            store.Dispose();
+            _background.Run(BackgroundLane.Snapshots, () => Revert(snapshot));
+            return;
+        }
+
+        _incoming.Remove(group);
+        _toApply.SkipThrough(group, snapshot.Last.Value.Index);
+        EndOutgoing(group);
+        _stores[group].Dispose();
+        _stores[group] = store;
+        _checkpoints[group] = snapshot.Last.Value.Index;
+        _background.Run(BackgroundLane.Snapshots, snapshot.Install!.DeleteBefore);
+        SnapshotsInstalled++;
+        _observer.OnInstalled(snapshot.Last.Value);
+    }
+
+    /// <summary>Runs in the background. Until it is done, the group begins no checkpoint and no other snapshot: after a
+    /// crash, the node would find this snapshot's rows, which are older.</summary>
+    private void Revert(IncomingSnapshot snapshot)
+    {
+        try
+        {
+            snapshot.Install!.Revert();
+            _background.Post(() => EndRevert(snapshot));
+        }
+        catch (DiskFullException)
+        {
+            _background.Post(() => _unreverted.Add(snapshot));
+        }
+    }
+
+    private void EndRevert(IncomingSnapshot snapshot)
+    {
+        if (_incoming.GetValueOrDefault(snapshot.Group) == snapshot)
+        {
+            _incoming.Remove(snapshot.Group);
+            Core.FailSnapshot(snapshot.Last!.Value);
+        }
+    }
+
+    /// <summary>Retries reverts that found the disk full, unless the replica has ended.</summary>
+    private void RevertAgain()
+    {
+        foreach (var snapshot in _unreverted.Where(snapshot => _incoming.GetValueOrDefault(snapshot.Group) == snapshot))
+        {
+            _background.Run(BackgroundLane.Snapshots, () => Revert(snapshot));
+        }
+
+        _unreverted.Clear();
+    }
+
+    private void DropIncoming(GroupId group)
+    {
+        if (_incoming.Remove(group, out var snapshot))
+        {
+            _background.Run(BackgroundLane.Snapshots, () => snapshot.Install?.Dispose());
+        }
+    }
+
+    private void EndOutgoing(GroupId group)
+    {
+        foreach (var (id, snapshot) in _outgoing.Where(pair => pair.Value.Group == group).ToList())
+        {
+            snapshot.Rows.Dispose();
+            _outgoing.Remove(id);
+        }
+    }
+
+    private void CloseSnapshots()
+    {
+        foreach (var snapshot in _outgoing.Values)
+        {
+            snapshot.Rows.Dispose();
+        }
+
+        foreach (var snapshot in _incoming.Values)
+        {
+            snapshot.Install?.Dispose();
+        }
+    }
+
+    private sealed record OutgoingSnapshot(GroupId Group, IRowSnapshot Rows, SnapshotWriter Writer, AppliedPoint Point);
+}
