@@ -3,20 +3,20 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Raft;
 
-/// <summary>The members of a group. Immutable; in the order of their replica ids.</summary>
+/// <summary>The members of a group, sorted by replica id. Immutable.</summary>
 public sealed class Configuration
 {
-    /// <summary>The most voters of a group.</summary>
+    /// <summary>The maximum number of voters in a group.</summary>
     public const int VotersMax = 7;
 
-    /// <summary>The most members of a group.</summary>
+    /// <summary>The maximum number of voters and learners in a group.</summary>
     public const int MembersMax = 64;
 
     private const byte Version = 1;
     private readonly Member[] _members;
 
-    /// <summary>Makes a configuration of the members given, in any order.</summary>
-    /// <exception cref="InvariantViolationException">A replica twice, or more than the limits.</exception>
+    /// <summary>Creates a configuration from members in any order.</summary>
+    /// <exception cref="InvariantViolationException">A replica occurs twice, or a limit is exceeded.</exception>
     public Configuration(IEnumerable<Member> members)
     {
         _members = [.. members];
@@ -35,22 +35,22 @@ public sealed class Configuration
         Invariant.Require(VoterCount <= VotersMax);
     }
 
-    /// <summary>No members: a learner that waits for its leader's first entries.</summary>
+    /// <summary>The configuration of a new learner until it receives its leader's first entries.</summary>
     public static Configuration Empty { get; } = new([]);
 
-    /// <summary>The members, by replica id.</summary>
+    /// <summary>The members, sorted by replica id.</summary>
     public ReadOnlySpan<Member> Members => _members;
 
-    /// <summary>Whether what a replica holds is nowhere else: it votes, and nobody else does.</summary>
+    /// <summary>Whether the replica is the only voter, so that committed entries may have no other copy.</summary>
     public bool IsOnlyVoter(ReplicaId replica) => VoterCount == 1 && IsVoter(replica);
 
-    /// <summary>How many of them vote.</summary>
+    /// <summary>The number of voters: 0 to <see cref="VotersMax"/>.</summary>
     public int VoterCount { get; }
 
-    /// <summary>How many votes or copies decide.</summary>
+    /// <summary>The number of voters that form a majority.</summary>
     public int Quorum => (VoterCount / 2) + 1;
 
-    /// <summary>Finds a member.</summary>
+    /// <summary>Finds a voter or learner by its replica id.</summary>
     public bool TryGet(ReplicaId replica, out Member member)
     {
         foreach (var candidate in _members)
@@ -69,9 +69,9 @@ public sealed class Configuration
     /// <summary>Whether the replica is a voter.</summary>
     public bool IsVoter(ReplicaId replica) => TryGet(replica, out var member) && member.Kind == MemberKind.Voter;
 
-    /// <summary>The configuration after a change.</summary>
-    /// <returns>Null if the change does not fit: a replica added twice, a node with two replicas, an unknown replica,
-    /// no voter left, or a limit.</returns>
+    /// <summary>Returns the configuration after a change.</summary>
+    /// <returns>Null if the change adds a replica twice, puts two replicas on one node, names an unknown replica,
+    /// promotes a voter, removes the last voter, or exceeds a limit.</returns>
     public Configuration? With(ConfigurationChange change)
     {
         var isMember = TryGet(change.Replica, out var member);
@@ -84,7 +84,7 @@ public sealed class Configuration
         };
     }
 
-    /// <summary>Encodes the configuration; form: docs/formats/raft-message.md.</summary>
+    /// <summary>Encodes the configuration as described in docs/formats/raft-message.md.</summary>
     public byte[] Encode()
     {
         var writer = new ByteWriter();

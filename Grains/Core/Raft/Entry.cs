@@ -1,29 +1,25 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>What an entry carries. Numbers are stable.</summary>
+/// <summary>The type of an entry's payload. Numbers are stable.</summary>
 public enum EntryKind : byte
 {
-    /// <summary>Nothing: a leader's first entry.</summary>
+    /// <summary>No payload. A leader begins its term with such an entry.</summary>
     Empty = 1,
 
     /// <summary>Commands for the state machine.</summary>
     Commands = 2,
 
-    /// <summary>An encoded <see cref="Raft.Configuration"/>, in force from its appending on.</summary>
+    /// <summary>An encoded <see cref="Raft.Configuration"/>. It takes effect when it is appended.</summary>
     Configuration = 3,
 }
 
-/// <summary>An entry of a group's log as it stands in memory.</summary>
-/// <param name="Index">Its position.</param>
-/// <param name="Term">The term of the leader that made it.</param>
-/// <param name="Kind">What it carries.</param>
-/// <param name="Payload">The carried bytes.</param>
-/// <param name="Slab">The memory that holds them; null if they are on their own.</param>
+/// <summary>An entry of a group's log, in memory. <paramref name="Slab"/> is the shared memory that holds the payload,
+/// or null if the payload is not in a slab.</summary>
 public readonly record struct Entry(
     LogIndex Index, Term Term, EntryKind Kind, ReadOnlyMemory<byte> Payload, PayloadSlab? Slab = null);
 
-/// <summary>What a replica must not forget (paper, figure 2).</summary>
+/// <summary>The state that a replica must persist (paper, figure 2).</summary>
 /// <param name="Term">The latest term seen.</param>
-/// <param name="Vote">Who got the vote in it.</param>
-/// <param name="Commit">A hint that rides along: entries up to here were known to be committed.</param>
+/// <param name="Vote">The candidate that this replica voted for in that term.</param>
+/// <param name="Commit">A hint that may be out of date: entries up to this index are committed.</param>
 public readonly record struct HardState(Term Term, ReplicaId Vote, LogIndex Commit);

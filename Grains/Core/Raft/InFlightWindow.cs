@@ -1,20 +1,17 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>The appends that were sent to one peer and not acknowledged yet: a ring that grows to its need and
-/// stays.</summary>
-/// <remarks>Its user keeps it within <see cref="RaftOptions.WindowMessagesMax"/> and WindowBytesMax.</remarks>
+/// <summary>The unacknowledged appends to one peer, in a ring buffer that grows and never shrinks.</summary>
+/// <remarks>The caller enforces <see cref="RaftOptions.WindowMessagesMax"/> and WindowBytesMax.</remarks>
 internal sealed class InFlightWindow
 {
     private (LogIndex Last, int Bytes)[] _ring = [];
     private int _head;
 
-    /// <summary>Messages in flight.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Bytes of entries in flight.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Adds a message that ends with <paramref name="last"/>, which is above all before it.</summary>
+    /// <summary>Adds a message. Its <paramref name="last"/> index must be above those of all earlier ones.</summary>
     public void Add(LogIndex last, int bytes)
     {
         if (Count == _ring.Length)
@@ -27,8 +24,7 @@ internal sealed class InFlightWindow
         Bytes += bytes;
     }
 
-    /// <summary>Frees every message that ends at or below <paramref name="match"/>: one answer stands for all
-    /// before.</summary>
+    /// <summary>Frees every message that ends at or below <paramref name="match"/>.</summary>
     public void FreeThrough(LogIndex match)
     {
         while (Count > 0 && _ring[_head].Last <= match)
@@ -37,7 +33,6 @@ internal sealed class InFlightWindow
         }
     }
 
-    /// <summary>Frees the oldest message, if there is one.</summary>
     public void FreeFirst()
     {
         if (Count == 0)
@@ -50,7 +45,6 @@ internal sealed class InFlightWindow
         Count--;
     }
 
-    /// <summary>Frees all.</summary>
     public void Clear()
     {
         _head = 0;

@@ -3,17 +3,17 @@ namespace TimeMachine.Core.Raft;
 /// <summary>Whether a member counts for majorities. Numbers are stable.</summary>
 public enum MemberKind : byte
 {
-    /// <summary>Votes and counts.</summary>
+    /// <summary>Counts towards the majority in elections and commits.</summary>
     Voter = 1,
 
-    /// <summary>Receives the log only.</summary>
+    /// <summary>Receives the log, but does not count towards a majority.</summary>
     Learner = 2,
 }
 
-/// <summary>One replica of a group and the node that it lives on.</summary>
+/// <summary>One replica of a group and the node that hosts it.</summary>
 public readonly record struct Member(ReplicaId Replica, NodeId Node, MemberKind Kind);
 
-/// <summary>What a configuration change does. Numbers are stable.</summary>
+/// <summary>The type of a configuration change. Numbers are stable.</summary>
 public enum ConfigurationChangeKind : byte
 {
     /// <summary>A new replica begins to receive the log.</summary>
@@ -22,9 +22,9 @@ public enum ConfigurationChangeKind : byte
     /// <summary>A learner becomes a voter.</summary>
     Promote = 2,
 
-    /// <summary>A member leaves for good.</summary>
+    /// <summary>A member is removed permanently.</summary>
     Remove = 3,
 }
 
-/// <summary>A change of one member: majorities before and after always overlap (thesis 4.1).</summary>
+/// <summary>A change of a single member, so that the old and new majorities always overlap (thesis 4.1).</summary>
 public readonly record struct ConfigurationChange(ConfigurationChangeKind Kind, ReplicaId Replica, NodeId Node);

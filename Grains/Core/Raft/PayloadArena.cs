@@ -1,23 +1,22 @@
 namespace TimeMachine.Core.Raft;
 
 /// <summary>
-/// The payload memory of a node: slabs that many groups share, used again once all their entries are evicted. Entries
-/// that a truncation drops are never given back, since a writer may still read them: their slab is left to the runtime.
+/// A node's memory for entry payloads. Groups share slabs, and a slab is reused once all its entries are evicted. A
+/// writer may still read truncated entries, so their slab is never reused and is left to the garbage collector.
 /// </summary>
 public sealed class PayloadArena
 {
-    /// <summary>The size of a slab in bytes. A payload above a quarter of it stands alone.</summary>
+    /// <summary>The size of a slab in bytes. A payload larger than a quarter of it gets a separate array.</summary>
     public const int SlabBytes = 256 * 1024;
 
-    /// <summary>The most empty slabs that are kept for later use.</summary>
+    /// <summary>The maximum number of empty slabs that are kept for reuse.</summary>
     public const int SpareMax = 32;
 
     private readonly Stack<PayloadSlab> _spare = new();
     private PayloadSlab _current = new(SlabBytes);
 
-    /// <summary>Copies a payload.</summary>
-    /// <param name="payload">The bytes.</param>
-    /// <param name="slab">What to give back with <see cref="Release"/>; null for a large or empty payload.</param>
+    /// <summary>Copies a payload. Pass <paramref name="slab"/> to <see cref="Release"/> later; it is null for a large
+    /// or empty payload.</summary>
     public ReadOnlyMemory<byte> Copy(ReadOnlySpan<byte> payload, out PayloadSlab? slab)
     {
         slab = null;
@@ -39,7 +38,7 @@ public sealed class PayloadArena
         return memory;
     }
 
-    /// <summary>Gives an evicted entry's memory back. Nobody may read it any more.</summary>
+    /// <summary>Releases the memory of an evicted entry. Its payload must not be read afterwards.</summary>
     public void Release(PayloadSlab? slab)
     {
         if (slab is null || --slab.Live > 0)

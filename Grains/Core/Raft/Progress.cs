@@ -1,15 +1,14 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>How a leader sends to a peer.</summary>
 internal enum ProgressState : byte
 {
-    /// <summary>The match is not known: one append at a time.</summary>
+    /// <summary>The match index is unknown, so the leader sends one append at a time.</summary>
     Probe,
 
-    /// <summary>The match is known: appends follow each other within the window.</summary>
+    /// <summary>The match index is known, so the leader pipelines appends up to the window's limit.</summary>
     Replicate,
 
-    /// <summary>A snapshot is on its way: no appends.</summary>
+    /// <summary>A snapshot is being sent, and appends are paused.</summary>
     Snapshot,
 }
 
@@ -21,7 +20,6 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
 
     public ReplicaId Replica { get; } = member.Replica;
 
-    /// <summary>Whether the peer counts for majorities; follows the configuration in force.</summary>
     public bool IsVoter { get; set; } = member.Kind == MemberKind.Voter;
 
     public ProgressState State { get; private set; }
@@ -32,41 +30,37 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
     /// <summary>The first index that the next append carries.</summary>
     public LogIndex Next { get; private set; } = next;
 
-    /// <summary>The peer's applied index as it told last; null until it told once.</summary>
+    /// <summary>The highest applied index that the peer has reported; null before its first report.</summary>
     public LogIndex? Applied { get; private set; }
 
-    /// <summary>When the peer was last heard; a new peer counts as just heard.</summary>
+    /// <summary>When the peer's last response was processed; initially the time of creation.</summary>
     public MonoMs HeardAt { get; set; } = now;
 
     /// <summary>The highest heartbeat round of this term that the peer answered.</summary>
     public long Round { get; private set; }
 
-    /// <summary>
-    /// When a heartbeat was sent that the peer answered: it followed this leader then. An answer that was read late
-    /// says nothing of the time since. At first the call for the vote that the peer gave; a new peer gave none.
-    /// </summary>
+    /// <summary>The send time of a heartbeat that the peer answered. The time of receipt would be wrong, because a
+    /// response may be read late. Initially the start of the election, if the peer voted for this leader.</summary>
     public MonoMs FollowedAt { get; set; } = new(long.MinValue);
 
-    /// <summary>A probe is under way: nothing more until it is answered or a heartbeat is.</summary>
+    /// <summary>Whether a probe is in flight. Appends pause until the peer answers it or a heartbeat.</summary>
     public bool IsProbing { get; private set; }
 
-    /// <summary>Entries are being read from disk since then; null if not.</summary>
+    /// <summary>When the pending disk read of entries for this peer began; null if there is none.</summary>
     public MonoMs? ReadingSince { get; set; }
 
-    /// <summary>The next append goes out even without entries, to find out what the peer has.</summary>
+    /// <summary>Whether the next append is sent even without entries, to check the peer's log.</summary>
     public bool IsNudged { get; set; }
 
-    /// <summary>Whether a heartbeat was sent since an answer last made the leader send again. After a pause a peer
-    /// answers many heartbeats at once: only one of these answers is worth an append.</summary>
+    /// <summary>Whether a heartbeat was sent since the last nudge. After a pause, a peer answers many heartbeats at
+    /// once, and only one of these responses should cause an append.</summary>
     public bool IsNudgeDue { get; set; } = true;
 
-    /// <summary>Whether the match rose since this was last cleared.</summary>
+    /// <summary>Whether the match index rose since this flag was last cleared.</summary>
     public bool HasAdvanced { get; set; }
 
-    /// <summary>Bytes of entries in flight.</summary>
     public long InFlightBytes => _inFlight.Bytes;
 
-    /// <summary>Messages in flight.</summary>
     public int InFlightCount => _inFlight.Count;
 
     public void BecomeProbe(LogIndex next)
@@ -84,17 +78,17 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
 
     public void BecomeSnapshot() => Reset(ProgressState.Snapshot);
 
-    /// <summary>The snapshot on its way is of this index: the peer will need the entries behind it.</summary>
+    /// <summary>Records the index of the snapshot being sent. The peer will need the entries after it.</summary>
     public void OnSnapshotRead(LogIndex index) => Next = index > Match ? index + 1 : Match + 1;
 
-    /// <summary>A round of heartbeats is sent: unless an earlier one is, its answer is timed.</summary>
+    /// <summary>Records the send time of a heartbeat round, unless an earlier round is still being timed.</summary>
     public void OnRoundSent(long round, MonoMs now)
     {
         _timed ??= (round, now);
         IsNudgeDue = true;
     }
 
-    /// <summary>The peer answered a round, and with it all earlier ones.</summary>
+    /// <summary>A response to one round also confirms all earlier rounds.</summary>
     public void OnRoundAnswered(long round)
     {
         Round = Math.Max(Round, round);
@@ -105,7 +99,6 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
         }
     }
 
-    /// <summary>Notes an append that leaves.</summary>
     public void OnSent(LogIndex last, int bytes)
     {
         if (State == ProgressState.Replicate)
@@ -120,13 +113,12 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
         }
     }
 
-    /// <summary>Notes a probe without entries, or a pause until the peer is heard again.</summary>
+    /// <summary>In the probe state, pauses appends until the peer responds again.</summary>
     public void PauseProbing() => IsProbing = State == ProgressState.Probe;
 
-    /// <summary>Lets the next probe go.</summary>
     public void ResumeProbing() => IsProbing = false;
 
-    /// <summary>Takes an accepted append; false if it tells nothing new.</summary>
+    /// <summary>Records an accepted append. Returns whether the match index rose.</summary>
     public bool OnAccepted(LogIndex match)
     {
         _inFlight.FreeThrough(match);
@@ -142,10 +134,9 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
         return true;
     }
 
-    /// <summary>Takes the applied index that a peer tells; it never falls.</summary>
     public void OnApplied(LogIndex applied) => Applied = Applied is { } known && known > applied ? known : applied;
 
-    /// <summary>Frees the oldest of the window, so that one more message can find out what was lost.</summary>
+    /// <summary>Frees the oldest message of the window, so that one more append can detect a loss.</summary>
     public void FreeFirst() => _inFlight.FreeFirst();
 
     private void Reset(ProgressState state)

@@ -4,8 +4,8 @@ namespace TimeMachine.Core.Raft;
 public static class Quorum
 {
     /// <summary>Returns the highest value that a majority has reached.</summary>
-    /// <param name="values">One value a voter, in any order; sorted in place.</param>
-    /// <exception cref="InvariantViolationException">No voter, or more than the limit.</exception>
+    /// <param name="values">One value per voter, in any order; sorted in place.</param>
+    /// <exception cref="InvariantViolationException">There is no voter, or more than the limit.</exception>
     /// <remarks>Raft paper 5.3. The caller also checks that the entry is of the current term (5.4.2).</remarks>
     public static long Reached(Span<long> values)
     {

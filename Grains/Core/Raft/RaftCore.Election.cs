@@ -12,7 +12,7 @@ public sealed partial class RaftCore
 
     private bool MayCampaign => !IsLost && _isCampaignAllowed && Configuration.IsVoter(Self);
 
-    /// <summary>Starts an election at once, if this replica may.</summary>
+    /// <summary>Starts an election at once, unless this replica leads or may not campaign.</summary>
     public void Campaign(MonoMs now)
     {
         _lastNow = now;
@@ -22,7 +22,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Makes a leader or candidate follow: its clock or its disk is bad.</summary>
+    /// <summary>Turns a leader or candidate into a follower, for example because its clock or disk is bad.</summary>
     public void StepDown(MonoMs now)
     {
         _lastNow = now;
@@ -35,8 +35,8 @@ public sealed partial class RaftCore
     /// <summary>Whether the replica may start elections.</summary>
     public bool IsCampaignAllowed => _isCampaignAllowed;
 
-    /// <summary>Whether the replica may start elections: not while damaged, unchecked or with a bad clock. It votes and
-    /// acknowledges all the same, and a leader goes on until <see cref="StepDown"/>.</summary>
+    /// <summary>Allows or forbids elections, for example while the node's clock or disk is bad. The replica still votes
+    /// and acknowledges entries, and a leader continues until <see cref="StepDown"/>.</summary>
     public void SetCampaignAllowed(bool allowed)
     {
         _isCampaignAllowed = allowed;
@@ -46,7 +46,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Whether a leader is believed alive: then nobody else gets a vote (thesis 4.2.3).</summary>
+    /// <summary>Whether a leader is believed to be alive. Candidates then get no vote (thesis 4.2.3).</summary>
     private bool HearsLeader(MonoMs now) => Role == RaftRole.Leader
         ? IsLeaderConfirmed(now)
         : Leader != ReplicaId.None && now - _heardLeaderAt < _options.ElectionMinMs;
@@ -75,7 +75,7 @@ public sealed partial class RaftCore
         _roleChanged = true;
     }
 
-    /// <summary>A newer term was seen. Returns whether the message is dispatched in it.</summary>
+    /// <summary>Handles a message with a newer term. Returns whether the message must still be dispatched.</summary>
     private bool TakeNewerTerm(in RaftMessage message, MonoMs now)
     {
         switch (message.Kind)
@@ -94,8 +94,8 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Tells a sender of an older term about the newer one, so that it cannot go on or stay stuck: a replica
-    /// with a high term and a short log would otherwise keep the others from ever winning.</summary>
+    /// <summary>Rejects a message of an older term, so that its sender learns the current term. Otherwise a replica
+    /// with a high term and a short log could keep the others from ever winning.</summary>
     private void AnswerStale(in RaftMessage message)
     {
         RaftMessageKind? answer = message.Kind switch
@@ -131,7 +131,7 @@ public sealed partial class RaftCore
         CountVote(Self, isGranted: true, now);
     }
 
-    /// <summary>The own vote counts once it is synced: see <see cref="OnPersisted"/>.</summary>
+    /// <summary>The candidate's own vote counts only after it is synced: see <see cref="OnPersisted"/>.</summary>
     private void BecomeCandidate(MonoMs now, bool isForced)
     {
         Invariant.Require(Role != RaftRole.Leader);
@@ -173,7 +173,7 @@ public sealed partial class RaftCore
             ResetElection(now);
         }
 
-        // A vote leaves after its sync; nothing else here has to outlive a crash.
+        // A granted vote is sent after it is synced. The other responses need not survive a crash.
         var into = isGranted && !isPreVote ? _afterPersist : _messages;
         into.Add(To(message.From, kind) with { Term = isGranted ? message.Term : Term, IsRejected = !isGranted });
     }
@@ -181,13 +181,23 @@ public sealed partial class RaftCore
     private bool GrantsPreVote(in RaftMessage message, MonoMs now) =>
         message.Term > Term && !HearsLeader(now) && IsUpToDate(message.Index, message.LogTerm);
 
+    // Neither this method nor GrantsPreVote checks that this replica is a voter. A learner must vote when it is asked,
+    // because it may have been promoted without knowing it (thesis 4.1):
+    //
+    // 1. A and B are voters, and C is a learner. Leader A appends the promotion of C, which reaches B but not C.
+    // 2. A fails. B's configuration has three voters, so B needs the vote of C.
+    // 3. C is still a learner in its own log. If it refused, B could not win. Only a leader can send C the promotion,
+    //    so the group would have no leader until A returns, although two of its three voters are healthy.
+    //
+    // The vote is safe: it is persisted like any other, and a candidate counts only the voters of its configuration.
+    // Test: MembershipTests.A_replica_votes_before_it_knows_that_it_was_promoted.
     private bool GrantsVote(in RaftMessage message)
     {
         var isFree = Vote == message.From || (Vote == ReplicaId.None && Leader == ReplicaId.None);
         return isFree && IsUpToDate(message.Index, message.LogTerm);
     }
 
-    /// <summary>Whether a candidate's log is at least as new as this one (paper 5.4.1).</summary>
+    /// <summary>Whether a candidate's log is at least as up to date as this one (paper 5.4.1).</summary>
     private bool IsUpToDate(LogIndex index, Term term) =>
         term > Log.LastTerm || (term == Log.LastTerm && index >= Log.LastIndex);
 

@@ -2,12 +2,12 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Raft;
 
-/// <content>Following a leader: appends, heartbeats (paper 5.3).</content>
+/// <content>The follower's side of log replication (paper 5.3).</content>
 public sealed partial class RaftCore
 {
     private void FollowLeader(in RaftMessage message, MonoMs now)
     {
-        // Two leaders of one term cannot be; whoever says so is not obeyed.
+        // A term has at most one leader, so a second sender that claims to lead is ignored.
         if (Role == RaftRole.Leader || (Leader != ReplicaId.None && Leader != message.From))
         {
             return;
@@ -51,8 +51,17 @@ public sealed partial class RaftCore
         });
     }
 
-    /// <summary>A late heartbeat names less than was acknowledged by now, never more. So this is proof that the disk
-    /// lost entries, whether they were committed or not.</summary>
+    // Raft assumes that a synced entry is never lost. A disk can break this assumption, and the shorter log may look
+    // intact after a restart, even to ReplicaRecovery. Without this check:
+    //
+    // 1. Leader A commits entries 7 to 11 with the acknowledgement of B, while C is disconnected.
+    // 2. B restarts, and its log ends at 6. A never sends 7 to 11 again, because a match index never falls.
+    // 3. A fails. B and C elect one of themselves, and the new leader overwrites the committed entries.
+    //
+    // So each heartbeat carries the follower's match index. A delayed heartbeat can only carry a lower one, so an
+    // index beyond the end of the log proves a loss, whether the entries were committed or not. The replica then stops
+    // voting and acknowledging, and is replaced under a new id. The check needs a heartbeat from the leader that
+    // received the acknowledgement: it cannot help if that leader fails first. Tests: LostTailTests.
     private void BecomeLost()
     {
         IsLost = true;
@@ -83,8 +92,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Whether the entries are whole and their terms could stand in a log: checked before anything
-    /// changes.</summary>
+    /// <summary>Checks, before anything changes, that the entries decode and that their terms are in order.</summary>
     private static bool IsWellFormed(in RaftMessage message)
     {
         var reader = new ByteReader(message.EntriesBytes.Span);
@@ -104,7 +112,7 @@ public sealed partial class RaftCore
         return previous <= message.Term && reader.AtEnd && message.Index.Value >= 0;
     }
 
-    /// <summary>Appends what is new; an entry that is there already stays, and so does all behind it.</summary>
+    /// <summary>Skips entries that the log already has: a delayed append must not truncate later ones.</summary>
     private void AppendNew(in RaftMessage message)
     {
         var reader = new ByteReader(message.EntriesBytes.Span);
@@ -135,8 +143,7 @@ public sealed partial class RaftCore
         ForgetHanded(index, lastBefore);
     }
 
-    /// <summary>Acknowledges up to <paramref name="match"/> after the sync; one answer stands for those before
-    /// it.</summary>
+    /// <summary>Acknowledges up to <paramref name="match"/> after the sync. Consecutive responses are merged.</summary>
     private void AnswerAppend(ReplicaId leader, LogIndex match)
     {
         var answer = To(leader, RaftMessageKind.AppendResponse) with { Index = match, Applied = AppliedIndex };
@@ -152,8 +159,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Refuses with the place where the logs may meet: all entries of a later term are skipped at
-    /// once.</summary>
+    /// <summary>Rejects with a hint where the logs may match. The hint skips all entries of later terms.</summary>
     private void RefuseAppend(in RaftMessage message)
     {
         var hint = Log.LastWithTermAtMost(message.Index, message.LogTerm);

@@ -1,7 +1,6 @@
 namespace TimeMachine.Core.Raft;
 
-/// <content>Being a leader: the term's first entry, heartbeats, the quorum check, proposals (paper 5.2, 5.3,
-/// 8).</content>
+/// <content>The leader's first entry, heartbeats, quorum check and proposals (paper 5.2, 5.3, 8).</content>
 public sealed partial class RaftCore
 {
     private LogIndex _firstOfTerm;
@@ -9,29 +8,25 @@ public sealed partial class RaftCore
     private long _round;
     private long _uncommittedBytes;
 
-    /// <summary>Whether this leader has committed an entry of its own term.</summary>
+    /// <summary>Whether this replica leads and has committed an entry of the current term.</summary>
     public bool HasCommittedInTerm => Role == RaftRole.Leader && CommitIndex >= _firstOfTerm;
 
     private MonoMs NextLeaderDeadline =>
         TransferTarget != ReplicaId.None && _transferEnd < _quorumCheckAt ? _transferEnd : _quorumCheckAt;
 
-    /// <summary>
-    /// Whether this replica leads, and a quorum followed it at heartbeats that were sent within the shortest election
-    /// timeout. Answers that waited while the process stood still do not count from when they are read.
-    /// </summary>
+    /// <summary>Whether this replica leads and a quorum answered heartbeats that were sent within the minimum election
+    /// timeout. The send time counts, because responses may have waited while the process was paused.</summary>
     public bool IsLeaderConfirmed(MonoMs now) =>
         Role == RaftRole.Leader
         && QuorumOf(now.Value, static peer => peer.FollowedAt.Value) >= now.Value - _options.ElectionMinMs;
 
-    /// <summary>
-    /// Whether this replica leads and has read answers of a quorum within the shortest election timeout, however old
-    /// they were: without that for a longest one it leads no more.
-    /// </summary>
+    /// <summary>Whether this replica leads and has read responses from a quorum within the minimum election timeout,
+    /// however old they were. After the maximum election timeout without them, it steps down.</summary>
     public bool HearsQuorum(MonoMs now) =>
         Role == RaftRole.Leader && QuorumHeardAt(now) >= now - _options.ElectionMinMs;
 
-    /// <summary>Begins a round of heartbeats to all members. Call it each <see cref="RaftOptions.HeartbeatMs"/>, and at
-    /// any time to hasten reads.</summary>
+    /// <summary>Sends a round of heartbeats to all members. Call it every <see cref="RaftOptions.HeartbeatMs"/>, or
+    /// earlier to confirm reads sooner.</summary>
     public void Heartbeat(MonoMs now)
     {
         if (Role != RaftRole.Leader)
@@ -57,11 +52,9 @@ public sealed partial class RaftCore
         ConfirmReads();
     }
 
-    /// <summary>Appends an entry, if this replica leads and has room.</summary>
-    /// <param name="kind">What it carries; configurations go through <see cref="ProposeConfiguration"/>.</param>
-    /// <param name="payload">The bytes; copied.</param>
-    /// <param name="index">Its index, if accepted.</param>
-    /// <exception cref="InvariantViolationException">The kind is a configuration.</exception>
+    /// <summary>Appends an entry with a copy of the payload, if this replica leads and has room.</summary>
+    /// <exception cref="InvariantViolationException">The kind is Configuration, or unknown.</exception>
+    /// <remarks>Configurations go through <see cref="ProposeConfiguration"/>.</remarks>
     public ProposeStatus Propose(EntryKind kind, ReadOnlySpan<byte> payload, out LogIndex index)
     {
         Invariant.Require(kind is EntryKind.Commands or EntryKind.Empty);
@@ -125,7 +118,7 @@ public sealed partial class RaftCore
         return Log.LastIndex;
     }
 
-    /// <summary>A leader that no quorum answers for the longest election timeout follows (thesis 6.2).</summary>
+    /// <summary>Steps down if no quorum has responded for the maximum election timeout (thesis 6.2).</summary>
     private void CheckQuorum(MonoMs now)
     {
         if (now < _quorumCheckAt)
@@ -140,22 +133,20 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>The latest time since which a quorum, this replica included, has been heard.</summary>
+    /// <summary>The latest time since which a quorum, including this replica, has responded.</summary>
     private MonoMs QuorumHeardAt(MonoMs now) => new(QuorumOf(now.Value, static peer => peer.HeardAt.Value));
 
-    /// <summary>Too much is uncommitted, or a majority applies too slowly. A large entry alone is always let
-    /// in.</summary>
+    /// <summary>A single large entry is accepted if no other bytes are uncommitted.</summary>
     private bool IsOverloaded(int bytes)
     {
         var isFull = _uncommittedBytes > 0 && _uncommittedBytes + bytes > _options.UncommittedBytesMax;
         return isFull || CommitIndex.Value - QuorumApplied() > _options.ApplyLagEntriesMax;
     }
 
-    /// <summary>What a majority has applied; a peer that has not told yet is not held against it.</summary>
+    /// <summary>The index that a majority has applied. A peer that has not reported yet counts as caught up.</summary>
     private long QuorumApplied() =>
         QuorumOf(AppliedIndex.Value, static peer => peer.Applied?.Value ?? long.MaxValue);
 
-    /// <summary>The highest value that a majority of the voters has reached.</summary>
     private long QuorumOf(long own, Func<Progress, long> valueOf)
     {
         Span<long> values = stackalloc long[Configuration.VotersMax];

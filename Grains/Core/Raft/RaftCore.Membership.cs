@@ -1,22 +1,22 @@
 namespace TimeMachine.Core.Raft;
 
-/// <content>Members: one change at a time, in force when appended (thesis 4.1).</content>
+/// <content>Membership changes: one at a time, effective when appended (thesis 4.1).</content>
 public sealed partial class RaftCore
 {
     private const int HeartbeatsHeard = 3;
     private readonly List<Progress> _peers = [];
     private bool _isSelfVoter;
 
-    /// <summary>The configuration in force.</summary>
+    /// <summary>The configuration in force: the newest in the log, committed or not.</summary>
     public Configuration Configuration => Log.Configuration;
 
     /// <summary>The index of the configuration in force.</summary>
     public LogIndex ConfigurationIndex => Log.ConfigurationIndex;
 
-    /// <summary>Changes one member, in force at once. At most one change is under way, and only after an entry of the
-    /// own term is committed (Ongaro, raft-dev 2015-07-10: without it two majorities might not overlap).</summary>
-    /// <param name="change">The change.</param>
-    /// <param name="index">The index of its entry, if accepted.</param>
+    /// <summary>
+    /// Changes one member, effective at once. Only one change may be uncommitted, and the leader must first commit an
+    /// entry of its term. Otherwise two majorities might not overlap (Ongaro, raft-dev, 2015-07-10).
+    /// </summary>
     public ProposeStatus ProposeConfiguration(ConfigurationChange change, out LogIndex index)
     {
         index = default;
@@ -51,10 +51,7 @@ public sealed partial class RaftCore
         return ProposeStatus.Accepted;
     }
 
-    /// <summary>What this leader knows of a member's log: for the one who promotes and removes.</summary>
-    /// <param name="replica">The member.</param>
-    /// <param name="match">How far its synced log is known to equal the leader's.</param>
-    /// <param name="applied">How far it has applied, as it told last; 0 if it never did.</param>
+    /// <summary>Gets a member's match index and its last reported applied index (0 before its first report).</summary>
     /// <returns>False if this replica does not lead or does not know the member.</returns>
     public bool TryGetProgress(ReplicaId replica, out LogIndex match, out LogIndex applied)
     {
@@ -70,16 +67,17 @@ public sealed partial class RaftCore
         return peer is not null;
     }
 
-    /// <summary>Whether a member answers this leader just now: it may be counted on for a majority that a change of
-    /// members needs. The time is short, since a group of two that lost one before the change is committed has lost its
-    /// majority for good.</summary>
+    /// <summary>
+    /// Whether a member responded to this leader very recently, so that a membership change can rely on it. The limit
+    /// is short: a group of two that loses a member before the change commits never regains a majority.
+    /// </summary>
     public bool IsHeard(ReplicaId replica, MonoMs now) =>
         Role == RaftRole.Leader
         && (replica == Self
             || (Find(replica) is { } peer && peer.Match.Value > 0
                 && now - peer.HeardAt <= HeartbeatsHeard * _options.HeartbeatMs));
 
-    /// <summary>One progress a member: new members are probed, gone ones forgotten.</summary>
+    /// <summary>Makes the peers match the configuration. New members begin in the probe state.</summary>
     private void FollowConfiguration(MonoMs now)
     {
         _isSelfVoter = Configuration.IsVoter(Self);
@@ -120,8 +118,7 @@ public sealed partial class RaftCore
         return null;
     }
 
-    /// <summary>A leader that is no voter any more leads until that is committed, without counting itself (thesis
-    /// 4.2.2).</summary>
+    /// <summary>A removed leader leads, without counting itself, until its removal commits (thesis 4.2.2).</summary>
     private void LeaveIfRemoved()
     {
         if (!_isSelfVoter && ConfigurationIndex <= CommitIndex)

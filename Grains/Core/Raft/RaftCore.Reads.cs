@@ -1,16 +1,16 @@
 namespace TimeMachine.Core.Raft;
 
-/// <content>Linearizable reads (ReadIndex, thesis 6.4): no entry in the log, no clock.</content>
+/// <content>Linearizable reads that need neither a log entry nor a clock (ReadIndex, thesis 6.4).</content>
 public sealed partial class RaftCore
 {
     private readonly List<(ulong Token, long Round, LogIndex ReadIndex)> _waitingReads = [];
 
-    /// <summary>Whether a round of heartbeats is on its way that no quorum has answered yet.</summary>
+    /// <summary>Whether a quorum has not yet answered the latest round of heartbeats.</summary>
     public bool IsRoundOpen =>
         Role == RaftRole.Leader && QuorumOf(long.MaxValue, static peer => peer.Round) < _round;
 
-    /// <summary>Asks for a linearizable read: confirmed by a round of heartbeats begun after it.</summary>
-    /// <param name="token">Comes back in <see cref="RaftReady.Reads"/> with the index to wait for.</param>
+    /// <summary>Requests a linearizable read. A round of heartbeats that begins after this call confirms it.</summary>
+    /// <param name="token">Returned in <see cref="RaftReady.Reads"/>, with the index to wait for.</param>
     public ReadStatus RequestRead(ulong token)
     {
         if (Role != RaftRole.Leader)
@@ -18,7 +18,7 @@ public sealed partial class RaftCore
             return ReadStatus.NotLeader;
         }
 
-        // Before that the commit index may be behind what an earlier leader has answered for (paper 8).
+        // Until then, the commit index may be lower than what an earlier leader has committed (paper 8).
         if (!HasCommittedInTerm)
         {
             return ReadStatus.TermNotReady;
@@ -34,7 +34,6 @@ public sealed partial class RaftCore
         return ReadStatus.Accepted;
     }
 
-    /// <summary>Confirms the reads whose round a quorum has answered.</summary>
     private void ConfirmReads()
     {
         if (_waitingReads.Count == 0)

@@ -1,6 +1,5 @@
 namespace TimeMachine.Core.Raft;
 
-/// <content>The output, and what comes back from the disk.</content>
 public sealed partial class RaftCore
 {
     private readonly List<RaftMessage> _messages = [];
@@ -18,7 +17,7 @@ public sealed partial class RaftCore
     private bool _roleChanged = true;
     private bool _mustSend;
 
-    /// <summary>Whether <see cref="TakeReady"/> has something to give.</summary>
+    /// <summary>Whether <see cref="TakeReady"/> has any output.</summary>
     public bool HasReady =>
         _messages.Count > 0 || _afterPersist.Count > 0 || _reads.Count > 0 || _entryReads.Count > 0
         || _snapshotNeeds.Count > 0 || _roleChanged || _mustSend || HasWrites || _handedToApply < Applicable;
@@ -26,16 +25,16 @@ public sealed partial class RaftCore
     /// <summary>Whether the next Ready has something to write.</summary>
     public bool HasWrites => HasNewHardState || _handedToPersist < Log.LastIndex;
 
-    /// <summary>The last entry that was given out to be written and not replaced since.</summary>
+    /// <summary>The last index that was handed out for writing and has not been replaced since.</summary>
     public LogIndex HandedToPersist => _handedToPersist;
 
     private bool HasNewHardState => Term != _handedTerm || Vote != _handedVote;
 
-    /// <summary>Only what is committed and on this disk is applied: a restart must find it in the log.</summary>
+    /// <summary>An entry is applied only after the local sync, because a restart must find it in the log.</summary>
     private LogIndex Applicable => Lower(CommitIndex, PersistedIndex);
 
-    /// <summary>Gives out everything since the last call.</summary>
-    /// <param name="ready">Cleared and filled; nothing of it is referenced here afterwards.</param>
+    /// <summary>Clears <paramref name="ready"/> and moves all output since the last call into it. This object keeps no
+    /// reference to it.</summary>
     public void TakeReady(RaftReady ready)
     {
         ready.Clear();
@@ -69,12 +68,12 @@ public sealed partial class RaftCore
         _snapshotNeeds.MoveTo(ready.SnapshotNeeds);
     }
 
-    /// <summary>Everything of an earlier Ready up to these points is on stable storage.</summary>
-    /// <param name="lastIndex">The last entry written by then.</param>
-    /// <param name="lastTerm">Its term: if the log holds another by now, it does not count.</param>
-    /// <param name="hardStateTerm">The term of the hard state of that Ready.</param>
-    /// <param name="hardStateVote">The vote of it.</param>
-    /// <param name="generation">The <see cref="RaftReady.Generation"/> of it.</param>
+    /// <summary>Reports that the writes of an earlier Ready, and of all before it, are durable.</summary>
+    /// <param name="lastIndex">The last entry that was written.</param>
+    /// <param name="lastTerm">Its term. The entry does not count if the log now has another term there.</param>
+    /// <param name="hardStateTerm">The term in the hard state of that Ready.</param>
+    /// <param name="hardStateVote">The vote in the hard state of that Ready.</param>
+    /// <param name="generation">The <see cref="RaftReady.Generation"/> of that Ready.</param>
     public void OnPersisted(
         LogIndex lastIndex, Term lastTerm, Term hardStateTerm, ReplicaId hardStateVote, long generation)
     {
@@ -97,9 +96,9 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Whether a write that was synced just now holds the entries that the log holds. Index and term alone do not prove
-    /// it: an entry that was dropped, for another one or for a snapshot, and came back is on disk in a later write. So
-    /// a write that was given out before entries were dropped counts only below them.
+    /// Whether a synced write contains the entries that the log has now. Index and term do not prove it: an entry can
+    /// be dropped by a truncation or a snapshot and then be appended again, and only the later write stores it. So a
+    /// write that was handed out before a drop counts only below the dropped entries.
     /// </summary>
     private bool IsStillInLog(LogIndex index, Term term, long generation) =>
         index <= _handedToPersist
@@ -115,9 +114,6 @@ public sealed partial class RaftCore
         _handedToApply = AppliedIndex;
     }
 
-    /// <summary>Notes that the log from an index on is not what was given out to be written.</summary>
-    /// <param name="from">The first index that was dropped.</param>
-    /// <param name="lastBefore">The log's last index before.</param>
     private void ForgetHanded(LogIndex from, LogIndex lastBefore)
     {
         var isWriteUnderWay = PersistedIndex < lastBefore;
@@ -127,8 +123,8 @@ public sealed partial class RaftCore
         _handedToPersist = Lower(_handedToPersist, from - 1);
     }
 
-    /// <summary>The commit index that rides along is bounded by what is synced: after a crash it must not bless entries
-    /// that were about to be replaced.</summary>
+    /// <summary>The stored commit index is limited to synced entries. Otherwise it could, after a crash, cover old
+    /// entries that were about to be overwritten.</summary>
     private void HandOutHardState(RaftReady ready)
     {
         ready.MustPersistHardState = HasNewHardState;

@@ -1,10 +1,9 @@
 namespace TimeMachine.Core.Raft;
 
-/// <content>Leading the others' logs: answers, and what counts as committed (paper 5.3, 5.4.2).</content>
+/// <content>The leader's handling of responses, and the commit rule (paper 5.3, 5.4.2).</content>
 public sealed partial class RaftCore
 {
-    /// <summary>Notes that a member lives, and how far it has applied; null if it is none of this leader's
-    /// peers.</summary>
+    /// <summary>Records a peer's liveness and applied index. Returns null if the sender is not a peer.</summary>
     private Progress? Hear(in RaftMessage message, MonoMs now)
     {
         if (Role != RaftRole.Leader || Find(message.From) is not { } peer)
@@ -55,8 +54,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A refusal of something older than what is known tells nothing; any other moves the probe
-    /// back.</summary>
+    /// <summary>Ignores a stale rejection. Any other rejection moves the next index back.</summary>
     private void TakeRefusal(Progress peer, in RaftMessage message)
     {
         var isOld = peer.State == ProgressState.Replicate
@@ -67,7 +65,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        // This log may hold nothing of the follower's term at the hint: then it goes back further at once.
+        // This log may have no entry of the follower's term at the hint. The probe then skips further back.
         var meeting = Lower(message.HintIndex, Log.LastWithTermAtMost(message.HintIndex, message.HintTerm));
         var next = Lower(message.Index, meeting + 1);
         var before = peer.Next;
@@ -78,7 +76,7 @@ public sealed partial class RaftCore
         }
         else
         {
-            // The same probe would be refused again. The answer to the next heartbeat lets it go.
+            // The same probe would be rejected again. The response to the next heartbeat resumes probing.
             peer.PauseProbing();
         }
     }
@@ -99,8 +97,8 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A peer that lags answered a heartbeat: if nothing moved since the last one, something may have been
-    /// lost, so one append finds out.</summary>
+    /// <summary>Handles a heartbeat response from a lagging peer. If the peer has made no progress since the previous
+    /// one, a message may have been lost, so one append is sent to check.</summary>
     private void Nudge(Progress peer, MonoMs now)
     {
         var isMoving = peer.HasAdvanced && peer.State == ProgressState.Replicate;
@@ -126,8 +124,7 @@ public sealed partial class RaftCore
         peer.IsNudged = true;
     }
 
-    /// <summary>An entry of the own term that a majority has synced is committed, and all before it (paper
-    /// 5.4.2).</summary>
+    /// <summary>Only an entry of the current term is committed by counting replicas (paper 5.4.2).</summary>
     private void AdvanceCommit()
     {
         var reached = new LogIndex(QuorumOf(PersistedIndex.Value, static peer => peer.Match.Value));
@@ -140,8 +137,7 @@ public sealed partial class RaftCore
         LeaveIfRemoved();
     }
 
-    /// <summary>The bytes of the entries from first to last; entries before the window are committed and count
-    /// nothing.</summary>
+    /// <summary>Entries before the in-memory window are committed, and count as zero.</summary>
     private long PayloadBytes(LogIndex first, LogIndex last)
     {
         long bytes = 0;

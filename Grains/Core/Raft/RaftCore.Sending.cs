@@ -2,17 +2,13 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Raft;
 
-/// <content>What a leader sends to its peers, and how much of it at a time.</content>
 public sealed partial class RaftCore
 {
-    /// <summary>What an entry costs on the wire beside its payload, at most.</summary>
+    /// <summary>The maximum size of an encoded entry, without its payload.</summary>
     private const int EntryOverheadBytes = 15;
 
-    /// <summary>Entries that a lagging peer needs were read from disk.</summary>
-    /// <param name="peer">For whom they were read.</param>
-    /// <param name="first">The index asked for.</param>
-    /// <param name="entries">The entries from there on without a gap; none means that they cannot be read, so that the
-    /// peer gets a snapshot.</param>
+    /// <summary>Sends a lagging peer the entries that were read from disk for it, from <paramref name="first"/> on and
+    /// without gaps. An empty span means that they cannot be read, and the peer gets a snapshot instead.</summary>
     public void OnEntriesRead(ReplicaId peer, LogIndex first, ReadOnlySpan<Entry> entries)
     {
         if (Find(peer) is not { ReadingSince: not null } progress)
@@ -59,13 +55,13 @@ public sealed partial class RaftCore
         peer.OnSent(first + entries.Length - 1, writer.Length);
     }
 
-    /// <summary>Sends what there is to send. Called when a Ready is taken and never before: the entries that an append
-    /// names are encoded from the log as it then stands.</summary>
+    /// <summary>Runs only when a Ready is taken. An append refers to its entries by index, so the log must not change
+    /// before the message is encoded.</summary>
     private void SendAppends()
     {
         foreach (var peer in _peers)
         {
-            // Each round sends at least one entry, so the log's end ends it.
+            // The loop ends, because each iteration sends at least one entry.
             while (SendAppend(peer))
             {
             }
@@ -84,7 +80,7 @@ public sealed partial class RaftCore
         _ => true,
     };
 
-    /// <summary>A peer that applies too slowly gets one message at a time, and nobody else does.</summary>
+    /// <summary>A peer that applies too slowly gets one message at a time. Other peers are not slowed down.</summary>
     private bool IsApplyLagging(Progress peer) =>
         peer.Applied is { } applied && Lower(peer.Match, CommitIndex) - applied > _options.ApplyLagEntriesMax;
 
@@ -119,8 +115,8 @@ public sealed partial class RaftCore
         return SendEntries(peer);
     }
 
-    /// <summary>An append without entries finds out whether the peer's log matches. The commit index needs none: it
-    /// goes with the next entries or heartbeat.</summary>
+    /// <summary>An empty append checks whether the peer's log matches. None is sent for a new commit index, which
+    /// travels with the next entries or heartbeat.</summary>
     private void SendEmpty(Progress peer)
     {
         if (peer.IsNudged || peer.State == ProgressState.Probe)

@@ -1,13 +1,10 @@
 namespace TimeMachine.Core.Raft;
 
-/// <content>Snapshots of the state machine instead of entries (paper 7). Their bytes are the engine's.</content>
+/// <content>Snapshots (paper 7). The engine transfers their bytes.</content>
 public sealed partial class RaftCore
 {
-    /// <summary>A snapshot's transfer ended: appends go on behind it, or the peer is probed again once it is
-    /// heard.</summary>
-    /// <param name="peer">The receiver.</param>
-    /// <param name="index">The snapshot's index.</param>
-    /// <param name="delivered">Whether the peer has it durably.</param>
+    /// <summary>Ends a snapshot transfer. If it was <paramref name="delivered"/>, the peer has stored it durably, and
+    /// appends continue after its index. Otherwise the peer is probed again when it next responds.</summary>
     public void OnSnapshotSendFinished(ReplicaId peer, LogIndex index, bool delivered)
     {
         if (Find(peer) is not { State: ProgressState.Snapshot } progress)
@@ -26,9 +23,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>The first part of a snapshot for a peer was read.</summary>
-    /// <param name="peer">The peer.</param>
-    /// <param name="index">The snapshot's index.</param>
+    /// <summary>Reports a snapshot's index, once its first chunk has been read for a peer.</summary>
     public void OnSnapshotRead(ReplicaId peer, LogIndex index)
     {
         if (Find(peer) is { State: ProgressState.Snapshot } progress)
@@ -53,16 +48,15 @@ public sealed partial class RaftCore
         return index;
     }
 
-    /// <summary>Whether <see cref="OnSnapshotInstalled"/> would begin the log anew. If not, the log on disk must stay:
-    /// this replica has acknowledged entries behind the snapshot.</summary>
+    /// <summary>Whether <see cref="OnSnapshotInstalled"/> would discard the log. If not, the log on disk must be kept,
+    /// because this replica may have acknowledged entries after the snapshot.</summary>
     public bool MustRestartLog(LogIndex index, Term term) =>
         index > CommitIndex && !(Log.Matches(index, term) && index <= PersistedIndex);
 
-    /// <summary>A snapshot is durable on this replica's disk: the state machine is at its index, and unless the log
-    /// holds that entry too, the log begins anew behind it.</summary>
-    /// <param name="index">The snapshot's index.</param>
-    /// <param name="term">The term of the entry at the index.</param>
-    /// <param name="configuration">The configuration as of the index.</param>
+    /// <summary>
+    /// Reports that a snapshot is durable here and that the state machine is at its index. The log restarts after that
+    /// index if <see cref="MustRestartLog"/> is true. Term and configuration are those at the index.
+    /// </summary>
     public void OnSnapshotInstalled(LogIndex index, Term term, Configuration configuration)
     {
         if (index <= AppliedIndex)
@@ -86,7 +80,7 @@ public sealed partial class RaftCore
 
     private void RestartLog(LogIndex index, Term term, Configuration configuration)
     {
-        // A leader's log holds every committed entry, so it is never behind a snapshot.
+        // A leader's log has every committed entry, so a snapshot is never ahead of it.
         Invariant.Require(Role != RaftRole.Leader);
         StepDown(_lastNow);
         var lastBefore = Log.LastIndex;
@@ -96,7 +90,7 @@ public sealed partial class RaftCore
         _handedToPersist = index;
     }
 
-    /// <summary>A leader offers a snapshot: a log that reaches as far needs none, and says so.</summary>
+    /// <summary>If the log already covers the offered snapshot, acknowledges it without a transfer.</summary>
     private void TakeSnapshotOffer(in RaftMessage message)
     {
         if (Log.Matches(message.Index, message.LogTerm))

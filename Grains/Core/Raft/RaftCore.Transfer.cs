@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Raft;
 
-/// <content>Handing leadership over (thesis 3.10).</content>
+/// <content>Leadership transfer (thesis 3.10).</content>
 public sealed partial class RaftCore
 {
     private MonoMs _transferEnd;
@@ -8,8 +8,8 @@ public sealed partial class RaftCore
     /// <summary>The voter that leadership is being handed to; none outside of a transfer.</summary>
     public ReplicaId TransferTarget { get; private set; }
 
-    /// <summary>Hands leadership to another voter: no proposals meanwhile; given up after the longest election
-    /// timeout.</summary>
+    /// <summary>Starts a leadership transfer to another voter. Proposals are refused meanwhile. The transfer is
+    /// abandoned after the maximum election timeout.</summary>
     public TransferStatus TransferLeadership(ReplicaId target, MonoMs now)
     {
         if (Role != RaftRole.Leader)
@@ -36,8 +36,7 @@ public sealed partial class RaftCore
         return TransferStatus.Accepted;
     }
 
-    /// <summary>Lets the target campaign once it has everything; told again with each heartbeat, since it may be
-    /// lost.</summary>
+    /// <summary>Sends TimeoutNow once the target has caught up. It may be lost, so each heartbeat repeats it.</summary>
     private void TryFinishTransfer(Progress peer)
     {
         if (peer.Replica == TransferTarget && peer.Match == Log.LastIndex)
@@ -54,8 +53,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A leader that leaves the group lets the voter with the most of its log campaign, instead of
-    /// silence.</summary>
+    /// <summary>Asks the most up-to-date voter to campaign, so that the group need not wait for a timeout.</summary>
     private void OfferLeadership()
     {
         Progress? best = null;

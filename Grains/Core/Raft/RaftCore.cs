@@ -1,25 +1,23 @@
 namespace TimeMachine.Core.Raft;
 
 /// <summary>
-/// One replica of one Raft group: takes messages, ticks and proposals, and gives out what follows as data. Pure: the
-/// caller passes the time in and carries the output out. Written from the paper (Ongaro, Ousterhout 2014) and the
-/// thesis (Ongaro 2014): PreVote 9.6, CheckQuorum 6.2, ReadIndex 6.4, transfer 3.10, single-server change 4.1.
+/// One replica of one Raft group. It is pure: the caller passes in messages, ticks, proposals and the time, and
+/// executes the output. Written from the paper (Ongaro, Ousterhout 2014) and the thesis (Ongaro 2014): PreVote 9.6,
+/// CheckQuorum 6.2, ReadIndex 6.4, transfer 3.10, single-server change 4.1.
 /// </summary>
-/// <remarks>Nothing that a peer can send makes it throw, except a message that would undo what is committed.</remarks>
 public sealed partial class RaftCore
 {
     private readonly RaftOptions _options;
     private SplitMix64 _random;
     private MonoMs _lastNow;
 
-    /// <summary>Begins as a follower with what the disk knows.</summary>
-    /// <param name="options">Times and limits; see <see cref="RaftOptions.Check"/>.</param>
-    /// <param name="start">The recovered state. Its hard state may be older than the log, and its commit hint beyond
-    /// the log's end.</param>
-    /// <param name="seed">Draws election timeouts: another one for each replica and each life.</param>
-    /// <param name="now">The time.</param>
-    /// <exception cref="InvariantViolationException">The options are out of range, or more is applied than is in the
-    /// log.</exception>
+    /// <summary>Starts as a follower with the state that was recovered from disk.</summary>
+    /// <param name="options">Must pass <see cref="RaftOptions.Check"/>.</param>
+    /// <param name="start">Its hard state may be older than the log, and its commit hint beyond the log's end.</param>
+    /// <param name="seed">Randomizes election timeouts. Use a different one for each replica and each start.</param>
+    /// <param name="now">The start of the first election timeout.</param>
+    /// <exception cref="InvariantViolationException">An option is out of range, or the applied index is beyond the
+    /// log's end.</exception>
     public RaftCore(RaftOptions options, in RaftStart start, ulong seed, MonoMs now)
     {
         Invariant.Require(options.Check() is null);
@@ -39,19 +37,19 @@ public sealed partial class RaftCore
         ResetElection(now);
     }
 
-    /// <summary>The group.</summary>
+    /// <summary>The group that this replica belongs to.</summary>
     public GroupId Group { get; }
 
-    /// <summary>This replica.</summary>
+    /// <summary>The id of this replica.</summary>
     public ReplicaId Self { get; }
 
-    /// <summary>What it does just now.</summary>
+    /// <summary>The current role; initially follower.</summary>
     public RaftRole Role { get; private set; }
 
     /// <summary>The latest term seen; never falls.</summary>
     public Term Term { get; private set; }
 
-    /// <summary>Who has this replica's vote in the term.</summary>
+    /// <summary>The candidate that this replica voted for in the current term, if any.</summary>
     public ReplicaId Vote { get; private set; }
 
     /// <summary>The leader of the term, if known.</summary>
@@ -60,28 +58,26 @@ public sealed partial class RaftCore
     /// <summary>Entries up to here are committed; never falls.</summary>
     public LogIndex CommitIndex { get; private set; }
 
-    /// <summary>Entries up to here are on this replica's stable storage, exactly as they stand in the log.</summary>
+    /// <summary>Entries up to here are durable on this replica's disk and equal to those in the log.</summary>
     public LogIndex PersistedIndex { get; private set; }
 
     /// <summary>Entries up to here are applied; never falls, never above <see cref="CommitIndex"/>.</summary>
     public LogIndex AppliedIndex { get; private set; }
 
-    /// <summary>The log.</summary>
+    /// <summary>The log, including entries that are not durable yet.</summary>
     public RaftLog Log { get; }
 
-    /// <summary>
-    /// Whether the leader named an entry that this replica acknowledged and does not have: its disk lost a part of the
-    /// log. It neither votes nor acknowledges any more; the host ends it, and its peers make a new one.
-    /// </summary>
+    /// <summary>Whether a heartbeat proved that the disk lost entries that this replica had acknowledged. The replica
+    /// no longer votes or acknowledges. The host must end it, and its peers create a new one.</summary>
     public bool IsLost { get; private set; }
 
-    /// <summary>When <see cref="Tick"/> has something to do.</summary>
+    /// <summary>The next time at which <see cref="Tick"/> has work to do.</summary>
     public MonoMs NextDeadline =>
         IsLost ? MonoMs.Never : Role == RaftRole.Leader ? NextLeaderDeadline : _electionAt;
 
-    /// <summary>Takes in a message. Anything that a peer can send is borne; messages for others are ignored.</summary>
-    /// <exception cref="InvariantViolationException">The message would truncate committed entries: somewhere a replica
-    /// broke the protocol, and this one must not follow.</exception>
+    /// <summary>Handles a message. Tolerates arbitrary input from peers and ignores messages for others.</summary>
+    /// <exception cref="InvariantViolationException">The message would truncate committed entries, which means that
+    /// some replica broke the protocol. No other message causes an exception.</exception>
     public void Step(in RaftMessage message, MonoMs now)
     {
         if (IsLost || message.To != Self || message.Group != Group || message.From == Self)
@@ -100,7 +96,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Lets time pass: elections, the quorum check, an overdue transfer. Cheap when nothing is due.</summary>
+    /// <summary>Handles the timeouts of elections, quorum checks and transfers. Cheap when none is due.</summary>
     public void Tick(MonoMs now)
     {
         if (now < NextDeadline)
@@ -120,8 +116,8 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>The state machine has applied entries up to here.</summary>
-    /// <exception cref="InvariantViolationException">They were never given out to be applied.</exception>
+    /// <summary>Reports that the state machine has applied the entries up to this index.</summary>
+    /// <exception cref="InvariantViolationException">The entries were never handed out to be applied.</exception>
     public void OnApplied(LogIndex applied)
     {
         Invariant.Require(applied <= _handedToApply);
@@ -129,7 +125,7 @@ public sealed partial class RaftCore
         Invariant.Require(AppliedIndex <= CommitIndex);
     }
 
-    /// <summary>Forgets the log up to an index, at most what is applied and synced.</summary>
+    /// <summary>Discards the log up to an index, but never beyond the applied and synced entries.</summary>
     public void CompactThrough(LogIndex index) =>
         Log.CompactThrough(Lower(index, Lower(AppliedIndex, PersistedIndex)));
 
@@ -159,7 +155,7 @@ public sealed partial class RaftCore
                 TakeTimeoutNow(message, now);
                 break;
             default:
-                // A kind of a newer program, or garbage: no rule of this one speaks of it.
+                // An unknown kind comes from a newer version or is garbage, and is ignored.
                 break;
         }
     }

@@ -1,9 +1,7 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>
-/// One group's log as the core sees it: the terms of all kept entries, the newest entries in memory, and the
-/// configurations found in them. What lies before the window is on disk only.
-/// </summary>
+/// <summary>The in-memory view of one group's log: the terms of all kept entries, their configurations, and a window of
+/// the newest entries. Entries before the window are only on disk.</summary>
 public sealed class RaftLog
 {
     private const int WindowCapacityMin = 16;
@@ -14,11 +12,7 @@ public sealed class RaftLog
     private int _head;
     private int _count;
 
-    /// <summary>Makes a log that begins behind a snapshot point.</summary>
-    /// <param name="arena">Holds the payloads; takes evicted ones back.</param>
-    /// <param name="snapshotIndex">The index before the first entry.</param>
-    /// <param name="snapshotTerm">Its term.</param>
-    /// <param name="configuration">The configuration as of that index.</param>
+    /// <summary>Creates an empty log that starts after a snapshot, with the configuration at that index.</summary>
     public RaftLog(PayloadArena arena, LogIndex snapshotIndex, Term snapshotTerm, Configuration configuration)
     {
         _arena = arena;
@@ -31,16 +25,16 @@ public sealed class RaftLog
     /// <summary>The term at <see cref="SnapshotIndex"/>.</summary>
     public Term SnapshotTerm { get; private set; }
 
-    /// <summary>The first index that is kept anywhere.</summary>
+    /// <summary>The first index that is kept, in memory or on disk.</summary>
     public LogIndex FirstIndex => SnapshotIndex + 1;
 
-    /// <summary>The first index in memory; one above the last if there is none.</summary>
+    /// <summary>The first index in memory; <see cref="LastIndex"/> + 1 if no entry is in memory.</summary>
     public LogIndex WindowFirst => LastIndex - _count + 1;
 
     /// <summary>The bytes of all payloads in memory.</summary>
     public long WindowBytes { get; private set; }
 
-    /// <summary>The last index.</summary>
+    /// <summary>The index of the last entry, or <see cref="SnapshotIndex"/> if there is none.</summary>
     public LogIndex LastIndex { get; private set; }
 
     /// <summary>The term of the last entry, or of the snapshot.</summary>
@@ -52,8 +46,8 @@ public sealed class RaftLog
     /// <summary>The index of the configuration in force.</summary>
     public LogIndex ConfigurationIndex => _configurations[^1].Index;
 
-    /// <summary>The term of an entry.</summary>
-    /// <exception cref="InvariantViolationException">The index is not from SnapshotIndex to LastIndex.</exception>
+    /// <summary>Returns the term of a kept entry or of the snapshot.</summary>
+    /// <exception cref="InvariantViolationException">The index is outside SnapshotIndex to LastIndex.</exception>
     public Term TermAt(LogIndex index)
     {
         Invariant.Require(index >= SnapshotIndex);
@@ -67,7 +61,7 @@ public sealed class RaftLog
 
     /// <summary>The highest index at or below <paramref name="index"/> whose term is at most <paramref name="term"/>;
     /// at least <see cref="SnapshotIndex"/>, at most <see cref="LastIndex"/>.</summary>
-    /// <remarks>Lets a leader and a follower skip a whole term a round trip (paper 5.3).</remarks>
+    /// <remarks>Lets a leader and a follower skip a whole term per round trip (paper 5.3).</remarks>
     public LogIndex LastWithTermAtMost(LogIndex index, Term term)
     {
         var found = _terms.LastWithTermAtMost(index < LastIndex ? index : LastIndex, term);
@@ -88,7 +82,7 @@ public sealed class RaftLog
         return true;
     }
 
-    /// <summary>The configuration that was in force at an index: committed or not, as the log stands.</summary>
+    /// <summary>Returns the configuration in force at an index, whether it is committed or not.</summary>
     public Configuration ConfigurationAt(LogIndex index)
     {
         for (var i = _configurations.Count - 1; i > 0; i--)
@@ -119,18 +113,18 @@ public sealed class RaftLog
         _window[Position(LastIndex)] = new Entry(LastIndex, term, kind, memory, slab);
     }
 
-    /// <summary>Appends the next entry as one that is on disk and applied: nothing of it is held in memory.</summary>
-    /// <exception cref="InvariantViolationException">Entries before it are in memory, the term is below the last one,
-    /// or a configuration does not decode.</exception>
+    /// <summary>Appends an entry that is already on disk and applied, without keeping it in memory.</summary>
+    /// <exception cref="InvariantViolationException">Earlier entries are in memory, the term is below the last one, or
+    /// a configuration does not decode.</exception>
     public void AppendEvicted(Term term, EntryKind kind, ReadOnlySpan<byte> payload)
     {
         Invariant.Require(_count == 0);
         Note(term, kind, payload);
     }
 
-    /// <summary>Drops the entry at the index and all behind it. Their payload memory is left to the runtime, since a
-    /// writer may still read it.</summary>
-    /// <exception cref="InvariantViolationException">The index is not from FirstIndex to LastIndex.</exception>
+    /// <summary>Drops the entries from the index on. Their payloads are left to the garbage collector, because a writer
+    /// may still read them.</summary>
+    /// <exception cref="InvariantViolationException">The index is outside FirstIndex to LastIndex.</exception>
     public void TruncateFrom(LogIndex index)
     {
         Invariant.Require(index > SnapshotIndex);
@@ -153,8 +147,8 @@ public sealed class RaftLog
         }
     }
 
-    /// <summary>Drops entries up to an index from memory; they stay on disk. Nobody may read their payloads any more:
-    /// the caller passes at most what is synced and applied.</summary>
+    /// <summary>Drops entries up to an index from memory; they stay on disk. Their payloads must not be read
+    /// afterwards, so the index must be synced and applied.</summary>
     public void EvictThrough(LogIndex index)
     {
         while (_count > 0 && WindowFirst <= index)
@@ -165,11 +159,10 @@ public sealed class RaftLog
         ShrinkWindow();
     }
 
-    /// <summary>Drops the oldest entries from memory, as <see cref="EvictThrough"/> does, until no more than so many
-    /// entries and bytes are left, or none up to <paramref name="applied"/>.</summary>
-    /// <param name="applied">The last entry that may go: it is synced and applied.</param>
-    /// <param name="entriesMax">The most entries up to that one that stay.</param>
-    /// <param name="bytesMax">The most bytes of payloads that stay.</param>
+    /// <summary>Evicts the oldest entries, as <see cref="EvictThrough"/> does, until both limits are met.</summary>
+    /// <param name="applied">The last entry that may be evicted. It must be synced and applied.</param>
+    /// <param name="entriesMax">The maximum number of entries up to that one that stay in memory.</param>
+    /// <param name="bytesMax">The limit for <see cref="WindowBytes"/>.</param>
     public void EvictBeyond(LogIndex applied, int entriesMax, long bytesMax)
     {
         while (_count > 0 && WindowFirst <= applied
@@ -199,7 +192,7 @@ public sealed class RaftLog
         }
     }
 
-    /// <summary>Forgets entries up to an index for good; nothing if they are forgotten already.</summary>
+    /// <summary>Discards entries up to an index permanently. Does nothing if they are already discarded.</summary>
     /// <exception cref="InvariantViolationException">The index is above LastIndex.</exception>
     public void CompactThrough(LogIndex index)
     {
@@ -219,10 +212,7 @@ public sealed class RaftLog
         }
     }
 
-    /// <summary>Begins anew behind a snapshot.</summary>
-    /// <param name="index">The snapshot's index.</param>
-    /// <param name="term">Its term.</param>
-    /// <param name="configuration">The configuration as of that index.</param>
+    /// <summary>Discards all entries and restarts after a snapshot, with the configuration at its index.</summary>
     public void Restore(LogIndex index, Term term, Configuration configuration)
     {
         Array.Clear(_window);

@@ -3,62 +3,63 @@ namespace TimeMachine.Core.Raft;
 /// <summary>The messages of a group. Numbers are stable and append-only.</summary>
 public enum RaftMessageKind : byte
 {
-    /// <summary>Would you vote for me? (thesis 9.6)</summary>
+    /// <summary>Asks whether the receiver would grant a vote (thesis 9.6).</summary>
     RequestPreVote = 1,
 
-    /// <summary>The answer to it.</summary>
+    /// <summary>Grants or rejects a pre-vote.</summary>
     PreVoteResponse = 2,
 
-    /// <summary>Vote for me (paper 5.2).</summary>
+    /// <summary>Requests a vote (paper 5.2).</summary>
     RequestVote = 3,
 
-    /// <summary>The answer to it.</summary>
+    /// <summary>Grants or rejects a vote.</summary>
     VoteResponse = 4,
 
-    /// <summary>Entries behind a previous one (paper 5.3).</summary>
+    /// <summary>Carries the entries that follow a given one (paper 5.3).</summary>
     AppendEntries = 5,
 
-    /// <summary>The answer to it.</summary>
+    /// <summary>Acknowledges entries, or rejects them with a hint.</summary>
     AppendResponse = 6,
 
-    /// <summary>The leader lives; carries the commit index and a round of reads.</summary>
+    /// <summary>Shows that the leader is alive. Carries the match index, commit index and read round.</summary>
     Heartbeat = 7,
 
-    /// <summary>The answer to it.</summary>
+    /// <summary>Confirms a read round and reports the applied index.</summary>
     HeartbeatResponse = 8,
 
-    /// <summary>A part of a snapshot (paper 7).</summary>
+    /// <summary>Carries a chunk of a snapshot (paper 7).</summary>
     InstallSnapshot = 9,
 
-    /// <summary>The answer to it.</summary>
+    /// <summary>Requests the next chunk, or confirms the installation.</summary>
     InstallSnapshotResponse = 10,
 
-    /// <summary>Campaign at once (thesis 3.10).</summary>
+    /// <summary>Makes the receiver campaign at once (thesis 3.10).</summary>
     TimeoutNow = 11,
 }
 
-/// <summary>One message of one group. All kinds share the struct; a kind uses the fields that its summary
-/// names.</summary>
+/// <summary>A message of one group. All kinds share this struct, and each uses only some of its fields.</summary>
 public record struct RaftMessage
 {
-    /// <summary>What it is.</summary>
+    /// <summary>Determines which of the other fields are used.</summary>
     public RaftMessageKind Kind { get; set; }
 
-    /// <summary>The group.</summary>
+    /// <summary>The group of both replicas.</summary>
     public GroupId Group { get; set; }
 
     /// <summary>The sending replica.</summary>
     public ReplicaId From { get; set; }
 
-    /// <summary>The replica meant; any other ignores it.</summary>
+    /// <summary>The receiving replica. Any other replica ignores the message.</summary>
     public ReplicaId To { get; set; }
 
-    /// <summary>The sender's term; of a pre-vote the term asked for.</summary>
+    /// <summary>The sender's term. A pre-vote request and its grant carry the proposed term instead.</summary>
     public Term Term { get; set; }
 
-    /// <summary>AppendEntries: the entry before. Votes: the candidate's last. AppendResponse: the match, or what was
-    /// refused. Heartbeat: the last entry that the receiver acknowledged in this term. InstallSnapshot: the snapshot's
-    /// index.</summary>
+    /// <summary>
+    /// AppendEntries: the index before the entries. Vote requests: the candidate's last index. AppendResponse: the
+    /// match index, or the rejected index. Heartbeat: the last index that the receiver acknowledged in this term.
+    /// InstallSnapshot: the snapshot's index.
+    /// </summary>
     public LogIndex Index { get; set; }
 
     /// <summary>The term at <see cref="Index"/>.</summary>
@@ -67,48 +68,48 @@ public record struct RaftMessage
     /// <summary>The leader's commit index, as far as the receiver may trust it.</summary>
     public LogIndex Commit { get; set; }
 
-    /// <summary>Whether an answer refuses.</summary>
+    /// <summary>Responses: whether the request was rejected.</summary>
     public bool IsRejected { get; set; }
 
-    /// <summary>A refused append: where the follower's log may match.</summary>
+    /// <summary>A rejected append: the highest index at which the follower's log may match.</summary>
     public LogIndex HintIndex { get; set; }
 
     /// <summary>The follower's term at <see cref="HintIndex"/>.</summary>
     public Term HintTerm { get; set; }
 
-    /// <summary>RequestVote: the leader wants this election, so a vote is not withheld for its sake.</summary>
+    /// <summary>RequestVote: the leader asked for this election, so a live leader does not prevent the vote.</summary>
     public bool IsForced { get; set; }
 
-    /// <summary>Heartbeats: the round that an answer confirms.</summary>
+    /// <summary>Heartbeats and their responses: the number of the round.</summary>
     public long ReadRound { get; set; }
 
-    /// <summary>Answers: the follower's applied index.</summary>
+    /// <summary>Append and heartbeat responses: the follower's applied index.</summary>
     public LogIndex Applied { get; set; }
 
-    /// <summary>AppendEntries, outgoing: the first entry, taken from the sender's log when it is encoded.</summary>
+    /// <summary>Outgoing AppendEntries: the first index. The codec reads the entries from the sender's log.</summary>
     public LogIndex EntriesFirst { get; set; }
 
-    /// <summary>AppendEntries: how many entries.</summary>
+    /// <summary>AppendEntries: the number of entries.</summary>
     public int EntryCount { get; set; }
 
-    /// <summary>AppendEntries: the encoded entries, of incoming messages and of those read from disk.</summary>
+    /// <summary>AppendEntries: the encoded entries, if they were received or read from disk.</summary>
     public ReadOnlyMemory<byte> EntriesBytes { get; set; }
 
-    /// <summary>Snapshots: the transfer.</summary>
+    /// <summary>Snapshots: the id of the transfer.</summary>
     public ulong SnapshotId { get; set; }
 
-    /// <summary>Snapshots: where the part begins; in answers: what is wanted next.</summary>
+    /// <summary>Snapshots: the offset of the chunk. In a response: the offset that is needed next.</summary>
     public long Offset { get; set; }
 
-    /// <summary>Snapshots: whether it ends here; in answers: whether it is installed.</summary>
+    /// <summary>Snapshots: whether this is the last chunk. In a response: whether the snapshot is installed.</summary>
     public bool IsLast { get; set; }
 
-    /// <summary>Snapshots: the part.</summary>
+    /// <summary>Snapshots: the content of the chunk.</summary>
     public ReadOnlyMemory<byte> ChunkBytes { get; set; }
 
-    /// <summary>Snapshots: the configuration as of the index.</summary>
+    /// <summary>Snapshots: the encoded configuration at the snapshot's index.</summary>
     public ReadOnlyMemory<byte> ConfigurationBytes { get; set; }
 
-    /// <summary>AppendEntries: the last entry.</summary>
+    /// <summary>AppendEntries: the index of the last entry.</summary>
     public readonly LogIndex EntriesLast => EntriesFirst + EntryCount - 1;
 }

@@ -3,13 +3,13 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Raft;
 
-/// <summary>The binary form of messages and of entries within them. Form: docs/formats/raft-message.md.</summary>
+/// <summary>Encodes and decodes messages and their entries: see docs/formats/raft-message.md.</summary>
 public static class RaftMessageCodec
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that is written, and the only one that is read.</summary>
     public const byte Version = 1;
 
-    /// <summary>The most entries of one append.</summary>
+    /// <summary>The maximum number of entries in one append.</summary>
     public const int EntriesMax = 65_536;
 
     /// <summary>The largest payload of one entry, in bytes.</summary>
@@ -19,12 +19,8 @@ public static class RaftMessageCodec
     private const int ChunkBytesMax = 1024 * 1024;
     private const int ConfigurationBytesMax = 4096;
 
-    /// <summary>Writes a message.</summary>
-    /// <param name="writer">Where to.</param>
-    /// <param name="message">The message.</param>
-    /// <param name="log">The sender's log: holds the entries that an append names.</param>
-    /// <exception cref="InvariantViolationException">The kind is unknown, or the log does not hold the
-    /// entries.</exception>
+    /// <summary>Writes a message. An append without encoded entries takes them from <paramref name="log"/>.</summary>
+    /// <exception cref="InvariantViolationException">The kind is unknown, or the log lacks the entries.</exception>
     public static void Write(ByteWriter writer, in RaftMessage message, RaftLog? log)
     {
         writer.U8(Version);
@@ -75,11 +71,9 @@ public static class RaftMessageCodec
         }
     }
 
-    /// <summary>Reads the message at a position and moves it behind.</summary>
-    /// <param name="bytes">What came; the message refers to it, so it must outlive the message.</param>
-    /// <param name="position">Where the message begins; stays there if it is refused.</param>
-    /// <param name="message">The message; empty if it is refused.</param>
-    /// <returns>False for anything malformed or of a newer version; nothing is thrown.</returns>
+    /// <summary>Reads the message at <paramref name="position"/> and advances past it. The message refers to
+    /// <paramref name="bytes"/>, which must outlive it.</summary>
+    /// <returns>False, with the position unchanged, for malformed input or a newer version. Never throws.</returns>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, ref int position, out RaftMessage message)
     {
         message = default;
@@ -110,7 +104,7 @@ public static class RaftMessageCodec
         return true;
     }
 
-    /// <summary>Writes one entry as it stands in an append.</summary>
+    /// <summary>Writes one entry of an append: term, kind and payload.</summary>
     public static void WriteEntry(ByteWriter writer, in Entry entry)
     {
         WriteNumber(writer, entry.Term.Value);
@@ -118,8 +112,7 @@ public static class RaftMessageCodec
         writer.Bytes(entry.Payload.Span);
     }
 
-    /// <summary>Reads one entry of an append.</summary>
-    /// <returns>False if it is malformed.</returns>
+    /// <summary>Reads one entry of an append. Returns false if it is malformed.</summary>
     public static bool TryReadEntry(
         ref ByteReader reader, out Term term, out EntryKind kind, out ReadOnlySpan<byte> payload)
     {
@@ -142,8 +135,8 @@ public static class RaftMessageCodec
         writer.VarU64((ulong)value);
     }
 
-    /// <summary>Reads an index, term or round: none of them comes near the bound in the life of a cluster, and sums of
-    /// two of them do not overflow.</summary>
+    /// <summary>Reads an index, term or round. Real values never approach the bound, which keeps the sum of two values
+    /// from overflowing.</summary>
     private static long ReadNumber(ref ByteReader reader)
     {
         var value = reader.VarU64();

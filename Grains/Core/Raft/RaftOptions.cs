@@ -1,36 +1,37 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>Times and limits of one group.</summary>
+/// <summary>The timeouts and limits of one group.</summary>
 public sealed record RaftOptions
 {
     /// <summary>The time between heartbeats, in ms: 5 to 10,000.</summary>
     public int HeartbeatMs { get; init; } = 50;
 
-    /// <summary>The shortest election timeout, in ms: at least 5 x the heartbeat.</summary>
+    /// <summary>The minimum election timeout, in ms: at least 5 x the heartbeat interval.</summary>
     public int ElectionMinMs { get; init; } = 300;
 
-    /// <summary>The longest election timeout, in ms: above the shortest, at most 60,000.</summary>
+    /// <summary>The maximum election timeout, in ms: above the minimum, at most 60,000.</summary>
     public int ElectionMaxMs { get; init; } = 600;
 
-    /// <summary>The most append messages in flight to one peer.</summary>
+    /// <summary>The maximum number of appends in flight to one peer: 1 to 65,536.</summary>
     public int WindowMessagesMax { get; init; } = 256;
 
-    /// <summary>The most bytes of entries in flight to one peer.</summary>
+    /// <summary>Appends to a peer pause when this many bytes of entries are in flight: at least 1,024.</summary>
     public long WindowBytesMax { get; init; } = 1024 * 1024;
 
-    /// <summary>The most bytes of entries in one append, unless a single entry is larger.</summary>
+    /// <summary>The maximum bytes of entries in one append, unless a single entry is larger.</summary>
     public int AppendBytesMax { get; init; } = 256 * 1024;
 
-    /// <summary>The most bytes that a leader keeps uncommitted; more is refused with Overloaded.</summary>
+    /// <summary>The maximum uncommitted bytes of a leader. Further proposals are refused with Overloaded.</summary>
     public long UncommittedBytesMax { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>How far a peer's applied index may lag behind what it has stored, in entries.</summary>
+    /// <summary>How many committed entries a peer may have stored but not applied. A slower peer gets one append at a
+    /// time. If a majority lags this far behind the commit index, proposals are refused with Overloaded.</summary>
     public long ApplyLagEntriesMax { get; init; } = 50_000;
 
-    /// <summary>The most reads that wait for a round; more are refused with Overloaded.</summary>
+    /// <summary>The maximum number of reads that wait for a round. More are refused with Overloaded.</summary>
     public int ReadsMax { get; init; } = 65_536;
 
-    /// <summary>Names the first setting that is out of its range; null if all are fine.</summary>
+    /// <summary>Returns an error message for the first setting that is out of range, or null.</summary>
     public string? Check() => this switch
     {
         { HeartbeatMs: < 5 or > 10_000 } => "HeartbeatMs must be from 5 to 10,000.",

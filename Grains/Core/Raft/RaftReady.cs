@@ -1,38 +1,36 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>A read: confirmed as of an index, or lost with the leadership.</summary>
+/// <summary>The result of a read request: confirmed at an index, or failed because leadership was lost.</summary>
 public readonly record struct ReadResult(ulong Token, LogIndex ReadIndex, bool IsConfirmed);
 
 /// <summary>Entries that a peer needs and that are not in memory.</summary>
 public readonly record struct EntryRead(ReplicaId Peer, LogIndex First, LogIndex Last, int BytesMax);
 
-/// <summary>A peer's next entry is gone from the log: it needs a snapshot.</summary>
+/// <summary>A request for a snapshot, because the log no longer has a peer's next entry.</summary>
 public readonly record struct SnapshotNeed(ReplicaId Peer);
 
-/// <summary>Everything that follows from a group's inputs since the last time. The caller owns it and uses it
-/// again.</summary>
+/// <summary>The output of a group since the previous Ready. The caller owns and reuses this object.</summary>
 public sealed class RaftReady
 {
     /// <summary>Whether term or vote changed.</summary>
     public bool MustPersistHardState { get; internal set; }
 
-    /// <summary>The hard state to write, and the one in force.</summary>
+    /// <summary>The current hard state, whether or not it must be written.</summary>
     public HardState HardState { get; internal set; }
 
-    /// <summary>The first entry to write; at or below an earlier last one it truncates.</summary>
+    /// <summary>The first entry to write. If this index was written before, the log is truncated there.</summary>
     public LogIndex PersistFirst { get; internal set; }
 
     /// <summary>The last entry to write; below the first if there is none.</summary>
     public LogIndex PersistLast { get; internal set; }
 
-    /// <summary>How often entries had been dropped from the end of the log by then; see
-    /// <see cref="RaftCore.OnPersisted"/>.</summary>
+    /// <summary>Counts truncations and restarts of the log, for <see cref="RaftCore.OnPersisted"/>.</summary>
     public long Generation { get; internal set; }
 
-    /// <summary>Messages that may leave at once.</summary>
+    /// <summary>Messages that may be sent at once.</summary>
     public List<RaftMessage> Messages { get; } = [];
 
-    /// <summary>Messages that may leave once all of this and of every earlier Ready is synced.</summary>
+    /// <summary>Messages that may be sent only after this Ready and all earlier ones are synced.</summary>
     public List<RaftMessage> MessagesAfterPersist { get; } = [];
 
     /// <summary>The first entry to apply.</summary>
@@ -41,16 +39,16 @@ public sealed class RaftReady
     /// <summary>The last entry to apply; below the first if there is none.</summary>
     public LogIndex ApplyLast { get; internal set; }
 
-    /// <summary>Reads that are decided.</summary>
+    /// <summary>Reads that were confirmed or have failed.</summary>
     public List<ReadResult> Reads { get; } = [];
 
-    /// <summary>Entries wanted from disk.</summary>
+    /// <summary>Entries to read from disk and pass to <see cref="RaftCore.OnEntriesRead"/>.</summary>
     public List<EntryRead> EntryReads { get; } = [];
 
     /// <summary>Peers that need a snapshot.</summary>
     public List<SnapshotNeed> SnapshotNeeds { get; } = [];
 
-    /// <summary>Whether role, term or leader changed.</summary>
+    /// <summary>Whether role, term or leader may have changed, or the replica became lost.</summary>
     public bool RoleChanged { get; internal set; }
 
     /// <summary>Whether the replica is lost: see <see cref="RaftCore.IsLost"/>.</summary>

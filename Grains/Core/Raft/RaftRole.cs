@@ -1,12 +1,12 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>What a replica does in its group just now.</summary>
+/// <summary>The current role of a replica in its group.</summary>
 public enum RaftRole : byte
 {
     /// <summary>Follows a leader, or waits for one.</summary>
     Follower = 0,
 
-    /// <summary>Asks whether an election would be won, without a new term (thesis 9.6).</summary>
+    /// <summary>Checks whether it could win an election, without starting a new term (thesis 9.6).</summary>
     PreCandidate = 1,
 
     /// <summary>Asks for votes in a new term.</summary>

@@ -1,12 +1,12 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>What a replica knows when it begins: all of it comes from its disk.</summary>
+/// <summary>The state that a replica recovers from disk when it starts.</summary>
 public readonly record struct RaftStart
 {
-    /// <summary>The group.</summary>
+    /// <summary>The group that the replica belongs to.</summary>
     public required GroupId Group { get; init; }
 
-    /// <summary>The replica.</summary>
+    /// <summary>The id of the replica.</summary>
     public required ReplicaId Self { get; init; }
 
     /// <summary>Term and vote; zero for a new replica.</summary>
@@ -22,7 +22,7 @@ public readonly record struct RaftStart
     public required PayloadArena Arena { get; init; }
 }
 
-/// <summary>What became of a proposal.</summary>
+/// <summary>The result of a proposal.</summary>
 public enum ProposeStatus : byte
 {
     /// <summary>Appended; it may still be replaced by another leader's entry.</summary>
@@ -43,14 +43,14 @@ public enum ProposeStatus : byte
     /// <summary>No entry of the leader's own term is committed yet.</summary>
     TermNotReady = 5,
 
-    /// <summary>The configuration change does not fit.</summary>
+    /// <summary>The change is not valid for the current configuration: see <see cref="Configuration.With"/>.</summary>
     Invalid = 6,
 }
 
-/// <summary>What became of a request to read.</summary>
+/// <summary>The result of a read request.</summary>
 public enum ReadStatus : byte
 {
-    /// <summary>The answer comes with a later Ready.</summary>
+    /// <summary>The result follows in a later Ready.</summary>
     Accepted = 0,
 
     /// <summary>This replica does not lead.</summary>
@@ -59,20 +59,20 @@ public enum ReadStatus : byte
     /// <summary>No entry of the leader's own term is committed yet.</summary>
     TermNotReady = 2,
 
-    /// <summary>Too many reads wait.</summary>
+    /// <summary>Too many reads are waiting.</summary>
     Overloaded = 3,
 }
 
-/// <summary>What became of a request to hand leadership over.</summary>
+/// <summary>The result of a request to transfer leadership.</summary>
 public enum TransferStatus : byte
 {
-    /// <summary>Begun.</summary>
+    /// <summary>The transfer has begun, or was already under way to this target.</summary>
     Accepted = 0,
 
     /// <summary>This replica does not lead.</summary>
     NotLeader = 1,
 
-    /// <summary>The target is no other voter.</summary>
+    /// <summary>The target is not a voter, or is the leader itself.</summary>
     Invalid = 2,
 
     /// <summary>Another transfer is under way.</summary>

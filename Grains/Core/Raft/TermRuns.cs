@@ -1,23 +1,20 @@
 namespace TimeMachine.Core.Raft;
 
-/// <summary>The terms of a log's entries as runs: a few numbers, however long the log is.</summary>
+/// <summary>The terms of a log's entries, run-length encoded: one item per term.</summary>
 internal sealed class TermRuns
 {
     private readonly List<(LogIndex First, Term Term)> _runs = [];
 
-    /// <summary>The last term; null if there are no entries.</summary>
     public Term? Last => _runs.Count > 0 ? _runs[^1].Term : null;
 
-    /// <summary>The term at an index at or below the last; null before the first entry.</summary>
+    /// <summary>Returns null before the first entry. The index must not be above the last one.</summary>
     public Term? At(LogIndex index)
     {
         var run = RunOf(index);
         return run < 0 ? null : _runs[run].Term;
     }
 
-    /// <summary>The highest index at or below <paramref name="index"/> whose term is at most
-    /// <paramref name="term"/>; one
-    /// before the first entry if there is none.</summary>
+    /// <summary>Returns the index before the first entry if no entry qualifies.</summary>
     public LogIndex LastWithTermAtMost(LogIndex index, Term term)
     {
         for (var run = RunOf(index); run >= 0; run--)
@@ -33,7 +30,6 @@ internal sealed class TermRuns
         return index;
     }
 
-    /// <summary>Notes the next entry.</summary>
     public void Append(LogIndex index, Term term)
     {
         if (Last != term)
@@ -42,7 +38,6 @@ internal sealed class TermRuns
         }
     }
 
-    /// <summary>Forgets the entry at the index and all behind it.</summary>
     public void TruncateFrom(LogIndex index)
     {
         while (_runs.Count > 0 && _runs[^1].First >= index)
@@ -51,7 +46,6 @@ internal sealed class TermRuns
         }
     }
 
-    /// <summary>Forgets the entry at the index and all before it.</summary>
     public void CompactThrough(LogIndex index, LogIndex last)
     {
         if (index >= last)
@@ -65,10 +59,9 @@ internal sealed class TermRuns
         _runs[0] = (index + 1, _runs[0].Term);
     }
 
-    /// <summary>Forgets all.</summary>
     public void Clear() => _runs.Clear();
 
-    /// <summary>The run that holds the index; -1 before the first. Most questions are about the newest run.</summary>
+    /// <summary>Returns -1 before the first run. Most lookups hit the newest run, so it is checked first.</summary>
     private int RunOf(LogIndex index)
     {
         var run = _runs.Count - 1;
