@@ -3,7 +3,7 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Log;
 
-/// <summary>The first 64 bytes of a batch: what it holds, and what was known to be synced when it was sealed.</summary>
+/// <summary>The first 64 bytes of a batch: see docs/formats/node-log.md.</summary>
 internal readonly record struct BatchHeader
 {
     private const int EpochAt = 4;
@@ -11,40 +11,35 @@ internal readonly record struct BatchHeader
 
     private static ReadOnlySpan<byte> Magic => "TMB"u8;
 
-    /// <summary>The epoch of its segment.</summary>
     public uint Epoch { get; init; }
 
-    /// <summary>The log's id.</summary>
     public ulong LogId { get; init; }
 
-    /// <summary>Its number: one more than the batch before.</summary>
+    /// <summary>One more than the number of the previous batch.</summary>
     public long Number { get; init; }
 
-    /// <summary>The slot it was written to.</summary>
     public int Slot { get; init; }
 
-    /// <summary>Header, records and directory, without the padding, in bytes.</summary>
+    /// <summary>The size of header, records and directory, without padding.</summary>
     public int Bytes { get; init; }
 
-    /// <summary>How many records; 0 in an idle marker.</summary>
+    /// <summary>0 in an idle marker.</summary>
     public int RecordCount { get; init; }
 
     /// <summary>The end of the last batch known to be synced when this one was sealed.</summary>
     public LogPosition Synced { get; init; }
 
-    /// <summary>The segment before this one's, and where it ended; as in the segment's header.</summary>
+    /// <summary>The end of the previous segment: a second copy of the value in the segment header.</summary>
     public LogPosition Previous { get; init; }
 
-    /// <summary>Segments of lower epochs hold nothing that counts any more.</summary>
+    /// <summary>Segments with lower epochs are no longer needed.</summary>
     public uint OldestEpoch { get; init; }
 
     /// <summary>No record up to this batch needs a higher level.</summary>
     public FeatureLevel Level { get; init; }
 
-    /// <summary>What the batch takes on disk, in bytes.</summary>
     public int PaddedBytes => LogFormat.RoundToBlock(Bytes);
 
-    /// <summary>Writes it to the first 64 bytes.</summary>
     public void Write(Span<byte> bytes)
     {
         bytes[..LogFormat.BatchHeaderBytes].Clear();
@@ -65,7 +60,7 @@ internal readonly record struct BatchHeader
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[CrcAt..], Crc32C.Of(bytes[..CrcAt], Epoch));
     }
 
-    /// <summary>Reads it; false when the bytes are too few, no header, bad, or claim an impossible size.</summary>
+    /// <summary>Returns false if the header is incomplete, missing or corrupt, or has an impossible size.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out BatchHeader header)
     {
         header = default;

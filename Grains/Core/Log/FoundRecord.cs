@@ -1,12 +1,8 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>A record as recovery sees it.</summary>
-/// <param name="Header">Its header; empty when that does not verify.</param>
-/// <param name="Group">Its group: by its header, or by the directory.</param>
-/// <param name="Offset">Its offset in the segment, in bytes.</param>
-/// <param name="IsPayloadGood">Whether its payload verifies.</param>
+/// <summary>A record found by recovery, at an offset in its segment. If the header is corrupt, it is left empty, and
+/// the group comes from the batch's directory.</summary>
 internal readonly record struct FoundRecord(RecordHeader Header, GroupId Group, int Offset, bool IsPayloadGood)
 {
-    /// <summary>Whether its header verifies.</summary>
     public bool IsHeaderGood => Header.Epoch != 0;
 }

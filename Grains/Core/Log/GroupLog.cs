@@ -1,59 +1,48 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>What the node log knows of one group's live replica: its live facts and where they lie.</summary>
-/// <param name="group">The group.</param>
-/// <param name="replica">The replica.</param>
+/// <summary>The node log's state for one replica: its live facts and their locations.</summary>
 internal sealed class GroupLog(GroupId group, ReplicaId replica)
 {
-    /// <summary>The epoch of a fact that lies in the open batch: newer than any segment.</summary>
+    /// <summary>The epoch of a fact in the open batch. It compares as newer than any segment.</summary>
     public const uint InOpenBatch = uint.MaxValue;
 
     private readonly List<(LogIndex First, Term Term)> _termRuns = [];
     private readonly List<(LogIndex Index, byte[] Configuration)> _configurations = [];
 
-    /// <summary>The group.</summary>
     public GroupId Group { get; } = group;
 
-    /// <summary>The replica.</summary>
     public ReplicaId Replica { get; } = replica;
 
-    /// <summary>The number of the replica's next record.</summary>
     public ulong NextSequence { get; set; } = 1;
 
-    /// <summary>Whether recovery or a rewrite found it damaged: it only waits to be ended.</summary>
+    /// <summary>Whether recovery or recycling found damage. A damaged replica can only be ended.</summary>
     public bool IsDamaged { get; set; }
 
-    /// <summary>The epoch that holds the mark of the damage; 0 when none does.</summary>
+    /// <summary>The epoch of the Damaged record; 0 if there is none.</summary>
     public uint DamagedEpoch { get; set; }
 
-    /// <summary>The term of the last hard state.</summary>
     public Term Term { get; private set; }
 
-    /// <summary>Its vote.</summary>
     public ReplicaId Vote { get; private set; }
 
-    /// <summary>Its commit index.</summary>
     public LogIndex Commit { get; private set; }
 
-    /// <summary>The epoch that holds the last hard state; 0 before there was one.</summary>
+    /// <summary>The epoch of the last HardState record; 0 if there is none.</summary>
     public uint HardStateEpoch { get; set; }
 
-    /// <summary>Whether there was a hard state.</summary>
     public bool HasHardState { get; private set; }
 
-    /// <summary>The epoch that holds the last GroupStart with the present base; 0 when none does.</summary>
+    /// <summary>The epoch of the last GroupStart record with the current base; 0 if there is none.</summary>
     public uint StartEpoch { get; set; }
 
-    /// <summary>The point before the first entry kept.</summary>
+    /// <summary>The index before the first kept entry.</summary>
     public LogIndex BaseIndex { get; private set; }
 
-    /// <summary>Its term.</summary>
     public Term BaseTerm { get; private set; }
 
-    /// <summary>The configuration in force there.</summary>
     public byte[] BaseConfiguration { get; private set; } = [];
 
-    /// <summary>The bytes of the longest configuration that a checkpoint may make the one at the base.</summary>
+    /// <summary>The size of the largest configuration that a checkpoint could make the base configuration.</summary>
     public int ConfigurationBytesMax
     {
         get
@@ -68,25 +57,21 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
         }
     }
 
-    /// <summary>Where the entries lie.</summary>
     public EntryTable Entries { get; } = new();
 
     /// <summary>The entries up to here are in a durable checkpoint.</summary>
     public LogIndex Checkpoint { get; private set; }
 
-    /// <summary>The bytes of the entries behind the checkpoint.</summary>
+    /// <summary>The size of the entries after the checkpoint.</summary>
     public long LagBytes { get; private set; }
 
-    /// <summary>Remembers a hard state.</summary>
     public void SetHardState(Term term, ReplicaId vote, LogIndex commit)
     {
         (Term, Vote, Commit, HasHardState) = (term, vote, commit, true);
         HardStateEpoch = InOpenBatch;
     }
 
-    /// <summary>
-    /// The log restarts behind a point: all entries are gone, everything up to there is in a checkpoint.
-    /// </summary>
+    /// <summary>Discards all entries and restarts after a base that a checkpoint covers.</summary>
     public void Restart(LogIndex baseIndex, Term baseTerm, ReadOnlySpan<byte> configuration)
     {
         (BaseIndex, BaseTerm, BaseConfiguration) = (baseIndex, baseTerm, configuration.ToArray());
@@ -97,7 +82,7 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
         StartEpoch = InOpenBatch;
     }
 
-    /// <summary>Adds an entry behind the last, or in place of all from its index on.</summary>
+    /// <summary>Appends an entry, replacing all entries from its index on.</summary>
     public void Append(LogIndex index, Term term, EntrySpot spot)
     {
         TruncateFrom(index);
@@ -109,7 +94,6 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
         }
     }
 
-    /// <summary>Remembers the configuration that the entry at <paramref name="index"/> carries.</summary>
     public void AddConfiguration(LogIndex index, ReadOnlySpan<byte> configuration) =>
         _configurations.Add((index, configuration.ToArray()));
 
@@ -124,7 +108,7 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
         Checkpoint = checkpoint > Checkpoint ? checkpoint : Checkpoint;
     }
 
-    /// <summary>Drops the entries up to a checkpointed index; the start must be written again then.</summary>
+    /// <summary>Drops the entries up to a checkpointed index. The GroupStart record must then be rewritten.</summary>
     public void MoveBase(LogIndex index)
     {
         Invariant.Require(index > BaseIndex && index <= Checkpoint);
@@ -145,7 +129,6 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
         StartEpoch = 0;
     }
 
-    /// <summary>The term of a kept entry, or of the base.</summary>
     public Term TermAt(LogIndex index)
     {
         Invariant.Require(index >= BaseIndex && index <= Entries.Last);

@@ -3,8 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace TimeMachine.Core.Log;
 
-/// <summary>Puts one group together from its records, in the order of the log.</summary>
-/// <param name="group">The group.</param>
+/// <summary>Rebuilds one group from its records, in log order.</summary>
 internal sealed class GroupRecovery(GroupId group)
 {
     private readonly List<StoredEntry> _appended = [];
@@ -20,20 +19,19 @@ internal sealed class GroupRecovery(GroupId group)
     private uint _damagedEpoch;
     private LogIndex _last;
 
-    /// <summary>The replica that the records name last.</summary>
+    /// <summary>The replica of the latest record.</summary>
     public ReplicaId Replica { get; private set; }
 
     private RecoveredGroup Facts { get; set; } = new(group, ReplicaId.None, GroupStatus.Ok);
 
-    /// <summary>A synced record of the group is lost: only a new replica heals that.</summary>
+    /// <summary>Records that a synced record of the group is lost. Only a new replica repairs that.</summary>
     public void MarkDamaged() => _isDamaged = true;
 
-    /// <summary>
-    /// Records of unknown groups are lost: until its next record proves that none was its, it may be hit.
-    /// </summary>
+    /// <summary>Records of unknown groups were lost. This group counts as damaged unless the sequence number of its
+    /// next record shows no gap.</summary>
     public void MarkSuspect() => _isSuspect = true;
 
-    /// <summary>Takes a record of the group whose header verifies; not a GroupEnd.</summary>
+    /// <summary>Replays a record. Its header must be valid, and it must not be a GroupEnd.</summary>
     public void Take(in FoundRecord record, FoundSegment segment)
     {
         var header = record.Header;
@@ -59,7 +57,6 @@ internal sealed class GroupRecovery(GroupId group)
         }
     }
 
-    /// <summary>The group as it is to be reported.</summary>
     public RecoveredGroup Finish()
     {
         var entries = new List<LogEntry>();
@@ -82,7 +79,7 @@ internal sealed class GroupRecovery(GroupId group)
         };
     }
 
-    /// <summary>The group as the log goes on with it; after <see cref="Finish"/>.</summary>
+    /// <summary>Builds the group's state for the running log. Call <see cref="Finish"/> first.</summary>
     public GroupLog ToLog()
     {
         var log = new GroupLog(group, Replica) { NextSequence = _lastSequence + 1 };
@@ -113,7 +110,7 @@ internal sealed class GroupRecovery(GroupId group)
         return log;
     }
 
-    // A birth makes everything before it meaningless, damage too.
+    // A new replica makes all earlier records irrelevant, including damaged ones.
     private void Begin(in RecordHeader header)
     {
         (_isDamaged, _isSuspect, _hasStart, _hasHardState) = (false, false, false, false);
@@ -205,7 +202,7 @@ internal sealed class GroupRecovery(GroupId group)
         _last = header.Index;
     }
 
-    // An entry at a lower index replaces all from there on (Raft paper 5.3).
+    // An entry replaces all entries from its index on (Raft paper 5.3).
     private void TruncateFrom(LogIndex index)
     {
         if (_appended.Count == 0)
@@ -241,7 +238,7 @@ internal sealed class GroupRecovery(GroupId group)
         return true;
     }
 
-    // Of an appended and a rewritten copy the later one in the log counts.
+    // If an entry was both appended and rewritten, the later copy in the log wins.
     private bool TryFind(LogIndex index, out StoredEntry stored)
     {
         var isRewritten = _rewritten.TryGetValue(index.Value, out stored);

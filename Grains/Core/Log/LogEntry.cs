@@ -1,8 +1,5 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>One entry of a group's Raft log as it lies in the node log.</summary>
-/// <param name="Index">Its log index.</param>
-/// <param name="Term">Its term.</param>
-/// <param name="Kind">Its kind; only <see cref="LogFormat.ConfigurationEntryKind"/> means something to the log.</param>
-/// <param name="Payload">Its bytes: a slice of what was read, not a copy.</param>
+/// <summary>An entry of a group's Raft log, as stored in the node log. The payload is a slice of the bytes that were
+/// read. The log interprets only the kind <see cref="LogFormat.ConfigurationEntryKind"/>.</summary>
 public readonly record struct LogEntry(LogIndex Index, Term Term, byte Kind, ReadOnlyMemory<byte> Payload);

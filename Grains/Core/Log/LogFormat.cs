@@ -1,47 +1,39 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>The numbers of the node log's format, version 1 (docs/formats/node-log.md).</summary>
+/// <summary>The constants of the node log's format, version 1 (docs/formats/node-log.md).</summary>
 public static class LogFormat
 {
     /// <summary>The version that this program writes, and the newest that it reads.</summary>
     public const byte Version = 1;
 
-    /// <summary>
-    /// Batches begin at multiples of this, so that a synced batch shares no disk block with a later one.
-    /// </summary>
+    /// <summary>The alignment of batches. A synced batch never shares a disk block with a later one.</summary>
     public const int BlockBytes = 512;
 
-    /// <summary>
-    /// The bytes of a segment's header, at offset 0; batches follow at offset <see cref="BlockBytes"/>.
-    /// </summary>
+    /// <summary>The size of a segment header, at offset 0. Batches start at <see cref="BlockBytes"/>.</summary>
     public const int SegmentHeaderBytes = 64;
 
-    /// <summary>The bytes of a batch's header.</summary>
+    /// <summary>The size of a batch header.</summary>
     public const int BatchHeaderBytes = 64;
 
-    /// <summary>The bytes of a record's header; the payload follows, padded to 8 bytes.</summary>
+    /// <summary>The size of a record header. The payload follows, padded to 8 bytes.</summary>
     public const int RecordHeaderBytes = 56;
 
-    /// <summary>The bytes that the directory at a batch's end takes for each record.</summary>
+    /// <summary>The size of one record's item in the directory at the end of a batch.</summary>
     public const int DirectoryEntryBytes = 8;
 
-    /// <summary>The bytes of the directory's own end: count and checksum.</summary>
+    /// <summary>The size of the count and checksum that end a directory.</summary>
     public const int DirectoryTailBytes = 8;
 
-    /// <summary>What a batch takes beside its records; padding to <see cref="BlockBytes"/> included.</summary>
+    /// <summary>The maximum size of a batch without its records, including padding.</summary>
     public const int BatchOverheadBytes = BatchHeaderBytes + DirectoryTailBytes + BlockBytes;
 
-    /// <summary>What a record takes beside its payload, at most.</summary>
+    /// <summary>The maximum size of a record without its payload.</summary>
     public const int RecordOverheadBytes = RecordHeaderBytes + DirectoryEntryBytes + 8;
 
-    /// <summary>
-    /// The entry kind whose payload is a group's configuration: the log must know it to keep the last one.
-    /// </summary>
+    /// <summary>The kind of entries that carry a configuration. The log must keep the last of them.</summary>
     public const byte ConfigurationEntryKind = 3;
 
-    /// <summary>
-    /// The largest encoded configuration of a GroupStart record, in bytes; it must fit in the smallest segment.
-    /// </summary>
+    /// <summary>The maximum size of a GroupStart record's configuration. It must fit in the smallest segment.</summary>
     public const int ConfigurationBytesMax = 4 * 1024;
 
     /// <summary>Rounds up to whole blocks.</summary>

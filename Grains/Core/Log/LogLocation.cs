@@ -1,10 +1,10 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>Where an entry's record lies, and what it must be: the reader checks all of it.</summary>
-/// <param name="Group">Its group.</param>
-/// <param name="Index">Its log index.</param>
-/// <param name="Epoch">The epoch of the segment; the bytes of a recycled slot do not verify.</param>
-/// <param name="Slot">The segment file.</param>
-/// <param name="Offset">Where the record begins, in bytes.</param>
-/// <param name="Length">Header and payload, in bytes.</param>
+/// <summary>The location of an entry's record. The reader verifies the record against it.</summary>
+/// <param name="Group">The expected group.</param>
+/// <param name="Index">The expected log index.</param>
+/// <param name="Epoch">The epoch of the segment. If the slot was reused since, the record fails verification.</param>
+/// <param name="Slot">The number of the segment file.</param>
+/// <param name="Offset">The start of the record, in bytes.</param>
+/// <param name="Length">The size of header and payload, in bytes.</param>
 public readonly record struct LogLocation(GroupId Group, LogIndex Index, uint Epoch, int Slot, int Offset, int Length);

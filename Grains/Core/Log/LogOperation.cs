@@ -1,18 +1,15 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>What an operation does.</summary>
+/// <summary>The type of a disk operation.</summary>
 public enum LogOperationKind : byte
 {
-    /// <summary>Make a slot's file exist in full: zeros written and synced, its directory entry synced too.</summary>
+    /// <summary>Create a slot's file at full size: fill it with zeros, then sync it and its directory entry.</summary>
     Prepare = 1,
 
     /// <summary>Write bytes into a prepared slot.</summary>
     Write = 2,
 }
 
-/// <summary>One step for the caller's disk, in order.</summary>
-/// <param name="Kind">What to do.</param>
-/// <param name="Slot">The number of the segment file, from 0.</param>
-/// <param name="Offset">Where in the file, in bytes; 0 for Prepare.</param>
-/// <param name="Bytes">What to write; valid until the batch is reported synced.</param>
+/// <summary>A disk operation that the caller must execute, in order. Slots are numbered from 0. The offset is in bytes,
+/// and 0 for Prepare. The bytes are valid until the batch is reported synced.</summary>
 public readonly record struct LogOperation(LogOperationKind Kind, int Slot, int Offset, ReadOnlyMemory<byte> Bytes);

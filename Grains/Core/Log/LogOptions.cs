@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>The sizes and bounds of one node's log. Plain values; checked by <see cref="Check"/>.</summary>
+/// <summary>The sizes and limits of a node's log. <see cref="Check"/> validates them.</summary>
 public sealed record LogOptions
 {
     /// <summary>The smallest segment: two headers and a few small batches.</summary>
@@ -9,69 +9,62 @@ public sealed record LogOptions
     /// <summary>The largest segment: an offset must fit in 30 bits.</summary>
     public const int SegmentBytesLimit = 1 << 30;
 
-    /// <summary>The random id of this log, from the node's identity: bytes of another log never verify.</summary>
+    /// <summary>A random id from the node's identity. Recovery ignores segments with another id.</summary>
     public ulong LogId { get; init; } = 1;
 
     /// <summary>The size of every segment, in bytes; a multiple of 4,096. Fixed for the life of a log.</summary>
     public int SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>The most slots (segment files): 4 to 65,536. At the limit the log recycles, then is full.</summary>
+    /// <summary>The limit of slots (segment files): 4 to 65,536. At the limit, only recycling frees space.</summary>
     public int SlotsMax { get; init; } = 48;
 
-    /// <summary>
-    /// How many slots are kept free ahead of need: 2 to <see cref="SlotsMax"/> - 2. The reserve may need more.
-    /// </summary>
+    /// <summary>The number of slots kept free: 2 to <see cref="SlotsMax"/> - 2. The reserve may need more.</summary>
     public int FreeSlotsTarget { get; init; } = 2;
 
-    /// <summary>
-    /// A segment may go once so many bytes of log were written behind it. Under pressure it goes earlier.
-    /// </summary>
+    /// <summary>A segment may be recycled once this many bytes follow it, or earlier if slots run out.</summary>
     public long RetainBytes { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>A segment may go once it is that old, in milliseconds. Under pressure it goes earlier.</summary>
+    /// <summary>A segment may be recycled at this age, in milliseconds, or earlier if slots run out.</summary>
     public long RetainMs { get; init; } = 120_000;
 
     /// <summary>
-    /// Below so many free bytes new work is to be refused (<see cref="NodeLog.IsAtReserve"/>). Allocated ahead, so that
-    /// cancels, claims and outcomes go on when the disk is full; at most <see cref="SlotsMax"/> - 2 segments.
+    /// New work is refused below this many free bytes (<see cref="NodeLog.IsAtReserve"/>). They are preallocated, so
+    /// that cancels, claims and outcomes continue on a full disk. At most <see cref="SlotsMax"/> - 2 segments.
     /// </summary>
     public long ReserveBytes { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>An idle marker follows the last sync after so many milliseconds: 0 to 20. The default is a little
-    /// more than one step of the claims, so steady triggering needs no markers.</summary>
+    /// <summary>The delay between the last sync and an idle marker, in milliseconds: 0 to 20. The default is slightly
+    /// longer than one step of the claims, so steady triggering needs no markers.</summary>
     public long IdleMarkerMs { get; init; } = 20;
 
-    /// <summary>
-    /// The most bytes of one batch; never more than a segment holds. A fuller batch must be sealed first.
-    /// </summary>
+    /// <summary>The maximum size of a batch. The segment size may limit it further.</summary>
     public int BatchBytesMax { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>
-    /// The most bytes of live facts rewritten in one batch, so that recycling does not delay the others.
-    /// </summary>
+    /// <summary>Limits the facts other than entries that one batch rewrites, so that recycling does not delay other
+    /// writes. The facts of one group may exceed it.</summary>
     public int RewriteBytesMax { get; init; } = 256 * 1024;
 
-    /// <summary>A failed allocation of a slot is tried again after so many milliseconds.</summary>
+    /// <summary>The delay before a failed slot allocation is retried, in milliseconds.</summary>
     public long PrepareRetryMs { get; init; } = 1_000;
 
-    /// <summary>The most dead replica ids kept; the oldest are forgotten first.</summary>
+    /// <summary>The maximum number of dead replica ids that are kept. The oldest are dropped first.</summary>
     public int DeadReplicasMax { get; init; } = 4_096;
 
     /// <summary>How many slots are kept free: <see cref="FreeSlotsTarget"/>, or more for the reserve.</summary>
     public int FreeSlots =>
         (int)Math.Max(FreeSlotsTarget, (ReserveBytes + SegmentBytes - 1) / Math.Max(1, SegmentBytes));
 
-    /// <summary>The bytes of a segment that batches can take.</summary>
+    /// <summary>The bytes of a segment that are available for batches.</summary>
     public int UsableBytes => SegmentBytes - LogFormat.BlockBytes;
 
-    /// <summary>The most bytes of one batch, both limits considered.</summary>
+    /// <summary>The effective maximum size of a batch, in bytes.</summary>
     public int BatchBytesLimit => Math.Min(BatchBytesMax, UsableBytes);
 
     /// <summary>The largest payload that a record can carry, in bytes.</summary>
     public int PayloadBytesMax => BatchBytesLimit - LogFormat.BatchOverheadBytes - LogFormat.RecordOverheadBytes;
 
-    /// <summary>Requires every value to be in its range.</summary>
-    /// <exception cref="InvariantViolationException">One is not.</exception>
+    /// <summary>Validates the options.</summary>
+    /// <exception cref="InvariantViolationException">A value is out of range.</exception>
     public void Check()
     {
         Invariant.Require(SegmentBytes is >= SegmentBytesMin and <= SegmentBytesLimit);

@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>What a record says. Numbers are append-only.</summary>
+/// <summary>The type of a record. Numbers are append-only.</summary>
 internal enum LogRecordKind : byte
 {
     /// <summary>An entry of a group's Raft log.</summary>
@@ -12,24 +12,22 @@ internal enum LogRecordKind : byte
     /// <summary>Where a replica's log begins, and the configuration in force there.</summary>
     GroupStart = 3,
 
-    /// <summary>The replica id is dead for ever.</summary>
+    /// <summary>The replica has ended, and its id must never be used again.</summary>
     GroupEnd = 4,
 
-    /// <summary>Recovery found the replica damaged: it stays so when the evidence is recycled.</summary>
+    /// <summary>The replica is damaged. This record preserves that fact after the corrupt bytes are recycled.</summary>
     Damaged = 5,
 }
 
 /// <summary>Why a record was written.</summary>
 internal enum LogRecordOrigin : byte
 {
-    /// <summary>It is new. A GroupStart: the replica is born. An entry: it replaces all from its index on.</summary>
+    /// <summary>A first write. A GroupStart creates the replica; an entry replaces all from its index on.</summary>
     New = 0,
 
-    /// <summary>
-    /// A live fact written again before its segment is recycled: it replaces nothing that came later.
-    /// </summary>
+    /// <summary>A live fact that was copied by recycling. It does not replace entries that follow it.</summary>
     Rewrite = 1,
 
-    /// <summary>A GroupStart only: a snapshot was installed, so the log restarts behind it.</summary>
+    /// <summary>GroupStart only: a snapshot was installed, and the log restarts after it.</summary>
     Restart = 2,
 }

@@ -1,13 +1,10 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>Checks an entry's record that was read from disk: wrong bytes are never served.</summary>
+/// <summary>Verifies an entry's record that was read from disk, so that corrupt bytes are never served.</summary>
 public static class LogRecordReader
 {
-    /// <summary>Reads the entry.</summary>
-    /// <param name="bytes">The bytes at the location, at least its length.</param>
-    /// <param name="location">What the record must be.</param>
-    /// <param name="entry">The entry; its payload is a slice of <paramref name="bytes"/>.</param>
-    /// <returns>False when the slot was recycled since or the bytes are bad.</returns>
+    /// <summary>Parses the bytes that were read at a location. The entry's payload is a slice of them.</summary>
+    /// <returns>False if the slot has been reused, or the bytes are corrupt or too few.</returns>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, in LogLocation location, out LogEntry entry)
     {
         entry = default;

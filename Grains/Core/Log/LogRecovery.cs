@@ -1,24 +1,22 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>
-/// Makes a node log from what the segment files hold: cuts the torn tail, finds damage and which groups it hit, and
-/// positions the log so that what was cut can never be read again.
-/// </summary>
+/// <summary>Rebuilds a node log from its segment files. Cuts the torn tail, finds damage and the affected groups, and
+/// positions the log so that the cut records can never be read again.</summary>
 /// <remarks>
-/// Pure and repeatable: it changes nothing on disk. The log goes on in a new segment whose epoch is higher than any in
-/// any slot; its header states where the log before it was cut. A crash before that header is durable finds the same.
+/// Recovery changes nothing on disk. The log continues in a new segment, whose epoch is higher than any in any slot and
+/// whose header records the cut. After a crash before that header is durable, recovery finds the same cut again.
 /// </remarks>
 public static class LogRecovery
 {
-    /// <summary>Slots are numbered below this.</summary>
+    /// <summary>The exclusive upper bound of slot numbers.</summary>
     public const int SlotsLimit = 65_536 + 64;
 
-    /// <summary>Recovers; a new log has no images.</summary>
-    /// <param name="options">The sizes; log id and segment size as when it was written.</param>
-    /// <param name="images">Every slot file. Each was synced before it was read: what was read is durable.</param>
+    /// <summary>Recovers the log, or creates an empty one if there are no files.</summary>
+    /// <param name="options">The log id and segment size must be those that the log was written with.</param>
+    /// <param name="images">All slot files. Each must be synced before it is read.</param>
     /// <param name="now">The age of recovered segments counts from here.</param>
-    /// <returns>Never throws for what the images hold; payloads are slices of them.</returns>
-    /// <exception cref="InvariantViolationException">An option is out of its range, or a slot number.</exception>
+    /// <returns>The result, whose payloads are slices of the files. Corrupt content never throws.</returns>
+    /// <exception cref="InvariantViolationException">An option or a slot number is out of range.</exception>
     public static LogRecoveryResult Recover(
         LogOptions options, IReadOnlyList<SegmentImage> images, MonoMs now)
     {

@@ -3,67 +3,65 @@ namespace TimeMachine.Core.Log;
 /// <summary>Whether a recovered group may be served.</summary>
 public enum GroupStatus : byte
 {
-    /// <summary>All that was synced is there.</summary>
+    /// <summary>All synced records are intact.</summary>
     Ok = 1,
 
-    /// <summary>
-    /// Something synced is lost or cannot be shown to be there: end the replica, rebuild it under a new id.
-    /// </summary>
+    /// <summary>A synced record is or may be lost. End the replica and rebuild it under a new id.</summary>
     Damaged = 2,
 }
 
-/// <summary>Why a recovery gave no log.</summary>
+/// <summary>Whether recovery produced a log, and if not, why.</summary>
 public enum LogRecoveryStatus : byte
 {
-    /// <summary>It gave one.</summary>
+    /// <summary>The log is usable, although some groups may be damaged.</summary>
     Recovered = 1,
 
     /// <summary>A segment is of a newer format than this program reads; nothing was changed.</summary>
     UnsupportedFormat = 2,
 
-    /// <summary>A segment was written with another segment size than the options give.</summary>
+    /// <summary>A segment was written with a different segment size than the options specify.</summary>
     SegmentBytesMismatch = 3,
 }
 
-/// <summary>What a recovery found.</summary>
+/// <summary>The recovered log, its groups, and the damage that was found.</summary>
 public sealed class LogRecoveryResult
 {
-    /// <summary>Whether there is a log to go on with.</summary>
+    /// <summary>Whether recovery produced a log.</summary>
     public LogRecoveryStatus Status { get; internal init; }
 
-    /// <summary>The log, positioned behind all that counts; null unless recovered.</summary>
+    /// <summary>The log, positioned after the last valid batch; null unless it was recovered.</summary>
     public NodeLog? Log { get; internal init; }
 
     /// <summary>The live and the damaged groups, by id.</summary>
     public IReadOnlyList<RecoveredGroup> Groups { get; internal init; } = [];
 
-    /// <summary>The replica ids that were ended here, oldest first: none of them may come back.</summary>
+    /// <summary>The replica ids that were ended on this node, oldest first. They must never be used again.</summary>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> DeadReplicas { get; internal init; } = [];
 
     /// <summary>Whether a torn tail was cut: writes that were never reported synced.</summary>
     public bool IsTailCut { get; internal init; }
 
-    /// <summary>The slot of the last segment that counts; -1 in an empty log.</summary>
+    /// <summary>The slot of the last valid segment; -1 in an empty log.</summary>
     public int TailSlot { get; internal init; } = -1;
 
-    /// <summary>Where the log was cut in it: the offset behind the last batch that counts, in bytes.</summary>
+    /// <summary>The offset in that slot after the last valid batch, in bytes.</summary>
     public int TailOffset { get; internal init; }
 
     /// <summary>The number that the next batch gets.</summary>
     public long NextBatch { get; internal init; }
 
     /// <summary>
-    /// Whether damage lost track of which groups it hit: a group that is missing here may be one of them. The host ends
-    /// every replica of the node and begins a new log; this one would never recycle what is lost.
+    /// Whether records of unknown groups were lost, so that a group may be missing from the result. The host must end
+    /// every replica of the node and start a new log, because this log would never recycle the lost part.
     /// </summary>
     public bool IsFramingLost { get; internal init; }
 
     /// <summary>How many bad records, batches and segments were found below the highest synced position.</summary>
     public int DamageCount { get; internal init; }
 
-    /// <summary>The highest epoch that any slot shows of this log; 0 if none holds any of it.</summary>
+    /// <summary>The highest epoch of this log in any slot; 0 if there is none.</summary>
     public uint NewestEpoch { get; internal init; }
 
-    /// <summary>How many images carry another log's id; they count as free slots.</summary>
+    /// <summary>The number of files with another log's id or a wrong slot number. They count as free slots.</summary>
     public int ForeignCount { get; internal init; }
 }

@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>The first look at the slots: which segments there are, and which of them follow each other.</summary>
+/// <summary>The first pass of recovery: finds the segments in the slots and links them into a chain.</summary>
 internal sealed class LogScan
 {
     private readonly LogOptions _options;
@@ -8,29 +8,26 @@ internal sealed class LogScan
 
     private LogScan(LogOptions options) => _options = options;
 
-    /// <summary>Whether the log can be read.</summary>
     public LogRecoveryStatus Status { get; private set; } = LogRecoveryStatus.Recovered;
 
-    /// <summary>The highest epoch of any header or batch in any slot, also of what does not count any more. Other logs
-    /// are included: checksums depend on the epoch and not on the log's id.</summary>
+    /// <summary>The highest epoch of any header or batch in any slot, including obsolete ones. Other logs are included,
+    /// because checksums depend on the epoch and not on the log's id.</summary>
     public uint HighestEpoch { get; private set; }
 
-    /// <summary>The highest epoch of this log alone; 0 if no slot holds any of it.</summary>
+    /// <summary>The highest epoch of this log alone; 0 if there is none.</summary>
     public uint NewestEpoch { get; private set; }
 
-    /// <summary>The highest level that a batch of this log states.</summary>
+    /// <summary>The highest level in any batch header of this log.</summary>
     public FeatureLevel Level { get; private set; }
 
-    /// <summary>How many slots belong to another log.</summary>
     public int ForeignCount { get; private set; }
 
-    /// <summary>The segments that follow each other up to the newest, oldest first.</summary>
+    /// <summary>The linked segments that end with the newest one, oldest first.</summary>
     public List<FoundSegment> Chain { get; } = [];
 
-    /// <summary>The segments before a break of the chain, by epoch. They only name groups.</summary>
+    /// <summary>The segments before a break in the chain, by epoch. They only show which groups exist.</summary>
     public List<FoundSegment> Detached { get; } = [];
 
-    /// <summary>Looks at all images.</summary>
     public static LogScan Of(LogOptions options, IReadOnlyList<SegmentImage> images)
     {
         var scan = new LogScan(options);
@@ -82,8 +79,8 @@ internal sealed class LogScan
         HighestEpoch = Math.Max(HighestEpoch, epoch);
     }
 
-    // Every block is looked at: a batch of a lost life may lie anywhere, and its epoch must not be used again. The id
-    // keeps out payloads that look like a batch.
+    // Checks every block, because a batch that was cut earlier can be anywhere, and its epoch must not be reused. The
+    // log id excludes payloads that look like a batch.
     private BatchHeader NewestBatch(int slot, ReadOnlySpan<byte> bytes, ulong logId)
     {
         var newest = default(BatchHeader);
@@ -156,9 +153,9 @@ internal sealed class LogScan
         }
     }
 
-    // The segment before these is not there. If none of their batches states it synced, it never was, nor what follows
-    // it: writes of several segments waited for one sync, and a crash kept the later ones. They are a torn tail, and
-    // the log ends before them.
+    // Detects a chain whose predecessor is missing because it was never synced: several segments waited for one sync,
+    // and only the later ones survived a crash. If no batch of the chain records the predecessor as synced, the whole
+    // chain is a torn tail.
     private bool IsNeverSynced(List<FoundSegment> segments)
     {
         var missing = segments[0].Previous.Epoch;

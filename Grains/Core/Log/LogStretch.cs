@@ -1,23 +1,14 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>A part of a segment: one batch, or a hole where no batch header verifies.</summary>
-/// <param name="Segment">The segment.</param>
-/// <param name="Offset">Where it begins, in bytes.</param>
-/// <param name="EndOffset">Where it ends, in bytes.</param>
-/// <param name="Header">The batch's header; that of a hole is empty.</param>
+/// <summary>A byte range of a segment: one batch, or a hole without a valid batch header.</summary>
 internal readonly record struct LogStretch(FoundSegment Segment, int Offset, int EndOffset, BatchHeader Header)
 {
-    /// <summary>Whether no batch header verifies here.</summary>
     public bool IsHole => Header.Epoch == 0;
 
-    /// <summary>Where it begins in the log.</summary>
     public LogPosition Position => new(Segment.Epoch, Offset);
 
-    /// <summary>Cuts a segment into stretches. Behind its last batch a hole reaches to a stated limit only.</summary>
-    /// <param name="segment">The segment.</param>
-    /// <param name="logId">The log's id.</param>
-    /// <param name="isLast">Whether nothing states where the segment ends.</param>
-    /// <param name="into">Where the stretches are added.</param>
+    /// <summary>Splits a segment into stretches. If <paramref name="isLast"/> is true, no later segment records where
+    /// this one ends, so the space after its last batch is not a hole.</summary>
     public static void Cut(FoundSegment segment, ulong logId, bool isLast, List<LogStretch> into)
     {
         var at = LogFormat.BlockBytes;
@@ -38,7 +29,7 @@ internal readonly record struct LogStretch(FoundSegment Segment, int Offset, int
         }
     }
 
-    // The offset of the first batch at or behind a block that verifies and fits; the limit when there is none.
+    // Returns the offset of the next valid batch that fits in the segment, or the segment's limit if there is none.
     private static int NextBatch(FoundSegment segment, ulong logId, int from, out BatchHeader header)
     {
         var bytes = segment.Bytes.Span;

@@ -4,21 +4,15 @@ namespace TimeMachine.Core.Log;
 
 public sealed partial class NodeLog
 {
-    // The last free slot is for live facts and ends alone: without it a full log could never recycle.
+    // The last free slot is reserved for recycling and GroupEnd records. Without it, a full log could never recycle.
     private const int OrdinarySlotsReserved = 1;
     private const int RewriteSlotsReserved = 0;
     private const int VoteBytes = 8;
 
-    /// <summary>
-    /// Appends an entry: behind the group's last, or in place of all from its index on (a truncation).
-    /// </summary>
-    /// <param name="group">A live, undamaged group.</param>
-    /// <param name="index">From the checkpoint + 1 to the last + 1.</param>
-    /// <param name="term">Its term.</param>
-    /// <param name="kind">Its kind; <see cref="LogFormat.ConfigurationEntryKind"/> is remembered as
-    /// configuration.</param>
-    /// <param name="payload">Its bytes; copied.</param>
-    /// <exception cref="InvariantViolationException">No such group, or the index is out of its range.</exception>
+    /// <summary>Appends an entry, replacing all entries from its index on. The payload is copied. An entry of kind
+    /// <see cref="LogFormat.ConfigurationEntryKind"/> is also remembered as a configuration.</summary>
+    /// <exception cref="InvariantViolationException">The group is unknown or damaged, or the index is outside
+    /// checkpoint + 1 to last + 1.</exception>
     public LogAppendStatus AppendEntry(
         GroupId group, LogIndex index, Term term, byte kind, ReadOnlySpan<byte> payload)
     {
@@ -41,8 +35,8 @@ public sealed partial class NodeLog
         return status;
     }
 
-    /// <summary>Appends a replica's term, vote and commit index; the last one counts.</summary>
-    /// <exception cref="InvariantViolationException">No such group, or it is damaged.</exception>
+    /// <summary>Appends a replica's term, vote and commit index. Recovery uses the last such record.</summary>
+    /// <exception cref="InvariantViolationException">The group is unknown or damaged.</exception>
     public LogAppendStatus AppendHardState(GroupId group, Term term, ReplicaId vote, LogIndex commit)
     {
         var log = FindLive(group);
@@ -55,14 +49,10 @@ public sealed partial class NodeLog
         return status;
     }
 
-    /// <summary>A replica is born: its log begins behind a point (0 for an empty one).</summary>
-    /// <param name="group">A group without a live or damaged replica here.</param>
-    /// <param name="replica">An id that was never used before.</param>
-    /// <param name="baseIndex">The point before its first entry.</param>
-    /// <param name="baseTerm">The term of that point.</param>
-    /// <param name="configuration">The encoded configuration in force there; copied.</param>
-    /// <exception cref="InvariantViolationException">The group has a replica, the id is dead, or too long a
-    /// configuration.</exception>
+    /// <summary>Creates a replica with an id that was never used. Its log starts after <paramref name="baseIndex"/>,
+    /// which is 0 for an empty log. The encoded configuration at that index is copied.</summary>
+    /// <exception cref="InvariantViolationException">The group already has a live or damaged replica, the id is dead,
+    /// or the configuration is too long.</exception>
     public LogAppendStatus StartGroup(
         GroupId group, ReplicaId replica, LogIndex baseIndex, Term baseTerm, ReadOnlySpan<byte> configuration)
     {
@@ -79,12 +69,10 @@ public sealed partial class NodeLog
         return status;
     }
 
-    /// <summary>A snapshot was installed and is durable: the log restarts behind it. The hard state stays.</summary>
-    /// <param name="group">A live, undamaged group.</param>
-    /// <param name="baseIndex">The last index that the snapshot holds.</param>
-    /// <param name="baseTerm">Its term.</param>
-    /// <param name="configuration">The encoded configuration in force there; copied.</param>
-    /// <exception cref="InvariantViolationException">No such group, or too long a configuration.</exception>
+    /// <summary>Restarts the group's log after a snapshot, which must be installed and durable. The hard state is kept.
+    /// The encoded configuration at the snapshot's index is copied.</summary>
+    /// <exception cref="InvariantViolationException">The group is unknown or damaged, or the configuration
+    /// is too long.</exception>
     public LogAppendStatus RestartGroup(
         GroupId group, LogIndex baseIndex, Term baseTerm, ReadOnlySpan<byte> configuration)
     {
@@ -98,9 +86,7 @@ public sealed partial class NodeLog
         return status;
     }
 
-    /// <summary>
-    /// Ends the group's replica, live or damaged: its id is dead for ever, its entries are forgotten.
-    /// </summary>
+    /// <summary>Ends a live or damaged replica. Its entries are dropped, and its id must never be used again.</summary>
     /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
     public LogAppendStatus EndGroup(GroupId group)
     {

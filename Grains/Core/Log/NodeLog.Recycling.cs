@@ -1,9 +1,27 @@
 namespace TimeMachine.Core.Log;
 
+// Recycling frees the oldest segment, the victim, so that its file (a slot) can hold a new segment with a higher epoch.
+// The victim may hold the only copy of a live fact: a replica's hard state, GroupStart or damage mark, a dead replica
+// id, or an entry that no checkpoint covers. These facts are first copied to the head of the log:
+//
+// 1. Seal picks the victim when free slots are short (IsRecyclingDue). The victim must be fully synced. It must also
+//    be past its retention, unless no slot can be allocated. Only one segment is recycled at a time.
+// 2. Checkpointed entries in the victim are dropped by moving their group's base, so a lagging peer cannot pin the
+//    log. The other entries are queued for rewriting (CollectRewrites). A later checkpoint repeats this step.
+// 3. The caller reads the queued entries from disk (TakeRewriteReads, OnRewriteRead). Those that are still live are
+//    appended with the origin Rewrite, because recovery treats a new entry as a truncation of all that follow it.
+// 4. Each Seal also rewrites some of the other facts from memory (AddFactsOf).
+// 5. When no fact is left, the next batch header records a higher oldest epoch (Recycle). Recovery ignores all
+//    segments below that epoch.
+// 6. The slot is freed only after that batch is synced (OnSynced, ReleaseBelow).
+//
+// If the slot were freed in step 5, a crash could keep a new write to the slot and lose the copies. A replica would
+// then lose acknowledged entries or its vote. NodeLogRecyclingTests checks this order, and the simulator's rules
+// disk-term, disk-vote and disk-log check for lost facts. NodeLog.Space.cs reserves the room for the copies.
 public sealed partial class NodeLog
 {
     /// <summary>A segment with many live entries is kept for this multiple of the retained bytes. Checkpoints usually
-    /// cover them meanwhile. Otherwise the node's thread has to read each of them, and jobs wait for that.</summary>
+    /// cover them meanwhile. Otherwise the node's thread must read each entry, which delays jobs.</summary>
     private const int LiveRetentionFactor = 3;
 
     private const int ManyLiveEntries = 16;
@@ -12,7 +30,7 @@ public sealed partial class NodeLog
     private int _readsOutstanding;
     private bool _hasSeenDamage;
 
-    /// <summary>The segment whose live facts are being written again, by slot; -1 for none.</summary>
+    /// <summary>The slot of the segment that is being recycled; -1 for none.</summary>
     public int RecyclingSlot => _victim?.Slot ?? -1;
 
     private bool CanRecycleOldest
@@ -28,13 +46,8 @@ public sealed partial class NodeLog
         }
     }
 
-    /// <summary>
-    /// Gives reads that recycling needs: entries behind their checkpoints. Read the bytes and answer each with
-    /// <see cref="OnRewriteRead"/>, before a later <see cref="Seal"/>.
-    /// </summary>
-    /// <param name="countMax">The most reads to give.</param>
-    /// <param name="into">Where they are added.</param>
-    /// <returns>How many were added.</returns>
+    /// <summary>Adds up to <paramref name="countMax"/> locations of entries that recycling must copy, and returns their
+    /// number. Read each and pass its bytes to <see cref="OnRewriteRead"/> before a later <see cref="Seal"/>.</summary>
     public int TakeRewriteReads(int countMax, List<LogLocation> into)
     {
         var count = 0;
@@ -53,8 +66,8 @@ public sealed partial class NodeLog
         return count;
     }
 
-    /// <summary>The answer to a read of <see cref="TakeRewriteReads"/>: the entry goes into the open batch.</summary>
-    /// <returns>False when the bytes do not verify: the group is damaged from now on and is to be ended.</returns>
+    /// <summary>Completes a read from <see cref="TakeRewriteReads"/> by copying the entry to the open batch.</summary>
+    /// <returns>False if the bytes are corrupt. The group is then damaged and must be ended.</returns>
     /// <exception cref="InvariantViolationException">No read is outstanding.</exception>
     public bool OnRewriteRead(in LogLocation location, ReadOnlyMemory<byte> bytes)
     {
@@ -98,7 +111,7 @@ public sealed partial class NodeLog
         && log.Entries.Contains(location.Index)
         && log.Entries[location.Index] == new EntrySpot(location.Epoch, location.Offset, location.Length);
 
-    // Returns whether the oldest epoch moved: that must be stated by a batch before the slot may be used again.
+    // Returns whether the oldest epoch moved. A batch must record that before the slot may be reused.
     private bool Recycle(MonoMs now)
     {
         if (_victim is null && IsRecyclingDue(now))
@@ -109,7 +122,7 @@ public sealed partial class NodeLog
         var isDone = _victim is not null && AddFactsOf(_victim) && _rewrites.Count == 0 && _readsOutstanding == 0;
         if (!isDone || !HasRoomFor(_open.PaddedBytes, RewriteSlotsReserved))
         {
-            // Without room for the batch that states it, nothing is given back yet.
+            // Recycling ends only when there is also room for the batch that records the new oldest epoch.
             return false;
         }
 
@@ -131,7 +144,7 @@ public sealed partial class NodeLog
             && (bytesBehind / LiveRetentionFactor >= _options.RetainBytes || !HasManyLiveEntries(_segments[0]));
     }
 
-    // An estimate: it assumes that each group's entries lie in the order of their indexes.
+    // An estimate: it assumes that each group's entries are stored in index order.
     private bool HasManyLiveEntries(LogSegment segment)
     {
         foreach (var log in _ordered)
@@ -159,7 +172,6 @@ public sealed partial class NodeLog
         }
     }
 
-    // What a checkpoint covers is let go, so no group pins the log; the rest is to be read and written again.
     private void CollectRewrites(GroupLog log, LogSegment victim)
     {
         var last = log.Entries.Last;
@@ -189,7 +201,7 @@ public sealed partial class NodeLog
         }
     }
 
-    // Returns whether no live fact is left in the segment or below it.
+    // Returns whether all facts of this and older segments, other than entries, have been rewritten.
     private bool AddFactsOf(LogSegment victim)
     {
         var bytesMax = _open.Length + _options.RewriteBytesMax;
@@ -279,7 +291,7 @@ public sealed partial class NodeLog
         return status == LogAppendStatus.Appended;
     }
 
-    // Only what a synced batch states to be unneeded may be overwritten.
+    // A slot may be overwritten only after a synced batch has recorded that its segment is obsolete.
     private void ReleaseBelow(uint oldestEpoch)
     {
         while (_segments[0].Epoch < oldestEpoch)

@@ -21,7 +21,7 @@ public sealed partial class NodeLog
             AddDead(dead);
         }
 
-        // Nothing states yet that the recovered tail is synced: the first marker, or any batch, does.
+        // No batch records yet that the recovered tail is synced. The next marker or batch will.
         _isMarkerWanted = _segments.Count > 0;
     }
 

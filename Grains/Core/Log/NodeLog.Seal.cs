@@ -2,19 +2,18 @@ namespace TimeMachine.Core.Log;
 
 public sealed partial class NodeLog
 {
-    /// <summary>When an idle marker is due; <see cref="long.MaxValue"/> when none is.</summary>
+    /// <summary>When an idle marker is due; <see cref="MonoMs.Never"/> if none is.</summary>
     public MonoMs NextDeadline => IsMarkerPossible ? _lastSealedAt + _options.IdleMarkerMs : MonoMs.Never;
 
-    /// <remarks>A full log has no room for one: it is not due, or the node would turn for it without end. After a start
-    /// it does not take the last slot, in which recycling must fit.</remarks>
+    // A marker without room must not be due, or the node's loop would spin. After a start, a marker does not take the
+    // last slot, which recycling needs.
     private bool IsMarkerPossible => _isMarkerWanted && _inFlight.Count == 0 && _open.RecordCount == 0
         && HasRoomBesideFacts(_open.PaddedBytes, EndBytesReserved)
         && HasRoomFor(_open.PaddedBytes, _current is null ? OrdinarySlotsReserved : RewriteSlotsReserved);
 
-    /// <summary>
-    /// Closes the open batch and places it. Call it every turn, also with nothing appended: recycling rides along.
-    /// </summary>
-    /// <returns>What to write and sync, in order of the batches; null when there is nothing to write.</returns>
+    /// <summary>Closes the open batch and assigns its position. Call it every turn, even if nothing was appended,
+    /// because it also drives recycling.</summary>
+    /// <returns>The batch to write and sync after all earlier ones; null if there is nothing to write.</returns>
     public LogBatch? Seal(MonoMs now)
     {
         AddDamageMarks();
@@ -29,10 +28,10 @@ public sealed partial class NodeLog
     }
 
     /// <summary>
-    /// Seals a batch without records once the log is idle, so that the last batch is stated to be synced: damage in it
-    /// shows then. One for each idle spell; none follows a marker.
+    /// Seals an empty batch once the log is idle. It records that the previous batch is synced, so that recovery can
+    /// distinguish damage in that batch from a torn write. A marker is never followed by another.
     /// </summary>
-    /// <returns>Whether there is one to be written and synced like any batch.</returns>
+    /// <returns>Whether there is a marker. Write and sync it like any batch.</returns>
     public bool TrySealIdleMarker(MonoMs now, out LogBatch? batch)
     {
         batch = null;
@@ -46,7 +45,7 @@ public sealed partial class NodeLog
         return true;
     }
 
-    /// <summary>All batches up to this one are durable. Their bytes are reused from now on.</summary>
+    /// <summary>Reports that all batches up to this one are durable. Their buffers are reused from now on.</summary>
     /// <exception cref="InvariantViolationException">That batch was not sealed.</exception>
     public void OnSynced(long batch, MonoMs now)
     {
@@ -88,7 +87,7 @@ public sealed partial class NodeLog
         return batch;
     }
 
-    // A new epoch for each segment: what an earlier life of the slot left behind never verifies under it.
+    // Each segment gets a new epoch, so that old bytes in a reused slot fail their checksums.
     private LogSegment Roll()
     {
         _lastEpoch++;
@@ -145,7 +144,7 @@ public sealed partial class NodeLog
         }
     }
 
-    // In the order of the records, so that the last word on an index counts; what was truncated since is passed over.
+    // Runs in record order, so the last record for an index wins. Entries that were truncated since are skipped.
     private void Place(in RecordHeader header, LogPosition position)
     {
         if (header.Kind == LogRecordKind.GroupEnd)

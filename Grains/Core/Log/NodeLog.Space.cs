@@ -2,20 +2,18 @@ namespace TimeMachine.Core.Log;
 
 public sealed partial class NodeLog
 {
-    // Slots above the maximum, for a log that a crash left without any free one: it could not even recycle then.
+    // Slots allowed above the maximum when a crash left no free slot. Without one, the log could not recycle.
     private const int SpareSlots = 4;
 
-    // In the last slot: the end of a group without which less lives may end a full log, as a checkpoint may.
+    // Room in the last slot for ending a group that has live entries. Like a checkpoint, that can unblock a full log.
     private const int EndBytesReserved = LogFormat.BlockBytes;
 
-    // Until one succeeds: a retry under way is no room, and must let no new work into what is kept for the rest.
+    // Stays set until an allocation succeeds. If a pending retry counted as room, new work would use the reserve.
     private bool _hasPrepareFailed;
     private MonoMs _prepareFailedAt;
 
-    /// <summary>
-    /// The bytes that can still be appended before the log is full: free and unallocated slots, and what recycling
-    /// would give back. An estimate that grows when checkpoints move.
-    /// </summary>
+    /// <summary>An estimate of the bytes that can still be appended: free slots, unallocated slots, and the space that
+    /// recycling would free. It grows when checkpoints advance.</summary>
     public long FreeBytes
     {
         get
@@ -28,27 +26,22 @@ public sealed partial class NodeLog
         }
     }
 
-    /// <summary>
-    /// Whether new work is to be refused: fewer bytes are free than the reserve, what is free cannot be had now, or
-    /// little room is left for entries.
-    /// </summary>
+    /// <summary>Whether new work must be refused: the free bytes are below the reserve, the log is full, or little room
+    /// is left for entries.</summary>
     public bool IsAtReserve => FreeBytes < _options.ReserveBytes || IsFull || EntryRoomBytes < EntryReserveBytes;
 
-    /// <summary>
-    /// Whether no slot is free for ordinary records, none can be allocated and none recycled: storage_full. It ends
-    /// when a checkpoint moves, a group is ended, or an allocation succeeds.
-    /// </summary>
+    /// <summary>Whether no slot is free for ordinary records, and none can be allocated or recycled (storage_full).
+    /// This ends when a checkpoint advances, a group is ended, or an allocation succeeds.</summary>
     public bool IsFull =>
         _slots.FreeCount <= OrdinarySlotsReserved
         && (_slots.Preparing < 0 || _hasPrepareFailed)
         && !CanAllocate
         && (_slots.FreeCount == 0 || (_victim is null && !CanRecycleOldest));
 
-    /// <summary>Whether entries may be kept for peers although they are in checkpoints: they take part of the room that
-    /// new work needs.</summary>
+    /// <summary>Whether checkpointed entries may be kept for peers. They use room that new work needs.</summary>
     public bool HasRoomForPeers => !IsAtReserve && TotalLagBytes <= LiveBytesMax / 2;
 
-    /// <summary>The bytes of all groups' entries behind their checkpoints.</summary>
+    /// <summary>The size of all groups' entries after their checkpoints.</summary>
     public long TotalLagBytes
     {
         get
@@ -67,8 +60,8 @@ public sealed partial class NodeLog
     /// of the log, it could not be recycled, and there would be no room for votes.</summary>
     public long EntryRoomBytes => EntryBytesMax - TotalLagBytes;
 
-    /// <summary>The part of the entry room that a leader leaves to entries of others. Without it, entries that a new
-    /// leader must commit first might find no room on any follower.</summary>
+    /// <summary>The part of the entry room that a leader reserves for entries from other leaders. Without it, entries
+    /// that a new leader must commit first might find no room on any follower.</summary>
     public long EntryRoomKeptBytes => EntryBytesMax / 8;
 
     /// <summary>The room that is reserved for entries without commands, such as a new leader's first entry.</summary>
@@ -80,7 +73,7 @@ public sealed partial class NodeLog
     // A full disk does not lower this limit, because cancels and outcomes then use the reserve.
     private long EntryBytesMax => Math.Max(_options.SlotsMax, _slots.AllocatedCount) * (long)_options.UsableBytes / 2;
 
-    // Moving live bytes round and round gains nothing: half of all the slots must hold garbage.
+    // Recycling gains nothing if it mostly copies live bytes, so at least half of all slots must be garbage.
     private bool IsHalfGarbage => TotalLagBytes <= LiveBytesMax;
 
     private long LiveBytesMax
@@ -105,10 +98,8 @@ public sealed partial class NodeLog
         _ => _options.SlotsMax,
     };
 
-    /// <summary>
-    /// Gives a slot to be allocated in full, ahead of need; may be done beside the batches, by another thread. At
-    /// start, call it until it gives none. Each is answered by <see cref="OnPrepared"/> before the next is given.
-    /// </summary>
+    /// <summary>Returns a slot to preallocate, which another thread may do while batches are written. Report it with
+    /// <see cref="OnPrepared"/> before the next call. At startup, repeat until this returns false.</summary>
     public bool TryTakePrepare(MonoMs now, out LogOperation prepare)
     {
         prepare = default;
@@ -124,16 +115,16 @@ public sealed partial class NodeLog
         return true;
     }
 
-    /// <summary>The slot that was to be allocated is durable in full, or the disk had no room for it.</summary>
-    /// <exception cref="InvariantViolationException">This slot was not asked for.</exception>
+    /// <summary>Reports that a slot is fully allocated and durable, or that the disk had no room for it.</summary>
+    /// <exception cref="InvariantViolationException">This slot was not requested.</exception>
     public void OnPrepared(int slot, bool succeeded, MonoMs now)
     {
         _slots.EndPrepare(slot, succeeded);
         (_hasPrepareFailed, _prepareFailedAt) = (!succeeded, now);
     }
 
-    // Free slots are kept for what must not wait: without a reserve a full log could neither recycle nor start again.
-    // The last one takes the live facts of the oldest segment, and nothing else before all of them are in it.
+    // Without reserved slots, a full log could neither recycle nor restart. The last slot receives the live facts of
+    // the oldest segment, and accepts no ordinary record until all of them are copied.
     private bool HasRoomFor(int paddedBytes, int slotsReserved)
     {
         var isForRewritesOnly = _rewrites.Count > 0 || _readsOutstanding > 0;
@@ -147,15 +138,14 @@ public sealed partial class NodeLog
         return fitsInCurrent || _slots.FreeCount > slotsReserved;
     }
 
-    // What lives, ends of groups and idle markers fill the last slot at most so far that the other facts fit as well,
-    // in the batch that states the segment done with: a checkpoint may make the rest of the entries void, and then they
-    // are all that is left to write.
+    // Rewritten entries, GroupEnd records and idle markers must leave room in the last slot for the other facts. If a
+    // checkpoint covers the remaining entries, those facts are all that recycling still has to write.
     private bool HasRoomBesideFacts(int paddedBytes, int bytesReserved) =>
         _slots.FreeCount > 0
         || _current is null
         || _options.SegmentBytes - _current.EndOffset >= paddedBytes + FactBytesMax + bytesReserved;
 
-    // A checkpoint that moves a group's beginning makes it be written again.
+    // Includes the GroupStart of each group with live entries, because a checkpoint may move its base.
     private int FactBytesMax
     {
         get
@@ -180,8 +170,8 @@ public sealed partial class NodeLog
         }
     }
 
-    // One slot of the reserve may be missing while a segment of little that lives is recycled. Otherwise more are
-    // allocated: what may be given back one day is no reserve, and only a try shows that the disk is full.
+    // The reserve may lack one slot while a log with few live bytes is recycled. Otherwise a slot is allocated: space
+    // that may be freed later is not a reserve, and only an attempt to allocate shows that the disk is full.
     private bool IsRecyclingEnough(MonoMs now) =>
         _slots.FreeCount >= _options.FreeSlots
         && TotalLagBytes <= ClosedBytes / 2

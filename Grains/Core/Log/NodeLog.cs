@@ -1,14 +1,11 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>
-/// The log that all groups of a node share: what to write where, and what may be forgotten. It does no I/O: the caller
-/// writes the batches in order, syncs each once, and reports that.
-/// </summary>
+/// <summary>The log that all groups of a node share. It decides what is written where, and what may be discarded. It
+/// does no I/O: the caller writes the batches in order, syncs each once, and reports the sync.</summary>
 /// <remarks>
-/// One owner. A turn is: Append..., <see cref="Seal"/> (also with nothing appended: recycling rides along), write,
-/// sync,
-/// <see cref="OnSynced"/>. Several batches may be on their way; they are synced in order. A failed write or sync ends
-/// the process. docs/formats/node-log.md describes the bytes and the rules of recovery.
+/// Not thread-safe. In each turn, the caller appends records, calls <see cref="Seal"/>, writes, syncs, and calls
+/// <see cref="OnSynced"/>. Several batches may be in flight; they are synced in order. A failed write or sync ends the
+/// process. docs/formats/node-log.md describes the format and the rules of recovery.
 /// </remarks>
 public sealed partial class NodeLog
 {
@@ -36,7 +33,7 @@ public sealed partial class NodeLog
         _options = options;
     }
 
-    /// <summary>The sizes and bounds of this log.</summary>
+    /// <summary>The sizes and limits of this log.</summary>
     public LogOptions Options => _options;
 
     /// <summary>The last batch reported synced.</summary>
@@ -48,14 +45,14 @@ public sealed partial class NodeLog
     /// <summary>The last batch sealed.</summary>
     public long SealedBatch { get; private set; }
 
-    /// <summary>How many segments hold something that counts.</summary>
+    /// <summary>The number of segments that are still needed.</summary>
     public int SegmentCount => _segments.Count;
 
-    /// <summary>The highest level that a record may need. Each batch states it.</summary>
+    /// <summary>The highest feature level that a record may need. Each batch header records it.</summary>
     public FeatureLevel Level { get; private set; }
 
-    /// <summary>Raises the level. The next batch states it, and one follows soon even if there is nothing to write: a
-    /// version that cannot read this level finds it at its start.</summary>
+    /// <summary>Raises the level. The next batch records it, or an idle marker if there is nothing to write. A version
+    /// that cannot read this level then detects it at startup.</summary>
     public void RaiseLevel(FeatureLevel level)
     {
         if (level > Level)
@@ -65,18 +62,16 @@ public sealed partial class NodeLog
         }
     }
 
-    /// <summary>The first entry that may still be read; the core compacts through the one before it.</summary>
-    /// <exception cref="InvariantViolationException">The group has no live replica here.</exception>
+    /// <summary>The first index that can still be read. The Raft log is compacted up to the index before it.</summary>
+    /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
     public LogIndex FirstKept(GroupId group) => Find(group).BaseIndex + 1;
 
-    /// <summary>The last entry that was appended.</summary>
-    /// <exception cref="InvariantViolationException">The group has no live replica here.</exception>
+    /// <summary>The last index that was appended, whether it is synced or not.</summary>
+    /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
     public LogIndex LastAppended(GroupId group) => Find(group).Entries.Last;
 
-    /// <summary>
-    /// The bytes of the group's entries behind its checkpoint: each cycle of the log writes them again.
-    /// </summary>
-    /// <exception cref="InvariantViolationException">The group has no live replica here.</exception>
+    /// <summary>The size of the group's entries after its checkpoint. Recycling has to rewrite them.</summary>
+    /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
     public long LagBytes(GroupId group) => Find(group).LagBytes;
 
     /// <summary>Whether the group has a live or damaged replica here.</summary>
@@ -85,10 +80,8 @@ public sealed partial class NodeLog
     /// <summary>Whether the replica id was ended here: it never votes or acknowledges again.</summary>
     public bool IsDead(ReplicaId replica) => _deadIds.Contains(replica.Value);
 
-    /// <summary>
-    /// A durable checkpoint covers the entries up to <paramref name="index"/>; an older one has no effect.
-    /// </summary>
-    /// <exception cref="InvariantViolationException">No such group, or the index is behind its last entry.</exception>
+    /// <summary>Reports that a durable checkpoint covers the entries up to an index. An older one is ignored.</summary>
+    /// <exception cref="InvariantViolationException">The group is unknown, or the index is above its last.</exception>
     public void SetCheckpoint(GroupId group, LogIndex index)
     {
         var log = Find(group);
@@ -96,14 +89,14 @@ public sealed partial class NodeLog
         log.SetCheckpoint(index);
         if (_victim is not null && !log.IsDamaged)
         {
-            // What it covers need not be written again: a log without room for that could never end recycling.
+            // Checkpointed entries need no rewrite. A log without room for them could otherwise never finish recycling.
             _rewrites.RemoveAll(location => location.Group == group);
             CollectRewrites(log, _victim);
         }
     }
 
-    /// <summary>Where a kept and synced entry lies.</summary>
-    /// <returns>False when it is not kept, or not reported synced yet (then it is still in memory).</returns>
+    /// <summary>Finds the location of an entry on disk.</summary>
+    /// <returns>False if the entry is not kept, or is not synced yet and therefore still in memory.</returns>
     public bool TryLocate(GroupId group, LogIndex index, out LogLocation location)
     {
         location = default;

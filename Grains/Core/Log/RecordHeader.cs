@@ -11,40 +11,33 @@ internal readonly record struct RecordHeader
     /// <summary>The checksum of the payload, seeded by the epoch.</summary>
     public uint PayloadCrc { get; init; }
 
-    /// <summary>The payload's length, in bytes.</summary>
     public int PayloadLength { get; init; }
 
     /// <summary>The epoch of its segment; 0 until the batch is placed.</summary>
     public uint Epoch { get; init; }
 
-    /// <summary>Its group.</summary>
     public GroupId Group { get; init; }
 
-    /// <summary>What it says.</summary>
     public LogRecordKind Kind { get; init; }
 
-    /// <summary>The kind of an entry; 0 otherwise.</summary>
+    /// <summary>0 unless the record is an entry.</summary>
     public byte EntryKind { get; init; }
 
-    /// <summary>Why it was written.</summary>
     public LogRecordOrigin Origin { get; init; }
 
-    /// <summary>Its replica.</summary>
     public ReplicaId Replica { get; init; }
 
-    /// <summary>The entry's index, the commit index, or the base.</summary>
+    /// <summary>The entry's index, the commit index, or the base index, depending on the kind.</summary>
     public LogIndex Index { get; init; }
 
-    /// <summary>The term.</summary>
     public Term Term { get; init; }
 
-    /// <summary>The replica's record number: without a gap, so that a lost record shows.</summary>
+    /// <summary>Numbers a replica's records without gaps, so that recovery can detect a lost record.</summary>
     public ulong Sequence { get; init; }
 
-    /// <summary>Header and payload, padded, in bytes.</summary>
     public int PaddedBytes => LogFormat.RecordHeaderBytes + LogFormat.RoundToEight(PayloadLength);
 
-    /// <summary>Writes all but the checksum.</summary>
+    /// <summary>Writes all fields except the header's checksum.</summary>
     public void Write(Span<byte> bytes)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, 0);
@@ -62,10 +55,7 @@ internal readonly record struct RecordHeader
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[48..], Sequence);
     }
 
-    /// <summary>Fills in what only the placed batch knows: the epoch and both checksums.</summary>
-    /// <param name="record">Header and payload.</param>
-    /// <param name="payloadLength">The payload's length, in bytes.</param>
-    /// <param name="epoch">The segment's epoch.</param>
+    /// <summary>Fills in the epoch and both checksums, which are known only when the batch is sealed.</summary>
     public static void Finish(Span<byte> record, int payloadLength, uint epoch)
     {
         var payload = record.Slice(LogFormat.RecordHeaderBytes, payloadLength);
@@ -75,7 +65,7 @@ internal readonly record struct RecordHeader
         BinaryPrimitives.WriteUInt32LittleEndian(record, Crc32C.Of(header, epoch));
     }
 
-    /// <summary>Reads a header of the given epoch; false when the bytes are too few or it does not verify.</summary>
+    /// <summary>Reads a header of the given epoch. Returns false if it is incomplete or corrupt.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, uint epoch, out RecordHeader header)
     {
         header = default;
@@ -95,12 +85,11 @@ internal readonly record struct RecordHeader
         return isKnown && header.Epoch == epoch && header.PayloadLength is >= 0 and <= LogOptions.SegmentBytesLimit;
     }
 
-    /// <summary>Whether the payload behind the header is there and verifies.</summary>
     public bool IsPayloadGood(ReadOnlySpan<byte> record) =>
         record.Length >= LogFormat.RecordHeaderBytes + PayloadLength
         && Crc32C.Of(record.Slice(LogFormat.RecordHeaderBytes, PayloadLength), Epoch) == PayloadCrc;
 
-    /// <summary>Reads a header that this process wrote itself, without a check.</summary>
+    /// <summary>Reads a header without verifying it. Use it only for trusted bytes.</summary>
     public static RecordHeader Parse(ReadOnlySpan<byte> bytes) => new()
     {
         PayloadCrc = BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]),

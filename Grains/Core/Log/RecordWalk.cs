@@ -1,18 +1,16 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>Finds the records of a stretch. Reused; the records of the last walk stay until the next.</summary>
+/// <summary>Finds the records of a stretch. The object is reused, and each walk replaces the previous result.</summary>
 internal sealed class RecordWalk
 {
-    /// <summary>The records found, in order.</summary>
     public List<FoundRecord> Records { get; } = [];
 
-    /// <summary>Whether all records were found, good or bad: none can be missing.</summary>
+    /// <summary>Whether all records were located, including corrupt ones.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>Whether every byte that means something verifies.</summary>
+    /// <summary>Whether all headers, payloads and the directory are valid.</summary>
     public bool IsIntact { get; private set; }
 
-    /// <summary>Walks one stretch.</summary>
     public void Walk(in LogStretch stretch)
     {
         Records.Clear();
@@ -56,7 +54,7 @@ internal sealed class RecordWalk
         }
     }
 
-    // A lost batch header alone loses nothing: the records follow each other up to a directory that counts them.
+    // A corrupt batch header alone loses no record: the records are contiguous, and the directory confirms their count.
     private void WalkHole(in LogStretch stretch)
     {
         var bytes = stretch.Segment.Bytes.Span[..stretch.EndOffset];

@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>One group as recovered.</summary>
+/// <summary>The recovered state of one group's replica.</summary>
 public sealed class RecoveredGroup
 {
     internal RecoveredGroup(GroupId group, ReplicaId replica, GroupStatus status)
@@ -10,33 +10,33 @@ public sealed class RecoveredGroup
         Status = status;
     }
 
-    /// <summary>The group.</summary>
+    /// <summary>The group that the replica belongs to.</summary>
     public GroupId Group { get; }
 
     /// <summary>The replica's id; none when damage left no trace of it.</summary>
     public ReplicaId Replica { get; }
 
-    /// <summary>Whether it may be served. The rest of a damaged group is empty.</summary>
+    /// <summary>Whether the replica may be served. If it is damaged, the properties below are empty.</summary>
     public GroupStatus Status { get; }
 
     /// <summary>The term of the last hard state.</summary>
     public Term Term { get; internal set; }
 
-    /// <summary>Its vote.</summary>
+    /// <summary>The vote of the last hard state.</summary>
     public ReplicaId Vote { get; internal set; }
 
-    /// <summary>Its commit index: a hint, it may be old.</summary>
+    /// <summary>The commit index of the last hard state. It may be out of date.</summary>
     public LogIndex Commit { get; internal set; }
 
-    /// <summary>The point before the first entry kept.</summary>
+    /// <summary>The index before the first kept entry.</summary>
     public LogIndex BaseIndex { get; internal set; }
 
-    /// <summary>Its term.</summary>
+    /// <summary>The term at the base index.</summary>
     public Term BaseTerm { get; internal set; }
 
-    /// <summary>The encoded configuration in force at that point.</summary>
+    /// <summary>The encoded configuration in force at the base index.</summary>
     public ReadOnlyMemory<byte> BaseConfiguration { get; internal set; }
 
-    /// <summary>The entries behind the base, without a gap. Payloads are slices of the images.</summary>
+    /// <summary>The entries after the base index, without gaps. Payloads are slices of the files' content.</summary>
     public IReadOnlyList<LogEntry> Entries { get; internal set; } = [];
 }

@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>Decides which stretches of the log count: between the oldest segment needed and the torn tail.</summary>
+/// <summary>Selects the stretches to replay: from the oldest needed segment up to the torn tail.</summary>
 internal sealed class RecoveryPlan
 {
     private RecoveryPlan(LogOptions options, LogScan scan)
@@ -10,37 +10,33 @@ internal sealed class RecoveryPlan
         Cut(scan.Detached, scan.Chain, DetachedStretches);
     }
 
-    /// <summary>The sizes.</summary>
     public LogOptions Options { get; }
 
-    /// <summary>What counts, in order.</summary>
     public List<LogStretch> Stretches { get; } = [];
 
-    /// <summary>What lies before a lost segment: it only names groups.</summary>
+    /// <summary>The stretches before a lost segment. They only show which groups exist.</summary>
     public List<LogStretch> DetachedStretches { get; } = [];
 
-    /// <summary>The segments that count, oldest first.</summary>
+    /// <summary>The segments to keep, oldest first.</summary>
     public List<FoundSegment> Segments { get; } = [];
 
-    /// <summary>Whether a segment that counts is gone.</summary>
+    /// <summary>Whether a needed segment is missing.</summary>
     public bool IsSegmentLost { get; private set; }
 
-    /// <summary>Whether something behind the tail was cut.</summary>
     public bool IsTailCut { get; private set; }
 
-    /// <summary>The end of what counts.</summary>
+    /// <summary>The end of the last stretch to replay.</summary>
     public LogPosition Tail { get; private set; }
 
-    /// <summary>The slot of the last segment that counts; -1 for none.</summary>
+    /// <summary>The slot that contains the tail; -1 for none.</summary>
     public int TailSlot { get; private set; } = -1;
 
     /// <summary>The lowest epoch that is still needed; 0 in an empty log.</summary>
     public uint OldestEpoch { get; private set; }
 
-    /// <summary>The number of the last batch that counts.</summary>
+    /// <summary>The number of the last batch to replay.</summary>
     public long LastBatch { get; private set; }
 
-    /// <summary>Makes the plan.</summary>
     public static RecoveryPlan Of(LogOptions options, LogScan scan)
     {
         var plan = new RecoveryPlan(options, scan);
@@ -58,7 +54,7 @@ internal sealed class RecoveryPlan
         }
     }
 
-    // Below the highest place that any batch states to be synced nothing is cut: what is bad there is damage.
+    // Nothing is cut below the highest position that any batch records as synced. Corruption there is damage.
     private void CutTail()
     {
         var synced = default(LogPosition);
@@ -102,7 +98,7 @@ internal sealed class RecoveryPlan
         var last = Stretches[^1];
         (Tail, TailSlot) = (new LogPosition(last.Segment.Epoch, last.EndOffset), last.Segment.Slot);
 
-        // A segment that is needed held a batch at least. One that shows none is as good as gone.
+        // A needed segment had at least one batch, so a segment without any counts as lost.
         IsSegmentLost = Stretches[0].Segment.Epoch > OldestEpoch;
         foreach (var segment in chain)
         {

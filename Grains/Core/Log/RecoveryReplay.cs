@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>Replays what counts, record by record, into the groups.</summary>
+/// <summary>Replays the records of a plan into their groups.</summary>
 internal sealed class RecoveryReplay
 {
     private readonly SortedDictionary<int, GroupRecovery> _groups = [];
@@ -15,10 +15,9 @@ internal sealed class RecoveryReplay
     /// <summary>Whether records of unknown groups are lost.</summary>
     public bool IsFramingLost { get; private set; }
 
-    /// <summary>How many bad records, batches and segments there are.</summary>
+    /// <summary>The number of corrupt records, batches and segments.</summary>
     public int DamageCount { get; private set; }
 
-    /// <summary>Replays a plan.</summary>
     public static RecoveryReplay Of(RecoveryPlan plan)
     {
         var replay = new RecoveryReplay();
@@ -32,7 +31,6 @@ internal sealed class RecoveryReplay
         return replay;
     }
 
-    /// <summary>The groups as they are to be reported.</summary>
     public List<RecoveredGroup> Finish()
     {
         var finished = new List<RecoveredGroup>(_groups.Count);
@@ -90,7 +88,7 @@ internal sealed class RecoveryReplay
             return;
         }
 
-        // A dead replica id never comes back, whatever a record says.
+        // A dead replica id never returns, so its records are ignored.
         if (_deadIds.Contains(record.Header.Replica.Value))
         {
             return;
@@ -114,7 +112,7 @@ internal sealed class RecoveryReplay
             return;
         }
 
-        // A new end is that of the group's only replica, even if the birth of it is lost.
+        // A new GroupEnd always refers to the group's current replica, even if its GroupStart is lost.
         if (header.Origin == LogRecordOrigin.New || group.Replica == header.Replica)
         {
             AddDead(new DeadReplica(header.Group, group.Replica, 0));
@@ -147,7 +145,7 @@ internal sealed class RecoveryReplay
             _groups.Add(id.Value, group);
             if (IsFramingLost)
             {
-                // Its first records may be among the lost: nothing before proves the contrary.
+                // The group's first records may be among the lost ones.
                 group.MarkDamaged();
             }
         }
@@ -165,7 +163,7 @@ internal sealed class RecoveryReplay
         }
     }
 
-    // Record numbers prove nothing across a lost segment: what lies before it may be of a life that was cut.
+    // Sequence numbers prove nothing across a lost segment: the records before it may belong to a tail that was cut.
     private void LoseSegment()
     {
         IsFramingLost = true;

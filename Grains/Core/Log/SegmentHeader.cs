@@ -11,25 +11,20 @@ internal readonly record struct SegmentHeader
 
     private static ReadOnlySpan<byte> Magic => "TMNLSEG"u8;
 
-    /// <summary>The format version.</summary>
     public byte Version { get; init; }
 
-    /// <summary>The log's id.</summary>
     public ulong LogId { get; init; }
 
-    /// <summary>The epoch: one more for each segment begun, never used twice.</summary>
+    /// <summary>Increases with each new segment and is never reused.</summary>
     public uint Epoch { get; init; }
 
-    /// <summary>The slot it was written to.</summary>
     public int Slot { get; init; }
 
-    /// <summary>The segment size, in bytes.</summary>
     public int SegmentBytes { get; init; }
 
-    /// <summary>The segment before this one, and where it ended; epoch 0 for none.</summary>
+    /// <summary>The end of the previous segment; epoch 0 for none.</summary>
     public LogPosition Previous { get; init; }
 
-    /// <summary>Writes it to the first 64 bytes.</summary>
     public void Write(Span<byte> bytes)
     {
         bytes[..LogFormat.SegmentHeaderBytes].Clear();
@@ -44,7 +39,7 @@ internal readonly record struct SegmentHeader
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[CrcAt..], Crc32C.Of(bytes[..CrcAt], Epoch));
     }
 
-    /// <summary>Reads it; false when the bytes are too few, no header, or bad.</summary>
+    /// <summary>Returns false if the header is incomplete, missing or corrupt.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out SegmentHeader header)
     {
         header = default;

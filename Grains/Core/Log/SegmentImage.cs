@@ -1,6 +1,5 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>A segment file as it was found at start, already synced by the caller.</summary>
-/// <param name="Slot">Its number, from 0.</param>
-/// <param name="Bytes">Its content; a shorter one than the segment size counts as cut.</param>
+/// <summary>The content of a segment file at startup, already synced by the caller. Slots are numbered from 0. A file
+/// shorter than the segment size counts as truncated.</summary>
 public readonly record struct SegmentImage(int Slot, ReadOnlyMemory<byte> Bytes);

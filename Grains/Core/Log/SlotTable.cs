@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>Which slots exist, are free, or hold a segment. The lowest free slot is taken first.</summary>
+/// <summary>Tracks which slots exist, are free, or hold a segment. The lowest free slot is used first.</summary>
 internal sealed class SlotTable
 {
     private readonly List<SlotState> _states = [];
@@ -13,10 +13,9 @@ internal sealed class SlotTable
         InUse,
     }
 
-    /// <summary>How many slots are allocated and free.</summary>
     public int FreeCount { get; private set; }
 
-    /// <summary>How many slots are allocated or about to be.</summary>
+    /// <summary>Includes the slot that is being allocated.</summary>
     public int AllocatedCount { get; private set; }
 
     /// <summary>The slot that is being allocated; -1 for none.</summary>
@@ -32,7 +31,6 @@ internal sealed class SlotTable
         return Preparing;
     }
 
-    /// <summary>The allocation ended.</summary>
     public void EndPrepare(int slot, bool succeeded)
     {
         Invariant.Require(slot == Preparing);
@@ -40,7 +38,6 @@ internal sealed class SlotTable
         Set(slot, succeeded ? SlotState.Free : SlotState.Absent);
     }
 
-    /// <summary>Takes the lowest free slot.</summary>
     public int TakeFree()
     {
         var slot = _states.IndexOf(SlotState.Free);
@@ -49,12 +46,9 @@ internal sealed class SlotTable
         return slot;
     }
 
-    /// <summary>A slot found at start.</summary>
     public void AddFound(int slot, bool isInUse) => Set(slot, isInUse ? SlotState.InUse : SlotState.Free);
 
-    /// <summary>The slot's segment is not needed any more.</summary>
-    /// <param name="slot">The slot.</param>
-    /// <param name="isWhole">Whether its file is allocated in full; otherwise it must be prepared anew.</param>
+    /// <summary>Frees a slot. If its file does not have the full size, it must be allocated again.</summary>
     public void Release(int slot, bool isWhole)
     {
         Invariant.Require(_states[slot] == SlotState.InUse);
