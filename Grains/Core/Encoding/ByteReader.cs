@@ -2,16 +2,13 @@ using System.Buffers.Binary;
 
 namespace TimeMachine.Core.Encoding;
 
-/// <summary>
-/// Reads the binary form without trusting it: any read behind the end, and any value out of its range, sets
-/// <see cref="Failed"/> and gives zeros from then on. Never throws, never allocates.
-/// </summary>
-/// <param name="bytes">What to read.</param>
+/// <summary>Reads untrusted binary input. A read past the end or a value out of range sets <see cref="Failed"/>, and
+/// all later reads return zero. Never throws or allocates.</summary>
 public ref struct ByteReader(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
-    /// <summary>Whether a read went wrong. The caller refuses the whole input then.</summary>
+    /// <summary>Whether a read failed. The caller must then reject the whole input.</summary>
     public bool Failed { get; private set; }
 
     /// <summary>The offset of the next byte.</summary>
@@ -20,10 +17,10 @@ public ref struct ByteReader(ReadOnlySpan<byte> bytes)
     /// <summary>The bytes left; 0 after a failure.</summary>
     public readonly int Remaining => Failed ? 0 : _bytes.Length - Position;
 
-    /// <summary>Whether all was read and nothing failed.</summary>
+    /// <summary>Whether the whole input was read without a failure.</summary>
     public readonly bool AtEnd => !Failed && Position == _bytes.Length;
 
-    /// <summary>Marks the input as bad.</summary>
+    /// <summary>Marks the input as invalid.</summary>
     public void Fail() => Failed = true;
 
     /// <summary>Reads one byte.</summary>
@@ -41,22 +38,22 @@ public ref struct ByteReader(ReadOnlySpan<byte> bytes)
         return value == 1;
     }
 
-    /// <summary>Reads two bytes.</summary>
+    /// <summary>Reads two bytes, little endian.</summary>
     public ushort U16() => Take(2, out var span) ? BinaryPrimitives.ReadUInt16LittleEndian(span) : (ushort)0;
 
-    /// <summary>Reads four bytes.</summary>
+    /// <summary>Reads four bytes, little endian.</summary>
     public uint U32() => Take(4, out var span) ? BinaryPrimitives.ReadUInt32LittleEndian(span) : 0;
 
-    /// <summary>Reads eight bytes.</summary>
+    /// <summary>Reads eight bytes, little endian.</summary>
     public ulong U64() => Take(8, out var span) ? BinaryPrimitives.ReadUInt64LittleEndian(span) : 0;
 
-    /// <summary>Reads eight bytes.</summary>
+    /// <summary>Reads eight bytes, little endian, as a signed number.</summary>
     public long I64() => Take(8, out var span) ? BinaryPrimitives.ReadInt64LittleEndian(span) : 0;
 
-    /// <summary>Reads sixteen bytes.</summary>
+    /// <summary>Reads sixteen bytes, little endian.</summary>
     public UInt128 U128() => Take(16, out var span) ? BinaryPrimitives.ReadUInt128LittleEndian(span) : 0;
 
-    /// <summary>Reads a LEB128 number; more than 64 bits, or a form longer than needed, fails.</summary>
+    /// <summary>Reads a LEB128 number. Fails if it exceeds 64 bits or is not in its shortest encoding.</summary>
     public ulong VarU64()
     {
         ulong value = 0;
@@ -81,7 +78,7 @@ public ref struct ByteReader(ReadOnlySpan<byte> bytes)
         return 0;
     }
 
-    /// <summary>Reads a count from 0 to <paramref name="max"/>; more fails.</summary>
+    /// <summary>Reads a LEB128 number. Fails if it exceeds <paramref name="max"/>.</summary>
     public int VarInt(int max = int.MaxValue)
     {
         var value = VarU64();
@@ -94,14 +91,14 @@ public ref struct ByteReader(ReadOnlySpan<byte> bytes)
         return (int)value;
     }
 
-    /// <summary>Reads a zig-zag number.</summary>
+    /// <summary>Reads a signed number in zig-zag encoding.</summary>
     public long VarI64()
     {
         var value = VarU64();
         return (long)(value >> 1) ^ -(long)(value & 1);
     }
 
-    /// <summary>Reads <paramref name="count"/> bytes as they are; fewer left fails and gives none.</summary>
+    /// <summary>Reads <paramref name="count"/> bytes. If fewer remain, fails and returns an empty span.</summary>
     public ReadOnlySpan<byte> Raw(int count) => Take(count, out var span) ? span : default;
 
     /// <summary>Reads a length of at most <paramref name="max"/> and that many bytes.</summary>

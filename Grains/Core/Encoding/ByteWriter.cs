@@ -2,16 +2,15 @@ using System.Buffers.Binary;
 
 namespace TimeMachine.Core.Encoding;
 
-/// <summary>Writes the binary form into one growing, reused buffer. All numbers are little endian.</summary>
+/// <summary>Writes binary data into a reusable buffer that grows as needed. Numbers are little endian.</summary>
 public sealed class ByteWriter
 {
     private byte[] _buffer;
 
-    /// <summary>Makes an empty writer.</summary>
-    /// <param name="capacityBytes">The first size of the buffer; it doubles when full.</param>
+    /// <summary>Creates an empty writer with an initial capacity. The buffer doubles when it is full.</summary>
     public ByteWriter(int capacityBytes = 256) => _buffer = new byte[capacityBytes];
 
-    /// <summary>The bytes written so far.</summary>
+    /// <summary>The number of bytes written so far.</summary>
     public int Length { get; private set; }
 
     /// <summary>The bytes written so far; valid until the next write or <see cref="Clear"/>.</summary>
@@ -20,19 +19,17 @@ public sealed class ByteWriter
     /// <summary>The bytes written so far; valid until the next write or <see cref="Clear"/>.</summary>
     public ReadOnlyMemory<byte> WrittenMemory => _buffer.AsMemory(0, Length);
 
-    /// <summary>Forgets what was written and keeps the buffer.</summary>
+    /// <summary>Discards the content and keeps the buffer.</summary>
     public void Clear() => Length = 0;
 
-    /// <summary>Cuts what was written behind <paramref name="length"/>.</summary>
+    /// <summary>Discards the bytes after the first <paramref name="length"/>.</summary>
     public void Truncate(int length)
     {
         Invariant.Require((uint)length <= (uint)Length);
         Length = length;
     }
 
-    /// <summary>
-    /// Reserves <paramref name="count"/> bytes and returns them, uncleared, to be filled by the caller.
-    /// </summary>
+    /// <summary>Appends <paramref name="count"/> uninitialized bytes and returns them for the caller to fill.</summary>
     public Span<byte> Reserve(int count)
     {
         if (_buffer.Length - Length < count)
@@ -45,7 +42,7 @@ public sealed class ByteWriter
         return span;
     }
 
-    /// <summary>The bytes from <paramref name="start"/>, to be patched after the fact.</summary>
+    /// <summary>Returns a range of the written bytes, so that the caller can overwrite it.</summary>
     public Span<byte> PatchAt(int start, int count) => _buffer.AsSpan(0, Length).Slice(start, count);
 
     /// <summary>Writes one byte.</summary>
@@ -69,7 +66,7 @@ public sealed class ByteWriter
     /// <summary>Writes sixteen bytes.</summary>
     public void U128(UInt128 value) => BinaryPrimitives.WriteUInt128LittleEndian(Reserve(16), value);
 
-    /// <summary>Writes an unsigned number in 1 to 10 bytes (LEB128): small numbers are short.</summary>
+    /// <summary>Writes an unsigned number in 1 to 10 bytes (LEB128).</summary>
     public void VarU64(ulong value)
     {
         var bytes = Reserve((System.Numerics.BitOperations.Log2(value) / 7) + 1);
@@ -81,7 +78,7 @@ public sealed class ByteWriter
         bytes[^1] = (byte)value;
     }
 
-    /// <summary>Writes a count that is not negative in 1 to 5 bytes.</summary>
+    /// <summary>Writes a non-negative number in 1 to 5 bytes (LEB128).</summary>
     /// <exception cref="InvariantViolationException">The value is negative.</exception>
     public void VarInt(int value)
     {
@@ -89,7 +86,7 @@ public sealed class ByteWriter
         VarU64((ulong)value);
     }
 
-    /// <summary>Writes a signed number in 1 to 10 bytes (zig-zag): small distances are short.</summary>
+    /// <summary>Writes a signed number in 1 to 10 bytes (zig-zag). Values near zero are short.</summary>
     public void VarI64(long value) => VarU64((ulong)((value << 1) ^ (value >> 63)));
 
     /// <summary>Writes bytes as they are, without their length.</summary>

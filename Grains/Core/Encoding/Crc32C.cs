@@ -3,12 +3,11 @@ using System.Numerics;
 
 namespace TimeMachine.Core.Encoding;
 
-/// <summary>The Castagnoli checksum of RFC 3720, in hardware where there is some.</summary>
+/// <summary>The Castagnoli checksum of RFC 3720, computed in hardware where available.</summary>
 public static class Crc32C
 {
-    /// <summary>Returns the checksum of <paramref name="bytes"/>, begun from a seed.</summary>
-    /// <param name="bytes">What to check.</param>
-    /// <param name="seed">0 for the plain checksum; a segment's epoch so that recycled bytes never verify.</param>
+    /// <summary>Returns the checksum. Seed 0 gives the standard value. The log passes a segment's epoch as the seed, so
+    /// that old bytes in a recycled slot fail verification.</summary>
     public static uint Of(ReadOnlySpan<byte> bytes, uint seed = 0)
     {
         var crc = ~seed;

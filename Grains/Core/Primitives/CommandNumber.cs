@@ -2,11 +2,8 @@ using System.Globalization;
 
 namespace TimeMachine.Core.Primitives;
 
-/// <summary>
-/// Log index x 65,536 + position in the entry: a job's version, a claim's fencing number, the answer's offset. 0 is
-/// none.
-/// </summary>
-/// <param name="Value">The raw number.</param>
+/// <summary>Identifies a command: log index x 65,536 + position in the entry; 0 is none. It serves as a job's version,
+/// a claim's fencing number and the offset in responses.</summary>
 public readonly record struct CommandNumber(long Value) : IComparable<CommandNumber>
 {
     /// <summary>The number of commands that one entry can carry.</summary>
@@ -18,9 +15,7 @@ public readonly record struct CommandNumber(long Value) : IComparable<CommandNum
     /// <summary>No command.</summary>
     public static CommandNumber None => default;
 
-    /// <summary>
-    /// The number of the command at <paramref name="position"/> of the entry at <paramref name="index"/>.
-    /// </summary>
+    /// <summary>Returns the number of the command at a position in the entry at an index.</summary>
     /// <exception cref="InvariantViolationException">The position is not from 0 to 65,535.</exception>
     public static CommandNumber At(LogIndex index, int position)
     {

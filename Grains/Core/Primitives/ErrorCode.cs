@@ -1,8 +1,6 @@
 namespace TimeMachine.Core.Primitives;
 
-/// <summary>
-/// Why a request was refused. Numbers are stable, append-only and never reused; each has a page in docs/errors.
-/// </summary>
+/// <summary>Why a request was refused. Numbers are stable and never reused. Each has a page in docs/errors.</summary>
 public enum ErrorCode : ushort
 {
     /// <summary>Not refused.</summary>
@@ -14,25 +12,25 @@ public enum ErrorCode : ushort
     /// <summary>No such job, or its retention is over.</summary>
     JobNotFound = 2,
 
-    /// <summary>The id is taken by a job with other content.</summary>
+    /// <summary>A job with this id exists and has different content.</summary>
     JobExists = 3,
 
-    /// <summary>If-Match names another version than the present one.</summary>
+    /// <summary>If-Match does not match the current version.</summary>
     VersionMismatch = 4,
 
     /// <summary>The version is claimed or was attempted: it can no longer be replaced.</summary>
     TooLate = 5,
 
-    /// <summary>The job is finished already.</summary>
+    /// <summary>The job is already finished.</summary>
     Finished = 6,
 
-    /// <summary>The job's body was dropped with its delivery.</summary>
+    /// <summary>The job's meta was deleted when the job was delivered.</summary>
     MetaDeleted = 7,
 
     /// <summary>The job is not dead or unknown, so there is nothing to redrive.</summary>
     NotRedrivable = 8,
 
-    /// <summary>The job holds as many recent request ids as it may.</summary>
+    /// <summary>The job has reached its limit of recent request ids.</summary>
     TooManyRequests = 9,
 
     /// <summary>No such route.</summary>
@@ -56,10 +54,10 @@ public enum ErrorCode : ushort
     /// <summary>The proposal was replaced by another leader's entry; it never takes effect.</summary>
     ProposalLost = 16,
 
-    /// <summary>No answer in time; the request may or may not take effect.</summary>
+    /// <summary>No response arrived in time; the request may or may not take effect.</summary>
     OutcomeUnknown = 17,
 
-    /// <summary>No leader answered in time; nothing took effect.</summary>
+    /// <summary>No leader responded in time; nothing took effect.</summary>
     Unavailable = 18,
 
     /// <summary>Too little disk space on a majority; only new work is refused.</summary>
@@ -71,40 +69,40 @@ public enum ErrorCode : ushort
     /// <summary>The format version is newer than this program.</summary>
     UnsupportedFormat = 21,
 
-    /// <summary>The bytes are not a valid form of their kind.</summary>
+    /// <summary>The bytes do not conform to their format.</summary>
     MalformedFormat = 22,
 
-    /// <summary>The node's earlier incarnation was heard of too recently.</summary>
+    /// <summary>A node with this name and another disk was active too recently.</summary>
     NodeActive = 23,
 
-    /// <summary>No key, or one that is not known.</summary>
+    /// <summary>The API key is missing or unknown.</summary>
     Unauthorized = 24,
 
-    /// <summary>The key does not allow this.</summary>
+    /// <summary>The API key does not permit this operation.</summary>
     Forbidden = 25,
 
     /// <summary>No such path.</summary>
     PathNotFound = 26,
 
-    /// <summary>The path does not know the method.</summary>
+    /// <summary>The path does not support the HTTP method.</summary>
     MethodNotAllowed = 27,
 
     /// <summary>The body is longer than its limit.</summary>
     BodyTooLarge = 28,
 
-    /// <summary>The body's media type or encoding is not one that is read.</summary>
+    /// <summary>The body's media type or encoding is not supported.</summary>
     UnsupportedMediaType = 29,
 
     /// <summary>The plan of the cluster does not allow this change.</summary>
     PlanConflict = 30,
 
-    /// <summary>The route is there with other content.</summary>
+    /// <summary>The route exists and has different content.</summary>
     RouteExists = 31,
 
     /// <summary>No such node.</summary>
     NodeNotFound = 32,
 
-    /// <summary>The Idempotency-Key came before with another request.</summary>
+    /// <summary>The Idempotency-Key was already used for a different request.</summary>
     KeyReused = 33,
 
     /// <summary>The node's version cannot read what the cluster writes: see <see cref="FeatureLevel"/>.</summary>
@@ -113,33 +111,33 @@ public enum ErrorCode : ushort
     /// <summary>The body took too long to arrive.</summary>
     BodyTooSlow = 40,
 
-    /// <summary>The body is sent in a transfer coding that is not read.</summary>
+    /// <summary>The body's transfer coding is not supported.</summary>
     UnsupportedTransferCoding = 41,
 
-    /// <summary>The database has as many routes as it may.</summary>
+    /// <summary>The database has reached its limit of routes.</summary>
     DatabaseRoutesFull = 50,
 
-    /// <summary>The database has as many unfinished jobs as it may.</summary>
+    /// <summary>The database has reached its limit of unfinished jobs.</summary>
     DatabaseJobsFull = 51,
 
-    /// <summary>The jobs of the database take as many bytes as they may.</summary>
+    /// <summary>The jobs of the database have reached their limit of bytes.</summary>
     DatabaseBytesFull = 52,
 
-    /// <summary>The same route was tested too often just now.</summary>
+    /// <summary>The route was tested too often in a short time.</summary>
     TooManyTests = 53,
 
-    /// <summary>No such key of the REST interface.</summary>
+    /// <summary>No such API key.</summary>
     ApiKeyNotFound = 60,
 
-    /// <summary>A key of the REST interface has this name.</summary>
+    /// <summary>An API key with this name exists.</summary>
     ApiKeyExists = 61,
 
-    /// <summary>The cluster has as many keys of the REST interface as it may.</summary>
+    /// <summary>The cluster has reached its limit of API keys.</summary>
     ApiKeysFull = 62,
 
     /// <summary>The key is in the settings, so the REST interface cannot delete it.</summary>
     ApiKeyOfSettings = 63,
 
-    /// <summary>The address sent too many keys that are not known.</summary>
+    /// <summary>The client's address sent too many unknown API keys.</summary>
     TooManyWrongKeys = 64,
 }

@@ -3,20 +3,18 @@ using System.Globalization;
 namespace TimeMachine.Core.Primitives;
 
 /// <summary>
-/// What a version can read: 100 x major + minor of the first version that reads it. All nodes of a cluster agree on one
-/// level. Nothing that needs a higher level is written, so a node of the version before can read all that it gets.
+/// A level of messages and files: 100 x major + minor of the first version that reads it. All nodes of a cluster agree
+/// on one level and write nothing that needs a higher one, so that older nodes can read all they receive.
 /// </summary>
 /// <remarks>
-/// A new kind of command, field or message gets a named level here. The type that is written has a property that
-/// returns the level that it needs, and whoever writes it asks for the cluster's level first. Source:
-/// docs/adr/0024-a-feature-level-for-the-cluster.md.
+/// Add a named level for each new kind of command, field or message. The written type has a property for the level that
+/// it needs, and the writer checks the cluster's level first. See docs/adr/0024-a-feature-level-for-the-cluster.md.
 /// </remarks>
-/// <param name="Value">The raw number.</param>
 public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLevel>
 {
     private const int MinorsMax = 100;
 
-    /// <summary>What every version reads.</summary>
+    /// <summary>The level that every version reads.</summary>
     public static readonly FeatureLevel First;
 
     /// <summary>A deposed leader reports its open attempts to the new one. Below this level the new leader does not
@@ -27,13 +25,13 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// trace.</summary>
     public static readonly FeatureLevel Traces = new(1);
 
-    /// <summary>The cluster stores keys of the REST interface. Below this level none can be created.</summary>
+    /// <summary>The cluster stores API keys. Below this level none can be created.</summary>
     public static readonly FeatureLevel ApiKeys = new(1);
 
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(1);
 
-    /// <summary>The first version that reads this level, as an operator knows it.</summary>
+    /// <summary>The first version that reads this level, as "major.minor".</summary>
     public string Version => Text(Value / MinorsMax) + "." + Text(Value % MinorsMax);
 
     /// <inheritdoc/>

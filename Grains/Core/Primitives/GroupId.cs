@@ -3,7 +3,6 @@ using System.Globalization;
 namespace TimeMachine.Core.Primitives;
 
 /// <summary>One Raft group: 0 is the system group, vnode v is group v + 1.</summary>
-/// <param name="Value">The raw number.</param>
 public readonly record struct GroupId(int Value) : IComparable<GroupId>
 {
     /// <summary>The system group, which holds routes, leases and the nodes' identities.</summary>

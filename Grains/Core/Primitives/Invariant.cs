@@ -3,14 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace TimeMachine.Core.Primitives;
 
-/// <summary>
-/// Checks that stay on in Release. A false condition is a programmer error, never an expected refusal.
-/// </summary>
+/// <summary>Assertions that stay on in Release. A failure is a programmer error, never an expected refusal.</summary>
 public static class Invariant
 {
-    /// <summary>Throws when <paramref name="condition"/> is false.</summary>
-    /// <param name="condition">What must hold here.</param>
-    /// <param name="text">The condition as written; filled in by the compiler.</param>
+    /// <summary>Checks a condition. The compiler fills in <paramref name="text"/> with its source text.</summary>
     /// <exception cref="InvariantViolationException">The condition is false.</exception>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Require(
@@ -23,7 +19,7 @@ public static class Invariant
         }
     }
 
-    /// <summary>Fails at a place that no input can reach.</summary>
+    /// <summary>Marks code that must be unreachable.</summary>
     /// <exception cref="InvariantViolationException">Always.</exception>
     [DoesNotReturn]
     public static void Fail(string text) => throw new InvariantViolationException(text);

@@ -6,8 +6,7 @@ namespace TimeMachine.Core.Primitives;
 internal static class ListExtensions
 {
     /// <summary>Appends all items to another list, and empties this one.</summary>
-    /// <remarks>A turn passes on dozens of lists, mostly empty. AddRange would cast each of them to an interface.
-    /// </remarks>
+    /// <remarks>A turn moves dozens of lists, mostly empty. Plain AddRange would cast each to an interface.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void MoveTo<T>(this List<T> from, List<T> to)
     {

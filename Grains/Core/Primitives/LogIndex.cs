@@ -3,7 +3,6 @@ using System.Globalization;
 namespace TimeMachine.Core.Primitives;
 
 /// <summary>A position in one group's Raft log: the first entry has index 1; 0 is before it.</summary>
-/// <param name="Value">The raw number.</param>
 public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
 {
     /// <summary>Adds a count of entries.</summary>
@@ -12,7 +11,7 @@ public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
     /// <summary>Subtracts a count of entries.</summary>
     public static LogIndex operator -(LogIndex left, long right) => new(left.Value - right);
 
-    /// <summary>Returns the distance of entries.</summary>
+    /// <summary>Returns the difference, in entries.</summary>
     public static long operator -(LogIndex left, LogIndex right) => left.Value - right.Value;
 
     /// <inheritdoc/>

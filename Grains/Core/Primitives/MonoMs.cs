@@ -3,10 +3,9 @@ using System.Globalization;
 namespace TimeMachine.Core.Primitives;
 
 /// <summary>Monotonic time of one node: milliseconds since an arbitrary start. Never compared between nodes.</summary>
-/// <param name="Value">The raw number.</param>
 public readonly record struct MonoMs(long Value) : IComparable<MonoMs>
 {
-    /// <summary>The deadline of work that is not planned.</summary>
+    /// <summary>The deadline for work that is not scheduled; later than any real time.</summary>
     public static MonoMs Never => new(long.MaxValue);
 
     /// <summary>Returns the earliest of the times.</summary>
@@ -27,7 +26,7 @@ public readonly record struct MonoMs(long Value) : IComparable<MonoMs>
     /// <summary>Subtracts a count of milliseconds.</summary>
     public static MonoMs operator -(MonoMs left, long right) => new(left.Value - right);
 
-    /// <summary>Returns the distance of milliseconds.</summary>
+    /// <summary>Returns the difference, in milliseconds.</summary>
     public static long operator -(MonoMs left, MonoMs right) => left.Value - right.Value;
 
     /// <inheritdoc/>

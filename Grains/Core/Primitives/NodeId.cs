@@ -2,8 +2,7 @@ using System.Globalization;
 
 namespace TimeMachine.Core.Primitives;
 
-/// <summary>A silo process with a stable name and a data directory of its own: 1 to 65,535; 0 is no node.</summary>
-/// <param name="Value">The raw number.</param>
+/// <summary>Identifies a silo process with a stable name and a data directory: 1 to 65,535; 0 is none.</summary>
 public readonly record struct NodeId(int Value) : IComparable<NodeId>
 {
     /// <summary>No node.</summary>

@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace TimeMachine.Core.Primitives;
 
-/// <summary>
-/// One life of one vnode's copy on a node: never used again after its disk was lost. 0 is no replica.
-/// </summary>
-/// <param name="Value">The raw number.</param>
+/// <summary>Identifies a copy of a group on a node. An id is never reused after its data is lost; 0 is none.</summary>
 public readonly record struct ReplicaId(ulong Value) : IComparable<ReplicaId>
 {
     /// <summary>No replica.</summary>

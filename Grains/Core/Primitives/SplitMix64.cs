@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Primitives;
 
-/// <summary>A small seeded generator: the same seed gives the same draws on every machine and for ever.</summary>
+/// <summary>A small random generator. A seed gives the same numbers on every machine and in every version.</summary>
 /// <remarks>Steele, Lea, Flood, "Fast splittable pseudorandom number generators", 2014. Not for secrets.</remarks>
 public struct SplitMix64(ulong seed)
 {
@@ -27,6 +27,6 @@ public struct SplitMix64(ulong seed)
     /// <summary>Draws a number from <paramref name="min"/> to <paramref name="max"/>, both included.</summary>
     public long Between(long min, long max) => min + Below(max - min + 1);
 
-    /// <summary>Is true <paramref name="part"/> times in <paramref name="whole"/>.</summary>
+    /// <summary>Returns true with the probability <paramref name="part"/> / <paramref name="whole"/>.</summary>
     public bool Chance(long part, long whole) => Below(whole) < part;
 }

@@ -3,7 +3,6 @@ using System.Globalization;
 namespace TimeMachine.Core.Primitives;
 
 /// <summary>A Raft term: 0 before the first election.</summary>
-/// <param name="Value">The raw number.</param>
 public readonly record struct Term(long Value) : IComparable<Term>
 {
     /// <summary>Adds a count of terms.</summary>
@@ -12,7 +11,7 @@ public readonly record struct Term(long Value) : IComparable<Term>
     /// <summary>Subtracts a count of terms.</summary>
     public static Term operator -(Term left, long right) => new(left.Value - right);
 
-    /// <summary>Returns the distance of terms.</summary>
+    /// <summary>Returns the difference, in terms.</summary>
     public static long operator -(Term left, Term right) => left.Value - right.Value;
 
     /// <inheritdoc/>

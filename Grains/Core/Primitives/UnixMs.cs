@@ -3,7 +3,6 @@ using System.Globalization;
 namespace TimeMachine.Core.Primitives;
 
 /// <summary>Wall time: milliseconds since 1970-01-01T00:00:00Z.</summary>
-/// <param name="Value">The raw number.</param>
 public readonly record struct UnixMs(long Value) : IComparable<UnixMs>
 {
     /// <summary>Adds a count of milliseconds.</summary>
@@ -12,7 +11,7 @@ public readonly record struct UnixMs(long Value) : IComparable<UnixMs>
     /// <summary>Subtracts a count of milliseconds.</summary>
     public static UnixMs operator -(UnixMs left, long right) => new(left.Value - right);
 
-    /// <summary>Returns the distance of milliseconds.</summary>
+    /// <summary>Returns the difference, in milliseconds.</summary>
     public static long operator -(UnixMs left, UnixMs right) => left.Value - right.Value;
 
     /// <inheritdoc/>

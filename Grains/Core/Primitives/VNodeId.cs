@@ -3,7 +3,6 @@ using System.Globalization;
 namespace TimeMachine.Core.Primitives;
 
 /// <summary>A partition of the key space: 0 to the cluster's vnode count - 1.</summary>
-/// <param name="Value">The raw number.</param>
 public readonly record struct VNodeId(int Value) : IComparable<VNodeId>
 {
     /// <inheritdoc/>
