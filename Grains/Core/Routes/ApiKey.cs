@@ -3,10 +3,10 @@ namespace TimeMachine.Core.Routes;
 /// <summary>A key of the REST interface. Only its hash is stored.</summary>
 public sealed record ApiKey
 {
-    /// <summary>Its id. Only a restored backup brings it back.</summary>
+    /// <summary>The key's id. It is never used again, unless a backup is restored.</summary>
     public required string Id { get; init; }
 
-    /// <summary>Its name. No two keys have the same.</summary>
+    /// <summary>The name, unique among all keys.</summary>
     public required string Name { get; init; }
 
     /// <summary>The number of the command that created it.</summary>
@@ -15,18 +15,18 @@ public sealed record ApiKey
     /// <summary>The SHA-256 of the key's UTF-8 bytes.</summary>
     public required ReadOnlyMemory<byte> Sha256 { get; init; }
 
-    /// <summary>The scopes, as the REST interface reads them: <c>write:shop</c>.</summary>
+    /// <summary>The scopes in the syntax of the REST interface, such as <c>write:shop</c>.</summary>
     public IReadOnlyList<string> Scopes { get; init; } = [];
 
     /// <summary>When it was created, by the cluster's clock.</summary>
     public UnixMs CreatedAt { get; init; }
 
-    /// <summary>From when on it is refused, by the cluster's clock; 0 for never.</summary>
+    /// <summary>When the key expires, by the cluster's clock; 0 for never.</summary>
     public UnixMs ExpiresAt { get; init; }
 
-    /// <summary>Whether it is refused at a time.</summary>
+    /// <summary>Returns whether the key has expired at <paramref name="now"/>.</summary>
     public bool IsExpired(UnixMs now) => ExpiresAt.Value > 0 && ExpiresAt.Value <= now.Value;
 
-    /// <summary>Names the key, and nothing of its hash.</summary>
+    /// <summary>Returns only the id, so that logs never show the hash.</summary>
     public override string ToString() => $"key {Id}";
 }

@@ -2,14 +2,14 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>The binary form of a key's record. Form: docs/formats/system.md.</summary>
+/// <summary>Encodes and decodes API keys. Format: docs/formats/system.md.</summary>
 public static class ApiKeyCodec
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>Writes a record.</summary>
-    /// <exception cref="InvariantViolationException">The hash is no SHA-256.</exception>
+    /// <summary>Writes a key's record.</summary>
+    /// <exception cref="InvariantViolationException">The hash does not have the length of a SHA-256.</exception>
     public static void Write(ByteWriter writer, ApiKey key)
     {
         Invariant.Require(key.Sha256.Length == ApiKeyLimits.HashBytes);

@@ -3,27 +3,26 @@ namespace TimeMachine.Core.Routes;
 /// <summary>The bounds of a key's fields, and how long nodes trust their copies of the keys.</summary>
 public static class ApiKeyLimits
 {
-    /// <summary>The most bytes of an id in UTF-8.</summary>
+    /// <summary>The maximum length of an id, in UTF-8 bytes.</summary>
     public const int IdBytesMax = 64;
 
-    /// <summary>The most bytes of a name in UTF-8.</summary>
+    /// <summary>The maximum length of a name, in UTF-8 bytes.</summary>
     public const int NameBytesMax = 1_024;
 
-    /// <summary>The most scopes of a key.</summary>
+    /// <summary>The maximum number of scopes of a key.</summary>
     public const int ScopesMax = 32;
 
-    /// <summary>The most bytes of a scope in UTF-8: a database's name with the word before it.</summary>
+    /// <summary>The maximum length of a scope, in UTF-8 bytes: a database name and its prefix.</summary>
     public const int ScopeBytesMax = NameBytesMax + 16;
 
-    /// <summary>The bytes of a SHA-256.</summary>
+    /// <summary>The length of a SHA-256 hash, in bytes.</summary>
     public const int HashBytes = 32;
 
-    /// <summary>
-    /// How long a node trusts its copy of the keys, in ms, from the sending of the request that confirmed it. It is
-    /// longer than <see cref="LeaseTiming.ConfirmedMs"/>, so that a change of leader refuses no client's key.
-    /// </summary>
+    /// <summary>How long a node trusts its copy of the keys after it sent the request that confirmed the copy, in ms.
+    /// It exceeds <see cref="LeaseTiming.ConfirmedMs"/>, so that a change of leader does not lock clients
+    /// out.</summary>
     public const int TrustedMs = 10_000;
 
-    /// <summary>After so long since its commit a change of a key is in force everywhere.</summary>
+    /// <summary>The time after its commit at which a change of a key is in force on all nodes, in ms.</summary>
     public static long FenceMs => LeaseTiming.Waited(TrustedMs);
 }

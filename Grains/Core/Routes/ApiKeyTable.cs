@@ -2,18 +2,17 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>A node's view of the keys of the REST interface. One owner changes it; others may read at any time, since
-/// each read works on one immutable copy.</summary>
+/// <summary>A node's view of the API keys. One thread writes; any thread may read, because each read uses one immutable
+/// copy.</summary>
 public sealed class ApiKeyTable
 {
     private static readonly ImmutableSortedDictionary<string, ApiKey> Empty =
         ImmutableSortedDictionary.Create<string, ApiKey>(StringComparer.Ordinal);
 
-    /// <summary>The keys by name. Another instance means that a key was created or deleted.</summary>
+    /// <summary>The keys by name. The instance is replaced whenever a key is created or deleted.</summary>
     public ImmutableSortedDictionary<string, ApiKey> ByName { get; private set; } = Empty;
 
-    /// <summary>Finds a key by its id.</summary>
-    /// <returns>Null if there is no such key.</returns>
+    /// <summary>Returns the key with this id, or null.</summary>
     public ApiKey? Find(string id)
     {
         foreach (var (_, key) in ByName)
@@ -28,7 +27,7 @@ public sealed class ApiKeyTable
     }
 
     /// <summary>Adds a key.</summary>
-    /// <exception cref="InvariantViolationException">There is a key of its name.</exception>
+    /// <exception cref="InvariantViolationException">A key with the same name exists.</exception>
     public void Add(ApiKey key)
     {
         Invariant.Require(!ByName.ContainsKey(key.Name));
@@ -43,7 +42,6 @@ public sealed class ApiKeyTable
         ByName = ByName.Remove(key.Name);
     }
 
-    /// <summary>Takes over what another table holds now.</summary>
     internal void Follow(ApiKeyTable other) => ByName = other.ByName;
 
     internal void Clear() => ByName = Empty;

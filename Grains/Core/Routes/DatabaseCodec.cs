@@ -2,10 +2,10 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>The binary form of a database's record. Form: docs/formats/system.md.</summary>
+/// <summary>Encodes and decodes database records. Format: docs/formats/system.md.</summary>
 public static class DatabaseCodec
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>Writes a record.</summary>
@@ -57,7 +57,7 @@ public static class DatabaseCodec
         return reader.Failed ? null : database;
     }
 
-    /// <summary>0 is none: no limit is 0.</summary>
+    /// <summary>Writes null as 0, which is never a valid limit.</summary>
     private static void WriteLimit(ByteWriter writer, long? limit) => writer.VarI64(limit ?? 0);
 
     private static long? ReadLimit(ref ByteReader reader, long max = long.MaxValue)

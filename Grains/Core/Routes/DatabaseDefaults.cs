@@ -1,33 +1,32 @@
 namespace TimeMachine.Core.Routes;
 
 /// <summary>The limits of a database whose record does not set them. The leader of the system group or of a vnode puts
-/// them into its commands, so replicas agree whatever their own settings are.</summary>
+/// them into its commands, so replicas agree even if their settings differ.</summary>
 public sealed record DatabaseDefaults
 {
-    /// <summary>How long finished jobs stay readable by the floors of vnodes, in ms: a day.</summary>
+    /// <summary>The retention that vnodes apply to delivered, cancelled and expired jobs, in ms: a day.</summary>
     public const long UsualFinishedRetentionMs = 24 * 3_600_000L;
 
-    /// <summary>How long dead and unknown jobs stay readable by the floors of vnodes, in ms: 7 days.</summary>
+    /// <summary>The retention that vnodes apply to dead and unknown jobs, in ms: 7 days.</summary>
     public const long UsualDeadRetentionMs = 7 * 24 * 3_600_000L;
 
-    /// <summary>Whether jobs stay readable for another time than the floors of vnodes say.</summary>
+    /// <summary>Whether a default retention differs from the usual one.</summary>
     public bool HasRetention =>
         FinishedRetentionMs is not (null or UsualFinishedRetentionMs)
         || DeadRetentionMs is not (null or UsualDeadRetentionMs);
 
-    /// <summary>The most routes.</summary>
+    /// <summary>The maximum number of routes.</summary>
     public int RoutesMax { get; init; } = 10_000;
 
-    /// <summary>The most unfinished jobs.</summary>
+    /// <summary>The maximum number of unfinished jobs.</summary>
     public long JobsMax { get; init; } = 100_000_000;
 
-    /// <summary>The most bytes of stored jobs.</summary>
+    /// <summary>The maximum bytes of stored jobs.</summary>
     public long JobBytesMax { get; init; } = 32L * 1024 * 1024 * 1024;
 
-    /// <summary>How long delivered, cancelled and expired jobs stay readable, in ms; null for as long as the floors of
-    /// vnodes say.</summary>
+    /// <summary>The retention of delivered, cancelled and expired jobs, in ms; null for the usual one.</summary>
     public long? FinishedRetentionMs { get; init; }
 
-    /// <summary>The same for dead and unknown jobs.</summary>
+    /// <summary>The retention of dead and unknown jobs, in ms; null for the usual one.</summary>
     public long? DeadRetentionMs { get; init; }
 }

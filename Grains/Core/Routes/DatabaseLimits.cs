@@ -1,20 +1,20 @@
 namespace TimeMachine.Core.Routes;
 
-/// <summary>The bounds of a database's fields: the edge refuses what is outside, the codec does not read it.</summary>
+/// <summary>The bounds of a database's fields. The API checks all; the codec checks the upper ones.</summary>
 public static class DatabaseLimits
 {
-    /// <summary>The most bytes of a name in UTF-8.</summary>
+    /// <summary>The maximum length of a name, in UTF-8 bytes.</summary>
     public const int NameBytesMax = 1_024;
 
-    /// <summary>The most entries of <see cref="Database.AllowNetworks"/>.</summary>
+    /// <summary>The maximum number of entries in <see cref="Database.AllowNetworks"/>.</summary>
     public const int NetworksMax = 64;
 
-    /// <summary>The most bytes of one entry.</summary>
+    /// <summary>The maximum length of one such entry, in bytes.</summary>
     public const int NetworkBytesMax = 255;
 
-    /// <summary>The longest retention, in ms: 10 years; the least is a minute.</summary>
+    /// <summary>The longest retention, in ms: 10 years.</summary>
     public const long RetentionMsMax = 3_650 * 86_400_000L;
 
-    /// <summary>The least retention, in ms.</summary>
+    /// <summary>The shortest retention, in ms: a minute.</summary>
     public const long RetentionMsMin = 60_000;
 }

@@ -3,8 +3,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>A node's view of the databases that have a record or a route. One owner changes it; others may read at any
-/// time, since each read works on one immutable copy.</summary>
+/// <summary>A node's view of the databases that have a record or a route. One thread writes; any thread may read,
+/// because each read uses one immutable copy.</summary>
 public sealed class DatabaseTable
 {
     private const int CountedBytes = 4_096;
@@ -25,11 +25,10 @@ public sealed class DatabaseTable
         }
     } = new();
 
-    /// <summary>Whether any database may have another retention than the floors of vnodes say.</summary>
+    /// <summary>Whether any database may have a retention other than the usual one.</summary>
     public bool HasRetention { get; private set; }
 
-    /// <summary>Returns how long finished and dead jobs of a database stay readable, in ms; null for as long as the
-    /// floors of vnodes say.</summary>
+    /// <summary>Returns a database's retention of finished and of dead jobs, in ms; null for the usual one.</summary>
     public (long? FinishedMs, long? DeadMs) RetentionOf(string name)
     {
         var record = _entries.GetValueOrDefault(name).Record;
@@ -37,11 +36,11 @@ public sealed class DatabaseTable
             record?.DeadRetentionMs ?? Defaults.DeadRetentionMs);
     }
 
-    /// <summary>Returns a database's record; one without any limit if it has none.</summary>
+    /// <summary>Returns a database's record, or a record with no limits set if none is stored.</summary>
     public Database Of(string name) => _entries.GetValueOrDefault(name).Record ?? new Database { Name = name };
 
-    /// <summary>Returns the databases that have a record or a route, ordered by name; those without a record have one
-    /// without any limit.</summary>
+    /// <summary>Returns the databases that have a record or a route, by name. A missing record is returned as in
+    /// <see cref="Of"/>.</summary>
     public IReadOnlyList<Database> List()
     {
         var databases = new List<Database>(_entries.Count);
@@ -53,10 +52,10 @@ public sealed class DatabaseTable
         return databases;
     }
 
-    /// <summary>Returns what counts towards <see cref="Database.RoutesMax"/>.</summary>
+    /// <summary>Returns the route count that is compared with <see cref="Database.RoutesMax"/>.</summary>
     public int RoutesOf(string name) => _entries.GetValueOrDefault(name).Routes;
 
-    /// <summary>Returns as how many routes a route counts: one for each 4 KiB begun.</summary>
+    /// <summary>Returns the weight of a route in that count: 1, plus 1 for each full 4 KiB; 0 for null.</summary>
     public static int CountOf(Route? route) => route is null ? 0 : 1 + (RouteCodec.BytesOf(route) / CountedBytes);
 
     /// <summary>Adds or replaces a record.</summary>
@@ -67,7 +66,6 @@ public sealed class DatabaseTable
         HasRetention |= (database.FinishedRetentionMs ?? database.DeadRetentionMs) is not null;
     }
 
-    /// <summary>Takes over what another table holds now.</summary>
     internal void Follow(DatabaseTable other)
     {
         _entries = other._entries;
@@ -76,7 +74,7 @@ public sealed class DatabaseTable
 
     internal void Clear() => _entries = Empty;
 
-    /// <summary>Counts a route that takes the place of another one; null stands for none.</summary>
+    /// <summary>Updates the route count when one route replaces another. Null means no route.</summary>
     internal void Count(RouteKey key, Route? old, Route? next)
     {
         var change = CountOf(next) - CountOf(old);

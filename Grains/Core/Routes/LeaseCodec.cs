@@ -3,10 +3,10 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>The binary form of lease requests and responses. Form: docs/formats/system.md.</summary>
+/// <summary>Encodes and decodes lease requests and responses. Format: docs/formats/system.md.</summary>
 public static class LeaseCodec
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>Writes a request.</summary>

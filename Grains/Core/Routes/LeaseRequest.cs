@@ -2,43 +2,35 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>What a holder has and wants of one limited route.</summary>
-/// <param name="Route">The route.</param>
-/// <param name="HeldSlots">The most of its sends that may be under way until it is granted more.</param>
-/// <param name="HeldRate">The most sends a second that it may make until it is granted more.</param>
-/// <param name="WantedSlots">The slots it could use.</param>
-/// <param name="WantedRate">The sends a second it could use.</param>
+/// <summary>The share of a limited route that a holder has, and the share that it could use. Slots are concurrent
+/// sends; rates are sends per second. The holder stays within the held values until it is granted more.</summary>
 public readonly record struct LeaseDemand(
     RouteKey Route, int HeldSlots, int HeldRate, int WantedSlots, int WantedRate)
 {
-    /// <summary>The most sends that are told one by one.</summary>
+    /// <summary>The maximum number of sends that are reported individually.</summary>
     public const int SendsMax = 8;
 
-    /// <summary>How long ago its last sends were, in ms, the last one first: those of the last
-    /// <see cref="LeaseTiming.RestMs"/>, at most <see cref="SendsMax"/>.</summary>
+    /// <summary>The ages of the sends in the last <see cref="LeaseTiming.RestMs"/>, in ms, newest first; at most
+    /// <see cref="SendsMax"/>.</summary>
     public ReadOnlyMemory<int> SendAgesMs { get; init; }
 }
 
-/// <summary>
-/// A node's regular question to the leader of the system group: whether its routes are up to date and its leases go on.
-/// </summary>
+/// <summary>A node's periodic request to the system group to confirm its route table and renew its leases.</summary>
 public sealed record LeaseRequest
 {
-    /// <summary>The most routes of one request; the rest stands in the next one.</summary>
+    /// <summary>The maximum number of routes in one request. The rest follow in the next request.</summary>
     public const int RoutesMax = 10_000;
 
-    /// <summary>The asking node.</summary>
+    /// <summary>The node that sends the request.</summary>
     public required NodeId Node { get; init; }
 
-    /// <summary>Its incarnation: the random number on its disk.</summary>
+    /// <summary>The random number that identifies the node's disk.</summary>
     public required ulong Incarnation { get; init; }
 
-    /// <summary>
-    /// Its process: a random number drawn at start. Another process of the node never takes over its leases.
-    /// </summary>
+    /// <summary>A random number that identifies the process. A later process never inherits its leases.</summary>
     public required ulong Session { get; init; }
 
-    /// <summary>Counts the requests of the session from 1.</summary>
+    /// <summary>Numbers the requests of the session, starting at 1.</summary>
     public required long Sequence { get; init; }
 
     /// <summary>The term of the newest response that the demands account for; 0 for none.</summary>
@@ -47,12 +39,12 @@ public sealed record LeaseRequest
     /// <summary>The number of that response; 0 for none.</summary>
     public long AdoptedNumber { get; init; }
 
-    /// <summary>The highest level that the node reads.</summary>
+    /// <summary>The highest feature level that the node can read.</summary>
     public FeatureLevel LevelMax { get; init; }
 
-    /// <summary>The revision of its route table.</summary>
+    /// <summary>The revision of the node's route table.</summary>
     public CommandNumber RouteRevision { get; init; }
 
-    /// <summary>What changed since the last request that was answered, each route at most once.</summary>
+    /// <summary>The demands that changed since the last request that got a response; at most one per route.</summary>
     public IReadOnlyList<LeaseDemand> Demands { get; init; } = [];
 }

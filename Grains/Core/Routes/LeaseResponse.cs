@@ -2,48 +2,43 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>A holder's share of a limited route.</summary>
-/// <param name="Route">The route.</param>
-/// <param name="Slots">How many of its sends may be under way.</param>
-/// <param name="Rate">How many sends it may make in any second.</param>
+/// <summary>A holder's share of a limited route: concurrent sends (slots), and sends in any second (rate).</summary>
 public readonly record struct LeaseGrant(RouteKey Route, int Slots, int Rate)
 {
-    /// <summary>The number of the first response that carried it. Later ones repeat it until it is known to be adopted:
-    /// whoever adopted it, and gave the share back since, does not take it again.</summary>
+    /// <summary>The number of the first response that carried this grant. Later responses repeat the grant until the
+    /// holder confirms it, and the holder uses this number to adopt it only once.</summary>
     public long Since { get; init; }
 }
 
-/// <summary>
-/// The answer to a <see cref="LeaseRequest"/>. The first answer to a request prolongs all leases of the holder; more
-/// may follow when shares change.
-/// </summary>
+/// <summary>The response to a <see cref="LeaseRequest"/>. The first response to a request renews all leases of the
+/// holder. More responses may follow when shares change.</summary>
 public sealed record LeaseResponse
 {
-    /// <summary>The most grants of a response: all limited routes of a cluster.</summary>
+    /// <summary>The maximum number of grants in a response: enough for all limited routes of a cluster.</summary>
     public const int GrantsMax = 1_000_000;
 
-    /// <summary>Whom it answers.</summary>
+    /// <summary>The node that sent the request.</summary>
     public required NodeId Node { get; init; }
 
-    /// <summary>The session it answers.</summary>
+    /// <summary>The <see cref="LeaseRequest.Session"/> of the request.</summary>
     public required ulong Session { get; init; }
 
-    /// <summary>The request it answers.</summary>
+    /// <summary>The <see cref="LeaseRequest.Sequence"/> of the request.</summary>
     public required long Sequence { get; init; }
 
-    /// <summary>Counts the responses of the term from 1: a holder adopts none that is older than the last.</summary>
+    /// <summary>Numbers the responses of a term from 1. A holder ignores any that is older than its last.</summary>
     public long Number { get; init; }
 
-    /// <summary>None, NotLeader, or NodeActive if the node is not admitted in this incarnation.</summary>
+    /// <summary>None, NotLeader, or NodeActive if the node is not admitted with this disk.</summary>
     public ErrorCode Code { get; init; }
 
-    /// <summary>The term of the leader that answers.</summary>
+    /// <summary>The term of the responding leader.</summary>
     public Term Term { get; init; }
 
     /// <summary>The revision of the route table that the holder must have applied.</summary>
     public CommandNumber RouteRevision { get; init; }
 
-    /// <summary>The shares that changed since the newest response that the holder is known to have adopted. All are in
-    /// force for <see cref="LeaseTiming.LeaseMs"/> from the sending of the request.</summary>
+    /// <summary>The shares that changed since the newest response that the holder is known to have adopted. All are
+    /// valid for <see cref="LeaseTiming.LeaseMs"/> after the request was sent.</summary>
     public IReadOnlyList<LeaseGrant> Grants { get; init; } = [];
 }

@@ -3,10 +3,10 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>The binary form of a route. Form: docs/formats/system.md.</summary>
+/// <summary>Encodes and decodes routes. Format: docs/formats/system.md.</summary>
 public static class RouteCodec
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>Writes a route.</summary>
@@ -87,8 +87,7 @@ public static class RouteCodec
         return reader.Failed ? null : route;
     }
 
-    /// <summary>Returns the bytes of a route's texts and secrets: what its row is made of, but for some 60 bytes.
-    /// </summary>
+    /// <summary>Returns the total bytes of a route's strings and secrets. Its row is about 60 bytes larger.</summary>
     public static int BytesOf(Route route)
     {
         var bytes = route.Key.Bytes.Length + BytesOf(route.WebhookUrl) + BytesOf(route.Method)
@@ -106,7 +105,7 @@ public static class RouteCodec
         return bytes;
     }
 
-    /// <summary>Tells whether all fields are within <see cref="RouteLimits"/>.</summary>
+    /// <summary>Returns whether all fields are within <see cref="RouteLimits"/>.</summary>
     public static bool IsValid(Route route) =>
         !route.Key.IsEmpty
         && route.Mode is DeliveryMode.AtLeastOnce or DeliveryMode.AtMostOnce

@@ -1,17 +1,15 @@
 namespace TimeMachine.Core.Routes;
 
-/// <summary>A change of some fields of a route, applied to the route as it is then: two edits of different fields never
-/// undo one another.</summary>
-/// <param name="Values">The new values. A header with an empty value keeps the value that the route has for that name;
-/// an empty secret stands for the next secret that the route has. A first backoff of 0 takes its default.</param>
+/// <summary>A change of some fields of a route. It is applied to the route's current state, so two edits of different
+/// fields never undo each other.</summary>
+/// <param name="Values">The new values. A header with an empty value keeps its current value. Each empty secret is
+/// replaced by the next of the route's current secrets. An initial backoff of 0 selects the default.</param>
 /// <param name="Fields">The fields to set.</param>
 public readonly record struct RouteEdit(Route Values, RouteFields Fields)
 {
-    /// <summary>Applies the edit.</summary>
-    /// <param name="present">The route as it is; null if there is none, which gives unnamed fields their
-    /// defaults.</param>
-    /// <param name="edited">The route as it will be, with the revisions of <paramref name="present"/>.</param>
-    /// <returns><see cref="RouteEditProblem.None"/>, or why the edit does not fit.</returns>
+    /// <summary>Applies the edit, and returns None or the reason why the edit is invalid.</summary>
+    /// <param name="present">The current route. If it is null, fields that are not set get their defaults.</param>
+    /// <param name="edited">The new route, still with the revisions of <paramref name="present"/>.</param>
     public RouteEditProblem TryApply(Route? present, out Route edited)
     {
         var old = present ?? new Route { Key = Values.Key, WebhookUrl = "" };

@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <content>What the node tells the granter of its limited routes: only what changed since it was told.</content>
+/// <content>Demands that the node reports to the granter. Only changes are reported.</content>
 public sealed partial class RouteGate
 {
     private const int SmallLimit = 50;
@@ -13,7 +13,7 @@ public sealed partial class RouteGate
     private bool _hasReviewed;
     private MonoMs _reviewedAt;
 
-    /// <summary>Gives out the routes of which more may be sent than before, once.</summary>
+    /// <summary>Appends the routes whose share has grown since the last call.</summary>
     public void TakeRaised(List<RouteKey> routes)
     {
         _raised.MoveTo(routes);
@@ -50,7 +50,7 @@ public sealed partial class RouteGate
         }
     }
 
-    /// <summary>The granter takes small rates from whoever used them least recently: it needs the times.</summary>
+    /// <summary>Reports each send of a small rate: the granter takes such rates from the least recent user.</summary>
     private void OnSmallRate(Route route, RouteUse use)
     {
         if (route.RatePerSecond < SmallLimit)
@@ -69,7 +69,7 @@ public sealed partial class RouteGate
         }
     }
 
-    /// <summary>Somebody may wait for what is not held any more.</summary>
+    /// <summary>Releases unused units and reports it at once, because another node may be waiting for them.</summary>
     private void GiveBack(RouteUse use)
     {
         if (use.Shrink())
@@ -79,7 +79,7 @@ public sealed partial class RouteGate
         }
     }
 
-    /// <summary>Looks at all leased routes, at the pace of the regular requests.</summary>
+    /// <summary>Reviews all leased routes, at most once per regular request interval.</summary>
     private void Review(MonoMs now)
     {
         if (_hasReviewed && now - _reviewedAt < LeaseTiming.RequestEveryMs)
@@ -110,7 +110,7 @@ public sealed partial class RouteGate
         }
     }
 
-    /// <summary>Small changes of what is wanted are not worth a plan of the granter.</summary>
+    /// <summary>Ignores small changes of the wanted share: each report makes the granter plan again.</summary>
     private static bool IsNews(in LeaseDemand demand, in LeaseDemand said) =>
         demand.HeldSlots != said.HeldSlots || demand.HeldRate != said.HeldRate
         || IsOther(demand.WantedSlots, said.WantedSlots) || IsOther(demand.WantedRate, said.WantedRate);
@@ -145,7 +145,7 @@ public sealed partial class RouteGate
         return demands;
     }
 
-    /// <summary>The granter took the request that it answers, so it knows what stood in it.</summary>
+    /// <summary>Marks the demands up to this request as received, because the granter has responded to it.</summary>
     private void OnHeard(long sequence)
     {
         foreach (var use in _unsaid)
@@ -175,12 +175,12 @@ public sealed partial class RouteGate
         return new LeaseDemand(route.Key, use.HeldSlots, use.HeldRate, slots, rate);
     }
 
-    /// <summary>A holder whose jobs wait wants twice what it has, at least an eighth of the limit.</summary>
+    /// <summary>A holder with waiting jobs asks for twice its share, and for at least an eighth of the limit.</summary>
     private static int More(int used, int share, int limit) =>
         (int)Math.Min(Math.Max(Math.Max(used, share) * 2L, limit / 8) + 1, limit);
 
-    /// <summary>Others want a little reserve. Of a small limit they want what is in use now: they keep the rest until
-    /// another node needs it.</summary>
+    /// <summary>A holder without waiting jobs asks for its peak use plus a reserve. For a small limit it asks only for
+    /// its current use, and keeps the rest until another node needs it.</summary>
     private static int Enough(int used, int inUse, int limit) =>
         Math.Min(limit < SmallLimit ? inUse : used + (used / 4) + (limit / SmallLimit), limit);
 

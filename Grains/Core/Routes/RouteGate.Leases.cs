@@ -1,6 +1,5 @@
 namespace TimeMachine.Core.Routes;
 
-/// <content>Lease requests to the leader of the system group, and its responses.</content>
 public sealed partial class RouteGate
 {
     private readonly List<(long Sequence, MonoMs SentAt)> _open = [];
@@ -19,14 +18,14 @@ public sealed partial class RouteGate
     private MonoMs _confirmsUntil;
     private long _confirmingRequest;
 
-    /// <summary>The number of the request sent last; they count from 1.</summary>
+    /// <summary>The sequence number of the last request; the first request has 1.</summary>
     public long LastRequest => _sequence;
 
-    /// <summary>The number of the request whose answer confirmed the route table last: the table holds every change
-    /// that was acknowledged before that request was sent.</summary>
+    /// <summary>The number of the last request whose response confirmed the route table. The table contains every
+    /// change that was acknowledged before that request was sent.</summary>
     public long ConfirmedRequest { get; private set; }
 
-    /// <summary>When the request was sent whose answer confirmed the route table last.</summary>
+    /// <summary>When the request <see cref="ConfirmedRequest"/> was sent.</summary>
     public MonoMs ConfirmedBy => _confirmedUntil - LeaseTiming.ConfirmedMs;
 
     /// <summary>Whether the system group confirmed this node's route table in a request sent in the last 2 s.</summary>
@@ -42,7 +41,7 @@ public sealed partial class RouteGate
         return _hasConfirmed && now < _confirmedUntil;
     }
 
-    /// <summary>Returns a request when it is time for one. Send it to the leader of the system group, or report
+    /// <summary>Returns a request if one is due. Send it to the leader of the system group, or call
     /// <see cref="OnLeaderUnknown"/>.</summary>
     public LeaseRequest? TakeRequest(MonoMs now)
     {
@@ -66,7 +65,7 @@ public sealed partial class RouteGate
         return NextRequest(now);
     }
 
-    /// <summary>Takes a response; late, strange and refused ones change nothing.</summary>
+    /// <summary>Handles a response. Ignores stale responses, refusals, and responses for another process.</summary>
     public void OnResponse(LeaseResponse response, MonoMs now)
     {
         if (response.Node != _self || response.Session != Session || response.Code != ErrorCode.None)
@@ -82,10 +81,10 @@ public sealed partial class RouteGate
         }
     }
 
-    /// <summary>Somebody waits for the route table to be confirmed: a request is due now.</summary>
+    /// <summary>Makes the next request urgent, because a caller waits for the route table to be confirmed.</summary>
     public void AskSoon() => _isUrgent = true;
 
-    /// <summary>The request could not be sent, or the node asked does not lead: another follows soon.</summary>
+    /// <summary>Schedules an early retry: the request could not be sent, or its target is not the leader.</summary>
     public void OnLeaderUnknown() => _isUrgent = true;
 
     /// <summary>When to call <see cref="TakeRequest"/> again.</summary>
@@ -99,8 +98,8 @@ public sealed partial class RouteGate
 
     private bool HasLease(MonoMs now) => _hasLease && now < _leaseUntil;
 
-    /// <summary>An answer that the request does not account for in full must not count as adopted: the granter would
-    /// take what it was told before for what is held.</summary>
+    /// <summary>Reports a response as adopted only if the request has room for all changed demands. Otherwise the
+    /// granter would mistake older reports for the shares that the node holds now.</summary>
     private LeaseRequest NextRequest(MonoMs now)
     {
         var isComplete = _unsaid.Count <= LeaseRequest.RoutesMax;
@@ -133,7 +132,7 @@ public sealed partial class RouteGate
         return false;
     }
 
-    /// <summary>What was leased may go to others when the lease is over: no later answer brings it back.</summary>
+    /// <summary>Drops all shares of an expired lease for good: the granter may give them to other nodes.</summary>
     private void EndLease(MonoMs now)
     {
         if (!_hasLease || HasLease(now))
@@ -168,12 +167,12 @@ public sealed partial class RouteGate
 
         foreach (var grant in response.Grants)
         {
-            // A grant that arrives after its lease gives nothing: the granter may have given the share to others.
+            // A grant that arrives after its lease has expired is void: another node may have the share by now.
             Take(HasLease(now) ? grant : grant with { Slots = 0, Rate = 0 });
         }
     }
 
-    /// <summary>The first answer to a request prolongs what it confirms; later ones only change shares.</summary>
+    /// <summary>Renews the lease and the confirmation. Only the first response to a request does this.</summary>
     private void Confirm(LeaseResponse response, MonoMs sentAt)
     {
         _open.RemoveAll(open => open.Sequence < response.Sequence);
@@ -193,6 +192,12 @@ public sealed partial class RouteGate
             Lease(use);
         }
 
+        // Adopt each grant only once, even if it comes in a newer response. The granter repeats a grant until it learns
+        // that this node has adopted it. Without this check:
+        // 1. This node adopts a grant, later gives the share back, and reports that it holds nothing.
+        // 2. The granter lowers this node's record and gives the share to another node.
+        // 3. A delayed response repeats the grant. Both nodes now use the share and exceed the route's limit.
+        // The simulator must detect the deliberate bug share-given-back-is-taken-again, which disables this check.
         if (grant.Since <= use.GrantedIn)
         {
             return;
@@ -206,7 +211,7 @@ public sealed partial class RouteGate
 
         if (grant.Slots < use.Slots || grant.Rate < use.Rate)
         {
-            // Another node needs it: what is not in use now counts for nothing.
+            // Another node needs the share, so past peaks no longer count as demand.
             use.ForgetPeaks();
             _isUrgent = true;
         }

@@ -2,10 +2,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>
-/// Tells a node what its routes let it send now: whether its route table is up to date, and, of limited routes, whether
-/// its leased part of the cluster's limit leaves a slot. One owner.
-/// </summary>
+/// <summary>Decides whether a node may send to a route now: its route table must be confirmed, and for a limited route
+/// its leased share of the cluster's limit must have a free slot. Not thread-safe.</summary>
 public sealed partial class RouteGate
 {
     private const int AheadCalmMs = 1_000;
@@ -15,12 +13,8 @@ public sealed partial class RouteGate
     private readonly RouteTable _routes;
     private readonly Dictionary<RouteKey, RouteUse> _uses = [];
 
-    /// <summary>Makes a gate without any lease.</summary>
-    /// <param name="options">The limits.</param>
-    /// <param name="self">This node.</param>
-    /// <param name="incarnation">The random number on its disk.</param>
-    /// <param name="session">A random number of this process.</param>
-    /// <param name="routes">The node's routes.</param>
+    /// <summary>Creates a gate without a lease. <paramref name="incarnation"/> identifies the node's disk and
+    /// <paramref name="session"/> its process; both are random numbers.</summary>
     public RouteGate(
         RouteGateOptions options, NodeId self, ulong incarnation, ulong session, RouteTable routes)
     {
@@ -31,13 +25,11 @@ public sealed partial class RouteGate
         _routes = routes;
     }
 
-    /// <summary>The random number of this process: leases are of a process, not of a node.</summary>
+    /// <summary>The random number of this process. Leases belong to a process, not to a node.</summary>
     public ulong Session { get; }
 
-    /// <summary>Takes a slot for one attempt, before its claim. Give it back with
-    /// <see cref="Unreserve(RouteKey, MonoMs, bool)"/>.</summary>
-    /// <param name="route">The route as the table has it.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Reserves a slot for one attempt, before its claim. Pass the route as it is in the table, and release
+    /// the slot with <see cref="Unreserve(RouteKey, MonoMs, bool)"/>.</summary>
     /// <returns>False if nothing may be claimed for the route now.</returns>
     public bool TryReserve(Route route, MonoMs now)
     {
@@ -63,8 +55,9 @@ public sealed partial class RouteGate
     }
 
     /// <summary>Takes a slot of the rate, right before the socket write of a reserved attempt.</summary>
-    /// <returns>False if none is open: wait a little, or release the claim.</returns>
-    /// <exception cref="InvariantViolationException">Nothing unwritten is reserved.</exception>
+    /// <returns>False if no slot is open: wait briefly, or release the claim.</returns>
+    /// <exception cref="InvariantViolationException">The route has no reserved attempt that is still
+    /// unwritten.</exception>
     public bool TryTakeWriteSlot(Route route, MonoMs now)
     {
         var use = Touch(route, now);
@@ -93,11 +86,9 @@ public sealed partial class RouteGate
         return true;
     }
 
-    /// <summary>Gives a slot back: the outcome is known, the claim was released or refused.</summary>
-    /// <param name="route">The route.</param>
-    /// <param name="now">The present.</param>
-    /// <param name="written">Whether <see cref="TryTakeWriteSlot"/> was true for the attempt.</param>
-    /// <exception cref="InvariantViolationException">More is given back than was taken.</exception>
+    /// <summary>Releases a slot when the outcome is known, or the claim was released or refused.
+    /// <paramref name="written"/> is whether <see cref="TryTakeWriteSlot"/> returned true for the attempt.</summary>
+    /// <exception cref="InvariantViolationException">More slots are released than were reserved.</exception>
     public void Unreserve(RouteKey route, MonoMs now, bool written)
     {
         var isThere = _uses.TryGetValue(route, out var use);
@@ -119,7 +110,7 @@ public sealed partial class RouteGate
     /// <inheritdoc cref="Unreserve(RouteKey, MonoMs, bool)"/>
     public void Unreserve(Route route, MonoMs now, bool written) => Unreserve(route.Key, now, written);
 
-    /// <summary>Whether <see cref="TryReserve"/> would take a slot; takes none and asks for none.</summary>
+    /// <summary>Returns whether <see cref="TryReserve"/> would succeed. Reserves and requests nothing.</summary>
     public bool HasCapacity(RouteKey key, MonoMs now)
     {
         if (!_routes.TryGet(key, out var route) || route.IsPaused || !IsConfirmed(now))
@@ -135,8 +126,8 @@ public sealed partial class RouteGate
         return HasSlot(route, use, now) && HasWriteSlotSoon(route, use, now);
     }
 
-    /// <summary>How long a refused job may wait, in ms, before it is tried again, if nothing is heard of the route
-    /// before: until the pacer opens, else a while.</summary>
+    /// <summary>Returns when to retry a refused job unless its share grows first, in ms: when the pacer's next slot can
+    /// be reserved, but at most <see cref="RouteGateOptions.RetryMs"/>.</summary>
     public int RetryAfterMs(RouteKey key, MonoMs now)
     {
         if (!_routes.TryGet(key, out var route) || !_uses.TryGetValue(key, out var use))
@@ -154,7 +145,7 @@ public sealed partial class RouteGate
         return (int)Math.Clamp(waitMs, 1, _options.RetryMs);
     }
 
-    /// <summary>Says that jobs of a route will be due soon, so that a limited one has a share by then.</summary>
+    /// <summary>Requests a share of a limited route in advance, because its jobs will be due soon.</summary>
     public void Expect(Route route, MonoMs now)
     {
         if (!route.IsLimited)
@@ -169,8 +160,7 @@ public sealed partial class RouteGate
         }
     }
 
-    /// <summary>The most that new attempts of this node may use of a route's limits now; nothing without a lease in
-    /// force.</summary>
+    /// <summary>Returns this node's current share of a route's limits; zero without a valid lease.</summary>
     public LeaseGrant ShareOf(Route route, MonoMs now)
     {
         return HasLease(now) && _uses.TryGetValue(route.Key, out var use)
@@ -179,10 +169,10 @@ public sealed partial class RouteGate
             : new LeaseGrant(route.Key, 0, 0);
     }
 
-    /// <summary>The sends a second by which the last send to a route was paced; 0 if there was none lately.</summary>
+    /// <summary>Returns the sends per second that paced a route's last send; 0 if there was none lately.</summary>
     public int PaceOf(RouteKey key) => _uses.TryGetValue(key, out var use) ? use.PacedBy : 0;
 
-    /// <summary>How many slots of a route are in use here.</summary>
+    /// <summary>Returns how many slots of a route are in use on this node.</summary>
     public int InUse(RouteKey key) => _uses.TryGetValue(key, out var use) ? use.InUse : 0;
 
     private bool HasSlot(Route route, RouteUse use, MonoMs now) =>
@@ -232,9 +222,8 @@ public sealed partial class RouteGate
         return use;
     }
 
-    /// <summary>
-    /// Reserves further ahead when slots were lost while claims were under way, and slowly less when none are.
-    /// </summary>
+    /// <summary>Reserves further ahead when slots were missed while claims were being committed. Otherwise slowly
+    /// reduces the lead time.</summary>
     private static void AdaptAhead(RouteUse use, long lostMs, MonoMs now)
     {
         var isLost = lostMs > 0 && use.RefusedAt is not null;

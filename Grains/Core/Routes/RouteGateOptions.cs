@@ -3,24 +3,21 @@ namespace TimeMachine.Core.Routes;
 /// <summary>Limits of a node's <see cref="RouteGate"/>.</summary>
 public sealed record RouteGateOptions
 {
-    /// <summary>How far ahead of its send a slot of a rate is reserved at least, in ms.</summary>
+    /// <summary>The minimum of how far ahead of its send a rate slot may be reserved, in ms.</summary>
     public const int AheadMinMs = 20;
 
-    /// <summary>
-    /// How far ahead at most when commits are slow, in ms: half of the time within which a claim is sent.
-    /// </summary>
+    /// <summary>The maximum, for slow commits, in ms: half of <see cref="LeaseTiming.SendWithinMs"/>.</summary>
     public const int AheadMaxMs = 500;
 
-    /// <summary>The least time between two requests, in ms, however urgent.</summary>
+    /// <summary>The minimum interval between two requests, even urgent ones, in ms.</summary>
     public int RequestGapMs { get; init; } = 25;
 
-    /// <summary>A job that was refused for want of a slot is tried again after so long, in ms, if nothing is heard of
-    /// its route before.</summary>
+    /// <summary>The longest delay before a job that found no free slot is tried again, in ms.</summary>
     public int RetryMs { get; init; } = 50;
 
-    /// <summary>A route that was not asked for in so long is forgotten, and its share with it, in ms.</summary>
+    /// <summary>How long a route may be unused before the gate forgets it and its share, in ms.</summary>
     public int ForgetMs { get; init; } = 60_000;
 
-    /// <summary>How many requests may be without an answer; an answer to an older one is ignored.</summary>
+    /// <summary>The maximum number of outstanding requests. Responses to older ones are ignored.</summary>
     public int OpenRequestsMax { get; init; } = 64;
 }

@@ -1,8 +1,6 @@
 namespace TimeMachine.Core.Routes;
 
-/// <summary>A header that a route adds to its requests.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Value">Its value: often a credential, so text forms never show it.</param>
+/// <summary>A header that a route adds to its requests. The value is often a credential and is never printed.</summary>
 public readonly record struct RouteHeader(string Name, string Value)
 {
     /// <summary>Returns the name only.</summary>

@@ -3,13 +3,11 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>
-/// A node's view of all routes, as its replica of the system group applied them. A change costs the logarithm of the
-/// number of routes. One owner changes it; others may read at any time, since each read works on one unchanging copy.
-/// </summary>
+/// <summary>A node's view of all routes, as applied by its replica of the system group. A change costs O(log n). One
+/// thread writes; any thread may read, because each read uses one immutable copy.</summary>
 public sealed class RouteTable
 {
-    /// <summary>No id comes before it.</summary>
+    /// <summary>Sorts before every other route id.</summary>
     private const string FirstId = "\u0001";
 
     private Copy _copy = new(
@@ -21,20 +19,19 @@ public sealed class RouteTable
     /// <summary>The keys of the REST interface.</summary>
     public ApiKeyTable Keys { get; } = new();
 
-    /// <summary>The number of the command that last changed any route, database or key; none for an empty
-    /// start.</summary>
+    /// <summary>The number of the command that last changed a route, database or key; initially none.</summary>
     public CommandNumber Revision => _copy.Revision;
 
-    /// <summary>How many routes there are.</summary>
+    /// <summary>The number of routes in all databases.</summary>
     public int Count => _copy.Routes.Count;
 
-    /// <summary>Finds a route; one whose delete is under way is found too.</summary>
+    /// <summary>Finds a route, even one that is being deleted.</summary>
     public bool TryGet(RouteKey key, out Route route) => _copy.Routes.TryGetValue(key, out route!);
 
     /// <summary>Returns all routes, ordered by key.</summary>
     public IReadOnlyList<Route> List() => ListFrom(default, int.MaxValue);
 
-    /// <summary>Returns the routes of one database, ordered by key; the cost is that of the routes returned.</summary>
+    /// <summary>Returns the routes of one database, ordered by key, without scanning other routes.</summary>
     public IReadOnlyList<Route> ListOf(string database)
     {
         var copy = _copy;
@@ -48,10 +45,8 @@ public sealed class RouteTable
         return routes;
     }
 
-    /// <summary>Returns routes in the order of their keys; the cost is that of the routes returned.</summary>
-    /// <param name="from">The first key that may be returned, whether or not there is such a route; the empty key for
-    /// the beginning.</param>
-    /// <param name="countMax">The most routes to return.</param>
+    /// <summary>Returns up to <paramref name="countMax"/> routes in key order, without scanning other routes.
+    /// <paramref name="from"/> is inclusive and need not exist; the empty key starts at the beginning.</summary>
     public IReadOnlyList<Route> ListFrom(RouteKey from, int countMax)
     {
         var copy = _copy;
@@ -67,7 +62,7 @@ public sealed class RouteTable
         return routes;
     }
 
-    /// <summary>Takes over a route as written; its revision becomes the table's.</summary>
+    /// <summary>Adds or replaces a route, and advances the table to the route's revision.</summary>
     /// <exception cref="InvariantViolationException">The revision is not newer than the table's.</exception>
     public void Put(Route route)
     {
@@ -77,9 +72,7 @@ public sealed class RouteTable
         _copy = new Copy(copy.Routes.SetItem(route.Key, route), copy.Order.Add(route.Key), route.Revision);
     }
 
-    /// <summary>Removes a route.</summary>
-    /// <param name="key">The route.</param>
-    /// <param name="revision">The number of the command that removed it.</param>
+    /// <summary>Removes a route, and advances the table to the revision of the removal.</summary>
     /// <exception cref="InvariantViolationException">The revision is not newer than the table's.</exception>
     public void Remove(RouteKey key, CommandNumber revision)
     {
@@ -89,7 +82,7 @@ public sealed class RouteTable
         _copy = new Copy(copy.Routes.Remove(key), copy.Order.Remove(key), revision);
     }
 
-    /// <summary>Takes over a database's record as written; its revision becomes the table's.</summary>
+    /// <summary>Adds or replaces a database's record, and advances the table to the record's revision.</summary>
     /// <exception cref="InvariantViolationException">The revision is not newer than the table's.</exception>
     public void Put(Database database)
     {
@@ -98,7 +91,7 @@ public sealed class RouteTable
         _copy = _copy with { Revision = database.Revision };
     }
 
-    /// <summary>A key was created or deleted: the revision of that becomes the table's.</summary>
+    /// <summary>Advances the table to the revision at which an API key was created or deleted.</summary>
     /// <exception cref="InvariantViolationException">The revision is not newer than the table's.</exception>
     public void OnKeysChanged(CommandNumber revision)
     {
@@ -106,8 +99,7 @@ public sealed class RouteTable
         _copy = _copy with { Revision = revision };
     }
 
-    /// <summary>Starts again from the routes of a checkpoint; the records of databases and keys are put in afterwards.
-    /// </summary>
+    /// <summary>Replaces all content with a checkpoint's routes. Add database records and keys afterwards.</summary>
     public void Reset(IReadOnlyList<Route> routes, CommandNumber revision)
     {
         var builder = ImmutableDictionary.CreateBuilder<RouteKey, Route>();
@@ -124,7 +116,7 @@ public sealed class RouteTable
         _copy = new Copy(builder.ToImmutable(), order.ToImmutable(), revision);
     }
 
-    /// <summary>Takes over what another table holds now; no route is copied.</summary>
+    /// <summary>Adopts the current content of another table without copying any route.</summary>
     public void Follow(RouteTable other)
     {
         Databases.Follow(other.Databases);

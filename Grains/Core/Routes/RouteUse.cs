@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routes;
 
-/// <summary>What a node uses and holds of one route.</summary>
+/// <summary>A node's usage and leased share of one route.</summary>
 internal sealed class RouteUse(RouteKey key)
 {
     private const int PeakMs = 1_500;
@@ -16,73 +16,68 @@ internal sealed class RouteUse(RouteKey key)
     private readonly MonoMs?[] _sends = new MonoMs?[LeaseDemand.SendsMax];
     private int _sendCount;
 
-    /// <summary>Paces the sends.</summary>
     public WritePacer Pacer;
 
     public RouteKey Key { get; } = key;
 
-    /// <summary>Slots taken and not given back.</summary>
+    /// <summary>Slots that are reserved and not yet released.</summary>
     public int InUse { get; set; }
 
-    /// <summary>Slots taken for sends that have not begun.</summary>
+    /// <summary>Slots that are reserved for sends that have not begun.</summary>
     public int Unwritten { get; set; }
 
     /// <summary>The leased slots for new claims.</summary>
     public int Slots { get; private set; }
 
-    /// <summary>The leased sends a second for new claims.</summary>
+    /// <summary>The leased sends per second for new claims.</summary>
     public int Rate { get; private set; }
 
-    /// <summary>The slots that nobody else may have yet: the leased ones, or more while they are in use.</summary>
+    /// <summary>The slots that no other node may get yet: the leased ones, or more while they are in use.</summary>
     public int HeldSlots { get; private set; }
 
-    /// <summary>The sends a second that nobody else may have yet.</summary>
+    /// <summary>The sends per second that no other node may get yet.</summary>
     public int HeldRate { get; private set; }
 
-    /// <summary>The sends a second by which the last send was paced.</summary>
+    /// <summary>The sends per second that paced the last send.</summary>
     public int PacedBy { get; set; }
 
     /// <summary>The <see cref="LeaseGrant.Since"/> of the grant that was adopted last in this term.</summary>
     public long GrantedIn { get; set; }
 
-    /// <summary>Whether leases of the route are asked for.</summary>
     public bool IsLeased { get; set; }
 
-    /// <summary>What the granter was told last.</summary>
+    /// <summary>The demand that was last reported to the granter.</summary>
     public LeaseDemand Said { get; set; }
 
     /// <summary>The newest request that carried it; 0 if the demand changed since.</summary>
     public long SaidIn { get; set; }
 
-    /// <summary>Whether the granter may not know the present demand.</summary>
+    /// <summary>Whether the granter may not know the current demand.</summary>
     public bool IsUnsaid { get; set; }
 
-    /// <summary>When a job was refused last for want of a share; null if none was for a while.</summary>
+    /// <summary>When a job was last refused for lack of a share; null if none was refused lately.</summary>
     public MonoMs? RefusedAt { get; set; }
 
     /// <summary>Whether a job waits for a share, as far as is known.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>When the first of the jobs that wait began to.</summary>
+    /// <summary>When the first of the waiting jobs was refused.</summary>
     public MonoMs StarvedAt { get; set; }
 
     /// <summary>How far ahead of its send a slot may be reserved, in ms: grows when commits are slow.</summary>
     public int AheadMs { get; set; } = RouteGateOptions.AheadMinMs;
 
-    /// <summary>When that changed last.</summary>
     public MonoMs AheadSince { get; set; }
 
-    /// <summary>When it was last asked for.</summary>
     public MonoMs TouchedAt { get; set; }
 
-    /// <summary>The most slots in use in the last seconds.</summary>
+    /// <summary>The peak of slots in use in the last few seconds.</summary>
     public int PeakInUse => Math.Max(Math.Max(_peakNow, _peakBefore), InUse);
 
-    /// <summary>The most sends in one second of the last seconds.</summary>
+    /// <summary>The peak of sends per second in the last few seconds.</summary>
     public int PeakRate => Math.Max(Math.Max(_ratePeak, _ratePeakBefore), _rateCount);
 
-    /// <summary>How long ago the sends of the last <see cref="LeaseTiming.RestMs"/> were, in ms, the last one first; at
-    /// most <see cref="LeaseDemand.SendsMax"/>.</summary>
+    /// <summary>Returns the value of <see cref="LeaseDemand.SendAgesMs"/>.</summary>
     public int[] SendAgesMs(MonoMs now)
     {
         var count = 0;
@@ -100,15 +95,13 @@ internal sealed class RouteUse(RouteKey key)
         return ages;
     }
 
-    /// <summary>Whether a second holds no more than the share with one more send, whatever the share was before.
-    /// </summary>
+    /// <summary>Whether one more send keeps the last second within the share, even if the share has changed.</summary>
     public bool HasRoomFor(int share, MonoMs now) =>
         share > _sends.Length || SendAt(share - 1) is not { } at || now - at >= WritePacer.WindowMs;
 
-    /// <summary>When the last send was, or one before it.</summary>
+    /// <summary>Returns the time of a recent send: 0 is the last send, 1 the one before it.</summary>
     private MonoMs? SendAt(int before) => _sends[(_sendCount + (2 * _sends.Length) - 1 - before) % _sends.Length];
 
-    /// <summary>Counts a slot taken.</summary>
     public void OnReserved(MonoMs now)
     {
         InUse++;
@@ -119,7 +112,6 @@ internal sealed class RouteUse(RouteKey key)
         _peakNow = Math.Max(_peakNow, InUse);
     }
 
-    /// <summary>Counts a send.</summary>
     public void OnWritten(MonoMs now)
     {
         Unwritten--;
@@ -129,7 +121,7 @@ internal sealed class RouteUse(RouteKey key)
         _rateCount++;
     }
 
-    /// <summary>Takes over a share. What is in use of a larger one before is held until it is over.</summary>
+    /// <summary>Adopts a share. Units of an earlier, larger share stay held while they are in use.</summary>
     public void SetShare(int slots, int rate)
     {
         Slots = slots;
@@ -139,15 +131,14 @@ internal sealed class RouteUse(RouteKey key)
         Shrink();
     }
 
-    /// <summary>The lease is over: requests under way go on, and nothing more is sent by the old share.</summary>
+    /// <summary>Ends the lease. Attempts in flight continue, but nothing more is sent under the old share.</summary>
     public void LoseShare()
     {
         SetShare(0, 0);
         HeldRate = 0;
     }
 
-    /// <summary>Gives up what is neither leased nor in use any more.</summary>
-    /// <returns>Whether there was any.</returns>
+    /// <summary>Releases units that are neither leased nor in use, and returns whether there were any.</summary>
     public bool Shrink()
     {
         var slots = Math.Max(Slots, Math.Min(HeldSlots, InUse));
@@ -178,7 +169,6 @@ internal sealed class RouteUse(RouteKey key)
         }
     }
 
-    /// <summary>Forgets all peaks: another node needs what is not in use now.</summary>
     public void ForgetPeaks()
     {
         _peakNow = InUse;

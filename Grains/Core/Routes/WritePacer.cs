@@ -1,30 +1,25 @@
 namespace TimeMachine.Core.Routes;
 
-/// <summary>
-/// Paces the sends of one route on one node: any 1,010 ms of the node's clock, so any true second, hold at most as many
-/// sends as the largest share of that time. Nothing is saved up beyond one step of 10 ms; a missed slot is lost.
-/// </summary>
-/// <remarks>
-/// Each send has a slot, 1,021 ms / share behind that of the send before, and may come one step early. n sends with the
-/// largest share s span at least (n - 1) x 1,021 / s - 10 ms; for n = s + 1 that is 1,011 ms. So s + 1 never fit. The
-/// share of the present counts: one that grew opens the next slot earlier.
-/// </remarks>
+/// <summary>Paces the sends of one route on one node. Any 1,010 ms on the node's clock, and therefore any real second,
+/// contain at most as many sends as the largest share in that period. Unused slots accumulate for at most 10
+/// ms.</summary>
+/// <remarks>Each send has a slot 1,021 ms / share after the previous slot, and may be one step (10 ms) early. With the
+/// largest share s, n sends span at least (n - 1) x 1,021 / s - 10 ms. For n = s + 1 that is 1,011 ms, so s + 1 sends
+/// never fit. The current share sets the spacing: a share that has grown opens the next slot earlier.</remarks>
 internal struct WritePacer
 {
     /// <summary>How early a send may be: one step.</summary>
     public const long StepNs = 10_000_000;
 
-    /// <summary>A share of s allows s sends in any so many ms.</summary>
+    /// <summary>A share of s allows s sends in any window of this length.</summary>
     public const int WindowMs = 1_011;
 
     private const long PeriodNs = 1_021_000_000;
     private bool _hasSent;
     private long _slotNs;
 
-    /// <summary>When the slot behind so many others opens, if nothing else is sent.</summary>
-    /// <param name="share">Sends a second: positive.</param>
-    /// <param name="ahead">How many slots are spoken for already.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Returns when a slot opens if <paramref name="ahead"/> slots are reserved before it and nothing else is
+    /// sent. <paramref name="share"/> is in sends per second and must be positive.</summary>
     public readonly MonoMs SlotAt(int share, int ahead, MonoMs now)
     {
         var slotNs = Math.Max(NextNs(share), Ns(now)) + (ahead * SpacingNs(share)) - StepNs;
@@ -32,7 +27,6 @@ internal struct WritePacer
         return new MonoMs(Math.Max(slotMs, now.Value));
     }
 
-    /// <summary>Takes the next slot if it is open.</summary>
     public bool TryTake(int share, MonoMs now)
     {
         var nextNs = NextNs(share);
@@ -46,7 +40,7 @@ internal struct WritePacer
         return true;
     }
 
-    /// <summary>How long the next slot has been open, in ms: slots behind one step of it are lost.</summary>
+    /// <summary>Returns how long the next slot has been open, in ms. Time beyond one step is lost.</summary>
     public readonly long OpenForMs(int share, MonoMs now) => Math.Max(0, (Ns(now) - NextNs(share)) / 1_000_000);
 
     private readonly long NextNs(int share) => _hasSent ? _slotNs + SpacingNs(share) : 0;

@@ -1,14 +1,10 @@
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>
-/// Divides a limit: small wishes whole, the others alike, in whole units that add up to at most the limit. What nobody
-/// wants stays where it is, or free for whoever needs it next.
-/// </summary>
+/// <summary>Divides a limit by max-min fairness, in whole units: small demands are met in full, and larger ones get
+/// equal shares. Units that no holder wants stay with their current holder, or remain free.</summary>
 internal static class FairShares
 {
-    /// <summary>Sets each wish's target.</summary>
-    /// <param name="limit">What there is.</param>
-    /// <param name="wishes">In an order that does not change.</param>
+    /// <summary>Sets each target. The order of <paramref name="wishes"/> must be the same in every call.</summary>
     public static void Divide(int limit, Span<ShareWish> wishes)
     {
         var left = limit - GiveEqually(limit, wishes);
@@ -17,7 +13,7 @@ internal static class FairShares
         KeepHeld(left, wishes, onlyBusy: false);
     }
 
-    /// <summary>Fills all wishes at the same pace, until all are met or a unit for each is not left.</summary>
+    /// <summary>Raises all targets evenly until all demands are met, or less than one unit each is left.</summary>
     private static int GiveEqually(int limit, Span<ShareWish> wishes)
     {
         var level = 0;
@@ -51,10 +47,8 @@ internal static class FairShares
         return given;
     }
 
-    /// <summary>
-    /// Less than a unit for each is left: to those who hold most, so that little moves. If there is not one for each,
-    /// one at a time, by rank.
-    /// </summary>
+    /// <summary>Gives the remainder to the holders that hold most, so that few units move. If the limit is less than
+    /// the number of holders that want a unit, gives one unit each in order of rank.</summary>
     private static int GiveRemainder(int left, Span<ShareWish> wishes, bool isByRank)
     {
         for (var given = 0; given < left; given++)
@@ -80,8 +74,8 @@ internal static class FairShares
         return left;
     }
 
-    /// <summary>Leaves holders what they have beyond their wishes, those first that used it last: it moves only when
-    /// another one needs it.</summary>
+    /// <summary>Lets holders keep units beyond their demand, most recent user first. A unit moves only when another
+    /// holder needs it.</summary>
     private static int KeepHeld(int left, Span<ShareWish> wishes, bool onlyBusy)
     {
         var kept = 0;

@@ -2,25 +2,25 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>What a granter gives out. The caller owns it and uses it again.</summary>
+/// <summary>The output of a <see cref="LeaseGranter"/>. The caller owns and reuses it.</summary>
 public sealed class GranterOutput
 {
-    /// <summary>A command to propose to the system group; null for none. Report a refusal.</summary>
+    /// <summary>A command to propose, or null. On refusal, call <see cref="LeaseGranter.OnProposalRefused"/>.</summary>
     public SystemCommand? Proposal { get; set; }
 
-    /// <summary>A command that raises the cluster's level, to propose to the system group; null for none.</summary>
+    /// <summary>A command to propose that raises the cluster's feature level, or null.</summary>
     public SystemCommand? Raise { get; set; }
 
-    /// <summary>Reads to ask the system group for; each comes back to <see cref="LeaseGranter.OnRead"/>.</summary>
+    /// <summary>Reads to start in the system group. Pass each result to <see cref="LeaseGranter.OnRead"/>.</summary>
     public List<ulong> Reads { get; } = [];
 
-    /// <summary>The answers to send.</summary>
+    /// <summary>The responses to send to holders.</summary>
     public List<LeaseResponse> Responses { get; } = [];
 
-    /// <summary>The awaited revisions that are in force everywhere, by their tokens.</summary>
+    /// <summary>The tokens of awaited revisions that are now in force on all nodes.</summary>
     public List<ulong> InForce { get; } = [];
 
-    /// <summary>Empties all.</summary>
+    /// <summary>Clears all fields for reuse.</summary>
     public void Clear()
     {
         Proposal = null;

@@ -2,6 +2,5 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>A request that was answered, with its answer and the time of the <see cref="Replication.LogClock"/>.
-/// </summary>
+/// <summary>An applied request, with its result and its time on the <see cref="Replication.LogClock"/>.</summary>
 internal readonly record struct KnownRequest(RequestId Id, MonoMs At, JobAnswer Answer);

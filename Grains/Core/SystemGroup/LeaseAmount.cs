@@ -1,8 +1,6 @@
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>A part of a route's two limits.</summary>
-/// <param name="Slots">Sends under way.</param>
-/// <param name="Rate">Sends a second.</param>
+/// <summary>A part of a route's two limits: concurrent sends (slots) and sends per second (rate).</summary>
 internal readonly record struct LeaseAmount(int Slots, int Rate)
 {
     public bool IsNone => Slots == 0 && Rate == 0;

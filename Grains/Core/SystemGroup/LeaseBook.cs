@@ -3,23 +3,15 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>The most that a holder may have of a limited route: what was granted and not surely given back.</summary>
-/// <param name="Node">The holder's node.</param>
-/// <param name="Session">The holder's process.</param>
-/// <param name="Slots">Sends under way.</param>
-/// <param name="Rate">Sends a second.</param>
-/// <param name="TimeoutMs">The longest timeout of the route since it holds anything.</param>
+/// <summary>The upper bound of a holder's share of a limited route: all that was granted and is not known to be
+/// released. Slots are concurrent sends, the rate is in sends per second, and <paramref name="TimeoutMs"/> is the
+/// longest timeout that the route has had since the holder got a share.</summary>
 public readonly record struct LeaseRecord(NodeId Node, ulong Session, int Slots, int Rate, int TimeoutMs);
 
-/// <summary>A change of one record: to nothing removes it.</summary>
-/// <param name="Route">The route.</param>
-/// <param name="Node">The holder's node.</param>
-/// <param name="Session">The holder's process.</param>
-/// <param name="Slots">Sends under way.</param>
-/// <param name="Rate">Sends a second.</param>
+/// <summary>New values for one <see cref="LeaseRecord"/>. Zero slots and a zero rate remove the record.</summary>
 public readonly record struct LeaseChange(RouteKey Route, NodeId Node, ulong Session, int Slots, int Rate);
 
-/// <summary>The applied leases. One owner changes it; others may read at any time.</summary>
+/// <summary>The applied lease records. One thread writes; any thread may read.</summary>
 public sealed class LeaseBook
 {
     private Copy _copy = new(ImmutableDictionary<RouteKey, ImmutableArray<LeaseRecord>>.Empty, 0);
@@ -27,10 +19,10 @@ public sealed class LeaseBook
     /// <summary>The number of the grant applied last.</summary>
     public long LastGrant => _copy.LastGrant;
 
-    /// <summary>The routes of which anything is held, in no order.</summary>
+    /// <summary>The routes that have at least one record, unordered.</summary>
     public IEnumerable<RouteKey> Routes => _copy.Records.Keys;
 
-    /// <summary>The records of a route, by node and session.</summary>
+    /// <summary>Returns the records of a route, ordered by node and session.</summary>
     public ImmutableArray<LeaseRecord> Of(RouteKey route) =>
         _copy.Records.TryGetValue(route, out var records) ? records : [];
 

@@ -2,7 +2,6 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>What holders are told.</content>
 public sealed partial class LeaseGranter
 {
     private const int NewsEveryMs = 5;
@@ -29,8 +28,8 @@ public sealed partial class LeaseGranter
         }
     }
 
-    /// <summary>A share that changes is told at once, as one more answer to the last request: nobody waits for the next
-    /// one. Such an answer prolongs nothing, so it needs no read.</summary>
+    /// <summary>A changed share is pushed at once, as another response to the last request, so that the holder need not
+    /// wait for its next request. Such a response does not renew the lease, so it needs no read.</summary>
     private static bool MayTell(LeaseHolder holder, MonoMs now) =>
         holder.AnsweredSequence != 0 && !holder.IsLapsed && now - holder.ToldAt >= NewsEveryMs;
 

@@ -3,8 +3,7 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Who gets how much, and when what was given back is free. Only routes are planned of which something is new.
-/// </content>
+/// <content>Divides limits and frees released shares. Only routes with a change are planned.</content>
 public sealed partial class LeaseGranter
 {
     private const int TurnMs = 150;
@@ -19,7 +18,7 @@ public sealed partial class LeaseGranter
     private MonoMs? _proposeAt;
     private long _timerCount;
 
-    /// <summary>A holder that got no response for a lease's time has no share any more: it uses none either.</summary>
+    /// <summary>A holder without a response for a whole lease period has stopped using its shares.</summary>
     private void CheckHolders(MonoMs now)
     {
         foreach (var holder in _holders)
@@ -59,7 +58,7 @@ public sealed partial class LeaseGranter
         }
     }
 
-    /// <summary>What was raised by an applied grant can be told now.</summary>
+    /// <summary>Replans the routes of the pending grant once it is applied, so that raises can be announced.</summary>
     private void FinishPending()
     {
         if (_pending is null || _book.LastGrant != _pending.Grant)
@@ -162,8 +161,8 @@ public sealed partial class LeaseGranter
     private static LeaseAmount WantedOf(LeaseShare share, LeaseAmount limit) =>
         share.Holder.IsAway ? default : share.Wanted.AtMost(limit);
 
-    /// <summary>Whoever has its turn comes first, then those that wait, the longest first; then those whose turn is
-    /// over.</summary>
+    /// <summary>Lower ranks come first: holders whose turn is running, then waiting holders (longest wait first), then
+    /// holders whose turn is over.</summary>
     private static long RankOf(LeaseShare share, MonoMs now)
     {
         if (share.Applied.IsNone)
@@ -174,8 +173,7 @@ public sealed partial class LeaseGranter
         return now < share.Since ? long.MinValue : long.MaxValue - share.Since.Value;
     }
 
-    /// <summary>Lowers the records to what their holders may still have.</summary>
-    /// <returns>What is free then.</returns>
+    /// <summary>Lowers the records to what their holders may still have, and returns the free amount.</summary>
     private LeaseAmount Lower(RouteLeases leases, LeaseAmount limit, MonoMs now)
     {
         var free = limit;
@@ -190,13 +188,13 @@ public sealed partial class LeaseGranter
             }
         }
 
-        // After an election nobody knows what rests.
+        // A new leader does not know which parts of the rate are cooling down, so it treats none as free.
         var isUnknown = now - _electedAt < LeaseTiming.RestMs;
         var rate = isUnknown ? 0 : free.Rate - leases.RestingRate(now);
         return new LeaseAmount(free.Slots, rate).AtLeast(default);
     }
 
-    /// <summary>Gives a share what is free of its target.</summary>
+    /// <summary>Raises a share towards its target, as far as the free amount allows.</summary>
     private void Raise(LeaseShare share, ref LeaseAmount free, MonoMs now)
     {
         var added = (share.Target - share.Record).AtLeast(default).AtMost(free);
@@ -212,8 +210,7 @@ public sealed partial class LeaseGranter
         }
     }
 
-    /// <summary>The holder is told at once what it does not know, and again until it is known to have adopted it.
-    /// </summary>
+    /// <summary>Announces a changed share at once, and repeats it until the holder confirms it.</summary>
     private static void Tell(LeaseShare share)
     {
         var isLess = share.Said.AtMost(share.Offer) != share.Offer;
@@ -229,7 +226,7 @@ public sealed partial class LeaseGranter
         }
     }
 
-    /// <summary>A share of which nothing is held, wanted or on its way.</summary>
+    /// <summary>Removes a share if nothing is held, wanted or in flight.</summary>
     private static bool TryForget(LeaseShare share, MonoMs now)
     {
         var isOver = share.Holder.IsLapsed || (share.IsSettled && share.Wanted.IsNone);
@@ -243,7 +240,7 @@ public sealed partial class LeaseGranter
         return true;
     }
 
-    /// <summary>Plans the route again when time alone changes something: a turn, a rest or a lease ends.</summary>
+    /// <summary>Schedules the route's next plan for when a turn, a cooldown or a lease ends.</summary>
     private void SetTimer(RouteLeases leases, MonoMs now)
     {
         leases.PlanAt = MonoMs.Never;
@@ -268,7 +265,7 @@ public sealed partial class LeaseGranter
         }
     }
 
-    /// <summary>One that was forgotten before may still be queued, when another one of its route is there.</summary>
+    /// <summary>A forgotten instance may still be queued. It must not remove its route's newer instance.</summary>
     private void Forget(RouteLeases leases)
     {
         if (_leases.TryGetValue(leases.Key, out var present) && present == leases)

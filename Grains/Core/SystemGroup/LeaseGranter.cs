@@ -3,13 +3,10 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>
-/// Divides the limits of the routes among the nodes: runs with the leader of the system group. The applied records are
-/// the most that anyone may hold; a raise is told when its record is applied, a record is lowered when its holder holds
-/// less or its lease is surely over. So a new leader loses nothing by taking all records as just granted. One owner.
-/// </summary>
-/// <remarks>A lease is prolonged only after a read of the group begun after its request, so no deposed leader prolongs
-/// it or confirms a route table behind the back of its successor. The work is that of the shares that change.</remarks>
+/// <summary>Divides route limits among the nodes. Runs on the system group's leader. Not thread-safe.</summary>
+/// <remarks>The applied records are an upper bound of what each holder has. A raise is announced only after its record
+/// is applied. A record is lowered only when its holder reports less or its lease has certainly expired. A new leader
+/// can therefore treat all records as just granted. The work is proportional to the shares that change.</remarks>
 public sealed partial class LeaseGranter
 {
     private const int ReadAgainMs = 1_000;
@@ -32,14 +29,13 @@ public sealed partial class LeaseGranter
     private bool _isReading;
     private MonoMs _readAt;
 
-    /// <summary>Whether it grants; one that does not has nothing to do on its own.</summary>
+    /// <summary>Whether this node grants leases. Otherwise it only refuses requests.</summary>
     public bool IsLeading { get; private set; }
 
     /// <summary>How often a route's limit was divided: a measure of the work.</summary>
     public long PlanCount { get; private set; }
 
-    /// <summary>Makes a granter that does not lead.</summary>
-    /// <param name="machine">The node's replica of the system group.</param>
+    /// <summary>Creates a granter for the node's replica of the system group. It does not lead yet.</summary>
     public LeaseGranter(SystemStateMachine machine)
     {
         _routes = machine.Routes;
@@ -66,7 +62,7 @@ public sealed partial class LeaseGranter
         return Earlier(next, NextNews(now));
     }
 
-    /// <summary>This node leads the system group, and the first entry of its term is applied.</summary>
+    /// <summary>Starts granting. Call it when this node leads and the first entry of its term is applied.</summary>
     public void OnElected(Term term, MonoMs now)
     {
         Reset();
@@ -89,14 +85,14 @@ public sealed partial class LeaseGranter
         }
     }
 
-    /// <summary>This node leads no longer. Awaited revisions are forgotten: their callers ask the new leader.</summary>
+    /// <summary>Stops granting and drops the awaited revisions. Their callers retry at the new leader.</summary>
     public void OnDeposed()
     {
         Reset();
         IsLeading = false;
     }
 
-    /// <summary>Takes a holder's request.</summary>
+    /// <summary>Handles a holder's request. The response comes from a later <see cref="Advance"/>.</summary>
     public void OnRequest(LeaseRequest request, MonoMs now)
     {
         if (!IsLeading)
@@ -123,7 +119,7 @@ public sealed partial class LeaseGranter
         _revisions.OnNode(request.Node, request.RouteRevision);
     }
 
-    /// <summary>A route was written or removed: its limits may be others.</summary>
+    /// <summary>Replans a route that was written or removed, because its limits may have changed.</summary>
     public void OnRouteChanged(RouteKey route)
     {
         if (_leases.TryGetValue(route, out var leases))
@@ -132,7 +128,7 @@ public sealed partial class LeaseGranter
         }
     }
 
-    /// <summary>The answer to a read of <see cref="GranterOutput.Reads"/>.</summary>
+    /// <summary>Handles the result of a read from <see cref="GranterOutput.Reads"/>.</summary>
     public void OnRead(ulong read, bool isConfirmed, MonoMs now)
     {
         if (!_isReading || read != _lastRead)
@@ -149,11 +145,11 @@ public sealed partial class LeaseGranter
         }
     }
 
-    /// <summary>The proposal was refused; it is made again.</summary>
+    /// <summary>Makes the next <see cref="Advance"/> repeat the pending proposal.</summary>
     public void OnProposalRefused() => _proposeAt = null;
 
-    /// <summary>How long nothing was heard of a node, in ms: for the admission of a new incarnation.</summary>
-    /// <returns>0 if this node does not lead.</returns>
+    /// <summary>Returns the time since a node's last request, or since the election, in ms; 0 if this node does not
+    /// lead. It decides whether the node may be admitted with a new disk.</summary>
     public long SilentMs(NodeId node, MonoMs now)
     {
         if (!IsLeading)
@@ -164,12 +160,9 @@ public sealed partial class LeaseGranter
         return now - (_heardAt.TryGetValue(node, out var heardAt) ? heardAt : _electedAt);
     }
 
-    /// <summary>Reports the token when a change of a route is in force: each node confirmed it, or none that did not
-    /// can still claim or send by the old one.</summary>
-    /// <param name="token">Comes back in <see cref="GranterOutput.InForce"/>.</param>
-    /// <param name="revision">The revision of the change.</param>
-    /// <param name="now">The present: the change is applied.</param>
-    /// <param name="fenceMs">For how long a silent node may still work by what was before, in ms.</param>
+    /// <summary>Reports <paramref name="token"/> in <see cref="GranterOutput.InForce"/> once an applied revision is in
+    /// force: each node has confirmed it, or can no longer claim or send by an older one. <paramref name="fenceMs"/> is
+    /// how long a silent node may still use an older revision.</summary>
     public void AwaitRevision(ulong token, CommandNumber revision, MonoMs now, long fenceMs) =>
         _revisions.Await(token, revision, now, fenceMs);
 
@@ -177,9 +170,7 @@ public sealed partial class LeaseGranter
     public CommandNumber RouteFloor(MonoMs now) =>
         _revisions.Floor(now, SilentMs, LeaseTiming.FenceMs) ?? CommandNumber.None;
 
-    /// <summary>Grants, asks for reads, answers.</summary>
-    /// <param name="now">The present.</param>
-    /// <param name="output">Is appended to; its proposal is replaced.</param>
+    /// <summary>Plans, starts reads and responds. Appends to the output, but replaces its proposals.</summary>
     public void Advance(MonoMs now, GranterOutput output)
     {
         _refusals.MoveTo(output.Responses);
@@ -241,7 +232,7 @@ public sealed partial class LeaseGranter
     {
         if (IsLeaseOver(holder, now))
         {
-            // What it wants counts from now on, as that of a new holder.
+            // The lease has expired, so treat the holder as a new one from now on.
             Lapse(holder);
             holder.IsLapsed = false;
             holder.AnsweredAt = now;
@@ -266,6 +257,14 @@ public sealed partial class LeaseGranter
         }
     }
 
+    // A request gets its response only after a read that started after the request arrived. The read returns no data;
+    // it proves that this node still leads. Without it:
+    // 1. This node is cut off from the majority, but still receives one holder's requests and renews its lease.
+    // 2. A new leader waits until that lease must have expired, and then gives the share to another node.
+    // 3. Both nodes send and exceed the route's limit. The first also keeps trusting a stale route table.
+    // A read that is already running cannot serve a new request: its majority may predate the new election. See
+    // LeaseGranterTests.No_answer_leaves_before_a_read_begun_after_its_request_is_confirmed, and the simulator's
+    // deliberate bug deposed-granter-prolongs-leases.
     private void AskForRead(MonoMs now, GranterOutput output)
     {
         var isLost = _isReading && now - _readAt >= ReadAgainMs;

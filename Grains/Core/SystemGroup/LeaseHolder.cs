@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>What a granter knows of one holder: a process of a node.</summary>
+/// <summary>The granter's state for one holder. A holder is one process of a node.</summary>
 internal sealed class LeaseHolder(NodeId node, ulong session, MonoMs now)
 {
     public NodeId Node { get; } = node;
@@ -13,44 +13,39 @@ internal sealed class LeaseHolder(NodeId node, ulong session, MonoMs now)
     /// <summary>The newest response of this term that its demands account for; 0 for none.</summary>
     public long Adopted { get; set; }
 
-    /// <summary>When its newest possible lease was given: the election at first, then the first answer to each request.
-    /// </summary>
+    /// <summary>When its lease may last have been renewed: at the election, then at each first response.</summary>
     public MonoMs AnsweredAt { get; set; } = now;
 
-    /// <summary>The request that was answered last; 0 for none.</summary>
+    /// <summary>The last request that got a response; 0 for none.</summary>
     public long AnsweredSequence { get; set; }
 
-    /// <summary>When it was last seen to adopt a response.</summary>
     public MonoMs AdoptedAt { get; set; } = now;
 
     public MonoMs HeardAt { get; set; } = now;
 
-    /// <summary>The newest request that waits for an answer; 0 for none.</summary>
+    /// <summary>The newest request that waits for a read to start; 0 for none.</summary>
     public long WaitingSequence { get; set; }
 
-    /// <summary>The request that the read under way proves; 0 for none.</summary>
+    /// <summary>The request that the running read covers; 0 for none.</summary>
     public long ReadSequence { get; set; }
 
-    /// <summary>The request that may be answered; 0 for none.</summary>
+    /// <summary>The request whose read is confirmed, so that it may get a response; 0 for none.</summary>
     public long ReadySequence { get; set; }
 
-    /// <summary>Its shares, in no order.</summary>
     public List<LeaseShare> Shares { get; } = [];
 
-    /// <summary>The shares that the next response names: those that changed, and those of earlier responses that it may
-    /// not have adopted.</summary>
+    /// <summary>The shares for the next response: changed ones, and earlier ones that may not be adopted yet.</summary>
     public List<LeaseShare> Open { get; } = [];
 
     /// <summary>Whether a share changed since the last response.</summary>
     public bool HasNews { get; set; }
 
-    /// <summary>When it was last told of a share without a question.</summary>
+    /// <summary>When the last response was sent to it.</summary>
     public MonoMs ToldAt { get; set; } = now;
 
-    /// <summary>Its lease is over, or it does not hear: what it wants does not count.</summary>
+    /// <summary>Whether its demand is ignored, because its lease has expired or it adopts no responses.</summary>
     public bool IsAway { get; set; }
 
-    /// <summary>Its lease is over.</summary>
     public bool IsLapsed { get; set; }
 
     public bool Is(NodeId node, ulong session) => Node == node && Session == session;

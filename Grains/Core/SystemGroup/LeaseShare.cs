@@ -2,14 +2,13 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>What a granter knows of one holder's share of one route.</summary>
-/// <remarks>
-/// A holder has at most what it said last, or more if a response that it has not yet adopted told it more. It says in
-/// its next request whatever it holds more or less, so once it has adopted the last response, what it said is exact.
-/// </remarks>
+/// <summary>The granter's state for one holder's share of one route.</summary>
+/// <remarks>A holder has at most what it last reported, or more if a response that it has not yet confirmed granted
+/// more. It reports every change in its next request, so its report is exact once it has adopted the last
+/// response.</remarks>
 internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
 {
-    /// <summary>No response carries what the share was set to.</summary>
+    /// <summary>The value of <see cref="ToldIn"/> while no response carries the current share.</summary>
     private const long Never = long.MaxValue;
 
     private LeaseAmount _most;
@@ -20,22 +19,19 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
 
     public LeaseHolder Holder { get; } = holder;
 
-    /// <summary>What the holder held when it spoke of the route last.</summary>
+    /// <summary>The amount that the holder last reported as held.</summary>
     public LeaseAmount Said { get; private set; }
 
-    /// <summary>What it wanted then.</summary>
     public LeaseAmount Wanted { get; private set; }
 
-    /// <summary>What the last response that names the route gave it.</summary>
+    /// <summary>The amount in the last response that named the route.</summary>
     public LeaseAmount Told { get; private set; }
 
-    /// <summary>The number of the first response that did.</summary>
+    /// <summary>The number of the first response that carried that amount.</summary>
     public long ToldIn { get; private set; }
 
-    /// <summary>What it is to have.</summary>
     public LeaseAmount Target { get; set; }
 
-    /// <summary>The applied record.</summary>
     public LeaseAmount Applied { get; set; }
 
     /// <summary>The applied record, or a lower one that is proposed.</summary>
@@ -44,22 +40,22 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
     /// <summary>The longest timeout of the holder's requests, in ms.</summary>
     public int TimeoutMs { get; set; }
 
-    /// <summary>What it may be told now: never more than its applied record, nor than a lower one on its way.</summary>
+    /// <summary>The amount that may be announced now: never above the applied or the proposed record.</summary>
     public LeaseAmount Offer => Target.AtMost(Record);
 
-    /// <summary>Since when it waits, or until when it may keep what others wait for.</summary>
+    /// <summary>Without a share: when the wait began. With a share: when the holder's turn ends.</summary>
     public MonoMs Since { get; set; }
 
     /// <summary>Whether the next response to the holder names the route.</summary>
     public bool IsOpen { get; set; }
 
-    /// <summary>Whether it stands in <see cref="LeaseHolder.Open"/>.</summary>
+    /// <summary>Whether it is in <see cref="LeaseHolder.Open"/>.</summary>
     public bool IsListed { get; set; }
 
-    /// <summary>Whether what it said accounts for what it was told.</summary>
+    /// <summary>Whether the holder's last report accounts for the last announced amount.</summary>
     public bool IsSettled => Holder.Adopted >= ToldIn;
 
-    /// <summary>A predecessor's grant: all of its record, which no response of this term took back.</summary>
+    /// <summary>Assumes that the holder has its whole record, as granted by an earlier leader.</summary>
     public void Inherit(LeaseAmount record, MonoMs overAt)
     {
         (Said, Wanted, Told, _most) = (record, record, record, record);
@@ -68,7 +64,6 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
         _olderOverAt = overAt;
     }
 
-    /// <summary>Takes in what the holder says.</summary>
     public void Say(in LeaseDemand demand, MonoMs now)
     {
         var wanted = new LeaseAmount(demand.WantedSlots, demand.WantedRate);
@@ -78,7 +73,7 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
         _sentAt = Array.ConvertAll(demand.SendAgesMs.ToArray(), age => now - age);
     }
 
-    /// <summary>A response with this number gives the holder what is offered now.</summary>
+    /// <summary>Records that the response with this number announces the current offer.</summary>
     public void Tell(long number, MonoMs answeredAt)
     {
         var offer = Offer;
@@ -90,10 +85,10 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
         Set(offer, number, answeredAt);
     }
 
-    /// <summary>The holder's lease is over: it has no share until it is told of one.</summary>
+    /// <summary>Ends the holder's lease. It has no share until a response grants one.</summary>
     public void Lapse(MonoMs answeredAt) => Set(default, Never, answeredAt);
 
-    /// <summary>The most that the holder may have now, with its requests under way.</summary>
+    /// <summary>Returns an upper bound of what the holder has now, including its attempts in flight.</summary>
     public LeaseAmount Most(MonoMs now)
     {
         if (IsSettled)
@@ -107,7 +102,7 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
         return new LeaseAmount(slots, rate);
     }
 
-    /// <summary>When <see cref="Most"/> falls if nothing is heard of the holder.</summary>
+    /// <summary>Returns when <see cref="Most"/> next decreases if the holder stays silent.</summary>
     public MonoMs NextFall(MonoMs now)
     {
         if (IsSettled)
@@ -119,13 +114,11 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
         return now < next ? next : MonoMs.Never;
     }
 
-    /// <summary>When it used the share last, as far as is known.</summary>
     public MonoMs UsedAt => _sentAt.Length == 0 || _sentAt[0] < RaisedAt ? RaisedAt : _sentAt[0];
 
-    /// <summary>When it was given more last.</summary>
     public MonoMs RaisedAt { get; set; }
 
-    /// <summary>How many of its units rest or are at work: another holder could not use them yet.</summary>
+    /// <summary>Returns how many rate units no other holder could use yet: in use or cooling down.</summary>
     public int BusyRate(MonoMs now)
     {
         var count = 0;
@@ -137,8 +130,8 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
         return count;
     }
 
-    /// <summary>Lets rest what nobody may use for a while when the record's rate is lowered: a part for each send of
-    /// the last second that the rest of the share does not account for.</summary>
+    /// <summary>Starts the cooldown when the record's rate is lowered: one unit for each send of the last second that
+    /// the remaining share does not cover.</summary>
     public void RestOf(int before, int after)
     {
         var isKnown = IsSettled || Said.AtLeast(_most).Rate <= after;
@@ -157,15 +150,15 @@ internal sealed class LeaseShare(RouteLeases route, LeaseHolder holder)
 
         if (after > LeaseDemand.SendsMax && _sentAt.Length > 0)
         {
-            // Such a holder keeps to its pace, and counts no sends. Those that followed each other at the faster pace
-            // of before leave room for so many more in their second.
+            // A holder with such a large share only paces its sends and does not count them. Its recent sends at the
+            // earlier, faster pace leave room for this many extra sends in the same second.
             var intervals = _sentAt.Length - 1;
             var extra = ((intervals * (before - after)) + before - 1) / before;
             Route.Rest(extra, _sentAt[0] + LeaseTiming.RestMs);
         }
     }
 
-    /// <summary>When requests begun under earlier, larger shares are surely over.</summary>
+    /// <summary>When attempts that began under earlier, larger shares have certainly ended.</summary>
     private MonoMs RequestsOverAt =>
         _olderOverAt + LeaseTiming.Waited(LeaseTiming.SendWithinMs + TimeoutMs);
 

@@ -2,21 +2,20 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>Knows which levels the nodes read, and raises the cluster's level when all of them read a higher one.
-/// </summary>
+/// <summary>Raises the cluster's feature level when all nodes report that they can read a higher one.</summary>
 internal sealed class LevelTracker(SystemStateMachine machine)
 {
     /// <summary>A node that is silent for longer may be down, and may come back as an older version.</summary>
     private const int SilentMsMax = 1_000;
 
-    /// <summary>For so long nothing was heard of another process of the node: late messages of one that has ended say
-    /// nothing about the present one.</summary>
+    /// <summary>How long all requests of a node must come from one process. A late message from an earlier process does
+    /// not show what the current one can read.</summary>
     private const int SettledMs = 2_000;
     private const int LookAgainMs = 500;
     private readonly Dictionary<NodeId, Told> _toldByNode = [];
     private MonoMs _lookAt;
 
-    /// <summary>Takes the request of an admitted node.</summary>
+    /// <summary>The caller has checked that the node is admitted.</summary>
     public void OnRequest(LeaseRequest request, MonoMs now)
     {
         var isSame = _toldByNode.TryGetValue(request.Node, out var before) && before.Session == request.Session;
@@ -31,7 +30,6 @@ internal sealed class LevelTracker(SystemStateMachine machine)
         _lookAt = default;
     }
 
-    /// <summary>Returns the command that raises the level, if it can be raised.</summary>
     public SystemCommand? Propose(MonoMs now)
     {
         // The level must also be one that this node reads.
@@ -49,7 +47,7 @@ internal sealed class LevelTracker(SystemStateMachine machine)
         };
     }
 
-    /// <summary>The level that every node of the cluster reads; null while one of them is silent.</summary>
+    /// <summary>Returns the highest level that all nodes can read; null while one is silent or new.</summary>
     private FeatureLevel? Readable(MonoMs now)
     {
         FeatureLevel? lowest = null;
@@ -72,6 +70,5 @@ internal sealed class LevelTracker(SystemStateMachine machine)
         return lowest;
     }
 
-    /// <summary>What a node said last.</summary>
     private readonly record struct Told(ulong Session, FeatureLevel LevelMax, MonoMs Since, MonoMs HeardAt);
 }

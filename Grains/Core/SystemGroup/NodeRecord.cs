@@ -1,14 +1,11 @@
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>A node as the system group knows it.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Name">Its stable name.</param>
-/// <param name="Incarnation">The random number on the one disk that may speak for it.</param>
-/// <param name="IsRetired">Whether it was removed from the cluster.</param>
-/// <param name="AdmittedAt">The command that admitted this incarnation.</param>
+/// <summary>A node's record in the system group. Its name is stable, and a retired node has been removed from the
+/// cluster. <paramref name="Incarnation"/> is the random number on the only disk that may act as this node, and
+/// <paramref name="AdmittedAt"/> is the command that admitted that disk.</summary>
 public sealed record NodeRecord(
     NodeId Node, string Name, ulong Incarnation, bool IsRetired, CommandNumber AdmittedAt)
 {
-    /// <summary>The most bytes of a name in UTF-8.</summary>
+    /// <summary>The maximum length of a name, in UTF-8 bytes.</summary>
     public const int NameBytesMax = 256;
 }

@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>All nodes ever admitted. One owner changes it; others may read at any time.</summary>
+/// <summary>All nodes that were ever admitted. One thread writes; any thread may read.</summary>
 public sealed class NodeRegistry
 {
     private ImmutableSortedDictionary<int, NodeRecord> _nodes = ImmutableSortedDictionary<int, NodeRecord>.Empty;
 
-    /// <summary>How many there are, retired ones included.</summary>
+    /// <summary>The number of nodes, including retired ones.</summary>
     public int Count => _nodes.Count;
 
     /// <summary>All nodes by id, retired ones included.</summary>
@@ -47,7 +47,7 @@ public sealed class NodeRegistry
         return false;
     }
 
-    /// <summary>Whether a node may take part as this incarnation.</summary>
+    /// <summary>Returns whether the node is admitted with this disk and is not retired.</summary>
     public bool IsAdmitted(NodeId node, ulong incarnation) =>
         TryGet(node, out var record) && !record.IsRetired && record.Incarnation == incarnation;
 

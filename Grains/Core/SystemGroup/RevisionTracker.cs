@@ -2,7 +2,7 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>Knows which node works by which revision of the routes, and when a change is in force everywhere.</summary>
+/// <summary>Tracks each node's route revision, to find out when a change is in force on all nodes.</summary>
 internal sealed class RevisionTracker(NodeRegistry nodes)
 {
     private readonly Dictionary<NodeId, CommandNumber> _revisionByNode = [];
@@ -12,11 +12,9 @@ internal sealed class RevisionTracker(NodeRegistry nodes)
 
     public void OnNode(NodeId node, CommandNumber revision) => _revisionByNode[node] = revision;
 
-    /// <summary>The revision that all nodes have reached that were heard of lately; null if there is no such node.
-    /// </summary>
-    /// <param name="now">The present.</param>
-    /// <param name="silentMs">For how long nothing was heard of a node.</param>
-    /// <param name="fenceMs">For how long a silent node may still work by what it was told before.</param>
+    /// <summary>Returns the lowest revision among the nodes that have been silent for less than
+    /// <paramref name="fenceMs"/>; null if there is none. A node that is silent for longer has stopped using its route
+    /// table.</summary>
     public CommandNumber? Floor(MonoMs now, Func<NodeId, MonoMs, long> silentMs, long fenceMs)
     {
         CommandNumber? floor = null;
@@ -41,11 +39,7 @@ internal sealed class RevisionTracker(NodeRegistry nodes)
         _awaited.Clear();
     }
 
-    /// <summary>Gives out the tokens of what is in force now.</summary>
-    /// <param name="now">The present.</param>
-    /// <param name="silentMs">For how long nothing was heard of a node: what it was told before is over after a
-    /// while.</param>
-    /// <param name="inForce">Is appended to.</param>
+    /// <summary>Appends the tokens of the revisions that are now in force.</summary>
     public void Advance(MonoMs now, Func<NodeId, MonoMs, long> silentMs, List<ulong> inForce)
     {
         if (_awaited.Count == 0)

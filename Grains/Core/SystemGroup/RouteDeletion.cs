@@ -3,17 +3,16 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>
-/// The delete of a route, after its mark is applied: a fence in every vnode refuses creates by older revisions and
-/// counts the unfinished jobs; with none, or by force, the delete is finished and answered when it is in force
-/// everywhere, else undone. Each step may be repeated, so another node can go on from the mark. One owner.
-/// </summary>
+/// <summary>Completes the delete of a route after its mark is applied. Not thread-safe.</summary>
+/// <remarks>A fence in every vnode refuses creates that use older revisions, and counts the unfinished jobs. If there
+/// are none, or the delete is forced, the route is removed, and the result is reported once that is in force on all
+/// nodes. Otherwise the mark is undone. Each step is idempotent, so another node can resume from the mark.</remarks>
 public sealed class RouteDeletion
 {
-    /// <summary>A step without an answer is made again after so long, in ms.</summary>
+    /// <summary>The delay before a step without a response is repeated, in ms.</summary>
     public const int AgainMs = 1_000;
 
-    /// <summary>After so long without the counts of all vnodes the delete is undone, in ms.</summary>
+    /// <summary>How long to wait for the counts of all vnodes before the delete is undone, in ms.</summary>
     public const int FencingMs = 10_000;
 
     private readonly Route _mark;
@@ -27,11 +26,8 @@ public sealed class RouteDeletion
     private SystemCommand? _decision;
     private JobAnswer? _decided;
 
-    /// <summary>Begins.</summary>
-    /// <param name="mark">The route as marked: deleting, with the mark's revision.</param>
-    /// <param name="request">The request of the delete; none if another node made it and is gone.</param>
-    /// <param name="vnodeCount">How many vnodes there are.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Starts from the marked route, which carries the mark's revision. <paramref name="request"/> is the
+    /// request of the delete; none if it came through another node that is gone.</summary>
     public RouteDeletion(Route mark, RequestId request, int vnodeCount, MonoMs now)
     {
         Invariant.Require(mark.IsDeleting);
@@ -42,10 +38,10 @@ public sealed class RouteDeletion
         _begunAt = now;
     }
 
-    /// <summary>The route.</summary>
+    /// <summary>The route that is being deleted.</summary>
     public RouteKey Route => _mark.Key;
 
-    /// <summary>The answer to the delete; null while it is under way.</summary>
+    /// <summary>The result of the delete; null while it is in progress.</summary>
     public JobAnswer? Result { get; private set; }
 
     /// <summary>When to call <see cref="Advance"/> if nothing else happens.</summary>
@@ -53,10 +49,7 @@ public sealed class RouteDeletion
         ? MonoMs.Never
         : _askedAt is { } askedAt ? askedAt + AgainMs : new MonoMs(long.MinValue);
 
-    /// <summary>Says what to do now.</summary>
-    /// <param name="now">The present.</param>
-    /// <param name="time">The due clock, for the commands.</param>
-    /// <param name="steps">Is appended to.</param>
+    /// <summary>Appends the steps that are due. <paramref name="time"/> is the due clock, for the commands.</summary>
     public void Advance(MonoMs now, UnixMs time, List<RouteDeletionStep> steps)
     {
         Decide(now);
@@ -82,8 +75,8 @@ public sealed class RouteDeletion
         }
     }
 
-    /// <summary>A vnode answered its fence. A refusal that a repeat does not change ends the delete with its reason;
-    /// others are asked again.</summary>
+    /// <summary>Handles a vnode's response to its fence. A lasting refusal ends the delete with that reason. After
+    /// other refusals the fence is sent again.</summary>
     public void OnFenced(VNodeId vnode, in JobAnswer answer)
     {
         if (!answer.IsOk)
@@ -103,7 +96,7 @@ public sealed class RouteDeletion
         _unfinishedCount += answer.UnfinishedCount;
     }
 
-    /// <summary>The proposed command was applied.</summary>
+    /// <summary>Handles the result of the applied finish or undo command.</summary>
     public void OnDecided(in JobAnswer answer)
     {
         if (_decision is null || _decided is not null)
@@ -119,7 +112,7 @@ public sealed class RouteDeletion
         }
     }
 
-    /// <summary>The awaited revision is in force everywhere.</summary>
+    /// <summary>Completes the delete. Call it when the awaited revision is in force on all nodes.</summary>
     public void OnInForce()
     {
         if (_decided is { } answer)

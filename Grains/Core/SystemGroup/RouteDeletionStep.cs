@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>What a <see cref="RouteDeletion"/> wants done.</summary>
+/// <summary>The actions that a <see cref="RouteDeletion"/> asks its caller to perform.</summary>
 public enum RouteDeletionStepKind : byte
 {
     /// <summary>Propose a fence to a vnode.</summary>
@@ -15,8 +15,7 @@ public enum RouteDeletionStepKind : byte
     Await = 3,
 }
 
-/// <summary>One thing to do for a delete.</summary>
-/// <param name="Kind">Which of the fields counts.</param>
+/// <summary>One action of a delete. Its kind determines which properties are set.</summary>
 public readonly record struct RouteDeletionStep(RouteDeletionStepKind Kind)
 {
     /// <summary>Fence: the vnode.</summary>

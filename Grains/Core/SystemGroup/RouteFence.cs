@@ -3,30 +3,29 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>
-/// What the system group's leader asks of whoever leads vnodes, or the answer of one of them: refuse creates for a
-/// route by older revisions, and count its unfinished jobs. Form: docs/formats/system.md.
-/// </summary>
-/// <param name="Route">The route.</param>
-/// <param name="Revision">The mark's revision.</param>
-/// <param name="IsForced">Whether unfinished jobs do not stop the delete.</param>
-/// <param name="UnfinishedCount">Of an answer: the unfinished jobs of its vnode; else 0.</param>
-/// <param name="VNodes">The vnodes asked, or the one that answers.</param>
+/// <summary>A request from the system group's leader to the leaders of vnodes, or one vnode's response. The vnodes
+/// refuse creates that use older revisions of the route, and count its unfinished jobs. Format:
+/// docs/formats/system.md.</summary>
+/// <param name="Route">The route that is being deleted.</param>
+/// <param name="Revision">The revision of the delete mark.</param>
+/// <param name="IsForced">Whether the delete proceeds despite unfinished jobs.</param>
+/// <param name="UnfinishedCount">In a response: the vnode's unfinished jobs. In a request: 0.</param>
+/// <param name="VNodes">The vnodes to fence, or the one that responds.</param>
 public sealed record RouteFence(
     RouteKey Route, CommandNumber Revision, bool IsForced, long UnfinishedCount, IReadOnlyList<VNodeId> VNodes)
 {
-    /// <summary>Of a question: the revision that the route tables of all nodes have reached.</summary>
+    /// <summary>In a request: the revision that the route tables of all nodes have reached.</summary>
     public CommandNumber Floor { get; init; }
 
-    /// <summary>Of an answer: why the vnode refuses; none if it counted.</summary>
+    /// <summary>In a response: why the vnode refused; none if it counted its jobs.</summary>
     public ErrorCode Code { get; init; }
 
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
     private const int VNodesMax = 65_536;
 
-    /// <summary>Writes it.</summary>
+    /// <summary>Writes the request or response.</summary>
     public void Write(ByteWriter writer)
     {
         writer.U8(FormatVersion);
@@ -43,7 +42,7 @@ public sealed record RouteFence(
         }
     }
 
-    /// <summary>Reads one.</summary>
+    /// <summary>Reads a request or response.</summary>
     /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/> or
     /// <see cref="ErrorCode.MalformedFormat"/>.</returns>
     public static ErrorCode TryRead(ReadOnlySpan<byte> bytes, out RouteFence? fence)

@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>What a granter knows of one limited route.</summary>
+/// <summary>The granter's state for one limited route.</summary>
 internal sealed class RouteLeases(RouteKey key)
 {
     private readonly List<(int Rate, MonoMs Until)> _resting = [];
@@ -12,16 +12,13 @@ internal sealed class RouteLeases(RouteKey key)
     /// <summary>The shares, ordered by holder.</summary>
     public List<LeaseShare> Shares { get; } = [];
 
-    /// <summary>Whether it waits for a plan.</summary>
     public bool IsQueued { get; set; }
 
-    /// <summary>When it is planned again at the latest.</summary>
+    /// <summary>The deadline of the next plan.</summary>
     public MonoMs PlanAt { get; set; } = new(long.MaxValue);
 
-    /// <summary>Whether nothing is known that could not be known anew.</summary>
     public bool IsEmpty => Shares.Count == 0 && _resting.Count == 0;
 
-    /// <summary>Finds or makes the share of a holder.</summary>
     public LeaseShare ShareOf(LeaseHolder holder)
     {
         var place = 0;
@@ -39,10 +36,10 @@ internal sealed class RouteLeases(RouteKey key)
         return Shares[place];
     }
 
-    /// <summary>A part of the rate left a holder.</summary>
+    /// <summary>Starts the cooldown of a part of the rate that a holder has given up.</summary>
     public void Rest(int rate, MonoMs until) => _resting.Add((rate, until));
 
-    /// <summary>The part of the rate that left a holder less than a full second after its last send.</summary>
+    /// <summary>Returns the rate that is cooling down: its last holder used it within the last second.</summary>
     public int RestingRate(MonoMs now)
     {
         var resting = 0;
@@ -61,7 +58,7 @@ internal sealed class RouteLeases(RouteKey key)
         return resting;
     }
 
-    /// <summary>When a part of the rate may be used again.</summary>
+    /// <summary>Returns when the next cooldown ends.</summary>
     public MonoMs NextRested()
     {
         var next = MonoMs.Never;

@@ -1,26 +1,24 @@
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>What one holder wants of one limit.</summary>
+/// <summary>One holder's demand for one limit, in units of that limit.</summary>
 internal struct ShareWish
 {
-    /// <summary>The units that it could use.</summary>
     public int Wanted;
 
-    /// <summary>The units that it has.</summary>
     public int Held;
 
-    /// <summary>The units that another one could not use yet.</summary>
+    /// <summary>The units that another holder could not use yet.</summary>
     public int Busy;
 
-    /// <summary>When it used one last: the oldest are taken back first.</summary>
+    /// <summary>When the holder last used a unit. The least recent user loses its units first.</summary>
     public long UsedAt;
 
-    /// <summary>With fewer units than holders, the lowest come first.</summary>
+    /// <summary>With fewer units than holders, the lowest ranks are served first.</summary>
     public long Rank;
 
-    /// <summary>The units that it is to have.</summary>
+    /// <summary>The result: the units that the holder should get.</summary>
     public int Target;
 
-    /// <summary>The units that it may keep if nobody else needs them.</summary>
+    /// <summary>Returns the units that the holder may keep if no other holder needs them.</summary>
     public readonly int Keeps(bool onlyBusy) => onlyBusy ? Math.Min(Held, Busy) : Held;
 }

@@ -3,34 +3,34 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>What a command of the system group does. Numbers are stable and append-only.</summary>
+/// <summary>The kinds of commands of the system group. Numbers are stable and append-only.</summary>
 public enum SystemCommandKind : byte
 {
     /// <summary>Creates or replaces a route.</summary>
     PutRoute = 1,
 
-    /// <summary>Begins a delete: no new jobs, and the revision that the vnodes are fenced with.</summary>
+    /// <summary>Begins a delete. New jobs are refused, and the vnodes are fenced with this revision.</summary>
     MarkRouteDeleting = 2,
 
-    /// <summary>Ends a delete: the route is gone.</summary>
+    /// <summary>Ends a delete by removing the route.</summary>
     FinishRouteDelete = 3,
 
-    /// <summary>Ends a delete: the route is as before.</summary>
+    /// <summary>Ends a delete by removing the mark. The route stays.</summary>
     UndoRouteDelete = 4,
 
-    /// <summary>Nothing more is claimed for a route.</summary>
+    /// <summary>Stops new claims for a route.</summary>
     PauseRoute = 5,
 
     /// <summary>Ends a pause.</summary>
     ResumeRoute = 6,
 
-    /// <summary>Lets a node take part, with one incarnation.</summary>
+    /// <summary>Admits a node with one specific disk.</summary>
     AdmitNode = 7,
 
     /// <summary>Removes a node.</summary>
     RetireNode = 8,
 
-    /// <summary>Changes what holders may have of limited routes.</summary>
+    /// <summary>Changes the lease records of limited routes.</summary>
     GrantLeases = 9,
 
     /// <summary>Changes some fields of a route that exists.</summary>
@@ -42,7 +42,7 @@ public enum SystemCommandKind : byte
     /// <summary>Raises the cluster's feature level.</summary>
     RaiseLevel = 12,
 
-    /// <summary>Writes a route of a backup, paused.</summary>
+    /// <summary>Restores a route from a backup, in the paused state.</summary>
     RestoreRoute = 13,
 
     /// <summary>Creates a key of the REST interface.</summary>
@@ -52,18 +52,14 @@ public enum SystemCommandKind : byte
     DeleteKey = 15,
 }
 
-/// <summary>
-/// One command, decoded. All kinds share the class; a kind uses the fields named with it. Everything that apply needs
-/// is inside.
-/// </summary>
+/// <summary>A decoded command with everything that is needed to apply it. All kinds share this type; each property
+/// names the kinds that use it.</summary>
 public sealed record SystemCommand
 {
-    /// <summary>What it does.</summary>
+    /// <summary>Determines which of the other properties are used.</summary>
     public required SystemCommandKind Kind { get; init; }
 
-    /// <summary>
-    /// The request that it stands for. Finish and undo name the request of the delete, and settle its answer.
-    /// </summary>
+    /// <summary>The id of the client's request. Finish and undo carry the delete's id and settle its result.</summary>
     public RequestId RequestId { get; init; }
 
     /// <summary>The proposer's due clock; 0 for none.</summary>
@@ -76,8 +72,7 @@ public sealed record SystemCommand
     /// <summary>Put, patch: the fields to set; the others stay as they are when the command is applied.</summary>
     public RouteFields Fields { get; init; } = RouteFields.All;
 
-    /// <summary>Put, patch: the most routes of a database whose record does not set it; 0 for any number. The leader
-    /// puts it in.</summary>
+    /// <summary>Put, patch: the leader's default limit of routes per database; 0 for no limit.</summary>
     public int RoutesMax { get; init; }
 
     /// <summary>Put database: the record; its revision is ignored.</summary>
@@ -89,19 +84,17 @@ public sealed record SystemCommand
     /// <summary>Mark, finish, undo, pause, resume: the route.</summary>
     public RouteKey Key { get; init; }
 
-    /// <summary>
-    /// Put, patch, mark: the revision that must be there; -1 for none; null for any. Finish, undo: the mark's. Raise:
-    /// the newest admission that the proposer knew.
-    /// </summary>
+    /// <summary>Put, patch, mark, put database: the expected revision; -1 if none may exist; null for any. Finish,
+    /// undo: the mark's revision. Raise: the newest admission that the proposer knew.</summary>
     public CommandNumber? IfMatch { get; init; }
 
-    /// <summary>Mark: whether unfinished jobs do not stop the delete.</summary>
+    /// <summary>Mark: whether the delete proceeds despite unfinished jobs.</summary>
     public bool IsForced { get; init; }
 
-    /// <summary>Undo: the unfinished jobs that stop the delete; 0 if a vnode did not answer.</summary>
+    /// <summary>Undo: the unfinished jobs that block the delete; 0 if a vnode did not respond.</summary>
     public long UnfinishedCount { get; init; }
 
-    /// <summary>Undo: why a vnode refused to be asked; none if none did.</summary>
+    /// <summary>Undo: why a vnode refused the fence; none if no vnode refused.</summary>
     public ErrorCode Refusal { get; init; }
 
     /// <summary>Admit, retire: the node's name. Delete key: the key's id.</summary>
@@ -113,12 +106,10 @@ public sealed record SystemCommand
     /// <summary>Admit: the random number on its disk.</summary>
     public ulong Incarnation { get; init; }
 
-    /// <summary>
-    /// Admit: how long the leader has not heard of the old incarnation, in ms of its monotonic clock.
-    /// </summary>
+    /// <summary>Admit: how long the node with the old disk has been silent, in the leader's monotonic ms.</summary>
     public long SilentMs { get; init; }
 
-    /// <summary>The lowest level at which it may be written.</summary>
+    /// <summary>The lowest feature level at which the command may be written.</summary>
     public FeatureLevel LevelNeeded
     {
         get
@@ -130,10 +121,10 @@ public sealed record SystemCommand
         }
     }
 
-    /// <summary>Admit: the highest level that the node reads. Raise: the cluster's level.</summary>
+    /// <summary>Admit: the highest feature level that the node can read. Raise: the cluster's new level.</summary>
     public FeatureLevel Level { get; init; }
 
-    /// <summary>Restore: the log index from which new revisions are counted, if the group's own is lower.</summary>
+    /// <summary>Restore: the log index from which new revisions are counted, if the group's index is lower.</summary>
     public LogIndex NumbersFrom { get; init; }
 
     /// <summary>Grant: its number.</summary>

@@ -4,20 +4,20 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>The payload of an entry of the system group. Form: docs/formats/system.md.</summary>
+/// <summary>Encodes and decodes the log entries of the system group. Format: docs/formats/system.md.</summary>
 public static class SystemCommandCodec
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>The most commands of an entry.</summary>
+    /// <summary>The maximum number of commands in an entry.</summary>
     public const int CommandsMax = 1_024;
 
-    /// <summary>The most changes of one grant.</summary>
+    /// <summary>The maximum number of changes in one grant.</summary>
     public const int LeasesMax = 4_096;
 
     /// <summary>Writes an entry.</summary>
-    /// <exception cref="InvariantViolationException">None or too many commands.</exception>
+    /// <exception cref="InvariantViolationException">There are no commands, or too many.</exception>
     public static void Write(ByteWriter writer, ReadOnlySpan<SystemCommand> commands)
     {
         Invariant.Require(commands.Length is > 0 and <= CommandsMax);

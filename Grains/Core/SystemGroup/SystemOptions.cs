@@ -3,27 +3,27 @@ namespace TimeMachine.Core.SystemGroup;
 /// <summary>Limits of the system group's applied state. All replicas of a cluster must share them.</summary>
 public sealed record SystemOptions
 {
-    /// <summary>The most routes; more are refused with VNodeFull.</summary>
+    /// <summary>The maximum number of routes; more are refused with VNodeFull.</summary>
     public int RoutesMax { get; init; } = 100_000;
 
-    /// <summary>The most databases with a record; more are refused with VNodeFull.</summary>
+    /// <summary>The maximum number of databases with a record; more are refused with VNodeFull.</summary>
     public int DatabasesMax { get; init; } = 100_000;
 
-    /// <summary>The most keys of the REST interface; more are refused with ApiKeysFull.</summary>
+    /// <summary>The maximum number of API keys; more are refused with ApiKeysFull.</summary>
     public int KeysMax { get; init; } = 1_000;
 
-    /// <summary>The most node names ever admitted; more are refused with VNodeFull.</summary>
+    /// <summary>The maximum number of node names ever admitted; more are refused with VNodeFull.</summary>
     public int NodesMax { get; init; } = 1_024;
 
-    /// <summary>So long must a node's old incarnation be silent before a new one is admitted, in ms.</summary>
+    /// <summary>How long a node must be silent before it is admitted with a new disk, in ms.</summary>
     public int SilentMs { get; init; } = 10_000;
 
-    /// <summary>A request id is kept at least so long, in ms of the log clock.</summary>
+    /// <summary>The minimum time for which a request id is kept, in ms on the log clock.</summary>
     public long RequestAgeMs { get; init; } = 60_000;
 
-    /// <summary>A request id is kept until so many newer ones exist.</summary>
+    /// <summary>A request id is kept at least until this many newer ones exist.</summary>
     public int RequestsNewerMin { get; init; } = 1_024;
 
-    /// <summary>The most request ids kept; more changes are refused with TooManyRequests.</summary>
+    /// <summary>The maximum number of request ids kept; further changes are refused with TooManyRequests.</summary>
     public int RequestsMax { get; init; } = 65_536;
 }

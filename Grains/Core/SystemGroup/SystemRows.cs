@@ -6,7 +6,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>The rows of the system group, with the sum of their hashes. Form: docs/formats/system.md.</summary>
+/// <summary>The rows of the system group, with the sum of their hashes. Format: docs/formats/system.md.</summary>
 internal sealed class SystemRows(IRowStore store)
 {
     public const byte MetaSpace = 0x00;
@@ -24,7 +24,7 @@ internal sealed class SystemRows(IRowStore store)
 
     public ByteWriter Value { get; } = new();
 
-    /// <summary>Writes what is in <see cref="Value"/> under a key.</summary>
+    /// <summary>Writes the content of <see cref="Value"/> under a key.</summary>
     public void Put(ReadOnlySpan<byte> key)
     {
         Forget(key);
@@ -40,7 +40,7 @@ internal sealed class SystemRows(IRowStore store)
 
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value) => store.TryGet(key, out value);
 
-    /// <summary>Reads all rows of a space and adds them to the hash: once, at the load.</summary>
+    /// <summary>Reads all rows of a key space and adds them to the hash. Call it only once per space.</summary>
     public List<StoredRow> Load(byte space)
     {
         var rows = new List<StoredRow>();
@@ -80,9 +80,7 @@ internal sealed class SystemRows(IRowStore store)
         return _key.Written;
     }
 
-    /// <summary>
-    /// A lease's key ends with 10 bytes of fixed length, so that the route's key before them is clear.
-    /// </summary>
+    /// <summary>The suffix has a fixed length of 10 bytes, so the route key before it needs no length prefix.</summary>
     public ReadOnlySpan<byte> LeaseKeyOf(RouteKey route, NodeId node, ulong session)
     {
         Begin(LeaseSpace);

@@ -6,12 +6,11 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Rows to state and back.</content>
 public sealed partial class SystemStateMachine
 {
     private const byte MetaVersion = 4;
 
-    /// <summary>Makes the machine that a store's rows describe; an empty store is the start.</summary>
+    /// <summary>Loads the state from a store's rows. An empty store gives the initial state.</summary>
     /// <exception cref="InvariantViolationException">The rows are malformed: the replica is rebuilt from a
     /// peer.</exception>
     public static SystemStateMachine Load(IRowStore store, SystemOptions options)

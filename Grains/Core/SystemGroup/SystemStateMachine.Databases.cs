@@ -3,7 +3,6 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Records of databases.</content>
 public sealed partial class SystemStateMachine
 {
     private int _databaseCount;

@@ -3,7 +3,6 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Keys of the REST interface.</content>
 public sealed partial class SystemStateMachine
 {
     private JobAnswer CreateKey(SystemCommand command, CommandNumber number)
@@ -15,7 +14,7 @@ public sealed partial class SystemStateMachine
             return new JobAnswer(ErrorCode.InvalidRequest);
         }
 
-        // An expired key is listed until a key is created: it takes neither a name nor a place from a new one.
+        // Expired keys stay listed until the next create. They block no name and do not count towards the limit.
         var count = 0;
         foreach (var (name, present) in keys.ByName)
         {

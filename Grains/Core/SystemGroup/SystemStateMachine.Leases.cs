@@ -3,11 +3,10 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Leases.</content>
 public sealed partial class SystemStateMachine
 {
-    /// <summary>Sets records: lower ones first, so that a slot can go from one holder to another in one command. The
-    /// granter never over-grants; a raise that would is void all the same.</summary>
+    /// <summary>Applies reductions before raises, so that one command can move a slot between holders. The granter
+    /// never exceeds a limit, but a raise that would exceed one is ignored all the same.</summary>
     private JobAnswer GrantLeases(SystemCommand command)
     {
         foreach (var change in command.Leases)
@@ -43,8 +42,8 @@ public sealed partial class SystemStateMachine
             rateOfOthers += isOwn ? 0 : record.Rate;
         }
 
-        // Each limit for itself: after one was lowered, all records together may be above it, and only get below it if
-        // a change that lowers the one and raises the other does at least the first.
+        // Check the two limits separately. After a limit was lowered, the sum of the records may exceed it. The sum can
+        // only fall if a change that lowers one value and raises the other applies at least the reduction.
         var slots = Allowed(change.Slots, own.Slots, mayRaise ? slotsOfOthers : int.MaxValue, route.Concurrency);
         var rate = Allowed(change.Rate, own.Rate, mayRaise ? rateOfOthers : int.MaxValue, route.RatePerSecond);
         if (slots != own.Slots || rate != own.Rate)
@@ -57,7 +56,7 @@ public sealed partial class SystemStateMachine
     private static int Allowed(int wanted, int own, long ofOthers, int limit) =>
         wanted > own && wanted + ofOthers > limit ? own : wanted;
 
-    /// <summary>An attempt under way keeps the timeout of its claim: holders are waited for by the longest.</summary>
+    /// <summary>An attempt keeps the timeout of its claim, so each record keeps the longest timeout so far.</summary>
     private void OnTimeout(Route route)
     {
         foreach (var record in Leases.Of(route.Key))

@@ -2,7 +2,6 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Nodes.</content>
 public sealed partial class SystemStateMachine
 {
     private JobAnswer AdmitNode(SystemCommand command, CommandNumber number)
@@ -67,7 +66,7 @@ public sealed partial class SystemStateMachine
         return new JobAnswer(ErrorCode.None, known.AdmittedAt) { IsNew = !known.IsRetired };
     }
 
-    /// <summary>Raises the level, unless a node was admitted that the proposer did not know.</summary>
+    /// <summary>Raises the level, unless a node that the proposer did not know has been admitted.</summary>
     private JobAnswer RaiseLevel(SystemCommand command)
     {
         if (command.IfMatch != Nodes.NewestAdmission)

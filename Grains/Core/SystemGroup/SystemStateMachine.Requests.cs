@@ -2,17 +2,17 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Request ids and their answers, so that a repeat has no effect.</content>
+/// <content>Remembers request ids and their results, so that a repeated request has no effect.</content>
 public sealed partial class SystemStateMachine
 {
     private readonly Dictionary<ulong, CommandNumber> _numberByKey = [];
     private readonly SortedDictionary<CommandNumber, KnownRequest> _requests = [];
 
-    /// <summary>The request that a command stood for, while its answer is remembered; else none.</summary>
+    /// <summary>Returns the request id of a command while its result is remembered; otherwise none.</summary>
     public RequestId RequestOf(CommandNumber number) =>
         _requests.TryGetValue(number, out var known) ? known.Id : RequestId.None;
 
-    /// <summary>Whether the request, or another one with its key, was answered before.</summary>
+    /// <summary>Returns whether this request, or another one with the same key, was applied before.</summary>
     private bool TryRepeat(RequestId id, out JobAnswer answer)
     {
         answer = default;

@@ -3,17 +3,16 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Routes.</content>
 public sealed partial class SystemStateMachine
 {
     private static readonly CommandNumber MustNotExist = new(-1);
     private readonly SortedSet<RouteKey> _deletingRoutes = [];
     private readonly List<RouteKey> _changedRoutes = [];
 
-    /// <summary>The routes whose delete is under way.</summary>
+    /// <summary>The routes that are marked for deletion.</summary>
     public IReadOnlyCollection<RouteKey> DeletingRoutes => _deletingRoutes;
 
-    /// <summary>The routes that the entry applied last wrote or removed.</summary>
+    /// <summary>The routes that the last applied entry wrote or removed.</summary>
     public IReadOnlyList<RouteKey> ChangedRoutes => _changedRoutes;
 
     private JobAnswer PutRoute(SystemCommand command, CommandNumber number)
@@ -24,7 +23,7 @@ public sealed partial class SystemStateMachine
             return Refused(ErrorCode.RouteDeleted, present);
         }
 
-        // A create is compared as a whole: it keeps nothing of the route that exists.
+        // A create is compared as a whole: it inherits no field from the existing route.
         var isCreate = command.IfMatch == MustNotExist;
         if (TryEdit(command, isCreate ? null : present, out var edited) != RouteEditProblem.None)
         {
@@ -56,10 +55,8 @@ public sealed partial class SystemStateMachine
             : new JobAnswer(ErrorCode.InvalidRequest);
     }
 
-    /// <summary>
-    /// Writes a route of a backup over one that exists. It counts as created when the older of both was, so that it
-    /// sends the jobs of the backup.
-    /// </summary>
+    /// <summary>Writes a route from a backup, replacing any existing one. The route keeps the older of the two creation
+    /// numbers, so that it sends the jobs of the backup.</summary>
     private JobAnswer RestoreRoute(SystemCommand command, CommandNumber number)
     {
         var stored = command.Route!;
@@ -114,7 +111,7 @@ public sealed partial class SystemStateMachine
         return new JobAnswer(ErrorCode.None, number) { IsNew = present is null };
     }
 
-    /// <summary>A change that makes a route no larger is never refused, whatever the limit is now.</summary>
+    /// <summary>A change that does not enlarge a route is never refused, whatever the current limit is.</summary>
     private bool IsDatabaseFull(SystemCommand command, Route? present, Route edited)
     {
         var name = edited.Key.Database;
@@ -125,10 +122,8 @@ public sealed partial class SystemStateMachine
 
     private Route? Find(RouteKey key) => Routes.TryGet(key, out var route) ? route : null;
 
-    /// <summary>
-    /// Its answer's <see cref="JobAnswer.IsNew"/> says that the delete is under way and not yet settled. A second
-    /// delete joins the first one, unless only the second one is forced.
-    /// </summary>
+    /// <summary>In the result, <see cref="JobAnswer.IsNew"/> means that the delete is still in progress. A second
+    /// delete joins the first one, unless only the second is forced.</summary>
     private JobAnswer MarkDeleting(SystemCommand command, CommandNumber number)
     {
         if (!Routes.TryGet(command.Key, out var present))
@@ -207,16 +202,17 @@ public sealed partial class SystemStateMachine
         return present is { IsDeleting: true } && present.Revision == command.IfMatch;
     }
 
-    /// <summary>Whether a request marked a route for its delete, and another one took the mark's place: the delete that
-    /// was answered is not the one that was asked for, so the request is looked at anew.</summary>
+    /// <summary>Returns whether this request's delete mark has been replaced by another one. The remembered result then
+    /// belongs to a different delete, so the request is executed again.</summary>
     private bool IsReplacedMark(SystemCommand command, in JobAnswer earlier)
     {
         var isOpen = command.Kind == SystemCommandKind.MarkRouteDeleting && earlier.IsNew;
         return isOpen && !(Routes.TryGet(command.Key, out var present) && present.Revision == earlier.Version);
     }
 
-    /// <summary>A forced delete, or another leader, was faster. A route that is there again was deleted before; if it
-    /// still exists, the reason for the refusal is no longer known.</summary>
+    /// <summary>Handles a delete that a forced delete or another leader settled first. A route that is missing or was
+    /// created again counts as deleted. If the same route still exists, the reason for the refusal is no longer
+    /// known.</summary>
     private JobAnswer SettledBefore(SystemCommand command, Route? present)
     {
         if (TryRepeat(command.RequestId, out var earlier) && !earlier.IsNew)

@@ -6,18 +6,15 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>
-/// What the system group replicates: databases, routes, API keys, nodes and leases. Its state is small and kept in
-/// memory; every change is written to a row as well, so that the rows with their meta row are a checkpoint.
-/// </summary>
+/// <summary>The replicated state of the system group: databases, routes, API keys, nodes and leases. It is small and
+/// kept in memory. Every change is also written to a row, so the rows and the meta row form a checkpoint.</summary>
 public sealed partial class SystemStateMachine : IStateMachine
 {
     private readonly SystemOptions _options;
     private readonly SystemRows _rows;
     private LogClock _clock;
 
-    /// <summary>By how much the index in a new revision is higher than that of its entry: 0, unless routes were
-    /// restored.</summary>
+    /// <summary>Added to an entry's log index to form new revisions; 0 unless routes were restored.</summary>
     private long _numbersAhead;
 
     private SystemStateMachine(IRowStore store, SystemOptions options)
@@ -29,16 +26,16 @@ public sealed partial class SystemStateMachine : IStateMachine
     /// <inheritdoc/>
     public LogIndex Applied { get; private set; }
 
-    /// <summary>The routes.</summary>
+    /// <summary>The applied routes, database records and API keys.</summary>
     public RouteTable Routes { get; } = new();
 
     /// <summary>The cluster's feature level. It never falls.</summary>
     public FeatureLevel Level { get; private set; }
 
-    /// <summary>The nodes.</summary>
+    /// <summary>All nodes that were ever admitted.</summary>
     public NodeRegistry Nodes { get; } = new();
 
-    /// <summary>The leases.</summary>
+    /// <summary>The applied lease records of limited routes.</summary>
     public LeaseBook Leases { get; } = new();
 
     /// <inheritdoc/>
