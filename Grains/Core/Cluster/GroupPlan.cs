@@ -2,19 +2,15 @@ using System.Linq;
 
 namespace TimeMachine.Core.Cluster;
 
-/// <summary>
-/// What is right for one group: the first rule that applies gives the step, and each rule brings the group nearer to
-/// its target, so that the rounds come to an end.
-/// </summary>
-/// <remarks>
-/// The order is: out with the lost, in with the missing, promote, only then out with the surplus. A removal passes
-/// <see cref="KeepsLiveQuorum"/>, always. Voters are promoted so that an even count, which tolerates no more than the
-/// odd count below it, lasts for moments only.
-/// </remarks>
+/// <summary>Chooses the next step for one group. The first rule that applies decides, and each rule brings the group
+/// closer to its target, so the rounds terminate.</summary>
+/// <remarks>The order is: remove lost replicas, add missing ones, promote, and only then remove surplus ones. Every
+/// removal of a voter must pass <see cref="KeepsLiveQuorum"/>. Promotions are timed so that an even number of voters
+/// lasts only briefly, because it tolerates no more failures than the odd number below it.</remarks>
 internal sealed class GroupPlan(ClusterView view, GroupStatus group, TargetNodes target, ReconcilerOptions options)
 {
-    /// <summary>The next step, or null: nothing to do, or nothing that is safe now.</summary>
-    /// <param name="canCatchUp">Whether one more learner may catch up on a node.</param>
+    /// <summary>Returns the next step, or null if none is needed or safe now. <paramref name="canCatchUp"/> returns
+    /// whether one more learner may catch up on a node.</summary>
     public ReconcileStep? Next(Predicate<NodeId> canCatchUp)
     {
         if (group.Leader == ReplicaId.None || !group.IsChangeable)
@@ -25,7 +21,7 @@ internal sealed class GroupPlan(ClusterView view, GroupStatus group, TargetNodes
         return RemoveLost() ?? AddMissing(canCatchUp) ?? PromoteReady() ?? RemoveSurplus();
     }
 
-    /// <summary>The transfer to the leader that the plan prefers, or null.</summary>
+    /// <summary>Returns a transfer to the plan's preferred leader, or null.</summary>
     public ReconcileStep? Balance()
     {
         if (group.Leader == ReplicaId.None || !group.IsChangeable || target.PreferredLeader == NodeId.None)
@@ -63,7 +59,7 @@ internal sealed class GroupPlan(ClusterView view, GroupStatus group, TargetNodes
         return group.Group.IsSystem ? AddLeaving(canCatchUp) : null;
     }
 
-    // A leaving node that was away may have lost its replica of the system group before it lost its vnodes.
+    // A leaving node that was offline may have lost its replica of the system group while it still has vnodes.
     private ReconcileStep? AddLeaving(Predicate<NodeId> canCatchUp)
     {
         foreach (var replica in view.Groups.SelectMany(static other => other.Replicas))
@@ -92,7 +88,7 @@ internal sealed class GroupPlan(ClusterView view, GroupStatus group, TargetNodes
         return makesOdd || isFollowedSoon || isLastOne ? Step(ReconcileKind.Promote, ready.Value) : null;
     }
 
-    // The dead go first: without them the group can lose one more voter while the others are removed.
+    // Remove dead voters first: without them, the group tolerates one more failure while the others are removed.
     private ReconcileStep? RemoveSurplus()
     {
         var surplus = Find(replica => !replica.IsVoter && !IsWantedLearner(replica) && !NeedsRoutes(replica.Node))
@@ -109,9 +105,9 @@ internal sealed class GroupPlan(ClusterView view, GroupStatus group, TargetNodes
             : CanRemove(leaver) ? Step(ReconcileKind.Remove, leaver) : null;
     }
 
-    // A voter stays until there are as many others as the target wants: a node that is down for a moment must not cost
-    // its groups a voter, and with one voter less the next disk that dies takes the group with it. While the leaver may
-    // still answer, the others must.
+    // A voter stays until the group has as many other voters as the target requires. Otherwise a node that is down
+    // briefly would cost its groups a voter, and the next disk failure could destroy a group. If the leaving voter may
+    // still respond, only live voters count as its replacements.
     private bool IsReplaced(ReplicaStatus leaver)
     {
         var isSilent = !leaver.IsHeard && !IsAlive(leaver.Node);
@@ -136,9 +132,7 @@ internal sealed class GroupPlan(ClusterView view, GroupStatus group, TargetNodes
     private bool CanRemove(ReplicaStatus leaver) =>
         leaver.Replica != group.Leader && (!leaver.IsVoter || KeepsLiveQuorum(leaver));
 
-    /// <summary>
-    /// Whether the voters that would remain have a majority among them that is alive and has its data.
-    /// </summary>
+    /// <summary>Returns whether a majority of the remaining voters is alive and has its data.</summary>
     private bool KeepsLiveQuorum(ReplicaStatus leaver)
     {
         var remaining = Count(replica => replica.IsVoter && replica.Replica != leaver.Replica);
@@ -159,20 +153,20 @@ internal sealed class GroupPlan(ClusterView view, GroupStatus group, TargetNodes
 
     private bool IsSurplusVoter(ReplicaStatus replica) => replica.IsVoter && !target.IsVoter(replica.Node);
 
-    // Without a replica of the system group a node knows no route: it could lead a vnode and take no new job for it.
+    // A node without a replica of the system group has no routes: as a vnode's leader it could accept no new job.
     private bool HasRoutes(NodeId node) => group.Group.IsSystem || view.Groups.Any(other =>
         other.Group.IsSystem && other.Replicas.Any(replica =>
             replica.Node == node && !view.Lost.Contains(new LostReplica(other.Group, replica.Replica))));
 
-    // A node that leaves still triggers for the vnodes that it leads, by the routes that the system group tells it. A
-    // vnode without a report may be one of them. A node that nobody hears triggers nothing.
+    // A leaving node still triggers the jobs of the vnodes that it leads, and needs the system group's routes for that.
+    // It may lead any vnode that has no report. A node that no leader can reach triggers nothing.
     private bool NeedsRoutes(NodeId node) => group.Group.IsSystem
         && !view.Nodes.Any(status => status.Node == node)
         && view.Groups.Any(other => other.Replicas.Any(replica => replica.Node == node && replica.IsHeard))
         && (view.Groups.Count(static other => !other.Group.IsSystem) < view.Target.VNodeCount
             || view.Groups.Any(other => !other.Group.IsSystem && other.Replicas.Any(replica => replica.Node == node)));
 
-    // A learner beside a member on its own node is the leftover of a step that was decided twice.
+    // A learner on a node that already has a member is left over from a step that was decided twice.
     private bool IsWantedLearner(ReplicaStatus replica) =>
         (target.IsVoter(replica.Node) || target.IsLearner(replica.Node))
         && !group.Replicas.Any(other => other.Node == replica.Node && IsBefore(other, replica));

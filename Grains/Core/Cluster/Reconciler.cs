@@ -2,23 +2,16 @@ using System.Linq;
 
 namespace TimeMachine.Core.Cluster;
 
-/// <summary>
-/// Moves every group's membership towards the plan, online, one step a group at a time. Runs on the system group's
-/// leader; what it forgets with a change of leader it finds again in the groups' own reports.
-/// </summary>
-/// <remarks>
-/// Two of them may run for a moment, and reports may be old: safety does not rest on either, because every step names
-/// the configuration that it was decided on, and a group's leader refuses it on any other.
-/// </remarks>
+/// <summary>Moves every group's membership towards the plan, online, one step per group at a time. Runs on the system
+/// group's leader. After a change of leader, it recovers its state from the groups' reports.</summary>
+/// <remarks>Two reconcilers may run briefly, and reports may be stale. Both are safe: every step names the
+/// configuration that it was decided on, and a group's leader refuses it on any other.</remarks>
 public sealed class Reconciler(ReconcilerOptions options)
 {
     private readonly Dictionary<GroupId, (ReconcileStep Step, MonoMs Since)> _underWay = [];
     private readonly Dictionary<NodeId, int> _catchUps = [];
 
-    /// <summary>Decides the next steps: at most one a group, none for a group with a step under way.</summary>
-    /// <param name="view">The present state.</param>
-    /// <param name="now">Monotonic time of this node.</param>
-    /// <param name="steps">The steps are added to this list.</param>
+    /// <summary>Appends the next steps: at most one per group, and none for a group with a step in progress.</summary>
     public void Advance(ClusterView view, MonoMs now, List<ReconcileStep> steps)
     {
         CountCatchUps(view);
@@ -44,7 +37,7 @@ public sealed class Reconciler(ReconcilerOptions options)
         }
     }
 
-    /// <summary>The step of this group was refused or failed: it is decided anew in the next round.</summary>
+    /// <summary>Forgets a group's refused or failed step, so that the next round decides again.</summary>
     public void OnRefused(GroupId group) => _underWay.Remove(group);
 
     private TargetNodes TargetOf(ClusterView view, GroupStatus group) => group.Group.IsSystem

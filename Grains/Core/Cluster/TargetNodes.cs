@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Cluster;
 
-/// <summary>Where a group's voters and learners shall be, and who shall lead it.</summary>
+/// <summary>The planned voters, learners and leader of a group.</summary>
 internal sealed class TargetNodes
 {
     private readonly List<NodeId> _voters;
@@ -13,7 +13,7 @@ internal sealed class TargetNodes
         PreferredLeader = preferredLeader;
     }
 
-    /// <summary>The node that shall lead; none if any may.</summary>
+    /// <summary>None if any voter may lead.</summary>
     public NodeId PreferredLeader { get; }
 
     public int VoterCount => _voters.Count;
@@ -22,17 +22,14 @@ internal sealed class TargetNodes
 
     public bool IsLearner(NodeId node) => _learners.Contains(node);
 
-    /// <summary>A vnode's nodes, as the map says.</summary>
     public static TargetNodes OfVNode(ClusterView view, GroupId group)
     {
         var nodes = view.Target.ReplicasOf(group.VNode);
         return new([.. nodes], [], nodes[0]);
     }
 
-    /// <summary>
-    /// The system group: an odd count of voters, present voters first, then nodes that are alive, then the lowest; all
-    /// other nodes are learners, so that every node has the routes.
-    /// </summary>
+    /// <summary>Chooses an odd number of voters: current voters first, then live nodes, then the lowest ids. All other
+    /// nodes are learners, so that every node has the routes.</summary>
     public static TargetNodes OfSystem(ClusterView view, GroupStatus group, int votersMax)
     {
         var count = Math.Min(votersMax, view.Nodes.Count);

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>The waiting requests of one database: single ones and batches take turns, and so do the batches. Each lane
-/// is in the order of arrival.</summary>
+/// <summary>The waiting requests of one database. Single requests alternate with batches, and the batches take turns
+/// among themselves. Each lane is first in, first out.</summary>
 internal sealed class DatabaseLanes
 {
     private readonly Queue<QueuedRequest> _singles = new();
@@ -47,7 +47,6 @@ internal sealed class DatabaseLanes
         return true;
     }
 
-    /// <summary>Takes a single request that has waited since before a time.</summary>
     public bool TryTakeSingleBefore(MonoMs time, out QueuedRequest request)
     {
         if (!_singles.TryPeek(out request) || request.Since >= time)

@@ -3,23 +3,20 @@ using System.IO.Hashing;
 
 namespace TimeMachine.Core.Routing;
 
-/// <summary>
-/// Consistent hashing: each node owns <see cref="PointsPerNode"/> points on a ring of 64-bit positions, and a vnode
-/// prefers the nodes in the order in which their points follow its own position. A node that joins or leaves changes
-/// nothing in the order of the others.
-/// </summary>
+/// <summary>Consistent hashing: each node owns <see cref="PointsPerNode"/> points on a ring of 64-bit positions. A
+/// vnode prefers the nodes in the order in which their points follow the vnode's position. A node that joins or leaves
+/// does not change the order of the others.</summary>
 /// <remarks>Karger et al., "Consistent hashing and random trees", 1997.</remarks>
 public sealed class HashRing
 {
-    /// <summary>Points of each node: more of them spread first choices more evenly and cost memory and time.</summary>
+    /// <summary>More points spread the first choices more evenly, but cost memory and time.</summary>
     public const int PointsPerNode = 64;
 
     private readonly (ulong Position, int Node)[] _points;
     private readonly int _nodeCount;
 
-    /// <summary>Makes the ring of some nodes.</summary>
-    /// <param name="nodes">The nodes: distinct, ascending; orders name them by their place in this list.</param>
-    /// <exception cref="InvariantViolationException">No node, or the list is not strictly ascending.</exception>
+    /// <summary>Builds the ring. <see cref="Rank"/> identifies each node by its index in this list.</summary>
+    /// <exception cref="InvariantViolationException">The list is empty or not strictly ascending.</exception>
     public HashRing(ReadOnlySpan<NodeId> nodes)
     {
         Invariant.Require(nodes.Length > 0);
@@ -37,10 +34,8 @@ public sealed class HashRing
         Array.Sort(_points);
     }
 
-    /// <summary>Tells for every node at which place a vnode prefers it: 0 is its first choice.</summary>
-    /// <param name="vnode">The vnode.</param>
-    /// <param name="ranks">Filled with one rank a node, by the node's place in the list of the ring; one rank
-    /// each.</param>
+    /// <summary>Fills <paramref name="ranks"/> with a distinct rank for each node, by node index. Rank 0 is the vnode's
+    /// first choice.</summary>
     public void Rank(VNodeId vnode, Span<int> ranks)
     {
         Invariant.Require(ranks.Length == _nodeCount);
@@ -62,7 +57,7 @@ public sealed class HashRing
         return (found < 0 ? ~found : found) % _points.Length;
     }
 
-    // Eight bytes for a node's point, four for a vnode: the two can never be the same input.
+    // A node's point hashes eight bytes and a vnode hashes four, so the inputs are never equal.
     private static ulong PointPosition(NodeId node, int point)
     {
         Span<byte> bytes = stackalloc byte[8];

@@ -2,12 +2,9 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routing;
 
-/// <summary>
-/// Holds requests back until the nodes that lead their vnodes can take them: no node gets more than it answers soon.
-/// What waits is shared fairly, and refused before anything of it was sent if it would wait for too long. One owner.
-/// </summary>
-/// <param name="options">The limits.</param>
-/// <param name="leaders">Who leads.</param>
+/// <summary>Queues requests until the leaders of their vnodes have capacity, so that no node gets more than it can
+/// process promptly. The queues are fair. A request that would wait too long is refused before it is sent. Not
+/// thread-safe.</summary>
 public sealed class Intake(IntakeOptions options, LeaderCache leaders)
 {
     private readonly Dictionary<NodeId, NodeLane> _lanes = [];
@@ -18,7 +15,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     private readonly StandingQueues _standing = new(options);
     private MonoMs _nextSweep;
 
-    /// <summary>How many requests wait.</summary>
+    /// <summary>The number of requests that are queued and not yet sent.</summary>
     public int WaitingCount => _estimate.Count;
 
     /// <summary>When to call <see cref="Sweep"/>, if nothing else happens.</summary>
@@ -28,22 +25,16 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     public long RetryAfterMs(string database) =>
         Math.Max(_estimate.WaitMs(database, ofBatches: false), _estimate.WaitMs(database, ofBatches: true));
 
-    /// <summary>Whether a batch may begin; then all of it is taken.</summary>
-    /// <param name="database">Its database.</param>
-    /// <param name="count">Its requests.</param>
-    /// <param name="bytes">The bytes of their metas.</param>
+    /// <summary>Returns whether a batch of <paramref name="count"/> requests with <paramref name="bytes"/> of meta may
+    /// begin. If so, all of its requests are accepted.</summary>
     public bool MayBegin(string database, int count, long bytes) =>
         WaitingCount == 0
         || (WaitingCount + count <= options.WaitingMax
             && _estimate.Bytes + bytes <= options.WaitingBytesMax
             && _estimate.WaitMs(database, ofBatches: true) <= options.BatchWaitMsMax);
 
-    /// <summary>Takes in a request.</summary>
-    /// <param name="token">Names it.</param>
-    /// <param name="request">The request.</param>
-    /// <param name="batch">The batch that it belongs to, which was allowed to begin; 0 for a single request.</param>
-    /// <param name="now">The present.</param>
-    /// <returns>False if it would wait for too long.</returns>
+    /// <summary>Queues a request, or returns false if it would wait too long. <paramref name="batch"/> identifies a
+    /// batch that <see cref="MayBegin"/> has allowed; 0 means a single request.</summary>
     public bool TryAdd(ulong token, JobRequest request, ulong batch, MonoMs now)
     {
         var queued = new QueuedRequest(token, request, batch, ShardMap.VNodeOf(request.Key, leaders.VNodeCount), now);
@@ -63,9 +54,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         return true;
     }
 
-    /// <summary>Takes out a request whose turn it is, at a node that can take one more.</summary>
-    /// <param name="node">The node; <see cref="OnSent"/> wants it back.</param>
-    /// <param name="request">The request.</param>
+    /// <summary>Dequeues a request for a node that has capacity. Pass both to <see cref="OnSent"/>.</summary>
     public bool TryTake(out NodeId node, out QueuedRequest request)
     {
         bool hasMoved;
@@ -88,7 +77,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         return false;
     }
 
-    /// <summary>A request was sent.</summary>
+    /// <summary>Counts a sent request against the node's window.</summary>
     public void OnSent(NodeId node, in QueuedRequest request, MonoMs now)
     {
         var lane = LaneOf(node);
@@ -97,17 +86,15 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         _sent.Enqueue((request.Token, now));
     }
 
-    /// <summary>A request that was sent has its answer.</summary>
+    /// <summary>Releases the window capacity of a request that has its response.</summary>
     public void OnEnded(ulong token, MonoMs now)
     {
         _estimate.OnEnded(_open.TryGetValue(token, out var open) ? open.Cost : 1, now);
         GivePlaceBack(token, now);
     }
 
-    /// <summary>Gives places back that were taken for too long, and gives up single requests that have waited for too
-    /// long.</summary>
-    /// <param name="now">The present.</param>
-    /// <param name="expired">Takes those that are given up: nothing of them was sent.</param>
+    /// <summary>Releases the window capacity of overdue requests. Moves single requests that have waited too long to
+    /// <paramref name="expired"/>; they were never sent.</summary>
     public void Sweep(MonoMs now, List<QueuedRequest> expired)
     {
         while (_sent.TryPeek(out var sent)
@@ -136,7 +123,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         }
     }
 
-    /// <summary>What waits for a node that no longer leads its vnode moves to the one that does.</summary>
+    /// <summary>Moves requests whose vnode has a new leader to that leader's queue.</summary>
     private bool TryTakeOf(NodeLane lane, ref bool hasMoved, out QueuedRequest request)
     {
         request = default;

@@ -3,17 +3,17 @@ namespace TimeMachine.Core.Routing;
 /// <summary>Limits of an <see cref="Intake"/>.</summary>
 public sealed record IntakeOptions
 {
-    /// <summary>The windows of the nodes.</summary>
+    /// <summary>The limits of each node's request window.</summary>
     public RequestWindowOptions Window { get; init; } = new();
 
-    /// <summary>The most requests that wait; more are refused.</summary>
+    /// <summary>The maximum number of waiting requests; more are refused.</summary>
     public int WaitingMax { get; init; } = 200_000;
 
-    /// <summary>The most bytes of their metas; more are refused.</summary>
+    /// <summary>The maximum bytes of meta in waiting requests; more are refused.</summary>
     public long WaitingBytesMax { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>A single request that would wait for longer is refused at once, and one that has is given up, in ms.
-    /// </summary>
+    /// <summary>The longest wait of a single request, in ms. A request is refused at once if its expected wait is
+    /// longer, and expires if its actual wait is.</summary>
     public int SingleWaitMsMax { get; init; } = 3_000;
 
     /// <summary>Under lasting overload, a single request that would wait for longer is refused, in ms.</summary>
@@ -25,13 +25,13 @@ public sealed record IntakeOptions
     /// <summary>An overload is over if no new request has found a long queue for this time, in ms.</summary>
     public int OverloadEndMs { get; init; } = 2_000;
 
-    /// <summary>A batch is refused if those of its database before it will take longer, in ms.</summary>
+    /// <summary>A batch is refused if the queued batches of its database will take longer than this, in ms.</summary>
     public int BatchWaitMsMax { get; init; } = 20_000;
 
-    /// <summary>A request without an answer after this time no longer counts as under way, in ms: its vnode may have no
-    /// leader, and others need the place.</summary>
+    /// <summary>How long a request without a response occupies the window, in ms. Its vnode may have no leader, and
+    /// other requests need the capacity.</summary>
     public int PlaceMsMax { get; init; } = 700;
 
-    /// <summary>How often to look at what waits, in ms.</summary>
+    /// <summary>The interval between checks for expired requests, in ms.</summary>
     public int SweepMs { get; init; } = 250;
 }

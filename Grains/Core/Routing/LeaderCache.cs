@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>Whom a router believes to lead each vnode. A belief only: whoever is asked knows better.</summary>
-/// <param name="map">The replicas to ask when nobody is known.</param>
+/// <summary>A router's guess of each vnode's leader. It may be stale; the node that gets a request corrects it. While
+/// no leader is known, the replicas in <paramref name="map"/> are tried.</summary>
 public sealed class LeaderCache(ShardMap map)
 {
     private readonly NodeId[] _leaders = new NodeId[map.VNodeCount];
@@ -10,16 +10,14 @@ public sealed class LeaderCache(ShardMap map)
     private ShardMap _mapBefore = map;
     private NodeId[] _nodes = NodesOf([], map);
 
-    /// <summary>How many vnodes there are.</summary>
+    /// <summary>The number of vnodes. It never changes.</summary>
     public int VNodeCount => _map.VNodeCount;
 
-    /// <summary>Whether somebody is believed to lead.</summary>
+    /// <summary>Returns whether a leader is cached for the vnode.</summary>
     public bool IsKnown(VNodeId vnode) => _leaders[vnode.Value] != NodeId.None;
 
-    /// <summary>
-    /// Takes over a newer map; the vnode count never changes. The one before is remembered: vnodes move after their
-    /// map, and until then only the old replicas know their leader.
-    /// </summary>
+    /// <summary>Adopts a newer map with the same vnode count. The previous map is kept: vnodes move some time after the
+    /// map changes, and until then only the old replicas know their leader.</summary>
     public void OnMap(ShardMap map)
     {
         Invariant.Require(map.VNodeCount == _map.VNodeCount);
@@ -28,10 +26,9 @@ public sealed class LeaderCache(ShardMap map)
         _nodes = NodesOf(_nodes, map);
     }
 
-    /// <summary>
-    /// Whom to ask: the leader as far as it is known, else the replicas in turn, the planned leader first, then those
-    /// of the map before, and at last everybody: a vnode whose move lags behind several maps is found as well.
-    /// </summary>
+    /// <summary>Returns the node to try next: the cached leader, if any. Otherwise cycles through the replicas (planned
+    /// leader first), those of the previous map, and all known nodes. This also finds a vnode that lags several maps
+    /// behind.</summary>
     public NodeId Target(VNodeId vnode)
     {
         var known = _leaders[vnode.Value];
@@ -52,7 +49,7 @@ public sealed class LeaderCache(ShardMap map)
         return turn < before.Length ? before[turn] : _nodes[turn - before.Length];
     }
 
-    /// <summary>Who leads a vnode as far as it is known, else who is planned to.</summary>
+    /// <summary>Returns the cached leader, or else the planned leader.</summary>
     public NodeId Expected(VNodeId vnode) =>
         IsKnown(vnode) ? _leaders[vnode.Value] : _map.ReplicasOf(vnode)[0];
 
@@ -70,10 +67,10 @@ public sealed class LeaderCache(ShardMap map)
         return [.. nodes];
     }
 
-    /// <summary>A node answered as only the leader does, or was named as the leader.</summary>
+    /// <summary>Caches a node that responded as the leader or was named in a leader hint.</summary>
     public void OnLeader(VNodeId vnode, NodeId node) => _leaders[vnode.Value] = node;
 
-    /// <summary>A node does not lead, or does not answer: it is no longer believed to.</summary>
+    /// <summary>Removes a node from the cache, because it does not lead or does not respond.</summary>
     public void OnNotLeader(VNodeId vnode, NodeId node)
     {
         if (_leaders[vnode.Value] == node)

@@ -1,24 +1,21 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>
-/// Chooses each vnode's preferred leader among its replicas, so that all nodes lead as many within 1.
-/// </summary>
+/// <summary>Chooses each vnode's preferred leader among its replicas, so that the leader counts of all nodes differ by
+/// at most 1. The symbols are those of <see cref="ShardPlanner"/>.</summary>
 /// <remarks>
-/// <para>Such a choice exists. Give each replica 1/r of its vnode's leadership: node n then leads c(n)/r with c(n) =
-/// floor(T / N) or ceil(T / N), and a bipartite flow with whole capacities rounds it to floor(c(n)/r) or ceil(c(n)/r).
+/// <para>Such a choice exists. Give each replica 1/r of its vnode's leadership. Node n then leads c(n)/r, with c(n) =
+/// floor(T / N) or ceil(T / N). A bipartite flow with integer capacities rounds this to floor(c(n)/r) or ceil(c(n)/r).
 /// As T = V x r, these are floor(V / N) and ceil(V / N).</para>
-/// <para>It is found. The difference between the present choice and such a one falls apart into paths from nodes that
-/// lead too many to nodes that lead too few, each step one vnode whose leadership passes to another of its replicas.
-/// A breadth-first search meets one as long as a node is above ceil(V / N) or below floor(V / N).</para>
+/// <para>The search finds it. The difference between the current choice and a balanced one decomposes into paths from
+/// nodes that lead too many vnodes to nodes that lead too few. Each edge passes one vnode's leadership to another of
+/// its replicas. Breadth-first search finds a path while a node is above ceil(V / N) or below floor(V / N).</para>
 /// </remarks>
 internal sealed class LeaderPlacement(ReplicaPlacement placement, ShardMap? previous)
 {
     private readonly int[] _leaders = new int[placement.VNodeCount];
     private readonly int[] _counts = new int[placement.Nodes.Length];
 
-    /// <summary>
-    /// Leaves each leader where it was while its replica stayed; the others go to a replica's node that leads least.
-    /// </summary>
+    /// <summary>Keeps each leader whose replica has stayed. Other vnodes get the node that leads fewest.</summary>
     public void KeepPrevious()
     {
         Array.Fill(_leaders, -1);
@@ -40,7 +37,7 @@ internal sealed class LeaderPlacement(ReplicaPlacement placement, ShardMap? prev
         }
     }
 
-    /// <summary>Passes leaderships on until every node leads floor(V / N) or ceil(V / N) vnodes.</summary>
+    /// <summary>Moves leaderships until every node leads floor(V / N) or ceil(V / N) vnodes.</summary>
     public void Balance()
     {
         var floor = _leaders.Length / _counts.Length;
@@ -62,7 +59,6 @@ internal sealed class LeaderPlacement(ReplicaPlacement placement, ShardMap? prev
         }
     }
 
-    /// <summary>The finished map.</summary>
     public ShardMap ToMap()
     {
         var nodes = new List<NodeId>(_leaders.Length * placement.Replicas);

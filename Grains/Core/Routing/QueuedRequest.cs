@@ -2,12 +2,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routing;
 
-/// <summary>A request that waits for its turn.</summary>
-/// <param name="Token">Names it in its result.</param>
-/// <param name="Request">The request.</param>
-/// <param name="Batch">The batch that it belongs to; 0 for a single request.</param>
-/// <param name="VNode">The vnode of its job.</param>
-/// <param name="Since">Since when it waits.</param>
+/// <summary>A request in the <see cref="Intake"/>. <paramref name="Token"/> identifies it in its result,
+/// <paramref name="Batch"/> is 0 for a single request, and <paramref name="Since"/> is when it was queued.</summary>
 public readonly record struct QueuedRequest(
     ulong Token, JobRequest Request, ulong Batch, VNodeId VNode, MonoMs Since)
 {
@@ -16,6 +12,6 @@ public readonly record struct QueuedRequest(
     /// <summary>The database of its job, decoded once.</summary>
     public string Database { get; } = Request.Key.Database;
 
-    /// <summary>How much work it is, in small requests.</summary>
+    /// <summary>The request's weight: 1, plus 1 for each full 4 KiB of meta.</summary>
     public int Cost => 1 + (Request.Meta.Length / BytesPerCost);
 }

@@ -1,21 +1,21 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>The planner's working state: which node (by its place in the sorted list) holds which vnode.</summary>
+/// <summary>The planner's working state: which node (by its index in the sorted list) holds which vnode.</summary>
 /// <remarks>
 /// <para>Let |x| be the number of replicas on node x, and x \ y the vnodes that x holds and y does not.</para>
 /// <para>Lemma. If |x| >= |y| and some vnode is on y and not on x, or if |x| > |y|, then x \ y is not empty: |x \ y| -
-/// |y \ x| = |x| - |y|. So a node can always hand a vnode to a node that is no fuller.</para>
-/// <para>Placement keeps loads within 1 of each other if they were: the load of a fullest node never grows while
-/// another has less. Either a least loaded node lacks the vnode and takes it, or a least loaded y holds it; then any x
-/// that lacks it (there is one: fewer than r &lt;= N nodes hold it) has |x| >= |y|, so by the lemma x hands some w to y
-/// and takes the vnode. Only the load of y grew, by one, and at most one other replica moved.</para>
-/// <para>Balance ends: each step takes from a fullest x and gives to an emptiest y with |x| >= |y| + 2, which the lemma
-/// allows, and lowers the sum of the squared loads. At its end all are within 1, that is floor(T / N) or ceil(T /
+/// |y \ x| = |x| - |y|. So in both cases x can hand a vnode to y.</para>
+/// <para>Placement keeps loads within 1 of each other if they were before: the load of a fullest node never grows while
+/// another has less. Either a least loaded node lacks the vnode and takes it, or a least loaded y holds it. Then any x
+/// that lacks it (one exists: fewer than r &lt;= N nodes hold it) has |x| >= |y|, so by the lemma x hands some w to y
+/// and takes the vnode. Only the load of y has grown, by one, and at most one other replica has moved.</para>
+/// <para>Balance terminates: each step moves a replica from a fullest x to an emptiest y with |x| >= |y| + 2, which the
+/// lemma allows, and lowers the sum of the squared loads. At the end each load is floor(T / N) or ceil(T / N).</para>
+/// <para>Join: the old nodes are within 1, no replica is missing, and taking from a fullest node keeps them within 1.
+/// While a step is needed, the new node is the emptiest. So every move goes to it, and it ends with at most ceil(T /
 /// N).</para>
-/// <para>Join: the old nodes are within 1, none is missing, and taking from a fullest node keeps them so; while a
-/// step is due, the emptiest is the newcomer. So every move goes to it, and it ends with at most ceil(T / N).</para>
-/// <para>Leave: the survivors are within 1, and placement keeps that; Balance has nothing to do. So the lost replicas,
-/// at most ceil(T / N), cost at most two moves each.</para>
+/// <para>Leave: the remaining nodes are within 1, and placement keeps them so; Balance has nothing to do. So the lost
+/// replicas, at most ceil(T / N), cost at most two moves each.</para>
 /// </remarks>
 internal sealed class ReplicaPlacement
 {
@@ -53,9 +53,7 @@ internal sealed class ReplicaPlacement
 
     public int RankOf(int vnode, int node) => _ranks[(vnode * Nodes.Length) + node];
 
-    /// <summary>
-    /// Takes over the replicas that are on nodes still there; of too many, the preferred leader's goes last.
-    /// </summary>
+    /// <summary>Keeps the replicas whose nodes remain. If there are too many, the leader's is kept first.</summary>
     public void KeepPrevious()
     {
         for (var vnode = 0; _previous is not null && vnode < VNodeCount; vnode++)
@@ -71,9 +69,7 @@ internal sealed class ReplicaPlacement
         }
     }
 
-    /// <summary>
-    /// Places what is missing: on a least loaded node, of several on the one that the ring names first.
-    /// </summary>
+    /// <summary>Places each missing replica on a least loaded node. The ring's order breaks ties.</summary>
     public void PlaceMissing()
     {
         for (var vnode = 0; vnode < VNodeCount; vnode++)
@@ -167,7 +163,7 @@ internal sealed class ReplicaPlacement
         return cost != costThan ? cost < costThan : RankOf(vnode, to) < RankOf(than, to);
     }
 
-    // A replica placed by this very plan costs nothing to place elsewhere; a leader's costs a transfer on top.
+    // A replica that this plan has just placed is free to move. A leader's replica also costs a leadership transfer.
     private int CostOfLeaving(int vnode, int node)
     {
         var was = _previous is null ? default : _previous.ReplicasOf(new VNodeId(vnode));

@@ -1,10 +1,8 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>
-/// How much a router has under way at one node, in small requests. It grows while answers come soon, and shrinks when
-/// they take much longer than the quickest of late: then the node takes in more than it finishes. One owner.
-/// </summary>
-/// <param name="options">The limits.</param>
+/// <summary>Limits the requests that a router has in flight to one node, in units of <see cref="QueuedRequest.Cost"/>.
+/// The window grows while responses are fast. It shrinks when they are much slower than the fastest recent one, because
+/// the node then receives more than it completes. Not thread-safe.</summary>
 public sealed class RequestWindow(RequestWindowOptions options)
 {
     private const int BaseSpanMs = 10_000;
@@ -15,23 +13,19 @@ public sealed class RequestWindow(RequestWindowOptions options)
     private int _answersToGrow;
     private bool _hasShrunk;
 
-    /// <summary>The most that is under way, but for the last request.</summary>
+    /// <summary>The current limit. The last request that is sent may exceed it.</summary>
     public int Size { get; private set; } = options.SizeFirst;
 
-    /// <summary>What is under way.</summary>
+    /// <summary>The total cost of the requests in flight.</summary>
     public int Open { get; private set; }
 
     /// <summary>Whether another request may be sent.</summary>
     public bool HasRoom => Open < Size;
 
-    /// <summary>A request is sent.</summary>
-    /// <param name="cost">How much it is.</param>
+    /// <summary>Counts a request as in flight.</summary>
     public void OnSent(int cost) => Open += cost;
 
-    /// <summary>A request is over.</summary>
-    /// <param name="cost">How much it was.</param>
-    /// <param name="tookMs">How long it took, in ms.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Releases a request's cost, and adapts the window to its latency.</summary>
     public void OnEnded(int cost, long tookMs, MonoMs now)
     {
         var wasFull = Open >= Size;
@@ -54,7 +48,7 @@ public sealed class RequestWindow(RequestWindowOptions options)
         }
     }
 
-    /// <summary>Once for all answers to what was sent before it shrank.</summary>
+    /// <summary>Shrinks only once for all requests that were already in flight.</summary>
     private void Shrink(long tookMs, MonoMs now)
     {
         if (now >= _mayShrinkAt)
@@ -65,7 +59,7 @@ public sealed class RequestWindow(RequestWindowOptions options)
         }
     }
 
-    /// <summary>Doubles with each round of answers until it was too much once, then grows by a sixteenth.</summary>
+    /// <summary>Doubles per round trip until the window first shrinks, then grows by a sixteenth by default.</summary>
     private void Grow()
     {
         if (--_answersToGrow <= 0)

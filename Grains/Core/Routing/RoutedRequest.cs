@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routing;
 
-/// <summary>A request under way, with all of its tries.</summary>
+/// <summary>A request in flight, with all of its tries.</summary>
 internal sealed class RoutedRequest(ulong token, JobRequest request, VNodeId vnode, MonoMs now)
 {
     public ulong Token { get; } = token;
@@ -15,30 +15,27 @@ internal sealed class RoutedRequest(ulong token, JobRequest request, VNodeId vno
 
     public bool IsRead { get; } = request.Kind == JobRequestKind.Get;
 
-    /// <summary>The tries made.</summary>
     public int Attempts { get; set; }
 
-    /// <summary>Refusals in a row, for the backoff.</summary>
+    /// <summary>Consecutive refusals, for the backoff.</summary>
     public int Refusals { get; set; }
 
-    /// <summary>The try that is waited for; 0 for none.</summary>
+    /// <summary>The try whose response is awaited; 0 for none.</summary>
     public ulong CurrentTry { get; set; }
 
-    /// <summary>The tries without a definite answer, the current one included.</summary>
+    /// <summary>The tries without a definite response, including the current one.</summary>
     public List<(ulong TryId, NodeId Node)> OpenTries { get; } = [];
 
-    /// <summary>The newest of its entries in the queue of deadlines: the others mean nothing any more.</summary>
+    /// <summary>Identifies the request's newest entry in the deadline queue. Older entries are stale.</summary>
     public long Wake { get; set; }
 
-    /// <summary>Whether nothing more is sent: only answers to open tries can help.</summary>
+    /// <summary>Whether no further try may be sent, so that only the open tries can decide the result.</summary>
     public bool IsAtLimit { get; set; }
 
-    /// <summary>Whether a final refusal came while an earlier try may still take effect.</summary>
+    /// <summary>Whether a final refusal arrived while an earlier try may still take effect.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>That refusal.</summary>
     public JobAnswer Refusal { get; set; }
 
-    /// <summary>Whether it was answered.</summary>
     public bool IsOver { get; set; }
 }

@@ -2,25 +2,21 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routing;
 
-/// <content>What answers mean.</content>
 public sealed partial class Router
 {
     private enum Meaning
     {
-        /// <summary>The request is answered.</summary>
+        /// <summary>The response decides the request.</summary>
         Final,
 
-        /// <summary>This try has and will have no effect; another may be answered.</summary>
+        /// <summary>This try did not and will not take effect. Another try may succeed.</summary>
         NoEffect,
 
-        /// <summary>Nobody knows.</summary>
+        /// <summary>This try may have taken effect, or may still do so.</summary>
         Unknown,
     }
 
-    /// <summary>Takes the answer to a try, however late; answers to requests that are over are ignored.</summary>
-    /// <param name="tryId">The try.</param>
-    /// <param name="answer">What came back.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Handles the response to a try, however late. Ignores it if the request has ended.</summary>
     public void OnAnswer(ulong tryId, in RouterAnswer answer, MonoMs now)
     {
         if (!_requestByTry.TryGetValue(tryId, out var request))
@@ -57,7 +53,7 @@ public sealed partial class Router
         _ => Meaning.Final,
     };
 
-    /// <summary>An effect is certain at once. A refusal is only when no earlier try can still take effect.</summary>
+    /// <summary>A success is final at once. A refusal is final only if no earlier try can take effect.</summary>
     private void OnFinal(RoutedRequest request, JobAnswer answer, MonoMs now)
     {
         if (answer.IsOk || request.IsRead || request.OpenTries.Count == 0)
@@ -107,7 +103,7 @@ public sealed partial class Router
         TryAgain(request, now, BackoffMs(request.Refusals));
     }
 
-    /// <summary>Believes a hint, unless a newer answer named somebody else meanwhile.</summary>
+    /// <summary>Caches a leader hint, unless a newer response has named another leader in the meantime.</summary>
     private bool Learn(VNodeId vnode, NodeId node, in RouterAnswer answer)
     {
         if (answer.Answer.Code is ErrorCode.Overloaded or ErrorCode.ProposalLost)
@@ -125,7 +121,7 @@ public sealed partial class Router
         return isNew;
     }
 
-    /// <summary>Half of a doubling wait, and a drawn part of the other half.</summary>
+    /// <summary>Exponential backoff with jitter: between half and all of the doubled wait.</summary>
     private long BackoffMs(int refusals)
     {
         var doubled = (long)_options.BackoffMinMs << Math.Min(refusals - 1, 16);

@@ -2,11 +2,10 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Routing;
 
-/// <summary>
-/// Brings requests to the leaders of their vnodes and never guesses. A refusal that provably had no effect is tried
-/// again freely; after a try that may have had one, only the very same request id is sent again. At the limit the
-/// answer is OutcomeUnknown if any try may take effect, else Unavailable. One owner.
-/// </summary>
+/// <summary>Sends requests to the leaders of their vnodes, and never guesses a result. A try that provably had no
+/// effect is retried freely. After a try that may have had an effect, only the same request id is sent again. When the
+/// limits are reached, the result is OutcomeUnknown if any try may take effect, otherwise Unavailable. Not
+/// thread-safe.</summary>
 public sealed partial class Router
 {
     private readonly RouterOptions _options;
@@ -19,10 +18,7 @@ public sealed partial class Router
     private ulong _lastTry;
     private long _order;
 
-    /// <summary>Makes a router.</summary>
-    /// <param name="options">The limits.</param>
-    /// <param name="leaders">Whom it believes to lead.</param>
-    /// <param name="seed">For the jitter of the backoff.</param>
+    /// <summary>Creates a router. <paramref name="seed"/> determines the jitter of the backoff.</summary>
     public Router(RouterOptions options, LeaderCache leaders, ulong seed)
     {
         _options = options;
@@ -30,7 +26,7 @@ public sealed partial class Router
         _draws = new SplitMix64(seed);
     }
 
-    /// <summary>How many requests are under way.</summary>
+    /// <summary>The number of requests that have no result yet.</summary>
     public int Count { get; private set; }
 
     /// <summary>When to call <see cref="Advance"/> if nothing else happens.</summary>
@@ -44,11 +40,9 @@ public sealed partial class Router
         }
     }
 
-    /// <summary>Takes a request; <see cref="Advance"/> sends it and gives its one answer out.</summary>
-    /// <param name="request">The request. One that changes something has a request id, else it is never tried again
-    /// after a try that may have taken effect.</param>
-    /// <param name="now">The present.</param>
-    /// <param name="token">Names it in its result.</param>
+    /// <summary>Accepts a request. <see cref="Advance"/> sends it and reports exactly one result with
+    /// <paramref name="token"/>. A write without a request id is never retried after a try that may have taken
+    /// effect.</summary>
     public void Submit(JobRequest request, MonoMs now, ulong token)
     {
         if (Count >= _options.RequestsMax)
@@ -63,12 +57,10 @@ public sealed partial class Router
         _toSend.Add(new RoutedRequest(token, request, vnode, now));
     }
 
-    /// <summary>Sends what is to be sent, and ends what is over.</summary>
-    /// <param name="now">The present.</param>
-    /// <param name="output">Is appended to.</param>
+    /// <summary>Handles deadlines, and appends the tries to send and the results to the output.</summary>
     public void Advance(MonoMs now, RouterOutput output)
     {
-        // The deadline of an answered request would keep it in memory, and wake the owner for nothing.
+        // Also drop the deadlines of ended requests: they would hold memory and cause needless wake-ups.
         while (_deadlines.TryPeek(out var request, out var due) && (request.IsOver || due.DeadlineMs <= now.Value))
         {
             _deadlines.Dequeue();
@@ -138,9 +130,7 @@ public sealed partial class Router
         _toSend.Add(request);
     }
 
-    /// <summary>
-    /// An open try may take effect at any time: only a repeat that the state machine knows as such is safe.
-    /// </summary>
+    /// <summary>An open try may take effect at any time, so a retry is safe only if it can be deduplicated.</summary>
     private bool MayTryAgain(RoutedRequest request)
     {
         var isRepeatSafe =

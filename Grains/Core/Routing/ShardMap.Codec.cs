@@ -19,10 +19,9 @@ public sealed partial class ShardMap
         }
     }
 
-    /// <summary>Reads the binary form; nothing else may follow it.</summary>
-    /// <param name="bytes">The bytes; not trusted.</param>
-    /// <param name="map">The map, or null with any code but None.</param>
-    /// <returns>None, UnsupportedFormat for another version, MalformedFormat for bytes that are no map.</returns>
+    /// <summary>Reads the binary form from untrusted bytes. Trailing bytes are an error.</summary>
+    /// <returns>None; or, with a null map, UnsupportedFormat for another version and MalformedFormat
+    /// otherwise.</returns>
     public static ErrorCode TryRead(ReadOnlySpan<byte> bytes, out ShardMap? map)
     {
         map = null;

@@ -8,16 +8,11 @@ public sealed partial class ShardMap
 {
     private const int StackBytesMax = 2_048;
 
-    /// <summary>The vnode of a job: the same on every node and for ever, as long as the vnode count stays.</summary>
-    /// <param name="database">The database's name in UTF-8.</param>
-    /// <param name="collection">The collection's name in UTF-8.</param>
-    /// <param name="id">The job's id in UTF-8; only its clustering key counts.</param>
-    /// <param name="vnodeCount">1 to <see cref="VNodesMax"/>.</param>
-    /// <remarks>
-    /// XxHash3 (64 bit, seed 0) over (length as u32 little endian + bytes) of each of the three, modulo the count. The
-    /// lengths keep ("ab", "c") and ("a", "bc") apart.
-    /// </remarks>
-    /// <exception cref="InvariantViolationException">The count is out of its range.</exception>
+    /// <summary>Returns a job's vnode. It is the same on every node and never changes for a given vnode count. Names
+    /// are in UTF-8, and only the <see cref="ClusteringKey"/> of the id counts.</summary>
+    /// <remarks>XxHash3 (64 bit, seed 0) over the three parts, each as its length (u32, little endian) and its bytes,
+    /// modulo the count. The lengths distinguish ("ab", "c") from ("a", "bc").</remarks>
+    /// <exception cref="InvariantViolationException">The count is not 1 to <see cref="VNodesMax"/>.</exception>
     public static VNodeId VNodeOf(
         ReadOnlySpan<byte> database, ReadOnlySpan<byte> collection, ReadOnlySpan<byte> id, int vnodeCount)
     {
@@ -39,10 +34,9 @@ public sealed partial class ShardMap
     public static VNodeId VNodeOf(JobKey key, int vnodeCount) =>
         VNodeOf(key.PartBytes(0), key.PartBytes(1), key.PartBytes(2), vnodeCount);
 
-    /// <summary>
-    /// The part of an id that decides its vnode: the text between the first { and the next }, else the whole id.
-    /// </summary>
-    /// <remarks>"{user7}:order9" and "{user7}:cart" are neighbours. Empty braces count for nothing.</remarks>
+    /// <summary>Returns the part of an id that decides its vnode: the text between the first { and the next }, or else
+    /// the whole id.</summary>
+    /// <remarks>"{user7}:order9" and "{user7}:cart" share a vnode. With empty braces, the whole id counts.</remarks>
     public static ReadOnlySpan<byte> ClusteringKey(ReadOnlySpan<byte> id)
     {
         var open = id.IndexOf((byte)'{');

@@ -1,30 +1,22 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>
-/// Which nodes shall hold the replicas of each vnode, and which of them shall lead: the plan, not the present state.
-/// </summary>
-/// <remarks>What a vnode's members really are is what its own Raft log says; the reconciler moves it towards this
-/// map.</remarks>
+/// <summary>The planned replicas and leader of each vnode. A vnode's actual members are in its Raft log, and the
+/// reconciler moves them towards this map.</summary>
 public sealed partial class ShardMap : IEquatable<ShardMap>
 {
-    /// <summary>The most vnodes of a cluster.</summary>
+    /// <summary>The maximum number of vnodes in a cluster.</summary>
     public const int VNodesMax = 4_096;
 
-    /// <summary>The most nodes of a cluster.</summary>
+    /// <summary>The maximum number of nodes in a cluster.</summary>
     public const int NodesMax = 256;
 
-    /// <summary>The most replicas of a vnode: the most voters of a Raft group.</summary>
+    /// <summary>The maximum number of replicas of a vnode, which is the maximum of voters in a Raft group.</summary>
     public const int ReplicasMax = 7;
 
     private readonly NodeId[] _nodes;
 
-    /// <summary>Makes a map.</summary>
-    /// <param name="vnodeCount">1 to <see cref="VNodesMax"/>.</param>
-    /// <param name="replicas">Replicas of each vnode: 1 to <see cref="ReplicasMax"/>.</param>
-    /// <param name="nodes">The nodes of vnode 0, of vnode 1 and so on, each time the preferred leader first;
-    /// kept.</param>
-    /// <exception cref="InvariantViolationException">A count is out of its range, or two replicas of a vnode are on one
-    /// node.</exception>
+    /// <summary>Takes ownership of <paramref name="nodes"/>: the nodes of vnode 0, then those of vnode 1 and so on,
+    /// each with the preferred leader first. Two replicas of a vnode must not share a node.</summary>
     internal ShardMap(int vnodeCount, int replicas, NodeId[] nodes)
     {
         Invariant.Require(vnodeCount is > 0 and <= VNodesMax);
@@ -45,9 +37,7 @@ public sealed partial class ShardMap : IEquatable<ShardMap>
     /// <summary>The number of replicas of each vnode.</summary>
     public int Replicas { get; }
 
-    /// <summary>
-    /// The nodes that shall hold the vnode, all distinct: the preferred leader first, the others ascending.
-    /// </summary>
+    /// <summary>Returns the vnode's distinct nodes: the preferred leader first, the others ascending.</summary>
     /// <exception cref="InvariantViolationException">There is no such vnode.</exception>
     public ReadOnlySpan<NodeId> ReplicasOf(VNodeId vnode)
     {
@@ -55,10 +45,10 @@ public sealed partial class ShardMap : IEquatable<ShardMap>
         return _nodes.AsSpan(vnode.Value * Replicas, Replicas);
     }
 
-    /// <summary>The node that shall lead the vnode when it can.</summary>
+    /// <summary>Returns the vnode's preferred leader.</summary>
     public NodeId LeaderOf(VNodeId vnode) => ReplicasOf(vnode)[0];
 
-    /// <summary>Whether the node shall hold a replica of the vnode.</summary>
+    /// <summary>Returns whether the plan places a replica of the vnode on the node.</summary>
     public bool IsReplica(VNodeId vnode, NodeId node) => ReplicasOf(vnode).Contains(node);
 
     /// <inheritdoc/>

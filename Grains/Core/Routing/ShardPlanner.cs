@@ -1,18 +1,18 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>
-/// Plans which nodes hold and lead which vnodes: consistent hashing with bounded loads. Deterministic; integers only.
-/// </summary>
+/// <summary>Plans which nodes hold and lead which vnodes: consistent hashing with bounded loads. Deterministic;
+/// integers only.</summary>
 /// <remarks>
 /// <para>With V vnodes, N nodes, r replicas and T = V x r, every plan has these properties:</para>
-/// <para>1. A vnode's replicas are on distinct nodes; every node holds floor(T / N) or ceil(T / N) of them and is the
+/// <para>1. A vnode's replicas are on distinct nodes. Every node holds floor(T / N) or ceil(T / N) replicas and is the
 /// preferred leader of floor(V / N) or ceil(V / N) vnodes. Proofs: <see cref="ReplicaPlacement"/>,
 /// <see cref="LeaderPlacement"/>.</para>
-/// <para>2. While r stays, one join moves only replicas that go to the newcomer: at most ceil(T / N), N counted with
+/// <para>2. If r is unchanged, a join moves replicas only to the new node: at most ceil(T / N), where N includes
 /// it.</para>
-/// <para>3. While r stays, one leave moves at most 2 x ceil(T / N), N counted before it: those that were lost, and at
-/// most one exchange for each, only where all nodes with room hold the vnode already.</para>
-/// <para>4. Planning again from its own answer changes nothing.</para>
+/// <para>3. If r is unchanged, a leave moves at most 2 x ceil(T / N) replicas, where N includes the leaving node: the
+/// lost replicas, and at most one exchange for each. An exchange is needed only if all nodes with room already hold the
+/// vnode.</para>
+/// <para>4. Planning again from the result changes nothing.</para>
 /// <para>Mirrokni, Thorup, Zadimoghaddam, "Consistent hashing with bounded loads", 2018, with the load factor 1.</para>
 /// </remarks>
 public static class ShardPlanner
@@ -22,9 +22,9 @@ public static class ShardPlanner
     /// <param name="vnodeCount">1 to <see cref="ShardMap.VNodesMax"/>.</param>
     /// <param name="replicas">The target: 1 to <see cref="ShardMap.ReplicasMax"/>; see
     /// <see cref="ReplicasFor"/>.</param>
-    /// <param name="previous">The present map, whose replicas stay where they can, or null.</param>
-    /// <exception cref="InvariantViolationException">A count is out of its range, a node is named twice, or the
-    /// previous map has another vnode count.</exception>
+    /// <param name="previous">The current map, or null. Its replicas stay in place where possible.</param>
+    /// <exception cref="InvariantViolationException">A count is out of range, a node is listed twice, or the previous
+    /// map has a different vnode count.</exception>
     public static ShardMap Plan(ReadOnlySpan<NodeId> nodes, int vnodeCount, int replicas, ShardMap? previous = null)
     {
         Invariant.Require(nodes.Length is > 0 and <= ShardMap.NodesMax);
@@ -45,10 +45,8 @@ public static class ShardPlanner
         return leaders.ToMap();
     }
 
-    /// <summary>
-    /// How many replicas each vnode has: the target, or, on fewer nodes, the highest odd count: two voters would stop
-    /// with either of them, one is no worse.
-    /// </summary>
+    /// <summary>Returns the replicas per vnode: the target, or with fewer nodes the highest odd count. Two voters stop
+    /// when either fails, so they are no more available than one.</summary>
     public static int ReplicasFor(int nodeCount, int target) =>
         nodeCount >= target ? target : nodeCount - (nodeCount % 2 == 0 ? 1 : 0);
 }

@@ -1,9 +1,8 @@
 namespace TimeMachine.Core.Routing;
 
 /// <summary>Distinguishes a database's burst of requests from lasting overload. A queue absorbs a burst. Under overload
-/// it only delays every request, until the clients run out of connections. One owner.</summary>
+/// it only delays every request, until the clients run out of connections. Not thread-safe.</summary>
 /// <remarks>Source: Nichols and Jacobson, "Controlling Queue Delay", 2012.</remarks>
-/// <param name="options">The limits.</param>
 internal sealed class StandingQueues(IntakeOptions options)
 {
     /// <summary>For each database, the first and the last time at which a request found a long queue.</summary>

@@ -1,28 +1,26 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>How long requests will wait, from how many wait and how fast they end. One owner.</summary>
+/// <summary>Estimates waiting times from the queue lengths and the completion rate. Not thread-safe.</summary>
 internal sealed class WaitEstimate
 {
     private const int SpanMs = 500;
     private const int MsPerSecond = 1_000;
 
-    /// <summary>Assumed before anything was measured: what a slow machine does.</summary>
+    /// <summary>The rate that is assumed before the first measurement: that of a slow machine.</summary>
     private const int PerSecondFirst = 2_000;
 
-
-    // Of each database, in small requests.
+    // The total cost of each database's waiting requests.
     private readonly Dictionary<string, (int Singles, int OfBatches)> _waiting = new(StringComparer.Ordinal);
     private MonoMs _spanBegin;
     private int _ended;
     private long _perSecond = PerSecondFirst;
 
-    /// <summary>How many requests wait.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The bytes of their metas.</summary>
+    /// <summary>The bytes of meta in the waiting requests.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>A request begins to wait, or ends it.</summary>
+    /// <summary>Pass 1 as <paramref name="change"/> when a request is queued, and -1 when it leaves.</summary>
     public void Add(in QueuedRequest request, int change)
     {
         var database = request.Database;
@@ -42,8 +40,7 @@ internal sealed class WaitEstimate
         Bytes += change * (long)request.Request.Meta.Length;
     }
 
-    /// <summary>A request was answered. The rate counts only while others wait: else it is the callers' own.
-    /// </summary>
+    /// <summary>Measures the rate only while requests wait. Otherwise it would be the callers' rate.</summary>
     public void OnEnded(int cost, MonoMs now)
     {
         if (Count == 0)
@@ -62,8 +59,8 @@ internal sealed class WaitEstimate
         }
     }
 
-    /// <summary>How long the requests of one kind that wait now will take, in ms: databases share the rate, and so do
-    /// single requests and batches.</summary>
+    /// <summary>Returns how long a database's waiting requests of one kind will take, in ms. Databases share the rate
+    /// equally, and so do single requests and batches.</summary>
     public long WaitMs(string database, bool ofBatches)
     {
         var (singles, batched) = _waiting.GetValueOrDefault(database);

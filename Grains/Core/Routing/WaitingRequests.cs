@@ -1,16 +1,16 @@
 namespace TimeMachine.Core.Routing;
 
-/// <summary>Requests that wait for one node. Databases take turns, so none waits for what another one has sent before;
-/// one with a large request lets the others go first for a while. One owner.</summary>
+/// <summary>The requests that wait for one node. Databases take turns, so one database's queue does not block
+/// another's. A database skips turns after a large request. Not thread-safe.</summary>
 public sealed class WaitingRequests
 {
     private readonly Dictionary<string, DatabaseLanes> _databases = new(StringComparer.Ordinal);
     private readonly Queue<string> _turns = new();
 
-    /// <summary>How many requests wait.</summary>
+    /// <summary>The number of waiting requests in all databases.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Adds a request behind those of its kind.</summary>
+    /// <summary>Appends a request to its batch, or to the single requests of its database.</summary>
     public void Add(in QueuedRequest request)
     {
         var database = request.Database;
@@ -25,7 +25,7 @@ public sealed class WaitingRequests
         Count++;
     }
 
-    /// <summary>Takes the request whose turn it is.</summary>
+    /// <summary>Dequeues the next request in round-robin order.</summary>
     public bool TryTake(out QueuedRequest request)
     {
         request = default;
@@ -59,9 +59,7 @@ public sealed class WaitingRequests
         return false;
     }
 
-    /// <summary>Takes the single requests that have waited since before a time.</summary>
-    /// <param name="time">The time.</param>
-    /// <param name="expired">Is appended to.</param>
+    /// <summary>Moves the single requests that were queued before the given time to the list.</summary>
     public void TakeSinglesBefore(MonoMs time, List<QueuedRequest> expired)
     {
         foreach (var database in _turns)
