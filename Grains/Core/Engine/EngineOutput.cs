@@ -3,30 +3,27 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>A batch of messages that may leave now.</summary>
-/// <param name="Peer">Where to.</param>
-/// <param name="Lane">The stream.</param>
-/// <param name="Bytes">The batch; valid until the next turn.</param>
+/// <summary>A message batch that may be sent now. <paramref name="Bytes"/> is valid until the next turn.</summary>
 public readonly record struct PeerBatch(NodeId Peer, Lane Lane, ReadOnlyMemory<byte> Bytes);
 
-/// <summary>Entries of one replica to apply, in order, both ends included. The host may hold them back, and the replica
-/// may end meanwhile.</summary>
+/// <summary>An inclusive range of one replica's entries to apply in order. The host may delay them, and the replica may
+/// end in the meantime.</summary>
 public readonly record struct ApplyRange(GroupId Group, ReplicaId Replica, LogIndex First, LogIndex Last);
 
-/// <summary>A read that may be answered once its index is applied, or that lost its leader.</summary>
+/// <summary>A read that may be served once its index is applied, or that failed because leadership was lost.</summary>
 public readonly record struct GroupRead(GroupId Group, ulong Token, LogIndex ReadIndex, bool IsConfirmed);
 
 /// <summary>A group's role, term or leader changed in this turn.</summary>
 public readonly record struct RoleChange(GroupId Group, RaftRole Role, Term Term, ReplicaId Leader);
 
-/// <summary>Entries to be read from the log on disk for a peer that lags; answered by OnEntriesRead.</summary>
+/// <summary>A request to read entries from disk for a lagging peer; completed by OnEntriesRead.</summary>
 public sealed record EntryReadRequest(
     GroupId Group, ReplicaId Peer, LogIndex First, IReadOnlyList<LogLocation> Locations);
 
-/// <summary>A part of a snapshot is wanted; answered by OnChunkRead. Offset 0 opens the snapshot.</summary>
+/// <summary>A request to read a snapshot part; completed by OnChunkRead. Offset 0 opens the snapshot.</summary>
 public readonly record struct ChunkRead(GroupId Group, ReplicaId Peer, ulong SnapshotId, long Offset, int BytesMax);
 
-/// <summary>A part of a snapshot arrived; answered by OnChunkStaged or, for the last, by OnSnapshotInstalled.</summary>
+/// <summary>A received snapshot part; completed by OnChunkStaged or, if it is the last, OnSnapshotInstalled.</summary>
 public readonly record struct ChunkArrival(
     GroupId Group,
     ulong SnapshotId,
@@ -37,56 +34,56 @@ public readonly record struct ChunkArrival(
     Term Term,
     Configuration Configuration);
 
-/// <summary>A leader speaks to a replica that this node does not run; the host may open it.</summary>
+/// <summary>A leader sent a message to a replica that this node does not run. The host may create it.</summary>
 public readonly record struct ReplicaWanted(GroupId Group, ReplicaId Replica, NodeId From);
 
-/// <summary>A peer's clocks as they were when the batch left.</summary>
+/// <summary>A peer's clocks at the moment when it sent a batch.</summary>
 public readonly record struct ClockReading(NodeId Node, UnixMs DueNow, UnixMs WallNow);
 
-/// <summary>Everything that one turn of the engine gives out: data only, lists reused.</summary>
+/// <summary>The output of one engine turn, as plain data. The lists are reused.</summary>
 public sealed class EngineOutput
 {
-    /// <summary>What to write, in order; one sync behind the last makes all durable; then call OnSynced with its
-    /// number. Nearly always one.</summary>
+    /// <summary>Log batches to write in order, nearly always one. The host syncs once after the last batch, then calls
+    /// OnSynced with that batch's number.</summary>
     public List<LogBatch> Logs { get; } = [];
 
-    /// <summary>Slots of the log to allocate in full; answered by OnPrepared.</summary>
+    /// <summary>Log slots to allocate in full; completed by OnPrepared.</summary>
     public List<LogOperation> Prepares { get; } = [];
 
-    /// <summary>Old bytes of the log that recycling keeps; answered by OnRewriteRead.</summary>
+    /// <summary>Live records that recycling must read in order to rewrite them; completed by OnRewriteRead.</summary>
     public List<LogLocation> RewriteReads { get; } = [];
 
-    /// <summary>Batches that may leave now: everything they speak of is synced, or needs no sync.</summary>
+    /// <summary>Batches that may be sent now: all state that they refer to is synced or needs no sync.</summary>
     public List<PeerBatch> Batches { get; } = [];
 
-    /// <summary>Entries to apply.</summary>
+    /// <summary>Committed entries to apply.</summary>
     public List<ApplyRange> Applies { get; } = [];
 
-    /// <summary>Reads confirmed or lost.</summary>
+    /// <summary>Reads that were confirmed or have failed.</summary>
     public List<GroupRead> Reads { get; } = [];
 
     /// <summary>Groups whose role, term or leader changed.</summary>
     public List<RoleChange> RoleChanges { get; } = [];
 
-    /// <summary>Entries wanted from disk.</summary>
+    /// <summary>Entries to read from disk.</summary>
     public List<EntryReadRequest> EntryReads { get; } = [];
 
-    /// <summary>Parts of snapshots wanted from the job store.</summary>
+    /// <summary>Snapshot parts to read from the job store.</summary>
     public List<ChunkRead> ChunkReads { get; } = [];
 
-    /// <summary>Snapshots that nobody wants more of: what was opened for them may be closed.</summary>
+    /// <summary>The ids of outgoing snapshots whose transfer has ended. The host may close them.</summary>
     public List<ulong> SnapshotsEnded { get; } = [];
 
-    /// <summary>Parts of snapshots that arrived.</summary>
+    /// <summary>Snapshot parts to stage.</summary>
     public List<ChunkArrival> ChunkArrivals { get; } = [];
 
-    /// <summary>Replicas that leaders want here.</summary>
+    /// <summary>Replicas that leaders expect on this node.</summary>
     public List<ReplicaWanted> ReplicasWanted { get; } = [];
 
     /// <summary>Peers' clocks, newest last.</summary>
     public List<ClockReading> ClockReadings { get; } = [];
 
-    /// <summary>Groups whose replica here lost entries that it had acknowledged: it is to be ended.</summary>
+    /// <summary>Groups whose local replica lost entries that it had acknowledged. The host must end it.</summary>
     public List<GroupId> Lost { get; } = [];
 
     /// <summary>Groups that had any input in this turn.</summary>

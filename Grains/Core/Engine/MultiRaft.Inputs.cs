@@ -3,13 +3,11 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <content>What the host tells the engine between turns.</content>
+/// <content>The inputs that the host passes to the engine between turns.</content>
 public sealed partial class MultiRaft
 {
-    /// <summary>Appends commands to a group that this node leads.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="payload">Encoded commands; copied.</param>
-    /// <param name="index">Where they stand if they are ever committed in the present term.</param>
+    /// <summary>Appends a copy of encoded commands to a group that this node leads. If they are committed in the
+    /// current term, they are at <paramref name="index"/>.</summary>
     public ProposeStatus Propose(GroupId group, ReadOnlySpan<byte> payload, out LogIndex index)
     {
         index = default;
@@ -43,9 +41,8 @@ public sealed partial class MultiRaft
         return slot.Core.ProposeConfiguration(change, out index);
     }
 
-    /// <summary>Asks for a linearizable read of a group that this node leads.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="token">Comes back in <see cref="EngineOutput.Reads"/>.</param>
+    /// <summary>Requests a linearizable read of a group that this node leads. The result appears in
+    /// <see cref="EngineOutput.Reads"/> under <paramref name="token"/>.</summary>
     public ReadStatus RequestRead(GroupId group, ulong token)
     {
         var slot = Slot(group);
@@ -59,8 +56,7 @@ public sealed partial class MultiRaft
         return slot.Core.RequestRead(token);
     }
 
-    /// <summary>Begins a round of heartbeats of a group, if this node leads it: the members learn at once what is
-    /// committed.</summary>
+    /// <summary>If this node leads the group, requests a heartbeat round, which spreads the commit index.</summary>
     public void Beat(GroupId group)
     {
         if (Slot(group) is { } slot)
@@ -70,7 +66,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Hands a group's leadership to another member.</summary>
+    /// <summary>Transfers a group's leadership to another member.</summary>
     public TransferStatus TransferLeadership(GroupId group, ReplicaId target, MonoMs now)
     {
         var slot = Require(group);
@@ -78,7 +74,7 @@ public sealed partial class MultiRaft
         return slot.Core.TransferLeadership(target, now);
     }
 
-    /// <summary>Lets a group campaign or keeps it from it; see RaftCore.</summary>
+    /// <summary>Allows or forbids a replica to campaign; see RaftCore.</summary>
     public void SetCampaignAllowed(GroupId group, bool isAllowed)
     {
         var slot = Require(group);
@@ -86,7 +82,7 @@ public sealed partial class MultiRaft
         slot.Core.SetCampaignAllowed(isAllowed);
     }
 
-    /// <summary>Makes a leader follow.</summary>
+    /// <summary>Turns a leader into a follower.</summary>
     public void StepDown(GroupId group, MonoMs now)
     {
         var slot = Require(group);
@@ -94,7 +90,7 @@ public sealed partial class MultiRaft
         slot.Core.StepDown(now);
     }
 
-    /// <summary>Starts an election at once, as a group of one does.</summary>
+    /// <summary>Starts an election at once, as the only voter of a group does.</summary>
     public void Campaign(GroupId group, MonoMs now)
     {
         var slot = Require(group);
@@ -102,7 +98,7 @@ public sealed partial class MultiRaft
         slot.Core.Campaign(now);
     }
 
-    /// <summary>Everything of a batch is on stable storage, and so is every earlier one.</summary>
+    /// <summary>Called when a log batch and all earlier ones are durable.</summary>
     public void OnSynced(long batch, MonoMs now)
     {
         _lastSynced = batch;
@@ -130,15 +126,15 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>A slot of the log was allocated in full, or the disk has no room for it.</summary>
+    /// <summary>Called when a log slot is fully allocated, or when the disk had no room for it.</summary>
     public void OnPrepared(int slot, bool succeeded, MonoMs now) => _log.OnPrepared(slot, succeeded, now);
 
-    /// <summary>Old bytes that recycling keeps were read.</summary>
-    /// <returns>False if they do not verify: the group is damaged and the host removes it.</returns>
+    /// <summary>Called with the bytes of a live record that recycling rewrites.</summary>
+    /// <returns>False if they fail verification: the replica is damaged and the host must remove it.</returns>
     public bool OnRewriteRead(in LogLocation location, ReadOnlyMemory<byte> bytes) =>
         _log.OnRewriteRead(location, bytes);
 
-    /// <summary>The state machine has applied entries up to here.</summary>
+    /// <summary>Called when the state machine has applied all entries up to <paramref name="applied"/>.</summary>
     public void OnApplied(GroupId group, LogIndex applied)
     {
         var slot = Slot(group);
@@ -152,8 +148,8 @@ public sealed partial class MultiRaft
         Touch(slot);
     }
 
-    /// <summary>Once all groups together hold too much, the group that holds more than its share gives up what is too
-    /// much: one that is busy alone may use nearly all.</summary>
+    /// <summary>Evicts entries only while all groups together exceed the cache limit, and only beyond the group's
+    /// share. So a single busy group may use nearly the whole cache.</summary>
     private void Evict(GroupSlot slot, LogIndex applied)
     {
         var log = slot.Core.Log;
@@ -170,7 +166,7 @@ public sealed partial class MultiRaft
         slot.HeldBytes = slot.Core.Log.WindowBytes;
     }
 
-    /// <summary>The state up to here is in a durable checkpoint: the log need not keep it for this replica.</summary>
+    /// <summary>Called when a checkpoint is durable. This replica no longer needs the entries up to it.</summary>
     public void OnCheckpoint(GroupId group, LogIndex index)
     {
         var slot = Slot(group);
@@ -181,7 +177,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Entries that a lagging peer needs were read from disk; none means that they are gone.</summary>
+    /// <summary>Called with the entries read from disk for a lagging peer; empty if they no longer exist.</summary>
     public void OnEntriesRead(GroupId group, ReplicaId peer, LogIndex first, ReadOnlySpan<Entry> entries)
     {
         var slot = Slot(group);
@@ -192,10 +188,8 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Takes in a batch of a peer.</summary>
-    /// <param name="batch">The bytes as they came; read only during the call and the next turn.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>Why the batch, or its rest, was dropped; <see cref="ErrorCode.None"/> if it was taken.</returns>
+    /// <summary>Handles a peer's batch. Its bytes are read only during this call and the next turn.</summary>
+    /// <returns><see cref="ErrorCode.None"/>, or the reason why all or the rest of the batch was dropped.</returns>
     public ErrorCode Receive(ReadOnlyMemory<byte> batch, MonoMs now)
     {
         var error = PeerBatchHeader.TryRead(batch.Span, out var header);
@@ -265,6 +259,6 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>The most unknown replicas noted a turn; leaders repeat themselves, so more may be dropped.</summary>
+    /// <summary>The most unknown replicas reported per turn. More can be dropped, because leaders retry.</summary>
     private const int WantedMax = 256;
 }

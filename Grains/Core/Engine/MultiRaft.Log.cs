@@ -4,14 +4,14 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <content>
-/// What goes to the log, and what waits for its sync. A group whose records find no room blocks the turn: later groups
-/// with records keep their output until there is room, so nothing overtakes. Groups that write nothing go on.
+/// Appends records to the log and tracks their syncs. If a group's records do not fit, later groups with records hold
+/// back their output until there is room, which preserves the order. Groups that write nothing continue.
 /// </content>
 public sealed partial class MultiRaft
 {
     private const int RewriteReadsMax = 256;
 
-    /// <summary>How often a lack of room is looked at without any news, in ms.</summary>
+    /// <summary>The interval at which a blocked append is retried if no input arrives, in ms.</summary>
     private const int BlockedRetryMs = 20;
 
     private readonly Queue<PersistNote> _notes = new();
@@ -25,10 +25,9 @@ public sealed partial class MultiRaft
     private long _lastSynced;
     private long _entryRoomBytes;
 
-    /// <summary>Whether anything appended to the log is not synced yet.</summary>
     private bool HasUnsynced => _hasOpenRecords || _lastSealed > _lastSynced;
 
-    /// <summary>How long the oldest batch that is not synced has waited for it, in ms; 0 if all are.</summary>
+    /// <summary>How long the oldest unsynced batch has been waiting, in ms; 0 if all batches are synced.</summary>
     public long UnsyncedMs(MonoMs now) => _unsynced.TryPeek(out var oldest) ? now - oldest.SealedAt : 0;
 
     /// <summary>The batch that holds, or will hold, the newest record.</summary>
@@ -74,9 +73,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>
-    /// Appends what a Ready wants written; what was appended before a lack of room is not appended again.
-    /// </summary>
+    /// <summary>Appends the records of a Ready. After a lack of room, it resumes where it stopped.</summary>
     private bool TryPersist(PendingRecords pending)
     {
         var core = pending.Slot.Core;
@@ -113,8 +110,8 @@ public sealed partial class MultiRaft
         return true;
     }
 
-    /// <summary>A snapshot or other entries may have taken the place of those that waited for room. What took it is
-    /// given out by a later Ready, together with what is before it.</summary>
+    /// <summary>A snapshot or other entries may have replaced the entries that waited for room. A later Ready contains
+    /// the replacement, together with the records that must precede it.</summary>
     private static LogIndex LastToWrite(PendingRecords pending)
     {
         var core = pending.Slot.Core;
@@ -221,7 +218,7 @@ public sealed partial class MultiRaft
         ReplicaId Vote,
         long Generation);
 
-    /// <summary>What a Ready wants written.</summary>
+    /// <summary>The records of one Ready that must be written.</summary>
     private sealed class PendingRecords
     {
         public GroupSlot Slot { get; private set; } = null!;

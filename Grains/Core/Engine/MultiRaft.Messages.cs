@@ -3,7 +3,7 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <content>Messages to peers: lanes, the window of unseen data, and what waits for a sync.</content>
+/// <content>Messages to peers: lanes, flow control, and messages that wait for a sync.</content>
 public sealed partial class MultiRaft
 {
     private void Send(GroupSlot slot)
@@ -65,9 +65,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>
-    /// Encodes waiting appends while the peer's window has room; those that no longer hold are dropped.
-    /// </summary>
+    /// <summary>Encodes waiting appends while the peer's window has room. Drops stale ones.</summary>
     private void FillData(PeerLink link, EngineOutput output, in TurnContext turn)
     {
         while (link.Waiting.Count > 0 && link.UnseenBytes + link.Data.Length < _options.PeerUnseenBytesMax)
@@ -90,8 +88,8 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Whether an append that waited is still what its leader would say, and can be encoded: it carries its
-    /// entries, as one read from disk does, or they are still in memory.</summary>
+    /// <summary>Whether a waiting append can still be sent: its sender still leads in the same term, and its entries
+    /// are either attached (read from disk) or still in memory.</summary>
     private static bool IsStillTrue(RaftCore core, in RaftMessage message)
     {
         if (core.Role != RaftRole.Leader || core.Term != message.Term || core.Self != message.From)

@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Engine;
 /// <content>Entries that lagging peers need from the log on disk.</content>
 public sealed partial class MultiRaft
 {
-    // One a peer at most: what it is asked for anew takes the place of what waits.
+    // At most one read per peer: a new request replaces the waiting one.
     private readonly List<(GroupSlot Slot, EntryRead Read)> _waitingReads = [];
     private bool _mayReadAgain;
 
@@ -22,7 +22,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>A sync gives what is written to another segment its new place.</summary>
+    /// <summary>Retries waiting reads after a sync, which gives rewritten entries their new locations.</summary>
     private void RequestWaitingReads(EngineOutput output)
     {
         if (!_mayReadAgain)
@@ -41,9 +41,9 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Asks the host for what can be read.</summary>
-    /// <returns>False if the first entry is being written to another segment: it is not gone, and has no place before
-    /// the sync.</returns>
+    /// <summary>Asks the host to read the entries that can be located.</summary>
+    /// <returns>False if the first entry is being rewritten to another segment. It still exists, but has no location
+    /// until the sync.</returns>
     private bool TryRequestRead(RaftCore core, EntryRead read, EngineOutput output)
     {
         var locations = new List<LogLocation>();

@@ -37,9 +37,11 @@ public sealed partial class MultiRaft
         return message with { EntryCount = count, EntriesBytes = message.EntriesBytes[..bytes] };
     }
 
-    /// <summary>Returns the room that must be left after an entry. An entry that replaces another is always accepted,
-    /// because the other could not be removed otherwise. The first entry of a new leader has room of its own: it
-    /// commits the entries before it, and only then can a checkpoint make room.</summary>
+    /// <summary>
+    /// Returns the room that must remain after an entry. An entry that overwrites another is always accepted, because
+    /// the old one could not be removed otherwise. A new leader's first entry may use reserved room: it commits the
+    /// entries before it, and only then can a checkpoint make room.
+    /// </summary>
     private long KeptBytes(RaftCore core, LogIndex index, EntryKind kind)
     {
         if (index <= core.Log.LastIndex)
@@ -50,11 +52,7 @@ public sealed partial class MultiRaft
         return kind == EntryKind.Commands ? _log.EmptyEntryRoomBytes : 0;
     }
 
-    /// <summary>Takes room for entries that this turn will write.</summary>
-    /// <param name="entryCount">The entries.</param>
-    /// <param name="payloadBytes">The bytes of all payloads.</param>
-    /// <param name="keptBytes">The room that must be left afterwards.</param>
-    /// <returns>False if there is less.</returns>
+    /// <summary>Reserves room for entries that this turn will write, if <paramref name="keptBytes"/> remain.</summary>
     private bool TryTakeRoom(int entryCount, int payloadBytes, long keptBytes)
     {
         var bytes = (entryCount * (long)LogFormat.RecordHeaderBytes) + payloadBytes;

@@ -3,8 +3,8 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <content>
-/// Snapshots of replicas (Raft snapshots): the leader asks its host for one part at a time and repeats it until the
-/// peer has staged it; the follower hands parts to its host and acknowledges the last once the whole is durable.
+/// Snapshot transfers. The leader reads one part at a time from its host and resends it until the peer has staged it.
+/// The follower passes each part to its host, and acknowledges the last one once the whole snapshot is durable.
 /// </content>
 public sealed partial class MultiRaft
 {
@@ -12,12 +12,12 @@ public sealed partial class MultiRaft
     private readonly List<ulong> _snapshotsEnded = [];
     private readonly Dictionary<NodeId, int> _transfersTo = [];
 
-    /// <summary>A part of a snapshot was read, or (null configuration) the snapshot cannot be read.</summary>
-    /// <param name="request">What was asked for.</param>
-    /// <param name="index">The snapshot's index: its state has applied exactly the entries up to here.</param>
-    /// <param name="term">The term of the entry at the index.</param>
-    /// <param name="configuration">The configuration at the index; null gives the transfer up.</param>
-    /// <param name="part">The bytes, and whether the snapshot ends with them; only a last part may be empty.</param>
+    /// <summary>Called with a snapshot part that the host has read, or has failed to read.</summary>
+    /// <param name="request">The request from <see cref="EngineOutput.ChunkReads"/>.</param>
+    /// <param name="index">The last entry that the snapshot includes.</param>
+    /// <param name="term">The term of that entry.</param>
+    /// <param name="configuration">The configuration at that entry; null aborts the transfer.</param>
+    /// <param name="part">The bytes, and whether they end the snapshot. Only the last part may be empty.</param>
     public void OnChunkRead(
         in ChunkRead request,
         LogIndex index,
@@ -60,7 +60,7 @@ public sealed partial class MultiRaft
         transfer.RetryAt = default(MonoMs);
     }
 
-    /// <summary>A part that arrived is staged; the next one is wanted.</summary>
+    /// <summary>Called when a received part is staged. Asks the leader for the next one.</summary>
     public void OnChunkStaged(in ChunkArrival arrival)
     {
         var slot = Slot(arrival.Group);
@@ -74,11 +74,11 @@ public sealed partial class MultiRaft
     }
 
     /// <summary>
-    /// The whole snapshot is durable in the job store: the group's log begins anew behind it, and the leader is told
-    /// once that is synced too. Each last part that was given out ends by this or by <see cref="OnSnapshotFailed"/>: no
-    /// other snapshot is taken before.
+    /// Called when the whole snapshot is durable in the job store. Restarts the group's log after the snapshot if
+    /// necessary, and responds to the leader once that is synced. The host must complete each last part with this
+    /// method or <see cref="OnSnapshotFailed"/>; until then, no other snapshot is accepted.
     /// </summary>
-    /// <returns>False if the snapshot is not wanted any more, or the log has no room just now.</returns>
+    /// <returns>False if the snapshot is no longer needed, or the log has no room at the moment.</returns>
     public bool OnSnapshotInstalled(in ChunkArrival arrival)
     {
         var slot = Slot(arrival.Group);
@@ -94,7 +94,7 @@ public sealed partial class MultiRaft
         var mustRestart = core.MustRestartLog(index, term);
         if (index <= core.AppliedIndex || (!mustRestart && index > core.PersistedIndex))
         {
-            // The replica comes as far by committed entries, which are on their way to its log.
+            // The replica reaches this index through committed entries, which it has applied or is writing.
             return false;
         }
 
@@ -113,7 +113,7 @@ public sealed partial class MultiRaft
         return true;
     }
 
-    /// <summary>The host could not stage or install the snapshot: the leader begins again.</summary>
+    /// <summary>Called when the host could not stage or install the snapshot. The leader starts over.</summary>
     public void OnSnapshotFailed(in ChunkArrival arrival)
     {
         var slot = Slot(arrival.Group);
@@ -199,7 +199,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>The engine's share of a message that the group's Raft has taken in already.</summary>
+    /// <summary>Does the engine's part of handling a message, after the group's RaftCore has processed it.</summary>
     private void OnSnapshotMessage(GroupSlot slot, in RaftMessage message, MonoMs now)
     {
         if (message.Term != slot.Core.Term)
@@ -239,7 +239,7 @@ public sealed partial class MultiRaft
 
         if (message.Offset < arrival.NextOffset || arrival.IsStaging)
         {
-            // The answer tells the leader that the disk is still writing this part.
+            // The response shows the leader that this replica is alive, even if it is still writing the part.
             AnswerChunk(slot, arrival, isLast: false);
         }
         else if (message.Offset == arrival.NextOffset)

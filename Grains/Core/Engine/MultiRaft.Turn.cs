@@ -2,25 +2,21 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>What the host knows of its node at a turn.</summary>
-/// <param name="Now">Monotonic time.</param>
-/// <param name="DueNow">The node's own due clock, told to the peers.</param>
-/// <param name="WallNow">Its wall clock, told to the peers.</param>
+/// <summary>The node's clocks at a turn. The due clock and the wall clock are sent to the peers.</summary>
 public readonly record struct TurnContext(MonoMs Now, UnixMs DueNow, UnixMs WallNow);
 
-/// <content>The turn.</content>
 public sealed partial class MultiRaft
 {
     private readonly RaftReady _ready = new();
 
-    /// <summary>When the next turn is due at the latest, if no input comes before.</summary>
+    /// <summary>When the next turn is due if no input arrives earlier.</summary>
     public MonoMs NextDeadline => MonoMs.Min(
         _nextHeartbeat,
         _earliestDeadline,
         _log.NextDeadline,
         _blocked is null ? MonoMs.Never : _sealNow + BlockedRetryMs);
 
-    /// <summary>Says in one line what the engine has to do: for logs and traces.</summary>
+    /// <summary>Returns a one-line summary of the engine's pending work, for logs and traces.</summary>
     public string Describe()
     {
         var waiting = 0;
@@ -35,10 +31,10 @@ public sealed partial class MultiRaft
             + $"notes {_notes.Count}, open records {_hasOpenRecords}";
     }
 
-    /// <summary>Told of each Ready before anything of it is carried out: for checkers.</summary>
+    /// <summary>Called with each Ready before the engine acts on it. For the simulator's checkers.</summary>
     public Action<RaftCore, RaftReady>? ReadyObserver { get; set; }
 
-    /// <summary>Whether a turn before the next deadline would give out anything.</summary>
+    /// <summary>Whether a turn before the next deadline would produce output.</summary>
     public bool HasWork
     {
         get
@@ -61,7 +57,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Does one turn and gives out everything that follows from the inputs since the last.</summary>
+    /// <summary>Runs one turn. Replaces the output with the results of all inputs since the last turn.</summary>
     public void Advance(in TurnContext turn, EngineOutput output)
     {
         output.Clear();
@@ -78,7 +74,7 @@ public sealed partial class MultiRaft
         MaintainLog(turn.Now, output);
         FlushLinks(turn, output);
 
-        // While one group waits for room, no entries are written, so the room that they have taken stays taken.
+        // While a group waits for room, no entries are written, so their reservations must stay.
         _entryRoomBytes = _blocked is null ? _log.EntryRoomBytes : _entryRoomBytes;
     }
 
@@ -109,7 +105,7 @@ public sealed partial class MultiRaft
     private static MonoMs WakeTimeOf(RaftCore core) =>
         core.Role == RaftRole.Leader && core.TransferTarget == ReplicaId.None ? MonoMs.Never : core.NextDeadline;
 
-    /// <summary>One heartbeat round of all led groups at once, so that it makes one batch a peer.</summary>
+    /// <summary>Sends the heartbeats of all led groups together, so that each peer gets one batch.</summary>
     private void SendHeartbeats(MonoMs now)
     {
         if (now < _nextHeartbeat)
@@ -130,8 +126,10 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Reads do not wait for the next heartbeat. One round of a group is open at a time: the reads that come
-    /// meanwhile share the one that follows its answer; if none comes, the next heartbeat's.</summary>
+    /// <summary>
+    /// Starts a heartbeat round early for waiting reads. A group has one open round at a time. Reads that arrive
+    /// meanwhile share the next round, which starts when the open one completes or at the next heartbeat.
+    /// </summary>
     private void HastenReads(MonoMs now)
     {
         foreach (var slot in _touched)
@@ -245,8 +243,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Tells the log which entries it may drop: those that a checkpoint covers and no active peer
-    /// needs.</summary>
+    /// <summary>Lets the log drop the entries that a checkpoint covers and no active peer needs.</summary>
     private void ReleaseEntries(GroupSlot slot, bool hasRoom, MonoMs now)
     {
         var needed = hasRoom ? slot.Core.NeededAfter(now) : slot.Checkpoint;

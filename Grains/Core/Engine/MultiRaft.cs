@@ -4,14 +4,12 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <summary>
-/// Runs all Raft groups of a node on one log. Inputs are method calls between turns; <see cref="Advance"/> is the turn
-/// and gives out one batch of records to write and sync once, one message batch a peer and lane, and what to apply.
-/// One owner, no threads, no clock: the host passes the time in and carries the output out.
+/// Runs all Raft groups of a node on one log. Inputs are method calls between turns. <see cref="Advance"/> runs a turn
+/// and returns the records to write with one sync, the message batches for each peer and lane, and the entries to
+/// apply. Not thread-safe. It has no clock and does no I/O: the host supplies the time and acts on the output.
 /// </summary>
-/// <remarks>
-/// The order: messages that acknowledge or vote are kept here until the host has reported the sync of
-/// everything they speak of; a leader's appends leave at once.
-/// </remarks>
+/// <remarks>Acknowledgements and votes are held until the host reports that all state they refer to is synced. A
+/// leader's appends are sent at once.</remarks>
 public sealed partial class MultiRaft
 {
     private readonly EngineOptions _options;
@@ -34,12 +32,12 @@ public sealed partial class MultiRaft
     private MonoMs _nextHeartbeat;
     private MonoMs _nextCompaction;
 
-    /// <summary>Makes an engine without groups.</summary>
-    /// <param name="options">Limits and times.</param>
+    /// <summary>Creates an engine without groups.</summary>
+    /// <param name="options">Limits and timeouts.</param>
     /// <param name="self">This node.</param>
     /// <param name="log">The node's log, fresh or recovered; the engine owns it from now on.</param>
     /// <param name="deadReplicas">Replica ids of this node that must never vote or acknowledge again.</param>
-    /// <param name="seed">A number that no other life of this process had: draws timeouts and the session.</param>
+    /// <param name="seed">Must differ at each start of the process. Seeds the timeouts and the session.</param>
     public MultiRaft(
         EngineOptions options, NodeId self, NodeLog log, IEnumerable<ReplicaId> deadReplicas, ulong seed)
     {
@@ -55,13 +53,13 @@ public sealed partial class MultiRaft
     /// <summary>This node.</summary>
     public NodeId Self { get; }
 
-    /// <summary>The node's log, for reading locations and figures.</summary>
+    /// <summary>The node's log, for reading locations and statistics.</summary>
     public NodeLog Log => _log;
 
     /// <summary>The payload memory of all groups.</summary>
     public PayloadArena Arena => _arena;
 
-    /// <summary>The groups that are open, in the order of their opening.</summary>
+    /// <summary>The open groups, in the order in which they were opened.</summary>
     public IEnumerable<RaftCore> Groups
     {
         get
@@ -73,21 +71,20 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Returns the group's Raft, or null if it is not open here.</summary>
+    /// <summary>Returns the group's RaftCore, or null if the group is not open on this node.</summary>
     public RaftCore? Find(GroupId group) => Slot(group)?.Core;
 
-    /// <summary>The replicas of this node that never speak again.</summary>
+    /// <summary>The ids of this node's replicas that must never vote or acknowledge again.</summary>
     public IReadOnlyCollection<ReplicaId> DeadReplicas => _dead;
 
     /// <summary>Whether a replica id is dead on this node.</summary>
     public bool IsDead(ReplicaId replica) => _dead.Contains(replica);
 
-    /// <summary>Opens a replica that this node's log already knows.</summary>
-    /// <param name="start">What the log and the checkpoint say.</param>
-    /// <param name="restart">The configuration at the log's beginning, if the log on disk does not know of that
-    /// beginning yet: it comes from a snapshot that was made durable right before a crash. Else null.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>False if the log has no room for the new beginning: nothing is opened.</returns>
+    /// <summary>
+    /// Opens a replica that exists in this node's log. <paramref name="restart"/> is normally null. If a crash came
+    /// after a snapshot became durable but before the log recorded it, pass the snapshot's configuration.
+    /// </summary>
+    /// <returns>False if the log has no room to record the snapshot; the replica is not opened.</returns>
     /// <exception cref="InvariantViolationException">The group is open, or the replica id is dead.</exception>
     public bool Open(in RaftStart start, Configuration? restart, MonoMs now)
     {
@@ -117,19 +114,14 @@ public sealed partial class MultiRaft
         return true;
     }
 
-    /// <summary>Opens a replica that is born here and now, and writes its birth to the log.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="replica">An id that was never used.</param>
-    /// <param name="configuration">The first configuration; empty for a learner that waits for its leader.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>False if the log has no room for it just now, or had none for the end of the group's replica
-    /// before.</returns>
+    /// <summary>Creates and opens a replica under an unused id, and records it in the log. For a learner that waits for
+    /// its leader, <paramref name="configuration"/> is empty.</summary>
+    /// <returns>False if the log has no room for this record, or for the end of the previous replica.</returns>
     public bool Create(GroupId group, ReplicaId replica, Configuration configuration, MonoMs now)
     {
         Invariant.Require(!_dead.Contains(replica));
         if (IsEnding(group))
         {
-            // The log still has the one before: its end found no room yet.
             return false;
         }
 
@@ -143,7 +135,7 @@ public sealed partial class MultiRaft
         return Open(new RaftStart { Group = group, Self = replica, Log = log, Arena = _arena }, restart: null, now);
     }
 
-    /// <summary>Ends a replica for good: its id is dead on this node from the next sync on.</summary>
+    /// <summary>Ends a replica permanently. Its id is dead on this node from the next sync on.</summary>
     public void Remove(GroupId group)
     {
         var replica = Require(group).Core.Self;
@@ -169,7 +161,7 @@ public sealed partial class MultiRaft
         _waitingReads.RemoveAll(waiting => waiting.Slot == slot);
     }
 
-    /// <summary>Ends a replica that the log knows and that is not open here, because it is damaged.</summary>
+    /// <summary>Ends a replica that exists in the log but is not open, because it is damaged.</summary>
     public void Retire(GroupId group, ReplicaId replica)
     {
         _dead.Add(replica);
@@ -177,11 +169,10 @@ public sealed partial class MultiRaft
         EndRetired();
     }
 
-    /// <summary>Whether a replica of the group is dead here and the log has no record of its end yet, for want of
-    /// room.</summary>
+    /// <summary>Whether the group has a dead replica here whose end record still waits for room in the log.</summary>
     public bool IsEnding(GroupId group) => _ending.Contains(group);
 
-    /// <summary>Writes the ends of retired replicas; what finds no room is tried again at each turn.</summary>
+    /// <summary>Appends the end records of retired replicas. Those that do not fit are retried each turn.</summary>
     private void EndRetired()
     {
         for (var i = _ending.Count - 1; i >= 0; i--)
@@ -194,7 +185,7 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Whether a majority of the group's voters' nodes told that their disks take no new work.</summary>
+    /// <summary>Whether fewer than a majority of the group's voters have disk space for new work.</summary>
     public bool IsStorageFull(GroupId group)
     {
         var core = Require(group).Core;
@@ -212,11 +203,11 @@ public sealed partial class MultiRaft
         return ready < (voters / 2) + 1;
     }
 
-    /// <summary>Whether a node told that its disk takes no new work: it is down to its reserve.</summary>
+    /// <summary>Whether a node has reported that its disk is down to its reserve and accepts no new work.</summary>
     public bool IsStorageFullOn(NodeId node) =>
         node == Self ? IsOwnStorageFull : _links.TryGetValue(node, out var link) && link.IsStorageFull;
 
-    /// <summary>Whether the host has no room for what is applied, whatever the log has; told to the peers.</summary>
+    /// <summary>Whether the host has no room for applied rows, even if the log has room. Sent to the peers.</summary>
     public bool IsHostStorageFull { get; set; }
 
     private bool IsOwnStorageFull => IsHostStorageFull || _log.IsAtReserve;

@@ -2,28 +2,28 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>Which of the two streams to a peer a batch travels on: control never waits behind data.</summary>
+/// <summary>One of the two streams to a peer. Control messages never wait for data.</summary>
 public enum Lane : byte
 {
-    /// <summary>Votes, heartbeats and answers.</summary>
+    /// <summary>Votes, heartbeats and responses.</summary>
     Control = 1,
 
     /// <summary>Entries and parts of snapshots.</summary>
     Data = 2,
 }
 
-/// <summary>What every batch to a peer says of its sender.</summary>
+/// <summary>The header of every batch to a peer.</summary>
 /// <param name="From">The sending node.</param>
-/// <param name="To">The node meant.</param>
+/// <param name="To">The destination node.</param>
 /// <param name="Lane">The stream.</param>
-/// <param name="Session">A number of the sender's process life; byte counts begin anew with it.</param>
+/// <param name="Session">Identifies one run of the sender's process. Byte counts restart with each session.</param>
 /// <param name="SentBytes">Data bytes sent to this peer in the session, this batch included.</param>
-/// <param name="SeenSession">The receiver's session that <paramref name="SeenBytes"/> speaks of.</param>
-/// <param name="SeenBytes">The highest <paramref name="SentBytes"/> seen from the receiver.</param>
+/// <param name="SeenSession">The destination's session that <paramref name="SeenBytes"/> refers to.</param>
+/// <param name="SeenBytes">The highest <paramref name="SentBytes"/> received from the destination.</param>
 /// <param name="DueNow">The sender's due clock.</param>
 /// <param name="WallNow">The sender's wall clock.</param>
-/// <param name="IsStorageFull">Whether the sender's disk takes no new work.</param>
-/// <remarks>Form: docs/formats/peer-batch.md. The batch ends with a CRC32C of all before it.</remarks>
+/// <param name="IsStorageFull">Whether the sender's disk accepts no new work.</param>
+/// <remarks>Format: docs/formats/peer-batch.md. The batch ends with a CRC32C of all preceding bytes.</remarks>
 public readonly record struct PeerBatchHeader(
     NodeId From,
     NodeId To,
@@ -39,16 +39,16 @@ public readonly record struct PeerBatchHeader(
     /// <summary>The cluster's level as the sender knows it: nothing in the batch needs a higher one.</summary>
     public FeatureLevel Level { get; init; }
 
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this code writes.</summary>
     public const byte Version = 1;
 
-    /// <summary>The bytes of a header; always the same so that it can be filled in last.</summary>
+    /// <summary>The fixed size of a header.</summary>
     public const int Bytes = 1 + 1 + 2 + 2 + 8 + 8 + 8 + 8 + 8 + 8 + 1 + 2;
 
-    /// <summary>The bytes of the checksum at the end.</summary>
+    /// <summary>The size of the checksum at the end of a batch.</summary>
     public const int TrailerBytes = 4;
 
-    /// <summary>Writes the header.</summary>
+    /// <summary>Appends exactly <see cref="Bytes"/> bytes.</summary>
     public void Write(ByteWriter writer)
     {
         writer.U8(Version);
@@ -65,7 +65,7 @@ public readonly record struct PeerBatchHeader(
         writer.U16(Level.Value);
     }
 
-    /// <summary>Reads the header of a batch whose checksum holds.</summary>
+    /// <summary>Verifies the checksum of a batch and reads its header.</summary>
     /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/> for a newer version,
     /// or <see cref="ErrorCode.MalformedFormat"/>.</returns>
     public static ErrorCode TryRead(ReadOnlySpan<byte> batch, out PeerBatchHeader header)

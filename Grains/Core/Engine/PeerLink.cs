@@ -3,15 +3,12 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>
-/// What goes to one peer: two lanes, the messages held back until a sync, and the window of unseen data.
-/// </summary>
+/// <summary>The outgoing state for one peer: two lanes, messages that wait for a sync, and the send window.</summary>
 internal sealed class PeerLink(NodeId peer)
 {
     private readonly Queue<HeldMessages> _held = new();
     private readonly Stack<ByteWriter> _spare = new();
 
-    /// <summary>The peer.</summary>
     public NodeId Peer { get; } = peer;
 
     /// <summary>Control messages of this turn.</summary>
@@ -26,32 +23,27 @@ internal sealed class PeerLink(NodeId peer)
     /// <summary>Data bytes sent in our session.</summary>
     public long SentBytes { get; set; }
 
-    /// <summary>The highest of our data bytes that the peer has told to have seen.</summary>
+    /// <summary>The highest value of <see cref="SentBytes"/> that the peer has acknowledged.</summary>
     public long SeenByPeerBytes { get; private set; }
 
-    /// <summary>The peer's session.</summary>
     public ulong PeerSession { get; private set; }
 
-    /// <summary>The highest of the peer's data bytes that we have seen in its session.</summary>
+    /// <summary>The highest count of sent bytes that the peer has reported in its current session.</summary>
     public long SeenBytes { get; private set; }
 
-    /// <summary>When the peer was last heard or, after a silence, given up.</summary>
+    /// <summary>When the peer's last batch arrived, or when the window was last reset after a silence.</summary>
     public MonoMs HeardAt { get; private set; }
 
-    /// <summary>Whether the peer's disk takes no new work, as it told last.</summary>
+    /// <summary>Whether the peer's last batch reported that its disk accepts no new work.</summary>
     public bool IsStorageFull { get; private set; }
 
-    /// <summary>Data bytes sent and not yet seen.</summary>
     public long UnseenBytes => SentBytes - SeenByPeerBytes;
 
-    /// <summary>Whether anything waits for a sync.</summary>
     public bool HasHeld => _held.Count > 0;
 
-    /// <summary>Whether something could leave in a turn.</summary>
     public bool HasOutgoing(long unseenBytesMax) =>
         Control.Length > 0 || Data.Length > 0 || (Waiting.Count > 0 && UnseenBytes < unseenBytesMax);
 
-    /// <summary>Takes in what a batch of the peer tells.</summary>
     public void OnHeader(in PeerBatchHeader header, ulong ourSession, MonoMs now)
     {
         HeardAt = now;
@@ -69,7 +61,7 @@ internal sealed class PeerLink(NodeId peer)
         }
     }
 
-    /// <summary>Opens the window again when the peer has been silent: what was unseen counts as lost.</summary>
+    /// <summary>Reopens the window if the peer has been silent. The data in flight counts as lost.</summary>
     public void ForgiveSilence(MonoMs now, int silenceMs)
     {
         if (UnseenBytes > 0 && now - HeardAt >= silenceMs)
@@ -79,7 +71,7 @@ internal sealed class PeerLink(NodeId peer)
         }
     }
 
-    /// <summary>The buffer for messages that leave once <paramref name="batch"/> is synced.</summary>
+    /// <summary>Returns the buffer for messages that are sent once <paramref name="batch"/> is synced.</summary>
     public ByteWriter HeldFor(long batch)
     {
         if (_held.Count > 0 && _lastHeld.Batch == batch)
@@ -96,7 +88,7 @@ internal sealed class PeerLink(NodeId peer)
 
     private HeldMessages _lastHeld;
 
-    /// <summary>Lets everything go that waited for <paramref name="batch"/> or an earlier one.</summary>
+    /// <summary>Moves the messages that waited for this batch or an earlier one to the control lane.</summary>
     public void Release(long batch)
     {
         while (_held.Count > 0 && _held.Peek().Batch <= batch)

@@ -3,22 +3,19 @@ namespace TimeMachine.Core.Engine;
 /// <summary>A snapshot that is arriving from the leader.</summary>
 internal sealed class SnapshotArrival(ulong snapshotId, ReplicaId from, Term term)
 {
-    /// <summary>The number of the transfer.</summary>
     public ulong SnapshotId { get; } = snapshotId;
 
-    /// <summary>The leader that sends it.</summary>
     public ReplicaId From { get; } = from;
 
-    /// <summary>The leader's term when it began.</summary>
+    /// <summary>The leader's term when the transfer began.</summary>
     public Term Term { get; } = term;
 
     /// <summary>The bytes staged so far.</summary>
     public long NextOffset { get; set; }
 
-    /// <summary>Whether a part is being staged: repeats are ignored meanwhile.</summary>
+    /// <summary>Whether a part is being staged. A duplicate of it gets a response but is not staged again.</summary>
     public bool IsStaging { get; set; }
 
-    /// <summary>Whether that part is the last: the snapshot is being made the replica's own, which may take longer than
-    /// its leader waits.</summary>
+    /// <summary>Whether that part is the last. Installing the snapshot may take longer than the leader waits.</summary>
     public bool IsFinishing { get; set; }
 }

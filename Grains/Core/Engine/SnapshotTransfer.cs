@@ -2,30 +2,27 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>A snapshot on its way to a peer that lags behind the log: one part at a time.</summary>
+/// <summary>An outgoing snapshot for a peer that the log cannot catch up. One part is in flight at a time.</summary>
 internal sealed class SnapshotTransfer(ulong snapshotId, ReplicaId peer, NodeId node)
 {
-    /// <summary>The number of this transfer; parts of another are ignored.</summary>
+    /// <summary>Identifies this transfer. Responses with another id are ignored.</summary>
     public ulong SnapshotId { get; } = snapshotId;
 
-    /// <summary>The replica that gets it.</summary>
     public ReplicaId Peer { get; } = peer;
 
-    /// <summary>The node that the replica is on.</summary>
     public NodeId Node { get; } = node;
 
-    /// <summary>The part under way begins here.</summary>
+    /// <summary>The byte offset of the current part.</summary>
     public long Offset { get; set; }
 
-    /// <summary>How often the part was sent.</summary>
+    /// <summary>How many times the current part was sent without a response.</summary>
     public int Tries { get; set; }
 
     /// <summary>When to send the part again; null while it is being read.</summary>
     public MonoMs? RetryAt { get; set; }
 
-    /// <summary>The part under way.</summary>
     public RaftMessage Part { get; set; }
 
-    /// <summary>The index of the snapshot.</summary>
+    /// <summary>The last entry that the snapshot includes.</summary>
     public LogIndex Index { get; set; }
 }
