@@ -9,7 +9,6 @@ internal sealed class ApplyQueue
     private readonly Dictionary<GroupId, ApplyRange> _ranges = [];
     private readonly Queue<GroupId> _order = new();
 
-    /// <summary>Whether no range waits.</summary>
     public bool IsEmpty => _ranges.Count == 0;
 
     /// <summary>Extends the range of a replica. A range of the group's previous replica is dropped.</summary>
@@ -45,6 +44,5 @@ internal sealed class ApplyQueue
         }
     }
 
-    /// <summary>Drops all entries of a group whose replica has ended.</summary>
     public void Remove(GroupId group) => _ranges.Remove(group);
 }

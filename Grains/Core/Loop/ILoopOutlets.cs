@@ -13,11 +13,11 @@ public interface ILoopOutlets
     /// <summary>Sends a message to another node. It may be lost or arrive twice.</summary>
     public void SendMessage(in NodeEnvelope message);
 
-    /// <summary>Begins one attempt: connect, ask <see cref="NodeLoop.AskToWrite"/>, write once, report the outcome.
-    /// </summary>
+    /// <summary>Begins an attempt. The sender connects, calls <see cref="NodeLoop.AskToWrite"/>, writes at most once,
+    /// and reports the outcome.</summary>
     public void BeginAttempt(in SendRequest attempt);
 
-    /// <summary>Answers a call.</summary>
+    /// <summary>Returns the response to a call.</summary>
     public void Answer(in CallAnswer answer);
 }
 
@@ -27,10 +27,9 @@ public interface IWriteRequest
     /// <summary>The group of the claim.</summary>
     public GroupId Group { get; }
 
-    /// <summary>The claim.</summary>
+    /// <summary>The number of the command that claimed the job.</summary>
     public CommandNumber Claim { get; }
 
-    /// <summary>Answers the request, exactly once. An attempt that may not write ends without an outcome to report.
-    /// </summary>
+    /// <summary>Completes the request, exactly once. A denied attempt ends without reporting an outcome.</summary>
     public void Answer(bool mayWrite);
 }

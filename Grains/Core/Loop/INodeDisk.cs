@@ -14,26 +14,24 @@ public interface INodeDisk
     /// <returns>Null if it does not exist or is damaged.</returns>
     public NodeIdentity? ReadIdentity(out bool exists);
 
-    /// <summary>Replaces the identity: durable when this returns.</summary>
+    /// <summary>Replaces the identity. The new one is durable when this returns.</summary>
     /// <exception cref="Replication.DiskFullException">There is no room; the previous identity stays.</exception>
     public void WriteIdentity(NodeIdentity identity);
 
     /// <summary>Reads all slots of the log for recovery. The bytes that it returns are durable.</summary>
     public ILogImages ReadLog();
 
-    /// <summary>Moves all slots of the log to a place where nothing overwrites them. The log is empty afterwards.
-    /// </summary>
+    /// <summary>Moves all slots of the log to a place where nothing overwrites them. Leaves the log empty.</summary>
     public void SetLogAside();
 
-    /// <summary>Allocates a slot before it returns. Only for the start of a node.</summary>
+    /// <summary>Allocates a slot synchronously. Used only while a node starts.</summary>
     /// <returns>False if there is no room.</returns>
     public bool TryPrepareNow(int slot);
 
     /// <summary>Allocates a slot. <see cref="NodeLoop.OnPrepared"/> receives the result.</summary>
     public void Prepare(int slot);
 
-    /// <summary>Writes and syncs a batch after all earlier ones. <see cref="NodeLoop.OnSynced"/> receives the result.
-    /// </summary>
+    /// <summary>Writes and syncs a batch after all earlier ones, then calls <see cref="NodeLoop.OnSynced"/>.</summary>
     public void Write(LogBatch batch);
 
     /// <summary>Reads bytes of the log.</summary>
@@ -44,6 +42,6 @@ public interface INodeDisk
 /// <summary>The slots of a log when a node starts. Disposing of it releases their memory.</summary>
 public interface ILogImages : IDisposable
 {
-    /// <summary>The slots, ascending.</summary>
+    /// <summary>The slots in ascending order.</summary>
     public IReadOnlyList<SegmentImage> All { get; }
 }

@@ -31,10 +31,7 @@ public interface INodeObserver
     {
     }
 
-    /// <summary>Called after a replica was opened or created.</summary>
-    /// <param name="core">The node's core.</param>
-    /// <param name="group">The replica's group.</param>
-    /// <param name="entries">The replica's entries in the log on disk.</param>
+    /// <summary>Called after a replica was opened or created, with its entries in the log on disk.</summary>
     public void OnOpened(NodeCore core, GroupId group, IReadOnlyList<LogEntry> entries)
     {
     }
@@ -44,14 +41,12 @@ public interface INodeObserver
     {
     }
 
-    /// <summary>Called when a replica is found damaged. Its peers, if it has any, rebuild it under another id.
-    /// </summary>
+    /// <summary>Called when a replica is found damaged. Its peers, if any, rebuild it under another id.</summary>
     public void OnLost(GroupId group, ReplicaId replica)
     {
     }
 
-    /// <summary>Called when a running node ends a replica. The replica's id is dead once that record is synced.
-    /// </summary>
+    /// <summary>Called when a running node ends a replica. Its id is dead once that record is synced.</summary>
     public void OnEnded(GroupId group, ReplicaId replica)
     {
     }

@@ -2,10 +2,8 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
 
-/// <summary>
-/// A snapshot that a replica receives while it still uses its present rows. Used in the background only. Disposing of
-/// it discards an unfinished snapshot.
-/// </summary>
+/// <summary>A snapshot that a replica receives while it still uses its current rows. Used in the background only.
+/// Disposing of it discards an unfinished snapshot.</summary>
 public interface IReplicaInstall : IDisposable
 {
     /// <summary>Whether the last part has arrived.</summary>
@@ -17,12 +15,11 @@ public interface IReplicaInstall : IDisposable
     public ErrorCode Take(ReadOnlySpan<byte> part);
 
     /// <summary>Makes the snapshot the replica's durable rows.</summary>
-    /// <returns>The new store; null if the snapshot is not whole.</returns>
+    /// <returns>The new store; null if the snapshot is incomplete.</returns>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public IReplicaStore? Finish();
 
-    /// <summary>Undoes <see cref="Finish"/>: makes the previous rows the durable ones again, as of their checkpoint.
-    /// </summary>
+    /// <summary>Undoes <see cref="Finish"/>: the last checkpoint of the previous rows is current again.</summary>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public void Revert();
 

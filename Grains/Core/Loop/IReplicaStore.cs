@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Loop;
 /// <summary>One replica's rows, and its checkpoints. Only <see cref="RunCheckpoint"/> runs in the background.</summary>
 public interface IReplicaStore : IDisposable
 {
-    /// <summary>The rows.</summary>
+    /// <summary>The current rows, including those that no checkpoint covers yet.</summary>
     public IRowStore Rows { get; }
 
     /// <summary>Begins a checkpoint of the current rows, or continues one that a full disk interrupted.</summary>
@@ -18,7 +18,7 @@ public interface IReplicaStore : IDisposable
     public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes);
 
     /// <summary>Makes the checkpoint durable.</summary>
-    /// <exception cref="DiskFullException">There is no room; the checkpoint stays under way.</exception>
+    /// <exception cref="DiskFullException">There is no room; the checkpoint remains in progress.</exception>
     /// <exception cref="RowsDamagedException">The rows cannot be merged.</exception>
     public void RunCheckpoint();
 
@@ -30,8 +30,7 @@ public interface IReplicaStore : IDisposable
     /// <exception cref="DiskFullException">There is no room to set them aside.</exception>
     public IRowSnapshot Snapshot();
 
-    /// <summary>Drops blocks of rows from memory that were not read recently.</summary>
-    /// <returns>How many blocks.</returns>
+    /// <summary>Drops blocks of rows that were not read recently from memory, and returns their number.</summary>
     public int ReleaseBlocks();
 }
 

@@ -16,9 +16,8 @@ public interface IRowDisk
     /// <summary>Deletes a replica's rows. Its store must be closed.</summary>
     public void Delete(GroupId group, ReplicaId replica);
 
-    /// <summary>Begins to receive a snapshot while the replica still uses its present rows. Called in the background.
-    /// </summary>
-    /// <exception cref="RowsDamagedException">The present rows are damaged.</exception>
+    /// <summary>Begins to receive a snapshot while the current rows stay in use. Called in the background.</summary>
+    /// <exception cref="RowsDamagedException">The current rows are damaged.</exception>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica);
 }

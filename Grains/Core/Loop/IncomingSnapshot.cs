@@ -2,10 +2,7 @@ using TimeMachine.Core.Engine;
 
 namespace TimeMachine.Core.Loop;
 
-/// <summary>A snapshot that arrives for a replica of this node.</summary>
-/// <param name="group">The group.</param>
-/// <param name="replica">The replica.</param>
-/// <param name="id">The number of the transfer.</param>
+/// <summary>A snapshot that a replica of this node is receiving.</summary>
 internal sealed class IncomingSnapshot(GroupId group, ReplicaId replica, ulong id)
 {
     public GroupId Group { get; } = group;
@@ -17,8 +14,7 @@ internal sealed class IncomingSnapshot(GroupId group, ReplicaId replica, ulong i
     /// <summary>The rows received so far. Used by background work only.</summary>
     public IReplicaInstall? Install { get; set; }
 
-    /// <summary>Whether the replica ended while its snapshot was being finished: the rows are deleted once they are
-    /// closed.</summary>
+    /// <summary>Whether the replica ended during the installation. Its rows are deleted once they are closed.</summary>
     public bool IsReplicaEnded { get; set; }
 
     /// <summary>The last part; set once the core has accepted the snapshot.</summary>

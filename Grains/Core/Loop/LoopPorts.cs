@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Loop;
 /// <summary>The parts of the machine that a node uses.</summary>
 public sealed record LoopPorts
 {
-    /// <summary>The clocks.</summary>
+    /// <summary>The monotonic clock and the wall clock.</summary>
     public required INodeClock Clock { get; init; }
 
     /// <summary>The identity and the log.</summary>
@@ -15,10 +15,10 @@ public sealed record LoopPorts
     /// <summary>Runs background work.</summary>
     public required IBackground Background { get; init; }
 
-    /// <summary>Receives the output.</summary>
+    /// <summary>Receives outgoing messages, attempts and responses.</summary>
     public required ILoopOutlets Outlets { get; init; }
 
-    /// <summary>Observes the node.</summary>
+    /// <summary>Observes the node. The default does nothing.</summary>
     public INodeObserver Observer { get; init; } = new SilentObserver();
 
     private sealed class SilentObserver : INodeObserver;

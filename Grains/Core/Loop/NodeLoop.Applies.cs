@@ -6,7 +6,6 @@ namespace TimeMachine.Core.Loop;
 /// not delay heartbeats.</content>
 public sealed partial class NodeLoop
 {
-    /// <summary>The most entries that a turn applies.</summary>
     private const int AppliedEntriesMax = 256;
 
     /// <summary>A turn stops applying entries once it has applied this many bytes of payload.</summary>

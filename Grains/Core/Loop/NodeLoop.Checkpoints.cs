@@ -94,8 +94,8 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Runs once a second. The trees release blocks only when asked: without this, a node would keep
-    /// everything that it ever read in memory.</summary>
+    /// <summary>Runs once a second. The stores release blocks only on request, so without this a node would keep every
+    /// block that it ever read in memory.</summary>
     private void MaintainStores()
     {
         if (Now < _maintainAt)
@@ -117,7 +117,7 @@ public sealed partial class NodeLoop
         Core.OnCheckpointEnded(group, CheckpointOf(group), Now);
     }
 
-    /// <summary>Notes that a checkpoint no longer runs on a store.</summary>
+    /// <summary>Records that a store's checkpoint is no longer running.</summary>
     /// <returns>False if the group no longer uses this store.</returns>
     private bool EndRunning(GroupId group, IReplicaStore store)
     {

@@ -7,9 +7,9 @@ using TimeMachine.Core.Replication;
 namespace TimeMachine.Core.Loop;
 
 /// <content>
-/// A start without the log that the identity or the cluster expects: it is missing, is another node's, is an older
-/// copy, lost its end, or lost records of unknown groups. The replicas of this disk may have voted and acknowledged
-/// entries that are gone, so none of them may vote again.
+/// Handles a start without the log that the identity or the cluster expects. The log may be missing, belong to another
+/// node, be an older copy, or have lost its end or records of unknown groups. The replicas of this disk may have cast
+/// votes and acknowledged entries that are now gone, so none of them may vote again.
 /// </content>
 public sealed partial class NodeLoop
 {
@@ -32,8 +32,7 @@ public sealed partial class NodeLoop
     /// <summary>How far the disk was written; its tag is 0 while the log is lost.</summary>
     public DiskMark Mark => IsLogLost ? default : new DiskMark(Identity.Tag, Core.Engine.Log.SyncedBatch);
 
-    /// <summary>Continues under a new disk identity, in memory only.</summary>
-    /// <returns>An empty log.</returns>
+    /// <summary>Switches to a new disk identity, in memory only, and returns an empty log.</summary>
     /// <exception cref="InvalidDataException">A group may exist on this disk only.</exception>
     private LogRecoveryResult BeginWithoutLog(LogRecoveryResult recovered)
     {
@@ -69,16 +68,15 @@ public sealed partial class NodeLoop
         }
         catch (RowsDamagedException)
         {
-            // Only its id is known.
+            // Only the replica's id is known.
             return IsOfFormation(found.Replica);
         }
 
         return IsOfFormation(found.Replica);
     }
 
-    /// <summary>Stores the new disk identity and begins a new log. The old log is kept: it may belong to another node.
-    /// </summary>
-    /// <returns>False if the disk has no room; the leader that wants a replica here asks again.</returns>
+    /// <summary>Stores the new identity and begins a new log. Keeps the old log, which may be another node's.</summary>
+    /// <returns>False if the disk has no room; the leader that wants a replica here retries.</returns>
     private bool TryBeginNewLog()
     {
         try
@@ -99,8 +97,7 @@ public sealed partial class NodeLoop
         return true;
     }
 
-    /// <summary>Removes the rows that a group's replica had before the log was lost: a checkpoint of the new replica
-    /// holds all of them.</summary>
+    /// <summary>Deletes a group's rows from before the log was lost, once the new replica has a checkpoint.</summary>
     private void DeleteRowsBefore(GroupId group)
     {
         foreach (var found in _rowsBefore.Where(found => found.Group == group))
@@ -126,8 +123,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Runs in the background. If the disk is full or no file descriptor is free, the next sync tries again.
-    /// </summary>
+    /// <summary>Runs in the background. If disk space or file descriptors run out, the next sync retries.</summary>
     private void WriteNote(NodeIdentity noted)
     {
         try

@@ -46,8 +46,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Gives up a damaged replica. A leader wants another one here, so the damaged one is not the only copy.
-    /// </summary>
+    /// <summary>Discards a damaged replica. A leader wants a new one here, so it is not the only copy.</summary>
     private void GiveUpStopped(GroupId group)
     {
         if (_stopped.Remove(group, out var replica))
@@ -64,8 +63,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Creates a replica. If the log or the disk is full, the leader's next message causes another attempt.
-    /// </summary>
+    /// <summary>Creates a replica. If the log or the disk is full, the leader's next message causes a retry.</summary>
     private bool TryCreate(GroupId group, ReplicaId replica)
     {
         try
@@ -102,8 +100,14 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Removes an ended replica's rows once its end is durable in the log. Until then, a recovery of the log
-    /// still needs the rows.</summary>
+    /// <summary>Schedules the deletion of an ended replica's rows for when its end is durable in the log.</summary>
+    /// <remarks>
+    /// Deleting the rows immediately looks safe, but is not. First, the replica ends, and its end record is appended
+    /// but not yet synced. Then the rows are deleted, and the node crashes. Recovery finds no end record and tries to
+    /// open the replica. Its checkpoint is gone, and the log may have dropped the entries that the checkpoint covered.
+    /// So the node reports a damaged replica although no disk failed. The simulator's rule <c>lost-without-cause</c>
+    /// detects this.
+    /// </remarks>
     private void DeleteOnceEnded(GroupId group, ReplicaId replica) =>
         _toDelete.Add((group, replica, Core.Engine.Log.SealedBatch + 1));
 
@@ -114,7 +118,7 @@ public sealed partial class NodeLoop
             var (group, replica, endedBy) = _toDelete[i];
             if (Core.Engine.IsEnding(group))
             {
-                // The log had no room for the record.
+                // The log has had no room for the end record yet.
                 _toDelete[i] = (group, replica, Core.Engine.Log.SealedBatch + 1);
             }
             else if (endedBy <= synced)

@@ -5,7 +5,6 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
 
-/// <content>Sends and receives snapshots.</content>
 public sealed partial class NodeLoop
 {
     private readonly Dictionary<ulong, OutgoingSnapshot> _outgoing = [];
@@ -78,7 +77,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Answers a request for a part without data. The engine waits for an answer to each request.</summary>
+    /// <summary>Aborts the transfer. The engine waits for a result of each read, even a failed one.</summary>
     private void GiveUp(in ChunkRead read) => Core.Engine.OnChunkRead(read, default, default, null, default);
 
     private void Stage(ChunkArrival arrival)
@@ -92,7 +91,7 @@ public sealed partial class NodeLoop
         var isKnown = _incoming.TryGetValue(arrival.Group, out var snapshot);
         if (isKnown && snapshot!.Last is not null)
         {
-            // The previous snapshot is not installed yet. Until then, the replica's own generation is not known.
+            // The previous snapshot is not installed yet, so the generation of the replica's rows is undecided.
             Core.Engine.OnSnapshotFailed(arrival);
             return;
         }
@@ -123,7 +122,7 @@ public sealed partial class NodeLoop
         }
         catch (RowsDamagedException)
         {
-            // The generation of the present rows is unreadable, so a snapshot could not be distinguished from them.
+            // The generation of the current rows is unreadable, so a snapshot could not be distinguished from them.
             _background.Post(() => LoseIfPresent(snapshot));
         }
     }
@@ -166,8 +165,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Finishes a snapshot that waited for a checkpoint. The checkpoint is older, so it must end first.
-    /// </summary>
+    /// <summary>Finishes a snapshot that waited for a checkpoint, which is older and so had to end first.</summary>
     private void FinishWaitingInstall(GroupId group)
     {
         if (_incoming.TryGetValue(group, out var snapshot) && snapshot.Last is not null)

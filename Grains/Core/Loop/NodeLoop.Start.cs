@@ -8,7 +8,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
 
-/// <content>Starting: identity, recovery of the log, opening of the replicas.</content>
+/// <content>Startup: reads the identity, recovers the log and opens the replicas.</content>
 public sealed partial class NodeLoop
 {
     private readonly Dictionary<GroupId, IReplicaStore> _stores = [];
@@ -17,8 +17,7 @@ public sealed partial class NodeLoop
     /// another replica of the group here, which proves that its peers have everything.</summary>
     public IReadOnlyDictionary<GroupId, ReplicaId> Stopped => _stopped;
 
-    /// <summary>Replicas whose log or rows were damaged when the node started: they are rebuilt under other ids.
-    /// </summary>
+    /// <summary>Replicas whose log or rows were damaged at startup. They are rebuilt under other ids.</summary>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> LostAtStart => _lostAtStart;
 
     private readonly List<(GroupId Group, ReplicaId Replica)> _lostAtStart = [];
@@ -92,7 +91,7 @@ public sealed partial class NodeLoop
             }
         }
 
-        // After the rows, which need little room to open: the log takes all the room that it finds.
+        // The stores are opened first: they need little room, and the log takes all the room that it finds.
         while (engine.Log.TryTakePrepare(Now, out var prepare))
         {
             engine.OnPrepared(prepare.Slot, _disk.TryPrepareNow(prepare.Slot), Now);
@@ -155,7 +154,7 @@ public sealed partial class NodeLoop
         }
         catch (RowsDamagedException)
         {
-            // The rows are a cache of the log: without them the log alone decides whether the replica is whole.
+            // The rows are a cache of the log. Without them, the replica is intact only if its log is complete.
             return null;
         }
     }
@@ -165,8 +164,7 @@ public sealed partial class NodeLoop
         ? configuration.IsOnlyVoter(group.Replica)
         : IsOfFormation(group.Replica);
 
-    /// <summary>Returns whether a replica was created with the cluster. All others begin as learners of an existing
-    /// group.</summary>
+    /// <summary>Returns whether a replica was created with the cluster. All later ones begin as learners.</summary>
     private bool IsOfFormation(ReplicaId replica) =>
         (replica.Value & uint.MaxValue) <= (ulong)_options.Node.VNodeCount + 1;
 

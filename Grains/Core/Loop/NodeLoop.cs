@@ -10,7 +10,7 @@ namespace TimeMachine.Core.Loop;
 /// Drives one node: passes the core's output to the disks, the peers and the callers, and their results back to the
 /// core. The product and the simulator run this same loop; they differ in the ports.
 /// </summary>
-/// <remarks>One thread owns it. Background work reports back by <see cref="IBackground.Post"/>.</remarks>
+/// <remarks>Not thread-safe. Background work reports back through <see cref="IBackground.Post"/>.</remarks>
 public sealed partial class NodeLoop : IDisposable
 {
     private readonly NodeLoopOptions _options;
@@ -23,12 +23,9 @@ public sealed partial class NodeLoop : IDisposable
     private readonly NodeOutput _output = new();
 
     /// <summary>Recovers the node from its disks.</summary>
-    /// <param name="options">The settings.</param>
-    /// <param name="ports">The machine.</param>
     /// <exception cref="System.IO.InvalidDataException">The disk belongs to another node, or holds data that cannot be
     /// read and exists nowhere else. Nothing was changed.</exception>
-    /// <exception cref="VersionTooOldException">The cluster uses what this version cannot read. Nothing was changed.
-    /// </exception>
+    /// <exception cref="VersionTooOldException">The feature level is too high. Nothing was changed.</exception>
     /// <exception cref="DiskFullException">There is no room to start.</exception>
     public NodeLoop(NodeLoopOptions options, LoopPorts ports)
     {
@@ -54,10 +51,10 @@ public sealed partial class NodeLoop : IDisposable
         }
     }
 
-    /// <summary>The core.</summary>
+    /// <summary>The node's decision logic, which does no I/O.</summary>
     public NodeCore Core { get; }
 
-    /// <summary>The identity of the disk.</summary>
+    /// <summary>The identity of the disk. It is replaced if the log is lost.</summary>
     public NodeIdentity Identity { get; private set; }
 
     /// <summary>Monotonic time since the process started.</summary>
@@ -66,13 +63,13 @@ public sealed partial class NodeLoop : IDisposable
     /// <summary>How many batches and messages of other nodes were malformed or of an unknown version.</summary>
     public long Refused { get; private set; }
 
-    /// <summary>Collects the answers to calls that need no log.</summary>
+    /// <summary>Collects the responses to calls that need no log entry.</summary>
     public NodeOutput Output => _output;
 
     /// <summary>Whether a turn now would do anything.</summary>
     public bool HasWork => MayApply || Core.HasWork(Now);
 
-    /// <summary>When the next turn is due if no input arrives before.</summary>
+    /// <summary>When the next turn is due if no input arrives earlier.</summary>
     public MonoMs NextDeadline
     {
         get
@@ -82,10 +79,8 @@ public sealed partial class NodeLoop : IDisposable
         }
     }
 
-    /// <summary>Takes a client's call. The answer goes to <see cref="ILoopOutlets.Answer"/>.</summary>
-    /// <param name="token">Identifies the call in its answer; never used before, below 2^61.</param>
-    /// <param name="group">The vnode's group.</param>
-    /// <param name="request">The request, validated.</param>
+    /// <summary>Handles a client's validated request. The response goes to <see cref="ILoopOutlets.Answer"/> with
+    /// <paramref name="token"/>, which must be unused and below 2^61.</summary>
     public void Call(ulong token, GroupId group, JobRequest request)
     {
         if (!RefuseIfStopped(token, group))
@@ -94,10 +89,7 @@ public sealed partial class NodeLoop : IDisposable
         }
     }
 
-    /// <summary>Takes a call that lists jobs of a vnode.</summary>
-    /// <param name="token">Identifies the call in its answer; never used before, below 2^61.</param>
-    /// <param name="group">The vnode's group.</param>
-    /// <param name="request">What to list.</param>
+    /// <summary>Handles a request to list a vnode's jobs. The token is as in <see cref="Call"/>.</summary>
     public void CallList(ulong token, GroupId group, JobListRequest request)
     {
         if (!RefuseIfStopped(token, group))
@@ -106,17 +98,13 @@ public sealed partial class NodeLoop : IDisposable
         }
     }
 
-    /// <summary>Takes a call that concerns routes or nodes.</summary>
-    /// <param name="token">Identifies the call in its answer; never used before, below 2^61.</param>
-    /// <param name="command">The command, validated.</param>
+    /// <summary>Handles a validated command for the system group. The token is as in <see cref="Call"/>.</summary>
     public void CallSystem(ulong token, SystemCommand command) => Core.CallSystem(token, command, Now, _output);
 
-    /// <summary>Takes a batch of a peer.</summary>
-    /// <returns>None, or why it was refused.</returns>
+    /// <summary>Handles a peer's Raft batch. Returns None, or the reason why it was refused.</summary>
     public ErrorCode TakeBatch(ReadOnlyMemory<byte> bytes) => Count(Core.Engine.Receive(bytes, Now));
 
-    /// <summary>Takes a message of another node.</summary>
-    /// <returns>None, or why it was refused.</returns>
+    /// <summary>Handles another node's message. Returns None, or the reason why it was refused.</summary>
     public ErrorCode TakeMessage(ReadOnlyMemory<byte> bytes) => Count(Core.Receive(bytes, Now, _output));
 
     /// <summary>Called when all batches of the log up to this one are durable.</summary>
@@ -159,12 +147,12 @@ public sealed partial class NodeLoop : IDisposable
         MaintainStores();
         Send();
 
-        // A replica that was lost in this turn had open calls.
+        // A replica that was lost in this turn may have had open calls.
         Answer();
         _output.Clear();
     }
 
-    /// <summary>Closes the rows. Background work must have ended before.</summary>
+    /// <summary>Closes the stores and snapshots. All background work must have ended.</summary>
     public void Dispose()
     {
         CloseSnapshots();
@@ -207,7 +195,7 @@ public sealed partial class NodeLoop : IDisposable
             var bytes = new byte[location.Length];
             _disk.TryRead(location, bytes);
 
-            // Bytes that could not be read fail the check as well. Each read is answered: recycling waits for it.
+            // Unreadable bytes fail verification too. Recycling waits for the result of every read.
             if (!Core.Engine.OnRewriteRead(location, bytes))
             {
                 LoseReplica(location.Group);

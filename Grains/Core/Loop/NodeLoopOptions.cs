@@ -4,16 +4,13 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Loop;
 
-/// <summary>A replica that a new disk begins with.</summary>
-/// <param name="Group">Its group.</param>
-/// <param name="Replica">Its id, made for the disk's identity.</param>
-/// <param name="Configuration">The group's first configuration.</param>
+/// <summary>A replica that a new disk begins with. Its id is derived from the disk's identity.</summary>
 public sealed record FirstReplica(GroupId Group, ReplicaId Replica, Configuration Configuration);
 
 /// <summary>The settings of a node. The host has validated them.</summary>
 public sealed record NodeLoopOptions
 {
-    /// <summary>The node.</summary>
+    /// <summary>This node's id.</summary>
     public required NodeId Self { get; init; }
 
     /// <summary>The name of the node's data directory, for error messages.</summary>
@@ -22,18 +19,17 @@ public sealed record NodeLoopOptions
     /// <summary>The name of the node's log directory, for error messages.</summary>
     public required string LogDirectory { get; init; }
 
-    /// <summary>The sizes of the log; its id is the disk's.</summary>
+    /// <summary>The sizes of the log. The log id is replaced by the disk's tag.</summary>
     public required LogOptions Log { get; init; }
 
     /// <summary>The core's settings.</summary>
     public required NodeOptions Node { get; init; }
 
-    /// <summary>Returns the replicas that a new disk begins with; null if the cluster that it joins gives it
-    /// replicas.</summary>
+    /// <summary>Returns the replicas that a new disk begins with. Null if the node gets its replicas from the cluster
+    /// that it joins.</summary>
     public Func<NodeIdentity, IEnumerable<FirstReplica>>? Formation { get; init; }
 
-    /// <summary>The tag of a new disk, or of one that lost its log: random, not 0, and another one at each start.
-    /// </summary>
+    /// <summary>The tag for a new disk, or one that lost its log: random, not 0, and different at each start.</summary>
     public required uint NewTag { get; init; }
 
     /// <summary>How far this node's disk was written, according to the cluster's last record.</summary>

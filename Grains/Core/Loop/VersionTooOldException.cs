@@ -1,8 +1,6 @@
 namespace TimeMachine.Core.Loop;
 
-/// <summary>The cluster has reached a feature level that this version cannot read. Its disk is unchanged.</summary>
-/// <param name="level">The cluster's level.</param>
-/// <param name="levelMax">The highest level that this version reads.</param>
+/// <summary>The cluster has reached a feature level that this version cannot read. The disk is unchanged.</summary>
 public sealed class VersionTooOldException(FeatureLevel level, FeatureLevel levelMax)
     : Exception(TextOf(level, levelMax))
 {

@@ -2,16 +2,16 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Replication;
 
-/// <summary>The answer to one command of an entry.</summary>
+/// <summary>The response to the command at <paramref name="Position"/> in an entry.</summary>
 public readonly record struct CommandAnswer(int Position, JobAnswer Answer);
 
-/// <summary>What applying an entry gives out. The caller owns it and uses it again.</summary>
+/// <summary>The output of applying an entry. The caller owns and reuses it.</summary>
 public sealed class ApplyOutput
 {
-    /// <summary>One answer a command, in order.</summary>
+    /// <summary>One response per command, in order.</summary>
     public List<CommandAnswer> Answers { get; } = [];
 
-    /// <summary>What the leader's triggering must know.</summary>
+    /// <summary>The changes that the leader passes to its trigger engine.</summary>
     public List<JobEffect> Effects { get; } = [];
 
     /// <summary>Jobs that became dead or unknown, for the leader's metrics.</summary>
@@ -20,7 +20,7 @@ public sealed class ApplyOutput
     /// <summary>How many jobs were created, for the leader's metrics.</summary>
     public int CreatedCount { get; set; }
 
-    /// <summary>Empties all of it.</summary>
+    /// <summary>Empties the lists and resets the count.</summary>
     public void Clear()
     {
         Answers.Clear();

@@ -2,24 +2,21 @@ using System.IO;
 
 namespace TimeMachine.Core.Replication;
 
-/// <summary>A disk has no room. It is a state, not a failure: the work is tried again later.</summary>
+/// <summary>A disk is full. This is a recoverable state: the work is retried later.</summary>
 public class DiskFullException : IOException
 {
-    /// <summary>Makes one without a text.</summary>
+    /// <summary>Creates the exception with the default message.</summary>
     public DiskFullException()
     {
     }
 
-    /// <summary>Makes one.</summary>
-    /// <param name="message">What was to be written, and where.</param>
+    /// <summary>Creates the exception. The message states what could not be written, and where.</summary>
     public DiskFullException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Makes one from another exception.</summary>
-    /// <param name="message">What was to be written, and where.</param>
-    /// <param name="inner">What the disk threw.</param>
+    /// <summary>Wraps the disk's exception. The message states what could not be written, and where.</summary>
     public DiskFullException(string message, Exception inner)
         : base(message, inner)
     {

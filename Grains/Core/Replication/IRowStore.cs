@@ -10,24 +10,20 @@ public readonly record struct StoredRow(ReadOnlyMemory<byte> Key, ReadOnlyMemory
 /// <summary>The rows of one replica: bytes in ordinal key order. Reads see every earlier write.</summary>
 public interface IRowStore
 {
-    /// <summary>The memory of rows that are not on their way to disk yet, in bytes, about; 0 if rows are never written
-    /// to disk.</summary>
+    /// <summary>The approximate memory of rows that no checkpoint has begun to write, in bytes; 0 if rows are never
+    /// written to disk.</summary>
     public long FreshBytes { get; }
 
-    /// <summary>Finds a row. The value stays unchanged for ever.</summary>
+    /// <summary>Finds a row. The returned bytes never change.</summary>
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value);
 
     /// <summary>Writes a row; key and value are copied.</summary>
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    /// <summary>Removes a row if it is there.</summary>
+    /// <summary>Removes a row if it exists.</summary>
     public void Delete(ReadOnlySpan<byte> key);
 
-    /// <summary>Appends rows from a key on to a list, in key order. Tombstones may be among them: skipping them
-    /// could take unbounded time.</summary>
-    /// <param name="from">The first key.</param>
-    /// <param name="toExclusive">The key to stop before.</param>
-    /// <param name="rowsMax">The most rows to read.</param>
-    /// <param name="into">The list.</param>
+    /// <summary>Appends up to <paramref name="rowsMax"/> rows of a key range to a list, in key order. They may include
+    /// tombstones, because skipping those could take unbounded time.</summary>
     public void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into);
 }

@@ -1,21 +1,17 @@
 namespace TimeMachine.Core.Replication;
 
-/// <summary>
-/// A clock that only the times of commands move, so that all replicas agree on it. It measures how old something is,
-/// and decides nothing else: after a wrong time in the log it goes on from there, neither far ahead nor standing still.
-/// </summary>
-/// <param name="Now">The time; never falls, and begins anywhere.</param>
-/// <param name="Last">The time of the command that moved it last.</param>
+/// <summary>A clock that advances only by the timestamps of commands, so that all replicas agree on it. It is used only
+/// to measure ages. After a wrong timestamp in the log, it neither jumps far ahead nor stands still.</summary>
+/// <param name="Now">The time. It never decreases, and its origin is arbitrary.</param>
+/// <param name="Last">The timestamp of the last command that moved the clock.</param>
 public readonly record struct LogClock(MonoMs Now, UnixMs Last)
 {
-    /// <summary>
-    /// What a pause between two commands counts at most, in ms. Long enough to make a request old that nothing follows;
-    /// a wrong time that is days ahead ages everything by no more.
-    /// </summary>
+    /// <summary>The most that one command advances the clock, in ms. It is long enough for a remembered request to age
+    /// out during one pause, and it limits the effect of a timestamp that is days ahead.</summary>
     public const int PauseMsMax = 120_000;
 
-    /// <summary>The clock after a command. A command without a time does not move it, nor does one that comes a little
-    /// late, from an earlier leader.</summary>
+    /// <summary>Returns the clock after a command. A command without a timestamp does not move it, nor does a slightly
+    /// older one from an earlier leader.</summary>
     public LogClock After(UnixMs time)
     {
         var passedMs = time - Last;

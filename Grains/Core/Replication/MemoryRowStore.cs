@@ -1,8 +1,6 @@
 namespace TimeMachine.Core.Replication;
 
-/// <summary>
-/// Rows in memory: a sorted array of blocks, so that a copy shares nothing that changes and costs little.
-/// </summary>
+/// <summary>Rows in memory, as a sorted list of blocks. A copy is cheap and shares only immutable bytes.</summary>
 public sealed class MemoryRowStore : IRowStore
 {
     private const int BlockRowsMax = 64;
@@ -83,14 +81,14 @@ public sealed class MemoryRowStore : IRowStore
         }
     }
 
-    /// <summary>Copies the rows as they are now, and counts the fresh ones anew: a checkpoint has them.</summary>
+    /// <summary>Copies the rows for a checkpoint, and resets <see cref="FreshBytes"/>.</summary>
     public MemoryRowStore SetAside()
     {
         FreshBytes = 0;
         return Clone();
     }
 
-    /// <summary>Copies the rows as they are now.</summary>
+    /// <summary>Returns a copy that later writes do not affect.</summary>
     public MemoryRowStore Clone()
     {
         var clone = new MemoryRowStore { Count = Count };
@@ -102,7 +100,7 @@ public sealed class MemoryRowStore : IRowStore
         return clone;
     }
 
-    /// <summary>Removes the rows that a filter condemns, as a store's merge does.</summary>
+    /// <summary>Removes the rows that match a filter, as a merge does on disk.</summary>
     public void Purge(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>, bool> isCondemned)
     {
         foreach (var block in _blocks)
@@ -113,7 +111,7 @@ public sealed class MemoryRowStore : IRowStore
         _blocks.RemoveAll(block => block.Count == 0);
     }
 
-    /// <summary>Finds the place of a key: where it is, or where it would be inserted.</summary>
+    /// <summary>Finds the position of a key, or the position where it would be inserted.</summary>
     private bool TryFind(ReadOnlySpan<byte> key, out int block, out int row)
     {
         var low = 0;

@@ -1,26 +1,21 @@
 namespace TimeMachine.Core.Replication;
 
-/// <summary>
-/// A replica's rows cannot be trusted. They are a cache of the log and never the only copy: they are thrown away and
-/// the replica is rebuilt from its peers.
-/// </summary>
+/// <summary>A replica's rows cannot be trusted. They are discarded and the replica is rebuilt from its log or its
+/// peers. If it may be the only copy, it is stopped and its files stay unchanged.</summary>
 public class RowsDamagedException : Exception
 {
-    /// <summary>Makes one without a text.</summary>
+    /// <summary>Creates the exception with the default message.</summary>
     public RowsDamagedException()
     {
     }
 
-    /// <summary>Makes one.</summary>
-    /// <param name="message">What was found, and where.</param>
+    /// <summary>Creates the exception. The message states what is damaged, and where.</summary>
     public RowsDamagedException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Makes one from another exception.</summary>
-    /// <param name="message">What was found, and where.</param>
-    /// <param name="inner">What the store threw.</param>
+    /// <summary>Wraps the store's exception. The message states what is damaged, and where.</summary>
     public RowsDamagedException(string message, Exception inner)
         : base(message, inner)
     {

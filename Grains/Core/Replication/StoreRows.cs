@@ -1,12 +1,11 @@
 namespace TimeMachine.Core.Replication;
 
-/// <summary>All rows of a store that nobody writes to meanwhile.</summary>
-/// <param name="store">The store.</param>
+/// <summary>Reads all rows of a store. The store must not be modified meanwhile.</summary>
 public sealed class StoreRows(MemoryRowStore store) : IRowSource
 {
     private const int Step = 256;
 
-    /// <summary>Above every key.</summary>
+    /// <summary>Sorts after every key.</summary>
     private static readonly byte[] End = [0xFF];
 
     private readonly List<StoredRow> _rows = [];
