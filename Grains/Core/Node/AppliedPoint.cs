@@ -4,20 +4,20 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>How far a store's rows go, kept in the store itself: written with each checkpoint and snapshot.</summary>
-/// <param name="Index">The last applied entry.</param>
+/// <summary>The last entry that a store's rows include. Each checkpoint and snapshot stores it as a row.</summary>
+/// <param name="Index">The index of that entry.</param>
 /// <param name="Term">Its term.</param>
 /// <param name="Configuration">The configuration as of that entry.</param>
-/// <param name="AppliedBy">The replica that applied that entry: of a snapshot, the sender's or an earlier one; none if
-/// nothing is applied.</param>
+/// <param name="AppliedBy">The replica that applied that entry; none if nothing is applied. In a snapshot, it is the
+/// sender or a replica that the sender got its rows from.</param>
 public readonly record struct AppliedPoint(LogIndex Index, Term Term, Configuration Configuration, ReplicaId AppliedBy)
 {
     private const byte Version = 2;
 
-    /// <summary>The row's key: in the space of meta rows, which no other row shares.</summary>
+    /// <summary>The row's key. It lies in the key space reserved for meta rows.</summary>
     private static readonly byte[] Key = [0x00, (byte)'@'];
 
-    /// <summary>Writes the point into the store.</summary>
+    /// <summary>Writes the point into the store, replacing the previous one.</summary>
     public void Write(IRowStore store)
     {
         var writer = new ByteWriter();

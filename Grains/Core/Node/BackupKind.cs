@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Node;
 
-/// <summary>What a page of a backup contains. Numbers are stable and append-only.</summary>
+/// <summary>The type of the records in a backup page. Numbers are stable and append-only.</summary>
 public enum BackupKind : byte
 {
     /// <summary>Jobs of one vnode.</summary>

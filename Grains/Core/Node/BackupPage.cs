@@ -4,31 +4,31 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>A page of a backup. Form: docs/formats/backup.md.</summary>
+/// <summary>A page of a backup. Format: docs/formats/backup.md.</summary>
 public sealed record BackupPage
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this code writes.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>The most records of a page.</summary>
+    /// <summary>The maximum number of records in a page.</summary>
     public const int RecordsMax = 4_096;
 
     private const int ChecksumBytes = sizeof(uint);
 
-    /// <summary>The longest row of a job: a log entry and a message between nodes take it. The edge allows bodies of a
-    /// quarter of that.</summary>
+    /// <summary>The longest job row that fits into a log entry and into a message between nodes. The API allows a meta
+    /// of about a quarter of this size.</summary>
     private const int RowBytesMax = JobRequest.MetaBytesMax - (16 * 1024);
 
-    /// <summary>What it contains.</summary>
+    /// <summary>The type of the page's records.</summary>
     public required BackupKind Kind { get; init; }
 
-    /// <summary>The routes.</summary>
+    /// <summary>Empty unless the kind is <see cref="BackupKind.Routes"/>.</summary>
     public IReadOnlyList<Route> Routes { get; init; } = [];
 
-    /// <summary>The databases.</summary>
+    /// <summary>Empty unless the kind is <see cref="BackupKind.Databases"/>.</summary>
     public IReadOnlyList<Database> Databases { get; init; } = [];
 
-    /// <summary>The API keys.</summary>
+    /// <summary>Empty unless the kind is <see cref="BackupKind.Keys"/>.</summary>
     public IReadOnlyList<ApiKey> Keys { get; init; } = [];
 
     /// <summary>Counts the jobs of a database, or all jobs if it is null.</summary>
@@ -43,7 +43,6 @@ public sealed record BackupPage
         return count;
     }
 
-    /// <summary>The jobs.</summary>
     internal IReadOnlyList<StoredJob> Jobs { get; init; } = [];
 
     /// <summary>Encodes jobs that were listed for a backup.</summary>
@@ -65,9 +64,9 @@ public sealed record BackupPage
     /// <summary>Encodes API keys.</summary>
     public static byte[] Encode(IReadOnlyList<ApiKey> keys) => Encode(BackupKind.Keys, keys, ApiKeyCodec.Write);
 
-    /// <summary>Reads a page.</summary>
+    /// <summary>Verifies and decodes a page.</summary>
     /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/>, or
-    /// <see cref="ErrorCode.MalformedFormat"/> if it was changed or is no page.</returns>
+    /// <see cref="ErrorCode.MalformedFormat"/> if the bytes are damaged or are not a page.</returns>
     public static ErrorCode TryRead(ReadOnlyMemory<byte> bytes, out BackupPage? page)
     {
         page = null;

@@ -1,16 +1,15 @@
 namespace TimeMachine.Core.Node;
 
 /// <summary>
-/// Decides which replica of the node is checkpointed next: the one with the most rows in memory once all together have
-/// too many, else the one with the most entries behind its checkpoint; and never more than a few at a time, so that
-/// merges do not crowd out applies.
+/// Decides which replica of the node is checkpointed next. If all replicas together use too much memory, it is the one
+/// that uses the most. Otherwise it is the due one with the most entries since its checkpoint. Only a few checkpoints
+/// run at a time, so that merges do not slow down applying.
 /// </summary>
 /// <remarks>Under load, all replicas of all nodes reach their age limit in the same second, and their merges would
 /// delay requests and jobs. So the node begins earlier, with one replica at a time and pauses in between.</remarks>
-/// <param name="options">The limits.</param>
 public sealed class CheckpointPolicy(CheckpointOptions options)
 {
-    /// <summary>A checkpoint may begin early once it has the age limit divided by this number.</summary>
+    /// <summary>A checkpoint may begin early, at the age limit divided by this number.</summary>
     private const int EarlyPart = 4;
 
     /// <summary>The pause before an early checkpoint, as a multiple of the duration of the last checkpoint.</summary>
@@ -24,18 +23,14 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     private long _endingBytes;
     private int _failedCount;
 
-    /// <summary>Whether rows take so much memory that nothing more is to be applied before a checkpoint has ended.
-    /// </summary>
+    /// <summary>Whether rows fill the memory budget, so that applying must wait for a running checkpoint.</summary>
     public bool IsFull => _running > 0 && IsOverBudget;
 
-    /// <summary>
-    /// Whether rows take so much memory and the disk takes none of them: the last checkpoint of some replica failed.
-    /// New work is to be refused until one ends well.
-    /// </summary>
+    /// <summary>Whether rows have filled the memory budget and some replica's last checkpoint failed. The node must
+    /// refuse new work until a checkpoint succeeds.</summary>
     public bool IsStuck => _failedCount > 0 && IsOverBudget;
 
-    /// <summary>Whether the log is short of space: only checkpoints let it reuse what it holds, so they are due
-    /// sooner.</summary>
+    /// <summary>Whether the log is short of space. Checkpoints are then due sooner, since only they free it.</summary>
     public bool IsLogShort { get; set; }
 
     /// <summary>Whether an input since the last <see cref="Take"/> may have made a checkpoint due.</summary>
@@ -45,14 +40,14 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
     private bool IsOverBudget => _freshBytes + _endingBytes >= options.FreshBytesMax;
 
-    /// <summary>Begins to watch a group whose last checkpoint is at <paramref name="checkpoint"/>.</summary>
+    /// <summary>Starts tracking a group whose last checkpoint is at <paramref name="checkpoint"/>.</summary>
     public void Add(GroupId group, LogIndex checkpoint)
     {
         _groups.Add(new Progress(group, checkpoint));
         _byGroup[group] = _groups[^1];
     }
 
-    /// <summary>Ends the watch.</summary>
+    /// <summary>Stops tracking a group. Does nothing if the group is unknown.</summary>
     public void Remove(GroupId group)
     {
         var at = _groups.FindIndex(progress => progress.Group == group);
@@ -67,11 +62,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         }
     }
 
-    /// <summary>Notes that entries up to <paramref name="applied"/> are applied.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="applied">The last entry.</param>
-    /// <param name="freshBytes">The memory of its rows that are not on their way to disk.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Records a group's last applied index and the memory of its rows that no checkpoint covers.</summary>
     public void OnApplied(GroupId group, LogIndex applied, long freshBytes, MonoMs now)
     {
         var progress = Find(group);
@@ -81,10 +72,10 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         HasNews |= IsHalfFull || IsDue(progress, now);
     }
 
-    /// <summary>Makes a checkpoint due that contains an entry, however few there are.</summary>
+    /// <summary>Makes a checkpoint due until one includes the given entry, regardless of the thresholds.</summary>
     public void Hasten(GroupId group, LogIndex applied) => (Find(group).Wanted, HasNews) = (applied, true);
 
-    /// <summary>Notes that a checkpoint ended, well or not.</summary>
+    /// <summary>Records the end of a checkpoint. It counts as failed if the index has not advanced.</summary>
     public void OnEnded(GroupId group, LogIndex checkpoint, MonoMs now)
     {
         var progress = _byGroup.GetValueOrDefault(group);
@@ -105,13 +96,10 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         progress.DirtySince = progress.Applied > progress.Checkpoint ? now : null;
     }
 
-    /// <summary>
-    /// Begins no checkpoint of a group while a snapshot is made its durable state: what is older must not take the
-    /// place of the snapshot once the log counts on it.
-    /// </summary>
+    /// <summary>Blocks checkpoints during a snapshot installation; see <see cref="NodeCore.BeginInstall"/>.</summary>
     public void Hold(GroupId group, ulong snapshotId) => Find(group).HeldFor = snapshotId;
 
-    /// <summary>Ends the hold of a snapshot; that of a newer snapshot goes on.</summary>
+    /// <summary>Ends the hold for a snapshot. A hold for a newer snapshot stays.</summary>
     public void Release(GroupId group, ulong snapshotId)
     {
         var progress = _byGroup.GetValueOrDefault(group);
@@ -121,7 +109,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         }
     }
 
-    /// <summary>Gives out the groups to checkpoint now; each until <see cref="OnEnded"/>.</summary>
+    /// <summary>Lists the groups to checkpoint now. Each counts as running until <see cref="OnEnded"/>.</summary>
     public void Take(MonoMs now, List<GroupId> into)
     {
         HasNews = false;

@@ -5,17 +5,16 @@ using TimeMachine.Core.Routes;
 namespace TimeMachine.Core.Node;
 
 /// <summary>
-/// Holds the databases to their limits of jobs and bytes. A node counts the vnodes that it leads, adds what it accepted
-/// since, and what the other nodes reported last. Nodes report databases above a hundredth of a limit every second, and
-/// again after each sixty-fourth of a limit: so many more jobs than the limit may get in at the same time on each node.
+/// Enforces the job and byte limits of databases. The usage is the last count of the vnodes that this node leads, plus
+/// the jobs accepted since, plus the other nodes' last reports. Nodes report each database above 1/100 of a limit every
+/// second, and again whenever it grows by 1/64 of a limit. So each node may exceed the limit by that 1/64.
 /// </summary>
-/// <param name="routes">Has the records of the databases.</param>
+/// <param name="routes">Holds the records of the databases.</param>
 /// <param name="defaults">The limits of databases whose records do not set them.</param>
-/// <param name="count">Counts what a database, by its encoded name, has stored in the vnodes that the node
-/// leads.</param>
+/// <param name="count">Returns a database's usage in the vnodes that this node leads, given its UTF-8 name.</param>
 internal sealed class DatabaseUsage(RouteTable routes, DatabaseDefaults defaults, Func<byte[], DatabaseUse> count)
 {
-    /// <summary>How long the report of a silent node counts, in ms: its vnodes have new leaders by then.</summary>
+    /// <summary>How long a silent node's report stays valid, in ms. Its vnodes have new leaders by then.</summary>
     private const int ReportLifeMs = 5_000;
 
     private const int RecountMs = 100;
@@ -26,11 +25,7 @@ internal sealed class DatabaseUsage(RouteTable routes, DatabaseDefaults defaults
     private readonly Dictionary<NodeId, Report> _reports = [];
     private readonly Dictionary<string, DatabaseUse> _news = [];
 
-    /// <summary>Admits a new job.</summary>
-    /// <param name="name">The job's database.</param>
-    /// <param name="bytes">The size of the job.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>None, or the limit that is reached.</returns>
+    /// <summary>Counts a new job against its database. Returns None, or the limit that refuses it.</summary>
     public ErrorCode Admit(string name, int bytes, MonoMs now)
     {
         var (jobsMax, bytesMax) = LimitsOf(name);
@@ -63,7 +58,7 @@ internal sealed class DatabaseUsage(RouteTable routes, DatabaseDefaults defaults
         return refusal;
     }
 
-    /// <summary>Replaces the counts by those of all vnodes that the node leads.</summary>
+    /// <summary>Replaces the counts with fresh totals of the vnodes that this node leads.</summary>
     /// <returns>The databases to report to the other nodes.</returns>
     public IReadOnlyCollection<KeyValuePair<string, DatabaseUse>> Recount(
         Dictionary<byte[], DatabaseUse> counted, MonoMs now)
@@ -85,7 +80,7 @@ internal sealed class DatabaseUsage(RouteTable routes, DatabaseDefaults defaults
         return TakeNews();
     }
 
-    /// <summary>Takes the databases that grew so much that the other nodes must know now.</summary>
+    /// <summary>Returns and clears the databases that grew enough to be reported at once.</summary>
     public IReadOnlyCollection<KeyValuePair<string, DatabaseUse>> TakeNews()
     {
         if (_news.Count == 0)
@@ -98,10 +93,7 @@ internal sealed class DatabaseUsage(RouteTable routes, DatabaseDefaults defaults
         return news;
     }
 
-    /// <summary>Encodes a report.</summary>
-    /// <param name="writer">Takes the bytes.</param>
-    /// <param name="news">The databases.</param>
-    /// <param name="isWhole">Whether the report replaces the earlier ones.</param>
+    /// <summary>Encodes a report. If <paramref name="isWhole"/> is set, it replaces all earlier ones.</summary>
     public static void Write(
         ByteWriter writer, IReadOnlyCollection<KeyValuePair<string, DatabaseUse>> news, bool isWhole)
     {
@@ -115,8 +107,6 @@ internal sealed class DatabaseUsage(RouteTable routes, DatabaseDefaults defaults
         }
     }
 
-    /// <summary>Takes in the report of another node.</summary>
-    /// <returns><see cref="ErrorCode.None"/> or <see cref="ErrorCode.MalformedFormat"/>.</returns>
     public ErrorCode OnReport(NodeId node, ReadOnlySpan<byte> bytes, MonoMs now)
     {
         var reader = new ByteReader(bytes);

@@ -4,28 +4,23 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>One replica's state machine, its store, and what waits for its entries to be applied.</summary>
-/// <param name="group">The group.</param>
-/// <param name="id">The replica.</param>
-/// <param name="store">The replica's rows.</param>
-/// <param name="machine">The state machine over them.</param>
-/// <param name="point">How far the rows go.</param>
+/// <summary>One replica's state machine and store, and the calls that wait for its entries to be applied.</summary>
 public sealed class GroupReplica(
     GroupId group, ReplicaId id, IRowStore store, IStateMachine machine, AppliedPoint point)
 {
-    /// <summary>The group.</summary>
+    /// <summary>The replica's Raft group.</summary>
     public GroupId Group { get; } = group;
 
-    /// <summary>The replica.</summary>
+    /// <summary>The replica's id, which is never reused.</summary>
     public ReplicaId Id { get; } = id;
 
     /// <summary>The replica's rows.</summary>
     public IRowStore Store { get; } = store;
 
-    /// <summary>The state machine.</summary>
+    /// <summary>The state machine over <see cref="Store"/>.</summary>
     public IStateMachine Machine { get; } = machine;
 
-    /// <summary>How far the rows go.</summary>
+    /// <summary>The last entry that the rows include.</summary>
     public AppliedPoint Point { get; private set; } = point;
 
     /// <summary>Proposals of this node that are not applied yet.</summary>
@@ -34,22 +29,19 @@ public sealed class GroupReplica(
     /// <summary>The commands of the entry that is proposed at the next turn.</summary>
     public CommandBatch Batch { get; } = new();
 
-    /// <summary>Who waits for each of them.</summary>
+    /// <summary>One caller's token for each command in <see cref="Batch"/>, in order.</summary>
     public List<ulong> BatchTokens { get; } = [];
 
     /// <summary>Confirmed reads that wait for their index to be applied.</summary>
     public List<(ulong Token, LogIndex Index)> Reads { get; } = [];
 
-    /// <summary>The term in which this replica leads and has applied an entry of its own; else zero.</summary>
+    /// <summary>The term in which this replica leads and has applied an entry of that term; otherwise zero.</summary>
     public Term ArmedTerm { get; set; }
 
-    /// <summary>Whether its rows turned out to be damaged: nothing of it is read, applied or made durable any more.
-    /// </summary>
+    /// <summary>Whether the replica was found damaged. It is then no longer read, applied to or checkpointed.</summary>
     public bool IsDamaged { get; set; }
 
-    /// <summary>Applies one committed entry.</summary>
-    /// <param name="entry">The next entry.</param>
-    /// <param name="output">Answers and effects, in the order of the entry's commands.</param>
+    /// <summary>Applies the next committed entry. Adds responses and effects in the order of its commands.</summary>
     public void Apply(in Entry entry, ApplyOutput output)
     {
         Invariant.Require(entry.Index == Point.Index + 1);
@@ -65,7 +57,7 @@ public sealed class GroupReplica(
         Point = new AppliedPoint(entry.Index, entry.Term, configuration, Id);
     }
 
-    /// <summary>Writes into the store what makes its rows a whole checkpoint or snapshot.</summary>
+    /// <summary>Writes the in-memory state and the applied point to the store, for a checkpoint or snapshot.</summary>
     public void WriteCheckpoint()
     {
         Machine.WriteCheckpoint();

@@ -7,9 +7,8 @@ using TimeMachine.Core.Routing;
 namespace TimeMachine.Core.Node;
 
 /// <summary>
-/// Prepares the jobs of a backup for this cluster. The old cluster may have sent each job that was due since the
-/// backup, and it cannot be asked. So such a job counts as attempted, and one that may be sent only once becomes
-/// unknown.
+/// Prepares the jobs of a backup for this cluster. The old cluster may have sent any job that became due after the
+/// backup, and there is no way to check. So such a job counts as attempted, and an at-most-once job becomes unknown.
 /// </summary>
 public sealed record JobRestore
 {
@@ -17,15 +16,15 @@ public sealed record JobRestore
     /// may have written this many entries after the backup without a version appearing twice.</summary>
     public const long VersionsApart = 1L << 28;
 
-    /// <summary>A block has so many bytes or a single job: its entry is not applied together with others.</summary>
+    /// <summary>The size limit of a block, unless it holds a single job. Its entry is applied separately.</summary>
     private const int BlockBytes = 48 * 1024;
 
-    /// <summary>The attempts of the history that are restored.</summary>
+    /// <summary>How many of a job's most recent attempts are kept when the restore adds one.</summary>
     private const int AttemptsMax = 256;
 
     private readonly ByteWriter _writer = new(1_024);
 
-    /// <summary>The present.</summary>
+    /// <summary>The time of the restore. Unfinished jobs that are due by then count as attempted.</summary>
     public required UnixMs Now { get; init; }
 
     /// <summary>Jobs that were due before this time expire.</summary>
@@ -34,7 +33,7 @@ public sealed record JobRestore
     /// <summary>The only database to restore; null for all of them.</summary>
     public string? Database { get; init; }
 
-    /// <summary>Whether jobs that were cancelled in this cluster come back.</summary>
+    /// <summary>Whether the restore overwrites jobs that were cancelled in this cluster.</summary>
     public bool ReplacesCancelled { get; init; }
 
     /// <summary>The highest log index in any version of the backup.</summary>
@@ -43,13 +42,13 @@ public sealed record JobRestore
     /// <summary>The number of vnodes of this cluster.</summary>
     public required int VNodeCount { get; init; }
 
-    /// <summary>The routes of this cluster, those of the backup among them.</summary>
+    /// <summary>The routes of this cluster, including those restored from the backup.</summary>
     public required RouteTable Routes { get; init; }
 
     /// <summary>The log index from which new versions are counted.</summary>
     public LogIndex NumbersFrom => Numbered + VersionsApart;
 
-    /// <summary>Whether versions that follow those of the backup can still be numbered.</summary>
+    /// <summary>Whether <see cref="Numbered"/> is valid and leaves room for new versions after it.</summary>
     public bool IsNumbered => Numbered.Value >= 0 && NumbersFrom.Value <= CommandNumber.IndexMax;
 
     /// <summary>Returns the requests that write the jobs of a page.</summary>

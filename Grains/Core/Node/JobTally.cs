@@ -3,11 +3,11 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Counts what became of jobs in the vnodes that a node leads, so that each job counts on one node only. When
-/// a leader changes, a few jobs may count twice or not at all.</summary>
+/// <summary>Counts created and undelivered jobs in the vnodes that a node leads, so that each job counts on one node
+/// only. When a leader changes, a few jobs may count twice or not at all.</summary>
 public sealed class JobTally
 {
-    /// <summary>Jobs of further routes count for the empty key until the counts are taken.</summary>
+    /// <summary>Jobs of further routes are counted under the empty key until the counts are reset.</summary>
     private const int RoutesMax = 10_000;
 
     private Dictionary<RouteKey, UndeliveredCounts> _undelivered = [];
@@ -15,7 +15,7 @@ public sealed class JobTally
     /// <summary>Jobs created since the start.</summary>
     public long CreatedCount { get; private set; }
 
-    /// <summary>Takes the jobs that became dead or unknown since the last call, by route.</summary>
+    /// <summary>Returns and resets the counts of jobs that became dead or unknown, by route.</summary>
     public IReadOnlyDictionary<RouteKey, UndeliveredCounts> TakeUndelivered()
     {
         var taken = _undelivered;

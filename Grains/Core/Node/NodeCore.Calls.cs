@@ -4,7 +4,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>Calls of clients: requests become commands here, with their time; those of a turn share an entry.</content>
+/// <content>Turns client requests into timestamped commands. A group's commands of one turn share an entry.</content>
 public sealed partial class NodeCore
 {
     private readonly Dictionary<ulong, PendingRead> _reads = [];
@@ -13,15 +13,11 @@ public sealed partial class NodeCore
     private ulong _nextRead;
     private int _callCount;
 
-    /// <summary>How many calls wait for their answers.</summary>
+    /// <summary>How many calls wait for their responses.</summary>
     public int CallCount => _callCount;
 
-    /// <summary>Takes in a call.</summary>
-    /// <param name="token">Comes back with the answer; below 2^61.</param>
-    /// <param name="group">The group that the caller thinks is right.</param>
-    /// <param name="request">The request, validated.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="output">Takes an answer that needs no log.</param>
+    /// <summary>Handles a client's validated request. The response carries <paramref name="token"/>, which must be
+    /// below 2^61. If the response needs no log entry, it is added to <paramref name="output"/> at once.</summary>
     public void Call(ulong token, GroupId group, JobRequest request, MonoMs now, NodeOutput output)
     {
         if (!MayServe(token, group, output))
@@ -73,12 +69,7 @@ public sealed partial class NodeCore
         AddCommand(_replicas[group], command, token, now, output);
     }
 
-    /// <summary>Takes in a call that lists jobs of a vnode.</summary>
-    /// <param name="token">Comes back with the answer; below 2^61.</param>
-    /// <param name="group">The vnode's group.</param>
-    /// <param name="request">What to list.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="output">Takes an answer that needs no log.</param>
+    /// <summary>Handles a request to list a vnode's jobs. See <see cref="Call"/> for the token.</summary>
     public void CallList(ulong token, GroupId group, JobListRequest request, MonoMs now, NodeOutput output)
     {
         if (MayServe(token, group, output))
@@ -87,7 +78,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Whether this node may answer for a group; if not, it has answered that.</summary>
+    /// <summary>Whether this node can serve a call for the group. If not, adds the refusal to the output.</summary>
     private bool MayServe(ulong token, GroupId group, NodeOutput output)
     {
         Invariant.Require(token < DeletionTokens);
@@ -113,7 +104,7 @@ public sealed partial class NodeCore
         return true;
     }
 
-    /// <summary>Tokens at or above are the node's own.</summary>
+    /// <summary>Tokens from this value on identify the node's internal proposals.</summary>
     private const ulong OwnTokens = 1UL << 62;
 
     private static void AnswerNotLeader(ulong token, RaftCore? core, NodeOutput output)
@@ -267,7 +258,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Answers a read: by the refusal given, or from the state.</summary>
+    /// <summary>Completes a read with <paramref name="refusal"/> or, if that is OK, from the state.</summary>
     private void AnswerRead(ulong read, JobAnswer refusal, MonoMs now, NodeOutput output)
     {
         if ((read & GranterRead) != 0)

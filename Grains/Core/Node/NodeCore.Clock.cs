@@ -4,24 +4,24 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>The node's due clock, and what a bad clock or log disk costs: leadership.</content>
+/// <content>The due clock. A node with a bad clock or a hanging log disk gives up leadership.</content>
 public sealed partial class NodeCore
 {
     private const int FitnessCheckMs = 200;
     private readonly List<NodeId> _voterNodes = [];
     private MonoMs _nextFitnessCheck;
 
-    /// <summary>The node's due clock.</summary>
+    /// <summary>The clock that decides when jobs are due.</summary>
     public DueClock Clock { get; }
 
-    /// <summary>The wall clock, read by the host before each turn.</summary>
+    /// <summary>Passes a reading of the wall clock to the due clock. The host calls this before each turn.</summary>
     public void Sample(MonoMs now, UnixMs wall) => Clock.Sample(now, wall);
 
-    /// <summary>The due clock that a group's leader fires by.</summary>
-    /// <returns>False while too few of its voters' clocks are known.</returns>
+    /// <summary>Returns the time by which a group's leader triggers jobs.</summary>
+    /// <returns>False while too few of the voters' clocks are known.</returns>
     public bool TryDueNow(GroupId group, MonoMs now, out UnixMs time) => TryTime(group, now, out time);
 
-    /// <summary>The time that a group's commands carry: that of its voters' clocks.</summary>
+    /// <summary>Returns the timestamp for a group's commands, derived from its voters' clocks.</summary>
     private bool TryTime(GroupId group, MonoMs now, out UnixMs time)
     {
         time = default;
@@ -46,8 +46,8 @@ public sealed partial class NodeCore
     {
         foreach (var reading in output.Engine.ClockReadings)
         {
-            // The present is rounded down: a reading may be nearly a millisecond later than it says. Taken as if it
-            // were not, the peer's clock would seem ahead by as much, and a job could be early.
+            // Our time is rounded down, so the reading may have arrived almost 1 ms after "now". Without this
+            // correction, the peer's clock would seem ahead by that much, and a job could be sent early.
             Clock.OnPeerReading(reading.Node, new UnixMs(reading.DueNow.Value - 1), reading.WallNow, now);
         }
 
@@ -59,14 +59,12 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>
-    /// Whether this node's clock and its log disk are fit for a leader. Heartbeats need no disk: without this rule a
-    /// leader whose disk hangs would lead on, and answer nobody.
-    /// </summary>
+    /// <summary>Whether this node's clock and log disk are healthy enough to lead. Heartbeats need no disk, so without
+    /// this check a leader with a hanging disk would keep leading but complete no write.</summary>
     public bool MayLead(MonoMs now) =>
         Clock.MayLead(now) && Engine.UnsyncedMs(now) <= 3 * _options.Engine.Raft.ElectionMaxMs;
 
-    /// <summary>A node that is not fit leads nothing, and does not try to.</summary>
+    /// <summary>An unhealthy node does not campaign, and steps down wherever it is not the only voter.</summary>
     private void LeadOnlyWhenFit(MonoMs now)
     {
         var mayLead = MayLead(now);

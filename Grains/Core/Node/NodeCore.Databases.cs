@@ -10,8 +10,8 @@ public sealed partial class NodeCore
 
     private const int RecountMsMax = 4_000;
 
-    /// <summary>So many counts are added up for each ms that the next recount waits: less than a hundredth of the
-    /// node's thread.</summary>
+    /// <summary>Each time this many counts are added up, the next recount waits 1 ms longer. This keeps recounting
+    /// below 1% of the node's thread.</summary>
     private const int CountsPerMs = 200;
 
     private readonly Dictionary<byte[], DatabaseUse> _counted = new(NameComparer.Instance);
@@ -19,15 +19,13 @@ public sealed partial class NodeCore
     private MonoMs _nextRecount;
     private bool _hasReported;
 
-    /// <summary>The unfinished jobs in the vnodes that this node leads; up to some seconds old.</summary>
+    /// <summary>The number of unfinished jobs in the vnodes that this node leads; up to a few seconds old.</summary>
     public long UnfinishedCount { get; private set; }
 
-    /// <summary>Returns how many of them a database has; up to some seconds old.</summary>
-    /// <param name="name">The database's name in UTF-8.</param>
+    /// <summary>Returns the share of <see cref="UnfinishedCount"/> of one database, given its UTF-8 name.</summary>
     public long UnfinishedOf(byte[] name) => _counted.GetValueOrDefault(name).Jobs;
 
-    /// <summary>Returns what a database has stored in the vnodes that this node leads.</summary>
-    /// <param name="name">The database's name in UTF-8.</param>
+    /// <summary>Returns a database's usage in the vnodes that this node leads, given its UTF-8 name.</summary>
     public DatabaseUse UseOf(byte[] name)
     {
         var sum = default(DatabaseUse);
@@ -42,8 +40,8 @@ public sealed partial class NodeCore
         return sum;
     }
 
-    /// <summary>Completes a client's command: new work is refused where its database is full, when it is applied,
-    /// since a job that exists may be changed all the same.</summary>
+    /// <summary>Adds the database's retention or refusal to a client's command. A full database refuses the command
+    /// only when it is applied, because an existing job may still be changed.</summary>
     private JobCommand WithTerms(JobCommand command, MonoMs now)
     {
         if (command.Kind is not (JobCommandKind.Create or JobCommandKind.Upsert))

@@ -3,24 +3,20 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Node;
 
 /// <content>
-/// Planned handovers. Attempts under way stay with this node, which tells the new leader of them: a recipient that
-/// answers sees nothing twice. A node whose log is down to its reserve hands over what it leads.
+/// Planned leadership transfers. Running attempts stay on this node, which reports them to the new leader, so a
+/// responsive recipient gets no duplicates. A node whose log is down to its reserve hands over the groups it leads.
 /// </content>
 public sealed partial class NodeCore
 {
-    /// <summary>Told when a handover begins: the group and its term.</summary>
+    /// <summary>Called with the group and its term when a handover begins.</summary>
     public Action<GroupId, Term>? HandoverObserver { get; set; }
 
-    /// <summary>Whether a group's leadership is on its way to another node.</summary>
+    /// <summary>Whether a group's leadership is being transferred to another node.</summary>
     public bool IsHandingOver(GroupId group) => Engine.Find(group) is { } core && core.TransferTarget != ReplicaId.None;
 
-    /// <summary>Begins to hand over a group that this node leads. It is given up after the longest election timeout.
-    /// </summary>
-    /// <param name="group">The group.</param>
-    /// <param name="target">A voter of it on another node.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>False if this node does not lead, or the target cannot take over: it is no voter, or its clock is off.
-    /// </returns>
+    /// <summary>Starts a handover of a group that this node leads. It is aborted if it does not complete within the
+    /// longest election timeout.</summary>
+    /// <returns>False if this node does not lead, or the target is not another voter or has a bad clock.</returns>
     public bool BeginHandover(GroupId group, ReplicaId target, MonoMs now)
     {
         if (Engine.Find(group) is not { Role: RaftRole.Leader } core || target == core.Self
@@ -39,7 +35,7 @@ public sealed partial class NodeCore
         return true;
     }
 
-    /// <summary>Work goes to nodes that have room for it.</summary>
+    /// <summary>If this node's storage is full, hands its groups over to reachable voters that have room.</summary>
     private void LeadOnlyWithRoom(MonoMs now)
     {
         if (!Engine.IsStorageFullOn(Self))

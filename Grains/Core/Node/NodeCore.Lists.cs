@@ -3,8 +3,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>Lists are read a few rows a turn, in turns of their own: heartbeats, claims and writes go on between.
-/// </content>
+/// <content>Reads lists a few rows per turn, so that they do not delay heartbeats, claims and writes.</content>
 public sealed partial class NodeCore
 {
     /// <summary>A row that is not in memory may take a tenth of a millisecond or more.</summary>
@@ -12,7 +11,7 @@ public sealed partial class NodeCore
 
     private readonly Queue<OpenList> _lists = new();
 
-    /// <summary>Reads on in the list whose turn it is.</summary>
+    /// <summary>Continues one open list, in round-robin order.</summary>
     private void AdvanceLists(MonoMs now, NodeOutput output)
     {
         if (!_lists.TryDequeue(out var list))
@@ -32,8 +31,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Reads some rows.</summary>
-    /// <returns>The answer, if that was the last of it.</returns>
+    /// <summary>Reads the next rows. Returns the response if the list has ended; otherwise null.</summary>
     private JobAnswer? ReadOn(OpenList list, MonoMs now, NodeOutput output)
     {
         // The group's next replica begins without rows, so the list would seem to be complete.
@@ -72,13 +70,12 @@ public sealed partial class NodeCore
 
         public ReplicaId Replica => replica;
 
-        /// <summary>What is still to be read.</summary>
+        /// <summary>The request for the remaining rows.</summary>
         public JobListRequest Rest { get; private set; } = request;
 
         public JobListPage Page => new(_jobs, Rest.After);
 
-        /// <summary>Adds what was read.</summary>
-        /// <returns>Whether the list is whole.</returns>
+        /// <summary>Adds a page, and returns whether the list is complete.</summary>
         public bool Add(JobListPage page, int rows)
         {
             var bytes = 0;

@@ -4,14 +4,12 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>What other nodes say beside Raft.</content>
+/// <content>Messages between nodes outside Raft.</content>
 public sealed partial class NodeCore
 {
-    /// <summary>Takes in a message of another node.</summary>
-    /// <param name="bytes">The encoded message.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="output">Takes what a full entry refuses.</param>
-    /// <returns>Why it was dropped; none if it was taken.</returns>
+    /// <summary>Handles another node's encoded message. If that forces a full entry to be proposed and the proposal is
+    /// refused, the refusals go to <paramref name="output"/>.</summary>
+    /// <returns>None, or the reason why the message was dropped.</returns>
     public ErrorCode Receive(ReadOnlyMemory<byte> bytes, MonoMs now, NodeOutput output)
     {
         var error = NodeMessage.TryDecode(bytes, out var message);
@@ -69,7 +67,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Makes the envelope of a message. The cluster has reached the level of its kind.</summary>
+    /// <summary>Encodes a message. The cluster must have reached the feature level of its kind.</summary>
     private NodeEnvelope Wrap(NodeId to, NodeMessageKind kind, GroupId group, ReadOnlyMemory<byte> body)
     {
         Invariant.Require(to != Self);

@@ -5,13 +5,11 @@ using TimeMachine.Core.SystemGroup;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>
-/// Deletes of routes. The system group's leader drives every marked one to its end, whoever marked it; leaders of
-/// vnodes fence and count when it asks.
-/// </content>
+/// <content>Route deletion. The system group's leader completes every marked deletion, even one that an earlier leader
+/// marked. At its request, the leaders of vnodes fence the route and count its jobs.</content>
 public sealed partial class NodeCore
 {
-    /// <summary>Tokens from here to <see cref="OwnTokens"/> stand for commands that a delete waits for.</summary>
+    /// <summary>Tokens from here to <see cref="OwnTokens"/> identify commands that a deletion waits for.</summary>
     private const ulong DeletionTokens = 1UL << 61;
 
     private readonly List<OpenDeletion> _deletions = [];
@@ -21,7 +19,7 @@ public sealed partial class NodeCore
     private readonly List<VNodeId> _vnodesToFence = [];
     private ulong _nextDeletionToken = DeletionTokens;
 
-    /// <summary>The unfinished jobs of a route in the vnodes that this node leads: what it knows now.</summary>
+    /// <summary>Returns the current number of a route's unfinished jobs in the vnodes that this node leads.</summary>
     public long UnfinishedLed(RouteKey route)
     {
         long count = 0;
@@ -36,7 +34,7 @@ public sealed partial class NodeCore
         return count;
     }
 
-    /// <summary>A mark that is applied is followed to its end; one that a later mark replaced ends by itself.</summary>
+    /// <summary>Starts a deletion for each applied mark that has none yet.</summary>
     private void BeginDeletions(SystemStateMachine machine, MonoMs now)
     {
         foreach (var key in machine.DeletingRoutes)
@@ -50,7 +48,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Whoever waits for a delete that a forced one replaces waits for that one.</summary>
+    /// <summary>If a forced deletion replaces an earlier one, it takes over the waiting calls.</summary>
     private void BeginDeletion(Route route, RequestId request, MonoMs now)
     {
         var next = new OpenDeletion(new RouteDeletion(route, request, _options.VNodeCount, now), route.Revision);
@@ -63,7 +61,7 @@ public sealed partial class NodeCore
         _deletions.Add(next);
     }
 
-    /// <summary>The next leader goes on from the marks; whoever waits here asks it again.</summary>
+    /// <summary>The next leader resumes from the marks, and the waiting callers retry there.</summary>
     private void EndDeletions(NodeOutput output)
     {
         foreach (var open in _deletions)
@@ -74,7 +72,7 @@ public sealed partial class NodeCore
         _deletions.Clear();
     }
 
-    /// <summary>The answer to a delete's mark is held until the delete is settled.</summary>
+    /// <summary>Holds the response to a deletion's mark until the deletion is decided.</summary>
     private bool TryHoldDelete(ulong token, in JobAnswer answer)
     {
         var mark = answer.Version;
@@ -138,7 +136,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Asks every node: each fences the vnodes that it leads, and only those.</summary>
+    /// <summary>Sends the request to every node. Each node fences only the vnodes that it leads.</summary>
     private void AskForFences(OpenDeletion open, JobCommand fence, MonoMs now, NodeOutput output)
     {
         var asked = new RouteFence(
@@ -209,7 +207,7 @@ public sealed partial class NodeCore
         Find(GroupId.System)!.Proposed.Add(index, Engine.Find(GroupId.System)!.Term, _ownToken);
     }
 
-    /// <summary>A fence or a decision was applied, or is lost: what is not answered is asked again.</summary>
+    /// <summary>Called when a fence or a decision was applied or lost. The deletion retries lost ones.</summary>
     private void OnDeletionAnswer(ulong token, in JobAnswer answer)
     {
         if (!_deletionCalls.Remove(token, out var call))
@@ -277,7 +275,7 @@ public sealed partial class NodeCore
         open.Tokens.Clear();
     }
 
-    /// <summary>A delete under way, and the calls that wait for it.</summary>
+    /// <summary>A deletion in progress, and the calls that wait for it.</summary>
     private sealed class OpenDeletion(RouteDeletion deletion, CommandNumber mark)
     {
         public RouteDeletion Deletion { get; } = deletion;
@@ -287,7 +285,7 @@ public sealed partial class NodeCore
         public List<ulong> Tokens { get; } = [];
     }
 
-    /// <summary>A command that a delete waits for: a fence for whoever asked, or this node's own decision.</summary>
+    /// <summary>A command that a deletion waits for: a fence that a node requested, or this node's decision.</summary>
     private sealed record DeletionCall(NodeId Asker, RouteFence? Fence)
     {
         public OpenDeletion? Decides { get; init; }

@@ -2,18 +2,16 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>
-/// New work for a route that this node does not know: it asks the system group before it refuses, since its own table
-/// may be behind. A redrive and a run now are such work too.
-/// </content>
+/// <content>Handles new work for a route that this node does not know. Its route table may be stale, so the node checks
+/// with the system group before it refuses. A redrive, a run-now and a move also count as new work.</content>
 public sealed partial class NodeCore
 {
     private readonly Queue<WaitingCall> _routeWaits = new();
     private long _waitsLookedAtRequest;
     private CommandNumber _waitsLookedAtRevision;
 
-    /// <summary>A create names a route that the node knows, and carries the revision of its table: the vnode takes none
-    /// below its floor.</summary>
+    /// <summary>Checks that this node knows the route. A create carries the revision of the node's route table, and the
+    /// vnode refuses revisions below its floor.</summary>
     private ErrorCode RefusalFor(GroupId group, RouteKey key)
     {
         if (Find(group)?.Machine is JobStateMachine jobs && Routes.Revision < jobs.RouteFloor)
@@ -29,11 +27,9 @@ public sealed partial class NodeCore
         return route.IsDeleting ? ErrorCode.RouteDeleted : ErrorCode.None;
     }
 
-    /// <summary>
-    /// A redrive, run now or move is new work for the route of its job, by the rows as they are applied here: for one
-    /// that is gone the job would only be dead. What else stands against it, the command itself finds.
-    /// </summary>
-    /// <returns>False if it has been answered or waits.</returns>
+    /// <summary>Checks the route of the job for a redrive, run-now or move, using the rows applied so far. If the route
+    /// is gone, the job would only become dead. All other conditions are checked when the command is applied.</summary>
+    /// <returns>False if the call was refused or now waits for the route.</returns>
     private bool MayWake(ulong token, GroupId group, JobRequest request, MonoMs now, NodeOutput output)
     {
         var job = Look(new PendingRead(token, group, request.Key, null), now, output);
@@ -55,7 +51,7 @@ public sealed partial class NodeCore
         return false;
     }
 
-    /// <summary>Holds a call until the route is there, or the table is proven as new as the call.</summary>
+    /// <summary>Holds a call until the route appears, or the route table is confirmed after the call arrived.</summary>
     private void AwaitRoute(ulong token, GroupId group, JobRequest request, MonoMs now, NodeOutput output)
     {
         if (_routeWaits.Count >= _options.RouteWaitsMax)
@@ -69,8 +65,7 @@ public sealed partial class NodeCore
         Gate.AskSoon();
     }
 
-    /// <summary>Looks at the waiting calls again once there is anything new to see, or the first has waited enough.
-    /// </summary>
+    /// <summary>Rechecks the waiting calls after a change or confirmation of the route table, or a timeout.</summary>
     private void AdvanceRouteWaits(MonoMs now, NodeOutput output)
     {
         if (_routeWaits.Count == 0)
@@ -122,11 +117,8 @@ public sealed partial class NodeCore
     private MonoMs NextRouteWait() =>
         _routeWaits.TryPeek(out var first) ? first.Deadline : MonoMs.Never;
 
-    /// <param name="Token">The call's token.</param>
-    /// <param name="Group">Its group.</param>
-    /// <param name="Request">What it asks.</param>
-    /// <param name="AfterRequest">Only an answer to a later request of the gate proves anything.</param>
-    /// <param name="Deadline">When it is refused without such an answer.</param>
+    /// <summary>A call that waits for its route. Only the response to a gate request later than
+    /// <paramref name="AfterRequest"/> proves that the route does not exist.</summary>
     private readonly record struct WaitingCall(
         ulong Token, GroupId Group, JobRequest Request, long AfterRequest, MonoMs Deadline);
 }

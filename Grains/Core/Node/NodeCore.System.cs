@@ -22,20 +22,16 @@ public sealed partial class NodeCore
     /// <summary>The node's view of the routes.</summary>
     public RouteTable Routes { get; }
 
-    /// <summary>What the routes let the node send now.</summary>
+    /// <summary>Decides which routes this node may send by at the moment.</summary>
     public RouteGate Gate { get; }
 
-    /// <summary>The replica of the system group here; null before it is opened.</summary>
+    /// <summary>The state machine of the local system group replica; null before it is opened.</summary>
     public SystemStateMachine? SystemMachine => Find(GroupId.System)?.Machine as SystemStateMachine;
 
-    /// <summary>How long the system group's leader has not heard of a node, in ms; 0 if this node is not it.</summary>
+    /// <summary>How long a node has been silent, in ms; 0 unless this node leads the system group.</summary>
     public long SilentMs(NodeId node, MonoMs now) => _granter?.SilentMs(node, now) ?? 0;
 
-    /// <summary>Takes in a call that changes a route or the registry of nodes.</summary>
-    /// <param name="token">Comes back with the answer; below 2^61.</param>
-    /// <param name="command">The command; its time is put in here.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="output">Takes an answer that needs no log.</param>
+    /// <summary>Timestamps and proposes a command for the system group. See <see cref="Call"/> for the token.</summary>
     public void CallSystem(ulong token, SystemCommand command, MonoMs now, NodeOutput output)
     {
         var core = Engine.Find(GroupId.System);
@@ -45,7 +41,7 @@ public sealed partial class NodeCore
             return;
         }
 
-        // The node that asked may have applied the raise of the level before this one.
+        // The calling node may have applied the new feature level before this node.
         if (command.LevelNeeded > Engine.Level)
         {
             output.Answers.Add(new CallAnswer(token, new JobAnswer(ErrorCode.Overloaded), default));
@@ -55,7 +51,7 @@ public sealed partial class NodeCore
         var timed = command with { Time = time, RoutesMax = _options.Databases.RoutesMax };
         if (SystemCommandCodec.TryDecode(SystemCommandCodec.Encode(timed), out _) != ErrorCode.None)
         {
-            // A field is out of its range. In the log, it would stop every replica.
+            // A field is out of range. In the log, this command would stop every replica.
             output.Answers.Add(new CallAnswer(token, new JobAnswer(ErrorCode.InvalidRequest), default));
             return;
         }
@@ -77,9 +73,9 @@ public sealed partial class NodeCore
     private readonly Dictionary<ulong, SystemCommandKind> _systemCalls = [];
 
     /// <summary>
-    /// A change of a route, a pause or a delete is answered only when no node can claim or send by the old revision any
-    /// more, a delete also not before it is settled. A new route has no old revision, and a resume takes nothing back.
-    /// A new key must be known on every node, and a deleted one on none.
+    /// Holds the response to a route change, pause or deletion until no node can claim or send by the old revision. A
+    /// deletion must also be decided. A new route has no old revision and a resume revokes nothing, so neither waits. A
+    /// change of an API key waits until every node knows the new key, or no node accepts the deleted one.
     /// </summary>
     private bool TryHoldAnswer(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
@@ -134,8 +130,8 @@ public sealed partial class NodeCore
         return machine;
     }
 
-    /// <summary>A replica that is made anew begins with nothing. What was applied here before stays in force: a table
-    /// that went back would have no route, and the node might still count as confirmed.</summary>
+    /// <summary>Never moves the route table backwards. A rebuilt replica starts empty, and copying its table would
+    /// leave the node without routes while it might still count as confirmed.</summary>
     private void CopyRoutes(SystemStateMachine machine)
     {
         if (machine.Routes.Revision > Routes.Revision)
@@ -153,7 +149,7 @@ public sealed partial class NodeCore
         Engine.TryFollow(machine.Level);
         if (Routes.Revision != before)
         {
-            // The others learn of it at once, and each tells at once that it works by it: somebody may wait.
+            // A call may be waiting for this revision, so spread the commit and confirm the revision at once.
             Engine.Beat(GroupId.System);
             Gate.AskSoon();
             foreach (var route in machine.ChangedRoutes)
@@ -175,7 +171,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Proposes a command of the system group. The cluster has reached the level that it needs.</summary>
+    /// <summary>Proposes a system command. The cluster must have reached the feature level that it needs.</summary>
     private ProposeStatus ProposeSystem(SystemCommand command, out LogIndex index)
     {
         Invariant.Require(command.LevelNeeded <= Engine.Level);
@@ -206,7 +202,7 @@ public sealed partial class NodeCore
 
         if (_granted.Raise is { } raise)
         {
-            // If it is refused or lost, the granter makes it again.
+            // If the proposal is refused or lost, the granter repeats it.
             ProposeSystem(raise, out _);
         }
 
@@ -248,10 +244,8 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>
-    /// Awaited revisions end with the leadership: their calls took effect, but nobody here will know when they are in
-    /// force. The callers ask the next leader, under the same request ids.
-    /// </summary>
+    /// <summary>Fails the calls that wait for a revision. Their commands took effect, but this node will not learn when
+    /// they are in force everywhere. The callers retry at the next leader with the same request ids.</summary>
     private void OnSystemLeadingEnded(NodeOutput output)
     {
         _granter?.OnDeposed();
@@ -264,7 +258,7 @@ public sealed partial class NodeCore
         EndDeletions(output);
     }
 
-    /// <summary>A change that is to be in force everywhere: for a call, or for a delete under way.</summary>
+    /// <summary>A change that a call or a deletion waits for, until it is in force on all nodes.</summary>
     private sealed record AwaitedChange(ulong Token, JobAnswer Answer, OpenDeletion? Deletion);
 
     private void SendRequest(LeaseRequest request, MonoMs now, NodeOutput output)

@@ -6,7 +6,7 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>Carries between the groups and the node's triggering: effects in, proposals, scans and sends out.</content>
+/// <content>Passes effects to the trigger engine, and carries out its proposals, scans and sends.</content>
 public sealed partial class NodeCore
 {
     private readonly TriggerOutput _triggered = new();
@@ -16,7 +16,7 @@ public sealed partial class NodeCore
     private readonly Queue<ScanRequest> _scans = new();
     private ulong _nextOwn = OwnTokens;
 
-    /// <summary>The node's triggering.</summary>
+    /// <summary>Claims and sends the due jobs of the vnodes that this node leads.</summary>
     public TriggerEngine Trigger { get; }
 
     /// <summary>Counts created, dead and unknown jobs.</summary>
@@ -30,7 +30,7 @@ public sealed partial class NodeCore
             && Find(group)!.ArmedTerm == core.Term;
         if (isStillLeader)
         {
-            // As everywhere in Raft, the newest voters count, applied or not: it is their clocks that decide.
+            // As elsewhere in Raft, the newest configuration counts, applied or not. Its voters' clocks decide.
             Trigger.OnVotersChanged(group, VotersOf(core!.Configuration), now);
         }
 
@@ -62,7 +62,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>A new leader acts only once the first entry of its own term is applied.</summary>
+    /// <summary>A new leader acts only after it has applied the first entry of its term.</summary>
     private static bool MayArm(GroupReplica replica, RaftCore core) =>
         core.Role == RaftRole.Leader && replica.Point.Term == core.Term;
 
@@ -144,7 +144,7 @@ public sealed partial class NodeCore
         Find(proposal.Group)!.Proposed.Add(index, Engine.Find(proposal.Group)!.Term, _ownToken);
     }
 
-    /// <summary>An own proposal was applied (its effects tell the rest) or is lost for certain.</summary>
+    /// <summary>Reports a failed internal proposal. The trigger engine learns of a success from its effects.</summary>
     private void OnOwnAnswer(ulong token, in JobAnswer answer, MonoMs now)
     {
         if (_ownProposals.Remove(token, out var proposal) && !answer.IsOk)
@@ -153,8 +153,8 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Reads as many rows as a turn may. The other scans wait for the next turns: each vnode has its own, and
-    /// all of them at once would delay heartbeats.</summary>
+    /// <summary>Runs scans up to the row limit of a turn; the rest wait. Each vnode has its own scans, and running them
+    /// all at once would delay heartbeats.</summary>
     private void RunScans(MonoMs now, NodeOutput output)
     {
         var rowsLeft = _options.Trigger.TurnRowsMax;
@@ -193,8 +193,8 @@ public sealed partial class NodeCore
         return answer.RowCount;
     }
 
-    /// <summary>Half of an entry may be in the rows: they are not to become a checkpoint, and nothing of them is
-    /// claimed any more, since no claim would be applied.</summary>
+    /// <summary>The rows may contain half an entry, so they must not be checkpointed. The replica also stops claiming
+    /// jobs, because no claim would be applied.</summary>
     private void MarkDamaged(GroupReplica replica, MonoMs now, NodeOutput output)
     {
         replica.IsDamaged = true;
@@ -203,14 +203,14 @@ public sealed partial class NodeCore
         output.Damaged.Add(replica.Group);
     }
 
-    /// <summary>What a damaged replica says: ask another, or that there is none.</summary>
+    /// <summary>Returns NotLeader so that the caller tries another replica, or VNodeDamaged if there is none.</summary>
     private JobAnswer DamagedAnswer(GroupId group)
     {
         var isAlone = Engine.Find(group) is { } raft && raft.Configuration.IsOnlyVoter(raft.Self);
         return new JobAnswer(isAlone ? ErrorCode.VNodeDamaged : ErrorCode.NotLeader);
     }
 
-    /// <summary>Hands outcomes to the leader that took over; it may be this node again.</summary>
+    /// <summary>Forwards outcomes to the new leader, which may be this node again.</summary>
     private void Forward(in ForwardedOutcome forward, NodeOutput output)
     {
         if (LeaderNodeOf(forward.Group) is not { } leader)

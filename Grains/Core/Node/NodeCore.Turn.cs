@@ -5,7 +5,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>The turn, and applying what it gave out.</content>
+/// <content>Runs a turn, and applies committed entries.</content>
 public sealed partial class NodeCore
 {
     /// <summary>The search for due checkpoints visits all replicas, so most turns skip it.</summary>
@@ -15,18 +15,18 @@ public sealed partial class NodeCore
     private readonly List<ProposedEntry> _lost = [];
     private MonoMs _nextCheckpointSearch;
 
-    /// <summary>Whether a turn now would give out anything.</summary>
+    /// <summary>Whether a turn now would produce output.</summary>
     public bool HasWork(MonoMs now) =>
         _open.Count > 0 || _lists.Count > 0 || _scans.Count > 0 || _hasSystemNews || Engine.HasWork
         || Trigger.NextDeadline <= now;
 
-    /// <summary>Says in one line what the node has to do: for logs and traces.</summary>
+    /// <summary>Returns a one-line summary of the node's pending work, for logs and traces.</summary>
     public string Describe(MonoMs now) =>
         $"calls {_callCount}, open {_open.Count}, system news {_hasSystemNews}, "
         + $"trigger in {Trigger.NextDeadline - now} ms (pending {Trigger.PendingCount}, "
         + $"claims {Trigger.ClaimCount}), engine {Engine.Describe()}";
 
-    /// <summary>When the next turn is due at the latest, if no input comes before.</summary>
+    /// <summary>When the next turn is due if no input arrives earlier.</summary>
     public MonoMs NextDeadline(MonoMs now) => MonoMs.Min(
         Engine.NextDeadline,
         Trigger.NextDeadline,
@@ -34,7 +34,7 @@ public sealed partial class NodeCore
         NextRouteWait(),
         _granter?.NextDeadline(now) ?? MonoMs.Never);
 
-    /// <summary>Does one turn. Answers and messages of earlier calls are kept; the engine's output is new.</summary>
+    /// <summary>Runs one turn. Keeps the responses and messages in the output, but replaces its engine part.</summary>
     public void Advance(MonoMs now, NodeOutput output)
     {
         Engine.IsHostStorageFull = _checkpoints.IsStuck;
@@ -68,13 +68,10 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>
-    /// Whether rows take so much memory that the host is to hold back what it was given to apply, until a checkpoint
-    /// has ended.
-    /// </summary>
+    /// <summary>Whether rows use so much memory that the host must stop applying until a checkpoint ends.</summary>
     public bool IsApplyHeld => _checkpoints.IsFull;
 
-    /// <summary>Applies committed entries of one replica; does nothing if it is not there any more.</summary>
+    /// <summary>Applies committed entries of one replica. Does nothing if it has ended or is damaged.</summary>
     public void Apply(in ApplyRange range, MonoMs now, NodeOutput output)
     {
         var core = Engine.Find(range.Group);
@@ -90,7 +87,7 @@ public sealed partial class NodeCore
         }
         catch (RowsDamagedException)
         {
-            // Half of an entry may be applied: the replica is not to be read, nor to say how far it is.
+            // Half an entry may be applied, so the replica must not serve reads or report how far it is.
             MarkDamaged(replica, now, output);
             return;
         }
@@ -99,7 +96,7 @@ public sealed partial class NodeCore
         _checkpoints.OnApplied(range.Group, replica.Point.Index, replica.Store.FreshBytes, now);
         if (wasAlone && !replica.Point.Configuration.IsOnlyVoter(replica.Id))
         {
-            // If the log is lost, these rows must say that the group has other copies.
+            // If the log is lost, the checkpoint must show that the group has other copies.
             _checkpoints.Hasten(range.Group, replica.Point.Index);
         }
 
@@ -143,7 +140,7 @@ public sealed partial class NodeCore
         _lost.Clear();
     }
 
-    /// <summary>A client's command has a token of its own; all commands of an own proposal share one.</summary>
+    /// <summary>Each client command has a separate token. All commands of an internal proposal share one.</summary>
     private void AnswerApplied(in ProposedEntry proposed, MonoMs now, NodeOutput output)
     {
         if (proposed.Tokens[0] >= OwnTokens)
@@ -158,6 +155,6 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Told of each applied entry: for checkers and metrics.</summary>
+    /// <summary>Called for each applied entry. For the simulator's checkers and for metrics.</summary>
     public Action<GroupReplica, Entry, ApplyOutput>? AppliedObserver { get; set; }
 }

@@ -7,10 +7,8 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>
-/// One node, whole and pure: the engine, the replicas' state machines, the calls of clients. The host carries bytes
-/// to disks and peers and reports what became of them; it decides nothing.
-/// </summary>
+/// <summary>All decision logic of one node, without I/O: the engine, the replicas' state machines and the client calls.
+/// The host only moves bytes to disks and peers and reports the results.</summary>
 public sealed partial class NodeCore
 {
     private readonly NodeOptions _options;
@@ -19,11 +17,8 @@ public sealed partial class NodeCore
     private readonly List<GroupReplica> _order = [];
     private SplitMix64 _salts;
 
-    /// <summary>Makes a node without replicas.</summary>
-    /// <param name="options">Its settings.</param>
-    /// <param name="engine">Its engine, fresh.</param>
-    /// <param name="incarnation">The random number on its disk.</param>
-    /// <param name="seed">A number that no other life of this process had.</param>
+    /// <summary>Creates a node without replicas on a fresh engine. <paramref name="incarnation"/> is the random tag of
+    /// its disk. <paramref name="seed"/> must differ at each start of the process.</summary>
     public NodeCore(NodeOptions options, MultiRaft engine, ulong incarnation, ulong seed)
     {
         var draws = new SplitMix64(seed);
@@ -38,23 +33,20 @@ public sealed partial class NodeCore
         _salts = new SplitMix64(draws.Next());
     }
 
-    /// <summary>The engine.</summary>
+    /// <summary>Runs the node's Raft groups.</summary>
     public MultiRaft Engine { get; }
 
     /// <summary>This node.</summary>
     public NodeId Self => Engine.Self;
 
-    /// <summary>The replicas, in the order of their opening.</summary>
+    /// <summary>The replicas, in the order in which they were opened.</summary>
     public IReadOnlyList<GroupReplica> Replicas => _order;
 
     /// <summary>Finds a replica; null if the node has none of that group.</summary>
     public GroupReplica? Find(GroupId group) => _replicas.GetValueOrDefault(group);
 
-    /// <summary>Opens a replica that the disk knows.</summary>
-    /// <param name="recovered">What log and store say; it is to be opened.</param>
-    /// <param name="store">Its rows.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>False if its rows are of a snapshot that the log has no room to begin behind.</returns>
+    /// <summary>Opens a recovered replica. Its verdict must be <see cref="ReplicaVerdict.Open"/>.</summary>
+    /// <returns>False if its rows come from a snapshot that the log has no room to record.</returns>
     public bool Open(in RecoveredReplica recovered, IRowStore store, MonoMs now)
     {
         Invariant.Require(recovered.Verdict == ReplicaVerdict.Open);
@@ -67,13 +59,8 @@ public sealed partial class NodeCore
         return true;
     }
 
-    /// <summary>Begins a replica that never was.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="replica">Its id, never used before.</param>
-    /// <param name="configuration">The group's first configuration; empty for a learner.</param>
-    /// <param name="store">An empty store.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>False if the log has no room just now.</returns>
+    /// <summary>Creates a replica with an unused id and an empty store. A learner's configuration is empty.</summary>
+    /// <returns>False if the log has no room at the moment.</returns>
     public bool Create(GroupId group, ReplicaId replica, Configuration configuration, IRowStore store, MonoMs now)
     {
         if (!Engine.Create(group, replica, configuration, now))
@@ -85,7 +72,7 @@ public sealed partial class NodeCore
         return true;
     }
 
-    /// <summary>Ends a replica for good.</summary>
+    /// <summary>Ends a replica permanently, and fails its open calls.</summary>
     public void Remove(GroupId group, MonoMs now, NodeOutput output)
     {
         if (TryClose(group, now, output))
@@ -103,10 +90,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>A checkpoint ended.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="index">The applied index that is durable now; the earlier one if it failed.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Called when a checkpoint has ended. If it failed, the index is that of the previous one.</summary>
     public void OnCheckpointEnded(GroupId group, LogIndex index, MonoMs now)
     {
         _checkpoints.OnEnded(group, index, now);
@@ -117,11 +101,18 @@ public sealed partial class NodeCore
     }
 
     /// <summary>
-    /// The last part of a snapshot is there: asks whether to make it the replica's durable state. No checkpoint begins
-    /// until <see cref="InstallSnapshot"/> takes it or <see cref="FailSnapshot"/>; one that runs already is older and
-    /// must be durable first.
+    /// Called when the last part of a snapshot has arrived. Decides whether to install it, and blocks checkpoints until
+    /// <see cref="InstallSnapshot"/> succeeds or <see cref="FailSnapshot"/> is called. If a checkpoint is already
+    /// running, the host must wait for it, because it is older.
     /// </summary>
-    /// <returns>False if the replica is as far by itself; the host drops the snapshot.</returns>
+    /// <returns>False if the replica is damaged or has caught up by itself; the host drops the snapshot.</returns>
+    /// <remarks>
+    /// A checkpoint during the installation looks harmless, because the old rows are still valid. But suppose that they
+    /// are at index 100 and the snapshot is at 900. A checkpoint of the old rows begins. The snapshot becomes durable,
+    /// and the log restarts after 900. Then the checkpoint finishes and replaces the snapshot. After a crash, the rows
+    /// end at 100 and the log begins at 901, so the replica is lost. The simulator's mutant
+    /// <c>checkpoint-while-a-snapshot-is-installed</c> removes the hold to check that this is detected.
+    /// </remarks>
     public bool BeginInstall(in ChunkArrival arrival)
     {
         if (Find(arrival.Group) is not { IsDamaged: false } replica || replica.Point.Index >= arrival.Index)
@@ -134,16 +125,16 @@ public sealed partial class NodeCore
         return true;
     }
 
-    /// <summary>A snapshot could not be made durable; the leader sends it again.</summary>
+    /// <summary>Called when a snapshot could not be installed. The leader sends it again.</summary>
     public void FailSnapshot(in ChunkArrival arrival)
     {
         _checkpoints.Release(arrival.Group, arrival.SnapshotId);
         Engine.OnSnapshotFailed(arrival);
     }
 
-    /// <summary>A snapshot is durable: its rows take the place of the replica's.</summary>
-    /// <returns>False if they do not: they are no whole snapshot, or the snapshot is not wanted any more. The host
-    /// makes the rows before it durable again, then calls <see cref="FailSnapshot"/>.</returns>
+    /// <summary>Replaces the replica's rows with those of a durable snapshot.</summary>
+    /// <returns>False if the snapshot is invalid or no longer needed, or the log has no room. The host must then make
+    /// the previous rows durable again and call <see cref="FailSnapshot"/>.</returns>
     public bool InstallSnapshot(in ChunkArrival arrival, IRowStore store, MonoMs now, NodeOutput output)
     {
         var old = Find(arrival.Group);
@@ -173,7 +164,7 @@ public sealed partial class NodeCore
         _order.Remove(replica);
         _checkpoints.Remove(group);
 
-        // The group may get its next replica in this turn, and the request is not for that one.
+        // The group may get a new replica in this turn, which must not inherit the checkpoint request.
         output.Checkpoints.Remove(group);
         return true;
     }
@@ -210,8 +201,7 @@ public sealed partial class NodeCore
         LoseReads(replica.Group, now, output);
     }
 
-    /// <summary>Reads that wait for a round of heartbeats: their group will not say any more what became of them.
-    /// </summary>
+    /// <summary>Fails the reads that wait for a heartbeat round. Their group will never report a result.</summary>
     private void LoseReads(GroupId group, MonoMs now, NodeOutput output)
     {
         var lost = new List<ulong>();

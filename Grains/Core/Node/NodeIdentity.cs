@@ -2,26 +2,24 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>What a node's disk says of the node itself: drawn once for each disk. Form: docs/formats/identity.md.
-/// </summary>
-/// <param name="Tag">
-/// The incarnation, random and not 0: upper half of all replica ids made for it, and the id of its log.
-/// </param>
-/// <param name="IsFormed">Whether its first replicas were created and synced: it never forms a cluster again.</param>
-/// <param name="LogEpoch">An epoch in which a batch of the log was synced, the newest as a rule; 0 for none. A log that
-/// shows only older ones is not the one that this disk had.</param>
+/// <summary>The identity of a node's disk, generated once per disk. Format: docs/formats/identity.md.</summary>
+/// <param name="Tag">Random and not 0. It is the log's id and the upper half of this disk's replica ids.</param>
+/// <param name="IsFormed">Whether the first replicas are created and synced. The disk then never forms a cluster
+/// again.</param>
+/// <param name="LogEpoch">An epoch in which a log batch was synced, usually the newest; 0 for none. A log with only
+/// older epochs is not the one that this disk had.</param>
 public sealed record NodeIdentity(uint Tag, bool IsFormed, uint LogEpoch = 0)
 {
     private const uint Magic = 0x44494D54;
     private const byte Version = 2;
 
-    /// <summary>The id of a replica that is made for this incarnation.</summary>
+    /// <summary>Returns the replica id that combines this disk's tag with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
-    /// <summary>Whether a replica id was made for this incarnation: another's data is not on this disk.</summary>
+    /// <summary>Whether a replica id has this disk's tag. The data of other replicas is not on this disk.</summary>
     public bool Owns(ReplicaId replica) => (uint)(replica.Value >> 32) == Tag;
 
-    /// <summary>Encodes it.</summary>
+    /// <summary>Encodes the identity in the current format version, with a checksum.</summary>
     public byte[] Encode()
     {
         var writer = new ByteWriter(16);
@@ -34,7 +32,7 @@ public sealed record NodeIdentity(uint Tag, bool IsFormed, uint LogEpoch = 0)
         return writer.Written.ToArray();
     }
 
-    /// <summary>Decodes one; null if the bytes are not whole or of a newer version.</summary>
+    /// <summary>Decodes an identity. Returns null if the bytes are damaged or of a newer version.</summary>
     public static NodeIdentity? Decode(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);

@@ -2,13 +2,13 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>What one node says to another beside Raft. Numbers are stable and append-only.</summary>
+/// <summary>The kinds of messages between nodes outside Raft. Numbers are stable and append-only.</summary>
 public enum NodeMessageKind : byte
 {
     /// <summary>A node asks the system group's leader to confirm its route table and to lease slots.</summary>
     LeaseRequest = 1,
 
-    /// <summary>The answer to it.</summary>
+    /// <summary>The response to a lease request.</summary>
     LeaseResponse = 2,
 
     /// <summary>A deposed leader hands outcomes to the new one: an encoded command batch.</summary>
@@ -17,33 +17,28 @@ public enum NodeMessageKind : byte
     /// <summary>The system group's leader asks the leaders of vnodes to fence a route: an encoded RouteFence.</summary>
     FenceRequest = 4,
 
-    /// <summary>The answer of one vnode, with its unfinished jobs of the route: an encoded RouteFence.</summary>
+    /// <summary>One vnode's response, with its count of the route's unfinished jobs: an encoded RouteFence.</summary>
     FenceResponse = 5,
 
-    /// <summary>What databases have stored in the vnodes that the sender leads; see DatabaseUsage.</summary>
+    /// <summary>The usage of databases in the vnodes that the sender leads; see DatabaseUsage.</summary>
     DatabaseUsage = 6,
 
-    /// <summary>A deposed leader still makes attempts of claims that the new one has inherited: see OpenAttempts.
-    /// </summary>
+    /// <summary>A deposed leader lists inherited claims whose attempts it still runs; see OpenAttempts.</summary>
     OpenAttempts = 7,
 }
 
-/// <summary>One message between nodes, outside of Raft: a datagram that may be lost or repeated.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="From">The sender.</param>
-/// <param name="Group">The group it is about; the system group for leases.</param>
-/// <param name="Replica">The replica it is about; none if it is about no replica.</param>
-/// <param name="Body">The encoded content.</param>
+/// <summary>A message between nodes outside Raft. It may be lost or duplicated. For leases, <paramref name="Group"/> is
+/// the system group. <paramref name="Replica"/> is none unless the message concerns a replica.</summary>
 public readonly record struct NodeMessage(
     NodeMessageKind Kind, NodeId From, GroupId Group, ReplicaId Replica, ReadOnlyMemory<byte> Body)
 {
     /// <summary>The cluster's level as the sender knows it.</summary>
     public FeatureLevel Level { get; init; }
 
-    /// <summary>The version written today.</summary>
+    /// <summary>The format version that this code writes.</summary>
     public const byte Version = 1;
 
-    /// <summary>The level at which a kind is sent.</summary>
+    /// <summary>Returns the lowest feature level at which a kind may be sent.</summary>
     public static FeatureLevel LevelOf(NodeMessageKind kind)
     {
         Invariant.Require(kind is >= NodeMessageKind.LeaseRequest and <= NodeMessageKind.OpenAttempts);
@@ -66,10 +61,9 @@ public readonly record struct NodeMessage(
         return writer.Written.ToArray();
     }
 
-    /// <summary>Decodes a message.</summary>
+    /// <summary>Decodes a message. The level is set even if the kind is unknown.</summary>
     /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/> or
-    /// <see cref="ErrorCode.MalformedFormat"/>. The level of a message of an unknown kind is read all the same.
-    /// </returns>
+    /// <see cref="ErrorCode.MalformedFormat"/>.</returns>
     public static ErrorCode TryDecode(ReadOnlyMemory<byte> bytes, out NodeMessage message)
     {
         message = default;

@@ -1,24 +1,20 @@
 namespace TimeMachine.Core.Node;
 
-/// <summary>An entry that this node proposed, and who waits for the answer to each of its commands.</summary>
-/// <param name="Index">Where it stands if it is ever committed.</param>
-/// <param name="Term">The term it was proposed in.</param>
-/// <param name="Tokens">One token a command, in order.</param>
+/// <summary>An entry that this node proposed, with one caller's token for each command, in order. If the entry is ever
+/// committed, it has this index and term.</summary>
 public readonly record struct ProposedEntry(LogIndex Index, Term Term, List<ulong> Tokens);
 
-/// <summary>
-/// The proposals of one group that are neither applied nor known to be lost. An entry is lost for certain when another
-/// term's entry is applied at its index, or its index lies within a snapshot that was installed.
-/// </summary>
+/// <summary>The proposals of one group that are neither applied nor known to be lost. A proposal is certainly lost when
+/// an entry of another term is applied at its index. If a snapshot is installed first, its result is unknown.</summary>
 public sealed class ProposedEntries
 {
     private readonly List<ProposedEntry> _waiting = [];
     private readonly Stack<List<ulong>> _spare = new();
 
-    /// <summary>How many entries wait.</summary>
+    /// <summary>The number of pending proposals.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>Notes an accepted proposal.</summary>
+    /// <summary>Records an accepted proposal. The tokens are copied.</summary>
     public void Add(LogIndex index, Term term, List<ulong> tokens)
     {
         var copy = _spare.Count > 0 ? _spare.Pop() : [];
@@ -26,12 +22,9 @@ public sealed class ProposedEntries
         _waiting.Add(new ProposedEntry(index, term, copy));
     }
 
-    /// <summary>Takes out every proposal at or below an applied index.</summary>
-    /// <param name="index">The applied index.</param>
-    /// <param name="term">The term of the entry there.</param>
-    /// <param name="applied">The proposal that was applied just now, if it is ours.</param>
-    /// <param name="lost">Proposals that another leader's entry has replaced.</param>
-    /// <returns>Whether <paramref name="applied"/> is set.</returns>
+    /// <summary>Removes every proposal at or below the entry that was just applied. Adds those that another leader's
+    /// entries have replaced to <paramref name="lost"/>.</summary>
+    /// <returns>Whether this node proposed the applied entry. If so, <paramref name="applied"/> is set.</returns>
     public bool Take(LogIndex index, Term term, out ProposedEntry applied, List<ProposedEntry> lost)
     {
         applied = default;
@@ -61,7 +54,7 @@ public sealed class ProposedEntries
         return isOurs;
     }
 
-    /// <summary>Takes out everything.</summary>
+    /// <summary>Removes and returns all pending proposals.</summary>
     public IReadOnlyList<ProposedEntry> TakeAll()
     {
         var all = _waiting.ToArray();
@@ -69,7 +62,7 @@ public sealed class ProposedEntries
         return all;
     }
 
-    /// <summary>Gives the token list back once its answers are sent.</summary>
+    /// <summary>Returns an entry's token list to the pool. Call it after the responses are sent.</summary>
     public void Recycle(in ProposedEntry entry)
     {
         entry.Tokens.Clear();

@@ -4,38 +4,35 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>What to do with one group that a node's log knows.</summary>
+/// <summary>The decision about a replica that recovery found in the log.</summary>
 public enum ReplicaVerdict : byte
 {
-    /// <summary>Open it; it catches up by replay and from its peers.</summary>
+    /// <summary>Open the replica. It catches up by replaying its log, and from its peers.</summary>
     Open = 1,
 
-    /// <summary>Its log or its store is damaged: its id is dead, and only a new replica may come back here.</summary>
+    /// <summary>The log or the store is damaged. The id is dead, and only a new replica may replace it.</summary>
     Retire = 2,
 }
 
-/// <summary>One replica as log and store together tell.</summary>
+/// <summary>The state of one replica, recovered from the log and its store.</summary>
 /// <param name="Verdict">Whether to open it.</param>
-/// <param name="Start">What its Raft begins with; default unless it is opened.</param>
-/// <param name="Point">How far its store goes.</param>
-/// <param name="MustRestartLog">Whether the log on disk does not know yet of the store's snapshot.</param>
+/// <param name="Start">Its initial Raft state; default unless it is opened.</param>
+/// <param name="Point">The last entry that its store includes.</param>
+/// <param name="MustRestartLog">Whether the store holds a snapshot that the log has not recorded yet.</param>
 public readonly record struct RecoveredReplica(
     ReplicaVerdict Verdict, RaftStart Start, AppliedPoint Point, bool MustRestartLog);
 
 /// <summary>
-/// Puts a group's log and its store together after a restart. The store is that of the last finished checkpoint; the
-/// log must hold every entry behind it. Only a snapshot may be ahead of the log, if a crash came before the log
-/// recorded its installation: the snapshot stands, and the log begins behind it.
+/// Reconciles a group's log with its store after a restart. The store is at its last finished checkpoint, and the log
+/// must hold every later entry. Only a snapshot may be ahead of the log, if the node crashed before the log recorded
+/// its installation. The snapshot is then kept, and the log restarts after it.
 /// </summary>
-/// <remarks>A replica applies only entries that are synced on its own disk. So if it is ahead of its log by entries
-/// that it applied itself, or by a commit index that it wrote down, the disk lost a part of the log.</remarks>
+/// <remarks>A replica applies only entries that are synced on its disk. So if its own applied entries or its stored
+/// commit index are ahead of its log, the disk has lost part of the log.</remarks>
 public static class ReplicaRecovery
 {
-    /// <summary>Judges one group.</summary>
-    /// <param name="group">What the log holds.</param>
-    /// <param name="store">The store as of its last checkpoint; null if the replica never made one, or it is
-    /// damaged.</param>
-    /// <param name="arena">The node's payload memory.</param>
+    /// <summary>Decides whether a replica can be opened. <paramref name="store"/> is at its last checkpoint; it is null
+    /// if the replica has no checkpoint or the store is damaged.</summary>
     public static RecoveredReplica Judge(RecoveredGroup group, IRowStore? store, PayloadArena arena)
     {
         if (group.Status != GroupStatus.Ok
@@ -82,7 +79,7 @@ public static class ReplicaRecovery
 
     private static RecoveredReplica Retired() => new(ReplicaVerdict.Retire, default, default, MustRestartLog: false);
 
-    // What the rows hold already is not applied again: a peer that asks for it is given it from disk.
+    // Entries that the rows already include are not kept in memory. They are read from disk if a peer needs them.
     private static RaftLog BuildLog(
         RecoveredGroup group, Configuration configuration, LogIndex applied, PayloadArena arena)
     {

@@ -3,10 +3,8 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>
-/// Puts the rows of a snapshot into an empty store, part by part as they come. Holds what is left of one row at a time.
-/// </summary>
-/// <param name="store">The store: to be thrown away unless the snapshot turns out to be whole.</param>
+/// <summary>Writes the rows of a snapshot to an empty store, part by part. Buffers at most one partial row between
+/// parts. The caller must discard the store unless <see cref="IsWhole"/> becomes true.</summary>
 public sealed class SnapshotReader(IRowStore store)
 {
     private readonly ByteWriter _rest = new(4_096);
@@ -18,9 +16,9 @@ public sealed class SnapshotReader(IRowStore store)
     /// <summary>Whether the end was reached and its checksum matches.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>Takes the next part.</summary>
+    /// <summary>Reads the next part. Must not be called again after an error.</summary>
     /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/> or
-    /// <see cref="ErrorCode.MalformedFormat"/>; after an error, nothing more.</returns>
+    /// <see cref="ErrorCode.MalformedFormat"/>.</returns>
     public ErrorCode Take(ReadOnlySpan<byte> part)
     {
         if (_rest.Length == 0)
@@ -55,7 +53,7 @@ public sealed class SnapshotReader(IRowStore store)
         return ErrorCode.None;
     }
 
-    /// <summary>Takes the next piece, if all of it is there.</summary>
+    /// <summary>Consumes the version, a row or the end. Consumes nothing if that item is incomplete.</summary>
     private ErrorCode TakeOne(ref ReadOnlySpan<byte> bytes)
     {
         if (IsWhole)
@@ -121,8 +119,7 @@ public sealed class SnapshotReader(IRowStore store)
         return IsWhole ? ErrorCode.None : ErrorCode.MalformedFormat;
     }
 
-    /// <summary>Reads a length and as many bytes; <paramref name="at"/> becomes 0 if they are not all there yet.
-    /// </summary>
+    /// <summary>Reads a length-prefixed field. Sets <paramref name="at"/> to 0 if the field is incomplete.</summary>
     private static ErrorCode TryField(ReadOnlySpan<byte> bytes, ref int at, int bytesMax, out ReadOnlySpan<byte> field)
     {
         field = default;

@@ -3,12 +3,9 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>
-/// Gives out the snapshot of one replica part by part: every row of its store as it was when the applied index was the
-/// given one, in key order. The same form serves a lagging replica, a new one, and a backup. Holds one row at a time.
-/// </summary>
-/// <param name="rows">The rows, the applied point's among them.</param>
-/// <remarks>Form: docs/formats/snapshot.md.</remarks>
+/// <summary>Encodes a replica's snapshot part by part, and buffers one row at a time. The source must return all rows
+/// at one applied index in key order, including the row of the <see cref="AppliedPoint"/>.</summary>
+/// <remarks>Format: docs/formats/snapshot.md.</remarks>
 public sealed class SnapshotWriter(IRowSource rows)
 {
     private readonly ByteWriter _piece = new(4_096);
@@ -17,10 +14,8 @@ public sealed class SnapshotWriter(IRowSource rows)
     private bool _isBegun;
     private bool _isEnded;
 
-    /// <summary>Fills a part.</summary>
-    /// <param name="into">The part; all of it is used unless the snapshot ends in it.</param>
-    /// <param name="isLast">Whether nothing comes behind it.</param>
-    /// <returns>The bytes used.</returns>
+    /// <summary>Writes the next part and returns its length in bytes. Only the last part can be shorter than
+    /// <paramref name="into"/>.</summary>
     public int Fill(Span<byte> into, out bool isLast)
     {
         var used = 0;

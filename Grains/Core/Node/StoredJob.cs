@@ -2,8 +2,5 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>A job of a backup.</summary>
-/// <param name="Key">The job.</param>
-/// <param name="Row">As its vnode stored it.</param>
-/// <param name="IsClaimed">Whether an attempt was under way.</param>
+/// <summary>A job in a backup: its row as the vnode stored it, and whether an attempt was running.</summary>
 internal readonly record struct StoredJob(JobKey Key, JobRow Row, bool IsClaimed);
