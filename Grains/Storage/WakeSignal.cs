@@ -2,11 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace TimeMachine.Storage;
 
-/// <summary>Lets one thread sleep until a time or until another thread sets the signal. It never spins.</summary>
-/// <remarks>The framework's waits count whole milliseconds, which would make each job half a millisecond late on
-/// average. On Linux, this class uses futex(2) instead. It has nothing to dispose, so it may be set at any time.
-/// </remarks>
-/// <param name="mayUseFutex">False to use the framework's wait on Linux too.</param>
+/// <summary>Lets one thread sleep until a timeout or until another thread sets the signal. It never spins.</summary>
+/// <remarks>.NET's waits count whole milliseconds, which would make each job half a millisecond late on average. On
+/// Linux, this class uses futex(2) instead. It needs no disposal, so it may be set at any time.</remarks>
+/// <param name="mayUseFutex">False to use .NET's wait on Linux too.</param>
 public sealed class WakeSignal(bool mayUseFutex = true)
 {
     private const int Clear = 0;
@@ -25,13 +24,13 @@ public sealed class WakeSignal(bool mayUseFutex = true)
         _ => 0,
     };
 
-    // The kernel finds a futex by its address, so it must not move.
+    // The kernel identifies a futex by its address, so the array is pinned.
     private readonly int[] _state = GC.AllocateArray<int>(1, pinned: true);
 
     /// <summary>Clears the signal. The waiting thread calls it before it looks for work.</summary>
     public void Reset() => Interlocked.Exchange(ref _state[0], Clear);
 
-    /// <summary>Ends the present wait, and all further ones until <see cref="Reset"/>. Thread-safe.</summary>
+    /// <summary>Ends the current wait, and all later ones until <see cref="Reset"/>. Thread-safe.</summary>
     public void Set()
     {
         if (Interlocked.Exchange(ref _state[0], Signaled) != Sleeping)
@@ -51,8 +50,7 @@ public sealed class WakeSignal(bool mayUseFutex = true)
         }
     }
 
-    /// <summary>Sleeps unless the signal is set. It may return early, for example if the process gets a signal.
-    /// </summary>
+    /// <summary>Sleeps unless the signal is set. May return early, for example on a POSIX signal.</summary>
     public void Wait(TimeSpan timeMax)
     {
         if (timeMax <= TimeSpan.Zero || Interlocked.CompareExchange(ref _state[0], Sleeping, Clear) != Clear)

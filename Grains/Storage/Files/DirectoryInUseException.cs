@@ -1,6 +1,6 @@
 namespace TimeMachine.Storage.Files;
 
-/// <summary>Another process uses the directory.</summary>
+/// <summary>Another process holds the lock on the directory.</summary>
 public sealed class DirectoryInUseException : IOException
 {
     /// <inheritdoc cref="DirectoryInUseException"/>

@@ -1,9 +1,6 @@
 namespace TimeMachine.Storage.Files;
 
-/// <summary>
-/// Locks a node's directories while the process lives. Without the lock, ZoneTree and the log would accept a second
-/// process silently.
-/// </summary>
+/// <summary>Locks a node's directories, because ZoneTree and the log would not notice a second process.</summary>
 public sealed class DirectoryLock : IDisposable
 {
     private const string Name = "LOCK";
@@ -16,8 +13,7 @@ public sealed class DirectoryLock : IDisposable
     {
     }
 
-    /// <summary>Locks all the directories, or none.</summary>
-    /// <param name="directories">The directories. Missing ones are created.</param>
+    /// <summary>Locks all the directories, or none. Creates missing ones.</summary>
     /// <exception cref="DirectoryInUseException">Another process has locked one of them.</exception>
     /// <exception cref="StorageFullException">The disk has no room for a lock file.</exception>
     /// <exception cref="IOException">A directory cannot be written, for example on a read-only file system.</exception>

@@ -13,15 +13,10 @@ public enum FileOpening
     Create = 3,
 }
 
-/// <summary>
-/// The file operations that storage uses. Product code touches files only through this interface, so tests can replace
-/// the disk by a simulated or a faulty one.
-/// </summary>
-/// <remarks>
-/// After a loss of power, only synced data exists: file content that <see cref="IStorageFile.Sync"/> covered, and file
-/// names that <see cref="SyncDirectory"/> covered. A full disk throws <see cref="StorageFullException"/>, every other
-/// disk error an <see cref="IOException"/>.
-/// </remarks>
+/// <summary>The file operations that storage uses. Tests replace them with a simulated or faulty disk.</summary>
+/// <remarks>Only synced data survives a power loss: file content after <see cref="IStorageFile.Sync"/>, file names
+/// after <see cref="SyncDirectory"/>. A full disk throws <see cref="StorageFullException"/>; any other disk error
+/// throws <see cref="IOException"/>.</remarks>
 public interface IFileSystem
 {
     /// <summary>Whether the file exists.</summary>
@@ -34,8 +29,7 @@ public interface IFileSystem
     public void CreateDirectory(string path);
 
     /// <summary>Opens a file.</summary>
-    /// <exception cref="FileNotFoundException">The file does not exist, and <paramref name="opening"/> is
-    /// <see cref="FileOpening.Read"/>.</exception>
+    /// <exception cref="FileNotFoundException">The file is opened to read and does not exist.</exception>
     public IStorageFile Open(string path, FileOpening opening);
 
     /// <summary>Deletes a file. Does nothing if it does not exist.</summary>
@@ -51,12 +45,10 @@ public interface IFileSystem
     /// <exception cref="SyncFailedException">The sync failed: the process must end.</exception>
     public void SyncDirectory(string path);
 
-    /// <summary>Returns the full paths of the files in a directory, in ordinal order; empty if it does not
-    /// exist.</summary>
+    /// <summary>Returns the full paths of the files, in ordinal order; empty if the directory is missing.</summary>
     public IReadOnlyList<string> Files(string directory);
 
-    /// <summary>Returns the full paths of the subdirectories, in ordinal order; empty if the directory does not
-    /// exist.</summary>
+    /// <summary>Like <see cref="Files"/>, but returns the subdirectories.</summary>
     public IReadOnlyList<string> Directories(string directory);
 
     /// <summary>Returns the free space for files below a directory, in bytes.</summary>
@@ -69,7 +61,7 @@ public interface IStorageFile : IDisposable
     /// <summary>The path by which the file was opened.</summary>
     public string Path { get; }
 
-    /// <summary>Its length in bytes.</summary>
+    /// <summary>The file's length in bytes.</summary>
     public long Length { get; }
 
     /// <summary>Reads until the buffer is full or the file ends.</summary>
@@ -84,7 +76,6 @@ public interface IStorageFile : IDisposable
     public void SetLength(long bytes);
 
     /// <summary>Makes the file's content and length durable.</summary>
-    /// <exception cref="SyncFailedException">The sync failed: the file's content on disk is unknown, and the process
-    /// must end.</exception>
+    /// <exception cref="SyncFailedException">The content on disk is unknown: the process must end.</exception>
     public void Sync();
 }

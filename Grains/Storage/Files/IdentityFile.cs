@@ -9,11 +9,8 @@ public static class IdentityFile
     private const string Unfinished = ".new";
     private const int BytesMax = 64;
 
-    /// <summary>Reads the identity.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The node's data directory.</param>
-    /// <param name="exists">Whether the file exists, even if it is damaged.</param>
-    /// <returns>Null if the file is missing, damaged or unreadable.</returns>
+    /// <summary>Returns the identity; null if the file is missing, damaged or unreadable. <paramref name="exists"/> is
+    /// true for a damaged or unreadable file too.</summary>
     public static NodeIdentity? Read(IFileSystem files, string directory, out bool exists)
     {
         ArgumentNullException.ThrowIfNull(files);

@@ -3,10 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace TimeMachine.Storage.Files;
 
-/// <summary>
-/// Syncs files and directories by direct system calls. The framework's own methods ignore errors that the system
-/// reports.
-/// </summary>
+/// <summary>Syncs by direct system calls, because .NET's methods ignore the errors that the system reports.</summary>
 internal static unsafe class NativeSync
 {
     private const int InterruptedErrno = 4;
@@ -40,15 +37,13 @@ internal static unsafe class NativeSync
         }
     }
 
-    /// <summary>Syncs a directory's names.</summary>
-    /// <exception cref="SyncFailedException">The directory cannot be opened, or the system reported an
-    /// error.</exception>
+    /// <exception cref="SyncFailedException">The directory cannot be opened, or the sync failed.</exception>
     public static void SyncDirectory(string path)
     {
         var descriptor = OpenDirectory(path, out var errno);
         for (var tries = 1; errno is ProcessFilesErrno or SystemFilesErrno && tries < OpenTriesMax; tries++)
         {
-            // The process has too many open files at the moment. This does not indicate a disk fault, so try again.
+            // Running out of file descriptors is not a disk fault, so try again.
             Thread.Sleep(OpenPauseMs);
             descriptor = OpenDirectory(path, out errno);
         }

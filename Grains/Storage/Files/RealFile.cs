@@ -2,7 +2,6 @@ using Microsoft.Win32.SafeHandles;
 
 namespace TimeMachine.Storage.Files;
 
-/// <summary>A file of the operating system.</summary>
 internal sealed class RealFile(string path, SafeFileHandle handle, RealFileSystem files) : IStorageFile
 {
     public string Path => path;

@@ -77,7 +77,6 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
     /// <inheritdoc/>
     public long FreeBytes(string directory) => new DriveInfo(directory).AvailableFreeSpace;
 
-    /// <summary>Runs an action and turns a "disk full" error into a <see cref="StorageFullException"/>.</summary>
     internal static void Run(string path, Action action) =>
         Run(path, () =>
         {
@@ -85,7 +84,6 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
             return true;
         });
 
-    /// <inheritdoc cref="Run(string, Action)"/>
     internal static T Run<T>(string path, Func<T> action)
     {
         try
@@ -98,10 +96,8 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
         }
     }
 
-    /// <summary>Whether an error means that the disk is full or a quota is reached.</summary>
     internal static bool IsFull(IOException error) => (error.HResult & 0xFFFF) is NoSpaceErrno or QuotaErrno;
 
-    /// <summary>Syncs a file. A failure ends the process.</summary>
     internal void Sync(Microsoft.Win32.SafeHandles.SafeFileHandle handle, string path)
     {
         try

@@ -2,8 +2,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Storage.Files;
 
-/// <summary>The disk has no room for a write. This is a state, not a fatal error: the caller tries again
-/// later.</summary>
+/// <summary>The disk is full. This is not fatal: the caller tries again later.</summary>
 public sealed class StorageFullException : DiskFullException
 {
     /// <inheritdoc cref="StorageFullException"/>

@@ -13,7 +13,7 @@ internal static class CheckedFile
     private const byte Version = 1;
 
     /// <summary>Returns the content; null if the file is missing, unreadable or damaged.</summary>
-    /// <exception cref="InvalidDataException">The file is intact, but has another version.</exception>
+    /// <exception cref="InvalidDataException">The file is intact, but has a different format version.</exception>
     public static byte[]? Read(IFileSystem files, string path)
     {
         try
@@ -35,7 +35,7 @@ internal static class CheckedFile
         }
     }
 
-    /// <summary>Another format must not count as damage: all nodes would find it, and delete their replicas.</summary>
+    /// <summary>An unknown format must not count as damage, or all nodes would delete their replicas.</summary>
     public static InvalidDataException OtherFormat(string path) => new(
         $"'{path}' has a format that this version cannot read. No job was changed. Start the version that wrote it. "
         + "To change the version, make a backup and restore it into a new cluster.");

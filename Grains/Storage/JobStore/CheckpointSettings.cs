@@ -3,20 +3,19 @@ using TimeMachine.Core.Node;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>Controls when a node writes its rows to disk. After a restart, the log replays the rows that are not yet
-/// there.</summary>
+/// <summary>Controls when a node writes its rows to disk. A restart replays later changes from the log.</summary>
 public sealed class CheckpointSettings
 {
-    /// <summary>The section of the configuration.</summary>
+    /// <summary>The configuration section.</summary>
     public const string Section = "TimeMachine:Checkpoints";
 
     /// <summary>A replica's next checkpoint is due after this number of applied entries: 1 to 10,000,000.</summary>
     [Range(1, 10_000_000)]
     public int EntriesMax { get; set; } = 100_000;
 
-    /// <summary>A replica's next checkpoint is due when the first entry after the last one is this old, in seconds: 1
-    /// to 3,600. A restart replays about this much time at most. From a quarter of this age on, the node writes
-    /// checkpoints one at a time, with pauses.</summary>
+    /// <summary>A replica's next checkpoint is due when its oldest entry since the last checkpoint is this old, in
+    /// seconds: 1 to 3,600. This roughly limits how much log a restart replays. From a quarter of this age on, the node
+    /// writes checkpoints one at a time, with pauses.</summary>
     [Range(1, 3_600)]
     public int AgeSecondsMax { get; set; } = 180;
 
@@ -25,7 +24,7 @@ public sealed class CheckpointSettings
     [Range(16, 65_536)]
     public int MemoryMib { get; set; } = 512;
 
-    /// <summary>The wait before a replica's next checkpoint after a failed one, in milliseconds: 1 to 60,000.</summary>
+    /// <summary>The delay before a failed checkpoint is retried, in milliseconds: 1 to 60,000.</summary>
     [Range(1, 60_000)]
     public int RetryMs { get; set; } = 1_000;
 
@@ -33,7 +32,7 @@ public sealed class CheckpointSettings
     [Range(1, 16)]
     public int AtOnceMax { get; set; } = 2;
 
-    /// <summary>Converts the settings for the core.</summary>
+    /// <summary>Converts the settings to the core's options and units.</summary>
     public CheckpointOptions ToOptions() => new()
     {
         EntriesMax = EntriesMax,

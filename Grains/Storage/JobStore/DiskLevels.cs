@@ -11,20 +11,20 @@ namespace TimeMachine.Storage.JobStore;
 /// Holds the segments of one tree and decides which of them to merge. Each segment is several times larger than all
 /// newer ones together, so a row is rewritten a few times on each level, not by every checkpoint (ADR 0027).
 /// </summary>
-/// <remarks>A flush merges the memtables into ZoneTree's "disk segment", the top segment. Once that is
-/// large enough, it joins ZoneTree's "bottom segments". A compaction merges the newest of those.</remarks>
+/// <remarks>A flush merges the memtables into the top segment, ZoneTree's "disk segment". Once that segment is large
+/// enough, it joins ZoneTree's "bottom segments". A compaction merges the newest bottom segments.</remarks>
 internal sealed class DiskLevels
 {
     /// <summary>A segment is merged with all newer ones once it is at most this many times their size.</summary>
     private const int SizeRatio = 3;
 
-    /// <summary>All segments are merged if they hold this many times the bytes of the jobs.</summary>
+    /// <summary>All segments are merged once they are this many times larger than the jobs.</summary>
     private const int GarbageRatio = 3;
 
-    /// <summary>With more segments, a checkpoint fails if its compaction finds the disk full.</summary>
+    /// <summary>Above this count, a checkpoint fails if its compaction finds the disk full.</summary>
     private const int SegmentsMax = 16;
 
-    /// <summary>Newer segments hold few of the keys, but each of them can cause a needless read.</summary>
+    /// <summary>Newer segments hold few keys, but each segment's filter can cause a needless read.</summary>
     private const int ExtraBitsOfNewerKeys = 6;
 
     private readonly IZoneTreeMaintenance<Memory<byte>, Memory<byte>> _tree;
@@ -61,9 +61,8 @@ internal sealed class DiskLevels
 
     private long[] Ids => [.. _segments.Select(static segment => segment.Rows.SegmentId)];
 
-    /// <summary>Makes the frozen memtables durable, then compacts if that is due. One call may run at a time.</summary>
-    /// <param name="floors">Selects the rows to drop.</param>
-    /// <param name="jobBytes">The size of the jobs above the floors.</param>
+    /// <summary>Makes the frozen memtables durable, then compacts if necessary. Calls must not overlap.
+    /// <paramref name="jobBytes"/> is the size of the jobs above the floors; rows below them are dropped.</summary>
     /// <exception cref="StorageFullException">The disk has no room; the call can be repeated.</exception>
     /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
     public void Merge(PurgeFilter floors, long jobBytes)
@@ -91,8 +90,7 @@ internal sealed class DiskLevels
         }
     }
 
-    /// <returns>False if the disk is full. The checkpoint is still durable, and lets the log free space.
-    /// </returns>
+    /// <returns>False if the disk is full. The checkpoint is still durable, so the log can free space.</returns>
     private bool TryCompact(PurgeFilter floors, int count)
     {
         try
@@ -133,14 +131,14 @@ internal sealed class DiskLevels
         });
     }
 
-    // ZoneTree refuses a range of one segment, but shortens a range that reaches beyond the oldest.
+    // ZoneTree rejects a range of one segment, but clips a range that extends past the oldest segment.
     private void Compact(PurgeFilter floors, int count) => Run(
         () => _tree.StartBottomSegmentsMergeOperation(0, Math.Max(1, count - 1)),
         TopCount..(TopCount + count),
         memtableRows: 0,
         floors);
 
-    /// <summary>Runs one merge of ZoneTree, which replaces a range of the segments by a new one.</summary>
+    /// <summary>Runs one ZoneTree merge, which replaces a range of segments with one new segment.</summary>
     private void Run(
         Func<Thread?> start, Range replaced, long memtableRows, PurgeFilter floors, Action<Segment>? prepare = null)
     {
@@ -183,7 +181,7 @@ internal sealed class DiskLevels
         _isCommitted = true;
     }
 
-    // After a failed sync the disk's state is unknown, so no file is touched any more.
+    // A failed sync is not retried and no file is deleted, because the disk's state is unknown.
     private void Retry(Action step)
     {
         for (var tries = 0; ; tries++)

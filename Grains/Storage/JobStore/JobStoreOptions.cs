@@ -5,7 +5,7 @@ namespace TimeMachine.Storage.JobStore;
 /// <summary>Settings of the job stores of a node.</summary>
 public sealed class JobStoreOptions
 {
-    /// <summary>The section of the configuration.</summary>
+    /// <summary>The configuration section.</summary>
     public const string Section = "TimeMachine:JobStore";
 
     /// <summary>The size of a block before compression, in KiB: 4 to 4,096. Reading one row decompresses a whole block:
@@ -32,8 +32,8 @@ public sealed class JobStoreOptions
     [Range(1, 262_144)]
     public int FilterKibMax { get; set; } = 4_096;
 
-    /// <summary>How often a failed merge is retried before the replica counts as damaged: 0 to 10. Failures because of
-    /// a full disk do not count; they are retried until there is room.</summary>
+    /// <summary>The number of retries of a failed merge before the replica counts as damaged: 0 to 10. A merge that
+    /// finds the disk full is retried until there is room, and does not count.</summary>
     [Range(0, 10)]
     public int MergeRetries { get; set; } = 3;
 

@@ -25,7 +25,7 @@ internal sealed class KeyFilter
     {
         var blocks = Math.Min((keyCount * bitsPerKey / (8 * BlockBytes)) + 1, bytesMax / BlockBytes);
 
-        // False positives are rarest with ln 2 probes for each bit per key.
+        // The false positive rate is lowest with ln 2 times as many probes as bits per key.
         var probes = 7 * blocks * 8 * BlockBytes / (10 * Math.Max(1, keyCount));
         return new KeyFilter(new ulong[blocks * WordsPerBlock], (int)Math.Clamp(probes, 1, ProbesMax));
     }

@@ -1,8 +1,6 @@
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>A range of row keys.</summary>
-/// <param name="From">The first key.</param>
-/// <param name="ToExclusive">The key to stop before; null if the range has no end.</param>
+/// <summary>A range of row keys. A null <paramref name="ToExclusive"/> means that it has no end.</summary>
 internal readonly record struct KeyRange(byte[] From, byte[]? ToExclusive)
 {
     public static KeyRange All => new([], null);

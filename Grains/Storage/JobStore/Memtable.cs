@@ -3,8 +3,7 @@ using Address = TimeMachine.Storage.JobStore.RowMemory.Address;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>The rows that were written since a checkpoint. One thread owns it; once nothing more is written, any thread
-/// may read it.</summary>
+/// <summary>The rows written since a checkpoint. Not thread-safe until the last write has ended.</summary>
 /// <remarks>A hash table serves lookups. For scans, every 1,024 new keys are sorted into a run. A write thus touches a
 /// few cache lines, while an insert into a tree touches dozens (ADR 0028).</remarks>
 internal sealed class Memtable
@@ -29,11 +28,10 @@ internal sealed class Memtable
 
     public bool IsEmpty => _rows.Count == 0;
 
-    /// <summary>Returns a row's value; null if there is no such row.</summary>
     public Memory<byte>? Find(ReadOnlySpan<byte> key) =>
         _byKey.TryGetValue(key, out var value) ? _values.MemoryOf(value) : default(Memory<byte>?);
 
-    /// <summary>Adds or replaces a row, and returns the room for its value.</summary>
+    /// <summary>Adds or replaces a row, and returns the buffer that the caller fills with its value.</summary>
     public Span<byte> Put(ReadOnlySpan<byte> key, int valueBytes)
     {
         var value = _values.Take(valueBytes);
@@ -41,7 +39,7 @@ internal sealed class Memtable
         return _values[value];
     }
 
-    /// <summary>Returns the rows of a range in key order. Nothing may be written while they are read.</summary>
+    /// <summary>Enumerates a range in key order. The memtable must not change meanwhile.</summary>
     public IEnumerable<RawRow> Read(KeyRange range)
     {
         var rests = new PriorityQueue<ArraySegment<Address>, Address>(_comparer);
@@ -106,15 +104,15 @@ internal sealed class Memtable
 
         public int Compare(Address x, Address y) => _keys[x].SequenceCompareTo(_keys[y]);
 
-        // Each key is stored once.
+        // Each key is stored once, so equal keys have equal addresses.
         public bool Equals(Address x, Address y) => x == y;
 
         public bool Equals(ReadOnlySpan<byte> alternate, Address other) => alternate.SequenceEqual(_keys[other]);
 
         public int GetHashCode(Address obj) => GetHashCode(_keys[obj]);
 
-        // Clients choose the keys. The hash of strings has a secret seed, so they cannot make keys collide.
-        // The cast drops the last byte of an odd length, so that byte is added.
+        // Clients choose the keys. The string hash has a secret seed, so they cannot force collisions. The cast drops
+        // the last byte of an odd-length key, so that byte is added.
         public int GetHashCode(ReadOnlySpan<byte> alternate) =>
             string.GetHashCode(MemoryMarshal.Cast<byte, char>(alternate)) + (alternate.IsEmpty ? 0 : alternate[^1]);
 

@@ -4,9 +4,8 @@ using ZoneTree.Options;
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>Drops tombstones and rows below the floors from one merge, and collects the keys that remain.</summary>
-/// <param name="floors">The floors; the default drops only tombstones.</param>
-/// <param name="older">The segments that are older than all inputs of the merge.</param>
-/// <param name="keys">An empty filter.</param>
+/// <remarks><paramref name="older"/> holds the segments that are older than all inputs of the merge.
+/// <paramref name="keys"/> must start empty. With default floors, only tombstones are dropped.</remarks>
 internal sealed class MergeFilter(PurgeFilter floors, Segment[] older, KeyFilter keys)
     : IMergeFilter<Memory<byte>, Memory<byte>>
 {
@@ -19,7 +18,13 @@ internal sealed class MergeFilter(PurgeFilter floors, Segment[] older, KeyFilter
     {
         var hash = KeyFilter.HashOf(key.Span);
 
-        // A garbage row must stay while it may hide an older one: a delivered job would otherwise be scheduled again.
+        // A garbage row must stay while an older segment may hold its key. Otherwise:
+        // 1. A job's "scheduled" row is in an old segment, which is not part of this merge.
+        // 2. The job is delivered. Its new row, in a newer segment, hides the old row.
+        // 3. The retention ends, the new row falls below the floor, and this merge drops it.
+        // 4. A read now finds the old row: the delivered job is scheduled again.
+        // Dropping a tombstone has the same effect. A false positive only keeps the row until a later merge.
+        // Test: DiskLevelsTests.A_row_below_the_floor_does_not_uncover_its_older_version.
         if (IsGarbage(key.Span, value) && !MayHideOlderRow(hash))
         {
             return false;

@@ -13,21 +13,16 @@ namespace TimeMachine.Storage.JobStore;
 /// it. Format: docs/formats/tree-page.md.</remarks>
 internal sealed class PageFile(IStorageFile file) : IStorageFile
 {
-    /// <summary>The size of a page on disk, in bytes.</summary>
     public const int PageBytes = 4_096;
 
-    /// <summary>The content of a page without its checksum, in bytes.</summary>
     public const int ContentBytes = PageBytes - CrcBytes;
 
     private const int CrcBytes = 4;
 
-    /// <inheritdoc/>
     public string Path => file.Path;
 
-    /// <inheritdoc/>
     public long Length => ContentOf(file.Length);
 
-    /// <inheritdoc/>
     /// <exception cref="StoreDamagedException">A page's checksum does not match.</exception>
     public int Read(long offset, Span<byte> into)
     {
@@ -62,7 +57,6 @@ internal sealed class PageFile(IStorageFile file) : IStorageFile
         return wanted;
     }
 
-    /// <inheritdoc/>
     public void Write(long offset, ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty)
@@ -94,7 +88,6 @@ internal sealed class PageFile(IStorageFile file) : IStorageFile
         }
     }
 
-    /// <inheritdoc/>
     public void SetLength(long bytes)
     {
         if (bytes >= Length)
@@ -110,10 +103,8 @@ internal sealed class PageFile(IStorageFile file) : IStorageFile
         Write(lastPage * ContentBytes, rest.AsSpan(0, kept));
     }
 
-    /// <inheritdoc/>
     public void Sync() => file.Sync();
 
-    /// <inheritdoc/>
     public void Dispose() => file.Dispose();
 
     private static long ContentOf(long bytes) =>
@@ -140,8 +131,7 @@ internal sealed class PageFile(IStorageFile file) : IStorageFile
         }
     }
 
-    /// <summary>Combines a page's present content with the new bytes.</summary>
-    /// <returns>The number of bytes to write to disk.</returns>
+    /// <summary>Combines a page's current content with the new bytes, and returns the size to write.</summary>
     private int Build(long page, int within, ReadOnlySpan<byte> bytes, Span<byte> whole)
     {
         var begin = page * ContentBytes;

@@ -1,8 +1,6 @@
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>A row whose checksum has not been verified.</summary>
-/// <param name="Key">The key.</param>
-/// <param name="Stored">The checksum and the value; empty for a tombstone.</param>
+/// <summary>An unverified row. <paramref name="Stored"/> is its checksum and value; empty for a tombstone.</summary>
 internal readonly record struct RawRow(Memory<byte> Key, Memory<byte> Stored)
 {
     /// <summary>Merges two sequences in key order. A newer row hides an older one with the same key.</summary>

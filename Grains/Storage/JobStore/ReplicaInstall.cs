@@ -4,10 +4,8 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>
-/// Stores the rows of a snapshot beside a replica's present rows, and replaces these in one step. A crash before that
-/// step leaves the present rows. Not thread-safe.
-/// </summary>
+/// <summary>Stores the rows of a snapshot beside a replica's current rows, then switches to them atomically. A crash
+/// before the switch leaves the current rows. Not thread-safe.</summary>
 public sealed class ReplicaInstall : IReplicaInstall
 {
     private readonly StorePaths _before;
@@ -26,12 +24,8 @@ public sealed class ReplicaInstall : IReplicaInstall
         _reader = new SnapshotReader(rows);
     }
 
-    /// <summary>Begins an installation, and removes the files of an unfinished one.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The replica's directory.</param>
-    /// <param name="options">The settings.</param>
-    /// <exception cref="StoreDamagedException">The present rows are damaged; the caller must delete them
-    /// first.</exception>
+    /// <summary>Begins an installation in a replica's directory, and removes the files of an unfinished one.</summary>
+    /// <exception cref="StoreDamagedException">The current rows are damaged; delete them first.</exception>
     public static ReplicaInstall Begin(IFileSystem files, string directory, JobStoreOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -45,8 +39,7 @@ public sealed class ReplicaInstall : IReplicaInstall
     public bool IsWhole => _reader.IsWhole;
 
     /// <summary>Stores the next part of the snapshot.</summary>
-    /// <returns>None, or the reason why the snapshot is refused; the caller must then dispose of the
-    /// installation.</returns>
+    /// <returns>None, or the reason for refusing the snapshot; the caller must then dispose of this object.</returns>
     /// <exception cref="StorageFullException">The disk has no room.</exception>
     public ErrorCode Take(ReadOnlySpan<byte> part)
     {
@@ -59,9 +52,8 @@ public sealed class ReplicaInstall : IReplicaInstall
         return error;
     }
 
-    /// <summary>Makes the snapshot's rows durable, and replaces the replica's present rows by them.</summary>
-    /// <returns>The replica's new store; null if the snapshot is incomplete. The caller must close the old
-    /// store.</returns>
+    /// <summary>Makes the snapshot's rows durable and switches to them. The caller must close the old store.</summary>
+    /// <returns>The replica's new store; null if the snapshot is incomplete.</returns>
     /// <exception cref="StorageFullException">The disk has no room.</exception>
     public ReplicaStore? Finish()
     {

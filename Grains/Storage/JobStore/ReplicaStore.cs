@@ -16,7 +16,7 @@ public sealed class ReplicaStore : IReplicaStore
 
     internal ReplicaStore(RowTree rows) => Rows = rows;
 
-    /// <summary>The rows.</summary>
+    /// <summary>The replica's rows, including those that are not yet checkpointed.</summary>
     public RowTree Rows { get; }
 
     /// <inheritdoc/>
@@ -25,10 +25,7 @@ public sealed class ReplicaStore : IReplicaStore
     /// <summary>The applied index of the running checkpoint; null if none is running.</summary>
     public LogIndex? CheckpointIndex { get; private set; }
 
-    /// <summary>Opens a replica's rows as of its last checkpoint; empty if there is none.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The replica's directory.</param>
-    /// <param name="options">The settings.</param>
+    /// <summary>Opens the rows in a replica's directory as of its last checkpoint; empty if there is none.</summary>
     /// <exception cref="StoreDamagedException">The caller must delete the store and rebuild the replica.</exception>
     public static ReplicaStore Open(IFileSystem files, string directory, JobStoreOptions options)
     {
@@ -47,9 +44,9 @@ public sealed class ReplicaStore : IReplicaStore
         files.DeleteDirectory(directory);
     }
 
-    /// <summary>Begins a checkpoint of the present rows; called between two entries. If the last checkpoint is
-    /// unfinished because the disk was full, continues that one instead.</summary>
-    /// <param name="index">The applied index of the present rows.</param>
+    /// <summary>Begins a checkpoint of the current rows. Call it between two entries. If a full disk left the last
+    /// checkpoint unfinished, that one continues instead.</summary>
+    /// <param name="index">The applied index of the current rows.</param>
     /// <param name="filter">The floors: the merge drops rows below them.</param>
     /// <param name="jobBytes">The size of the jobs above the floors.</param>
     public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes)

@@ -4,10 +4,8 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>A node's job stores. Each replica has a directory, named after its group and replica id.</summary>
-/// <param name="files">The disk.</param>
-/// <param name="directory">The directory of all stores; it holds nothing else.</param>
-/// <param name="options">The settings.</param>
+/// <summary>A node's job stores. Each replica has a subdirectory, named after its group and replica id. Nothing else
+/// may be stored in <paramref name="directory"/>.</summary>
 public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions options) : IRowDisk
 {
     /// <summary>Whether this disk has ever held replicas.</summary>

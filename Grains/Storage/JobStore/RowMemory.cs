@@ -9,7 +9,7 @@ internal sealed class RowMemory
     /// <summary>Small enough to stay out of the large object heap, which only a full collection frees.</summary>
     private const int BlockBytes = 32 * 1024;
 
-    /// <summary>Larger rows get their own block, because they would waste the rest of a shared one.</summary>
+    /// <summary>Larger rows get a separate block, because they would waste the rest of a shared one.</summary>
     private const int SharedBytesMax = BlockBytes / 16;
 
     private const ushort WholeBlock = ushort.MaxValue;

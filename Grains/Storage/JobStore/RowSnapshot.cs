@@ -3,8 +3,8 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>All rows of a replica at one moment, in key order. Merged files stay on disk until the snapshot is disposed
-/// of.</summary>
+/// <summary>All rows of a replica at one moment, in key order. Files that a merge replaces stay on disk until the
+/// snapshot is disposed of.</summary>
 public sealed class RowSnapshot : IRowSnapshot
 {
     private readonly IEnumerator<RawRow> _rows;

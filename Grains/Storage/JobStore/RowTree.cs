@@ -27,7 +27,7 @@ public sealed class RowTree : IRowStore, IDisposable
 {
     private const int CrcBytes = 4;
 
-    /// <summary>The average memory of a row in a memtable, in addition to its bytes.</summary>
+    /// <summary>The average memory overhead of a row in a memtable.</summary>
     private const int RowOverheadBytes = 48;
 
     private readonly IZoneTree<Memory<byte>, Memory<byte>> _tree;
@@ -35,11 +35,11 @@ public sealed class RowTree : IRowStore, IDisposable
     private readonly JobStoreOptions _options;
     private Memtable _active = new();
 
-    /// <summary>The memtables whose merge has not ended, oldest first. A reader must take them before the segments:
-    /// a merge adds its segment first, and then removes the memtables.</summary>
+    /// <summary>The memtables whose merge has not ended, oldest first. Read this field before the segments: a merge
+    /// adds its segment first, and then removes the memtables.</summary>
     private ImmutableArray<Memtable> _frozen = [];
 
-    /// <summary>How many frozen memtables ZoneTree already has. A repeated merge skips them.</summary>
+    /// <summary>The number of frozen memtables already passed to ZoneTree. A repeated merge skips them.</summary>
     private int _passedCount;
     private byte[] _probe = new byte[256];
 
@@ -53,12 +53,9 @@ public sealed class RowTree : IRowStore, IDisposable
     public int SegmentCount => _levels.Segments.Length;
 
     /// <summary>Opens the rows as of the last finished merge, or an empty tree. Removes the files of an interrupted
-    /// merge.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The tree's directory.</param>
-    /// <param name="options">The settings. Those for the file layout affect only new segments.</param>
+    /// merge. Options for the file layout affect only new segments.</summary>
     /// <exception cref="StoreDamagedException">The tree cannot be opened.</exception>
-    /// <exception cref="InvalidDataException">The files have another format. Nothing was changed.</exception>
+    /// <exception cref="InvalidDataException">The files have a different format. Nothing was changed.</exception>
     public static RowTree Open(IFileSystem files, string directory, JobStoreOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -141,16 +138,16 @@ public sealed class RowTree : IRowStore, IDisposable
         }
     }
 
-    /// <summary>Freezes the memtable. After the next <see cref="Merge"/>, a crash leaves the rows as they are now.
-    /// Called between two entries, by the thread that writes.</summary>
+    /// <summary>Freezes the memtable: the next <see cref="Merge"/> makes exactly the current rows durable. The writing
+    /// thread calls this between two entries.</summary>
     public void Freeze()
     {
         FreezeActive();
         FreshBytes = 0;
     }
 
-    /// <summary>Writes the frozen memtables to disk. Takes seconds when large segments are compacted. Runs on another
-    /// thread than the one that writes; only one merge may run at a time.</summary>
+    /// <summary>Writes the frozen memtables to disk. Takes seconds when large segments are compacted. May run in
+    /// parallel with the writing thread, but not with another merge.</summary>
     /// <param name="floors">Selects the rows that may be dropped; the default selects none.</param>
     /// <param name="jobBytes">The size of the jobs above the floors. A tree that is several times larger is compacted
     /// as a whole.</param>
@@ -172,8 +169,8 @@ public sealed class RowTree : IRowStore, IDisposable
         _passedCount = 0;
     }
 
-    /// <summary>Takes a snapshot of all rows, in key order; writes may continue. Called by the thread that writes. Any
-    /// one thread may read the snapshot.</summary>
+    /// <summary>Takes a snapshot of all rows, in key order. Only the writing thread may call this; it may continue to
+    /// write. Any single thread may read the snapshot.</summary>
     public RowSnapshot Snapshot()
     {
         FreezeActive();
@@ -182,9 +179,7 @@ public sealed class RowTree : IRowStore, IDisposable
         return new RowSnapshot(Read(tree, memtables, KeyRange.All), tree);
     }
 
-    /// <summary>Frees the memory of blocks that were not read for
-    /// <see cref="JobStoreOptions.BlockIdleSeconds"/>.</summary>
-    /// <returns>The number of blocks freed.</returns>
+    /// <summary>Frees blocks idle for <see cref="JobStoreOptions.BlockIdleSeconds"/>; returns the count.</summary>
     public int ReleaseBlocks()
     {
         var readBefore = Environment.TickCount64 - (_options.BlockIdleSeconds * 1_000L);
@@ -236,7 +231,7 @@ public sealed class RowTree : IRowStore, IDisposable
         return stored;
     }
 
-    // ZoneTree's own lookup has no filters for segments on disk, and would read each of them.
+    // ZoneTree's lookup has no filters for segments on disk, and would read each of them.
     private Memory<byte> FindOnDisk(in Memory<byte> key)
     {
         var segments = _levels.Segments;
@@ -256,7 +251,7 @@ public sealed class RowTree : IRowStore, IDisposable
         }
         catch (Exception error) when (IsDamage(error) && segments != _levels.Segments)
         {
-            // A merge has dropped the segment meanwhile. ZoneTree's exception for this is not public.
+            // A concurrent merge has dropped the segment. ZoneTree's exception type for this is not public.
             return FindOnDisk(key);
         }
     }
@@ -286,8 +281,7 @@ public sealed class RowTree : IRowStore, IDisposable
             : throw new StoreDamagedException("a row's checksum does not match");
     }
 
-    /// <summary>Whether an exception from a read means that the rows are damaged.</summary>
-    /// <remarks>ZoneTree has no specific exception for damaged bytes.</remarks>
+    /// <summary>ZoneTree has no specific exception for damaged bytes, so almost any exception means damage.</summary>
     internal static bool IsDamage(Exception error) => error is not (
         StoreDamagedException or OutOfMemoryException or ObjectDisposedException or InvariantViolationException);
 

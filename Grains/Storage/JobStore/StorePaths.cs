@@ -4,10 +4,8 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>
-/// The file paths of one replica. The rows belong to a generation, and one file names the present
-/// generation. A snapshot is written as the next generation; rewriting that file makes it the present one atomically.
-/// </summary>
+/// <summary>The file paths of one replica. Its rows belong to a generation, and one file names the current generation.
+/// A snapshot is written as the next generation; replacing that file switches to it atomically.</summary>
 /// <remarks>Format: docs/formats/job-store.md.</remarks>
 internal sealed class StorePaths
 {
@@ -24,12 +22,11 @@ internal sealed class StorePaths
         _generation = generation;
     }
 
-    /// <summary>The directory of the rows.</summary>
     public string Rows => Path.Combine(_directory, RowsPrefix + Name);
 
     private string Name => _generation.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Finds the present generation; the first one if the replica is new.</summary>
+    /// <summary>Finds the current generation; the first one if the replica is new.</summary>
     /// <exception cref="StoreDamagedException">The file that names it is damaged.</exception>
     public static StorePaths Open(IFileSystem files, string directory)
     {
@@ -39,10 +36,8 @@ internal sealed class StorePaths
         return new StorePaths(files, directory, ReadCurrent(files, directory));
     }
 
-    /// <summary>Returns the paths of the next generation.</summary>
     public StorePaths Next() => new(_files, _directory, _generation + 1);
 
-    /// <summary>Deletes the files of other generations and unfinished files.</summary>
     public void DeleteOthers()
     {
         foreach (var directory in _files.Directories(_directory))
@@ -62,10 +57,9 @@ internal sealed class StorePaths
         }
     }
 
-    /// <summary>Deletes the files of this generation.</summary>
     public void Delete() => _files.DeleteDirectory(Rows);
 
-    /// <summary>Makes this generation the present one, durably.</summary>
+    /// <summary>Switches to this generation, atomically and durably.</summary>
     public void MakeCurrent()
     {
         var writer = new ByteWriter(16);

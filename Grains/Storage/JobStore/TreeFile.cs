@@ -3,12 +3,7 @@ using ZoneTree.AbstractFileStream;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>Adapts an <see cref="IStorageFile"/> to the stream that ZoneTree expects, so that its flushes are checked
-/// syncs.</summary>
-/// <param name="file">The file.</param>
-/// <param name="canWrite">Whether the file is open for writing.</param>
-/// <param name="bufferBytes">The buffer's size in bytes.</param>
-/// <param name="closed">Called when the file is closed.</param>
+/// <summary>Adapts an <see cref="IStorageFile"/> to ZoneTree's stream, so that its syncs report errors.</summary>
 internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes, Action<IStorageFile> closed)
     : Stream, IFileStream
 {
@@ -74,7 +69,7 @@ internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes
         return length;
     }
 
-    /// <summary>ZoneTree reads whole blocks with this, and caches them itself. So the buffer is bypassed.</summary>
+    /// <summary>Bypasses the buffer, because ZoneTree reads whole blocks with this method and caches them.</summary>
     public int ReadFaster(byte[] buffer, int offset, int count)
     {
         WriteOut();
@@ -156,7 +151,7 @@ internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes
         _isBufferWritten = true;
     }
 
-    /// <summary>Writes the buffer to the file and discards bytes that were read ahead.</summary>
+    /// <summary>Writes pending bytes to the file. Bytes that were read ahead stay in the buffer.</summary>
     private void WriteOut()
     {
         if (_isBufferWritten && _buffered > 0)

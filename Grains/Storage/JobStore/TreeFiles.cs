@@ -7,10 +7,10 @@ namespace TimeMachine.Storage.JobStore;
 
 /// <summary>The directory of one tree, as ZoneTree sees it. Makes each merge atomic, and checks every sync.</summary>
 /// <remarks>
-/// ZoneTree records a merge by several appends to its catalogue. A crash between two of them can bring deleted rows
+/// ZoneTree records a merge by several appends to its catalogue. A crash between two appends can bring deleted rows
 /// back, and a full disk leaves a tree that does not open. So the catalogue stays in memory, and <see cref="Commit"/>
-/// stores it with one rename, as the manifest. The segments that the manifest names are not deleted before the next
-/// commit. Format: docs/formats/job-store.md.
+/// stores it as the manifest, with one rename. Segments that the manifest names are not deleted before the next commit.
+/// Format: docs/formats/job-store.md.
 /// </remarks>
 internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStreamProvider
 {
@@ -24,11 +24,10 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     private readonly string _manifest = Path.Combine(directory, "manifest");
     private volatile long[] _committed = [];
 
-    /// <summary>False until the first commit.</summary>
     public bool HasManifest { get; private set; }
 
-    /// <summary>Reads the manifest, before ZoneTree opens the tree.</summary>
-    /// <exception cref="StoreDamagedException">It is damaged, or there are segments without a manifest.</exception>
+    /// <summary>Reads the manifest. Call it before ZoneTree opens the tree.</summary>
+    /// <exception cref="StoreDamagedException">The manifest is damaged, or missing although segments exist.</exception>
     public void Load()
     {
         if (files.Files(directory).All(path => path == _manifest + CheckedFile.Unfinished))
@@ -46,12 +45,12 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         _inMemory[CatalogueName] = [.. catalogue];
         HasManifest = true;
 
-        // The last process may have been killed between the rename and its sync.
+        // The previous process may have been killed between the rename and its sync.
         files.SyncDirectory(directory);
     }
 
-    /// <summary>Makes the catalogue durable, as ZoneTree saved it last.</summary>
-    /// <param name="segments">The segments that it names. Their files are synced.</param>
+    /// <summary>Makes the catalogue durable as ZoneTree last saved it. The files of <paramref name="segments"/>, which
+    /// the catalogue names, must already be synced.</summary>
     public void Commit(long[] segments)
     {
         files.SyncDirectory(HasManifest ? directory : Path.GetDirectoryName(directory)!);
@@ -63,7 +62,7 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         OnCommitted(segments);
     }
 
-    /// <summary>Deletes all segments but those of the manifest and those that a snapshot still reads.</summary>
+    /// <summary>Deletes all segments except those in the manifest and those that a snapshot still reads.</summary>
     public void OnCommitted(long[] segments)
     {
         _committed = segments;
@@ -128,7 +127,7 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
 
     public void SyncDirectory(string path)
     {
-        // Commit syncs the directory. ZoneTree would do so while it holds a lock that scans need.
+        // Commit syncs the directory instead. ZoneTree calls this method while it holds a lock that scans need.
     }
 
     public void DeleteFile(string path)

@@ -9,7 +9,6 @@ internal sealed class TreeLog : ILogger
 
     public LogLevel LogLevel { get; set; } = LogLevel.Error;
 
-    /// <summary>Returns the first error since the last call; null if there was none.</summary>
     public Exception? TakeError() => Interlocked.Exchange(ref _error, null);
 
     public void LogError(Exception log) => Interlocked.CompareExchange(ref _error, log, null);
@@ -21,7 +20,7 @@ internal sealed class TreeLog : ILogger
 
     public void LogInfo(object log)
     {
-        // ZoneTree reports figures of its merges here. Our metrics count merges where they are started.
+        // ZoneTree reports merge statistics here. Our metrics count merges where they are started.
     }
 
     public void LogTrace(object log)

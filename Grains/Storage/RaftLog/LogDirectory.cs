@@ -4,10 +4,8 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.RaftLog;
 
-/// <summary>
-/// The segment files of one node's log; performs the writes that <see cref="NodeLog"/> decides. A slot is a file of
-/// fixed size, named <c>00000.log</c> and up.
-/// </summary>
+/// <summary>The segment files of one node's log. Performs the writes that <see cref="NodeLog"/> requests. A slot is a
+/// file of fixed size, named <c>00000.log</c> and up.</summary>
 /// <remarks>
 /// One thread writes and syncs, another prepares slots, and any thread may read. A failed write or sync must end the
 /// process: see <see cref="LogWriter"/>.
@@ -31,10 +29,7 @@ public sealed class LogDirectory : IDisposable
         _segmentBytes = segmentBytes;
     }
 
-    /// <summary>Opens the log's directory, or creates it.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="path">The directory of the slots.</param>
-    /// <param name="segmentBytes">The size of a slot in bytes.</param>
+    /// <summary>Opens or creates the log's directory, and deletes slots whose preparation did not finish.</summary>
     public static LogDirectory Open(IFileSystem files, string path, int segmentBytes)
     {
         ArgumentNullException.ThrowIfNull(files);
@@ -54,7 +49,7 @@ public sealed class LogDirectory : IDisposable
 
         files.SyncDirectory(path);
 
-        // Syncs the parent as well: otherwise a loss of power could remove the whole directory.
+        // Syncs the parent too: otherwise a power loss could remove the whole directory.
         files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
         return directory;
     }
@@ -66,8 +61,7 @@ public sealed class LogDirectory : IDisposable
         return files.Files(path).Any(static file => SlotOf(file) is not null);
     }
 
-    /// <summary>Reads every slot for recovery. Syncs each one first, so that everything that recovery reads is
-    /// durable.</summary>
+    /// <summary>Syncs and reads every slot, so that recovery sees only durable data.</summary>
     /// <returns>The content of the slots. The caller must dispose of it.</returns>
     public SegmentImages ReadImages()
     {
@@ -104,7 +98,7 @@ public sealed class LogDirectory : IDisposable
         _files.SyncDirectory(_path);
     }
 
-    /// <summary>Allocates a slot's file with synced zeros, so that no append meets a full disk.</summary>
+    /// <summary>Fills a slot's file with zeros and syncs it, so that no append fails on a full disk.</summary>
     /// <returns>False if the disk has no room; the partial file is then removed.</returns>
     public bool TryPrepare(int slot)
     {
@@ -152,9 +146,8 @@ public sealed class LogDirectory : IDisposable
     /// <summary>Makes a slot's writes durable.</summary>
     public void Sync(int slot) => FileOf(slot).Sync();
 
-    /// <summary>Reads a record's bytes.</summary>
-    /// <returns>False if the slot no longer holds these bytes, or a sector cannot be read. The caller must verify the
-    /// bytes.</returns>
+    /// <summary>Reads a record's bytes. The caller must verify them.</summary>
+    /// <returns>False if the slot no longer holds these bytes, or a sector cannot be read.</returns>
     public bool TryRead(in LogLocation location, Span<byte> into)
     {
         IStorageFile? file;
@@ -209,7 +202,6 @@ public sealed class LogDirectory : IDisposable
     private string PathOf(int slot) =>
         Path.Combine(_path, slot.ToString("D5", CultureInfo.InvariantCulture) + Suffix);
 
-    /// <summary>Returns the slot number of a file; null if the file is no slot.</summary>
     internal static int? SlotOf(string file)
     {
         var name = Path.GetFileName(file);

@@ -4,37 +4,21 @@ using TimeMachine.Core.Log;
 
 namespace TimeMachine.Storage.RaftLog;
 
-/// <summary>A segment's header, as <see cref="LogFrames"/> decodes it.</summary>
-/// <param name="LogId">The log's id.</param>
-/// <param name="Epoch">The segment's epoch.</param>
-/// <param name="Slot">The slot in which it was written.</param>
-/// <param name="SegmentBytes">The size of a segment in bytes.</param>
-/// <param name="PreviousEpoch">The epoch of the segment before it.</param>
-/// <param name="PreviousEnd">The offset at which that segment ends, in bytes.</param>
+/// <summary>A segment's header. <paramref name="Slot"/> is the slot in which it was written, and
+/// <paramref name="PreviousEnd"/> the byte offset at which the previous segment ends.</summary>
 internal readonly record struct SegmentFrame(
     ulong LogId, uint Epoch, int Slot, int SegmentBytes, uint PreviousEpoch, int PreviousEnd);
 
-/// <summary>A batch's header, as <see cref="LogFrames"/> decodes it.</summary>
-/// <param name="LogId">The log's id.</param>
-/// <param name="Epoch">The epoch of its segment.</param>
-/// <param name="Slot">The slot in which it was written.</param>
-/// <param name="Number">The batch number.</param>
-/// <param name="Bytes">The total size of header, records and directory, in bytes.</param>
-/// <param name="RecordCount">The number of records.</param>
-/// <param name="OldestEpoch">The oldest epoch in use; older segments are free.</param>
+/// <summary>A batch's header. <paramref name="Slot"/> is the slot in which it was written. <paramref name="Bytes"/>
+/// covers header, records and directory. Segments older than <paramref name="OldestEpoch"/> are free.</summary>
 internal readonly record struct BatchFrame(
     ulong LogId, uint Epoch, int Slot, long Number, int Bytes, int RecordCount, uint OldestEpoch);
 
-/// <summary>A record's header, as <see cref="LogFrames"/> decodes it.</summary>
-/// <param name="Group">The record's group.</param>
-/// <param name="PayloadLength">The payload's length, in bytes.</param>
-/// <param name="PayloadCrc">The payload's checksum.</param>
+/// <summary>A record's header. The payload's length is in bytes.</summary>
 internal readonly record struct RecordFrame(int Group, int PayloadLength, uint PayloadCrc);
 
-/// <summary>
-/// Decodes a node's log independently of the code that writes it, from docs/formats/node-log.md alone, so that the
-/// inspector does not share the writer's errors.
-/// </summary>
+/// <summary>Decodes a node's log from docs/formats/node-log.md alone, independently of the code that writes it, so that
+/// the inspector does not share the writer's bugs.</summary>
 internal static class LogFrames
 {
     private const int HeaderBytes = 64;
@@ -60,8 +44,7 @@ internal static class LogFrames
                 I32(bytes, 32));
     }
 
-    /// <summary>Reads a batch's header; null if it is missing or invalid, or if the batch is longer than the
-    /// bytes.</summary>
+    /// <summary>Reads a batch's header; null if it is missing or invalid, or if the batch is truncated.</summary>
     public static BatchFrame? BatchAt(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderBytes || bytes[0] != LogFormat.Version || !bytes[1..4].SequenceEqual("TMB"u8))
@@ -87,7 +70,7 @@ internal static class LogFrames
         return batch.RecordCount >= 0 && batch.Bytes >= least && batch.Bytes <= bytes.Length ? batch : null;
     }
 
-    /// <summary>Reads a record's header; null if it is invalid or its payload is longer than the bytes.</summary>
+    /// <summary>Reads a record's header; null if it is invalid, or if the payload is truncated.</summary>
     public static RecordFrame? RecordAt(ReadOnlySpan<byte> bytes, uint epoch)
     {
         if (bytes.Length < LogFormat.RecordHeaderBytes
@@ -101,7 +84,6 @@ internal static class LogFrames
         return record.PayloadLength >= 0 && record.PayloadLength <= room ? record : null;
     }
 
-    /// <summary>Whether the bytes start with a valid batch directory.</summary>
     public static bool IsDirectory(ReadOnlySpan<byte> bytes, int recordCount, uint epoch)
     {
         var entries = recordCount * LogFormat.DirectoryEntryBytes;
@@ -109,12 +91,10 @@ internal static class LogFrames
             && U32(bytes, entries + 4) == Crc32C.Of(bytes[..(entries + 4)], epoch);
     }
 
-    /// <summary>Reads the payload length and group of a record from a batch directory.</summary>
     public static (int PayloadLength, int Group) DirectoryEntry(ReadOnlySpan<byte> directory, int record) =>
         (I32(directory, record * LogFormat.DirectoryEntryBytes),
             I32(directory, (record * LogFormat.DirectoryEntryBytes) + 4));
 
-    /// <summary>Returns the size of a batch directory in bytes.</summary>
     public static long DirectoryBytes(int recordCount) =>
         ((long)recordCount * LogFormat.DirectoryEntryBytes) + LogFormat.DirectoryTailBytes;
 

@@ -6,18 +6,13 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.RaftLog;
 
-/// <summary>
-/// Prints and verifies a node's log, which may be damaged or in use. Changes nothing. Needs as much memory as the log's
-/// files are long, and twice as much if it finds damage.
-/// </summary>
+/// <summary>Prints and verifies a node's log, which may be damaged or in use. Changes nothing. Needs as much memory as
+/// the size of the log's files, and twice as much if it finds damage.</summary>
 public static class LogInspector
 {
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
 
     /// <summary>Prints the slots, the groups and all damage.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The log's directory.</param>
-    /// <param name="output">Receives the text.</param>
     /// <returns>True if no damage was found.</returns>
     public static bool Inspect(IFileSystem files, string directory, TextWriter output)
     {
@@ -39,10 +34,7 @@ public static class LogInspector
     }
 
     /// <summary>Checks every byte in use, and prints all damage.</summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="directory">The log's directory.</param>
-    /// <param name="output">Receives the text.</param>
-    /// <returns>True if no damage was found. A torn tail is no damage: it was never acknowledged.</returns>
+    /// <returns>True if no damage was found. A torn tail is not damage: it was never acknowledged.</returns>
     public static bool Verify(IFileSystem files, string directory, TextWriter output)
     {
         ArgumentNullException.ThrowIfNull(files);

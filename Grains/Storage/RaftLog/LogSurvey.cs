@@ -23,17 +23,15 @@ internal sealed class LogSurvey : IDisposable
     /// <summary>The oldest epoch in use.</summary>
     public uint OldestEpoch { get; private set; }
 
-    /// <summary>The epoch of the log's last segment.</summary>
     public uint TailEpoch { get; private set; }
 
     /// <summary>The result of a recovery from these slots; null if there is no segment.</summary>
     public LogRecoveryResult? Recovered { get; private set; }
 
-    /// <summary>All damage found.</summary>
     public IReadOnlyList<LogFinding> Findings => _findings;
 
-    /// <summary>Reads a log. Bytes that a running node is writing can look damaged, so only damage that is found in
-    /// every one of several readings is reported.</summary>
+    /// <summary>Reads a log. Bytes that a running node is writing can look damaged, so damage is reported only if each
+    /// of several passes finds it.</summary>
     public static LogSurvey Of(IFileSystem files, string directory)
     {
         var survey = Once(files, directory);
@@ -51,7 +49,6 @@ internal sealed class LogSurvey : IDisposable
     /// <summary>Frees the memory. <see cref="Recovered"/> must not be used afterwards.</summary>
     public void Dispose() => _images.Dispose();
 
-    /// <summary>Returns a slot's state as the inspector prints it.</summary>
     public string StateOf(SlotSurvey slot) => slot switch
     {
         { IsEmpty: true } => "free",

@@ -15,10 +15,8 @@ public interface ILogWriterObserver
     public void OnFailed(Exception error);
 }
 
-/// <summary>
-/// Writes a node's log on one thread. Batches that arrive during a sync share the next one, so a higher load needs
-/// fewer syncs per batch. A second thread prepares slots, because that takes as long as many syncs.
-/// </summary>
+/// <summary>Writes a node's log on one thread. Batches that arrive during a sync share the next sync (group commit). A
+/// second thread prepares slots, because preparing one takes as long as many syncs.</summary>
 public sealed class LogWriter : IDisposable
 {
     private readonly LogDirectory _directory;
@@ -29,9 +27,7 @@ public sealed class LogWriter : IDisposable
     private readonly Lock _telling = new();
     private bool _hasFailed;
 
-    /// <summary>Starts the threads.</summary>
-    /// <param name="directory">The log's files. Only this writer may write to them.</param>
-    /// <param name="observer">Receives the results.</param>
+    /// <summary>Starts the threads. Only this writer may write to <paramref name="directory"/>.</summary>
     public LogWriter(LogDirectory directory, ILogWriterObserver observer)
     {
         ArgumentNullException.ThrowIfNull(observer);
@@ -52,7 +48,7 @@ public sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Queues a batch.</summary>
+    /// <summary>Queues a batch; <see cref="ILogWriterObserver.OnSynced"/> reports when it is durable.</summary>
     public void Write(LogBatch batch) => _writer.Add(batch);
 
     /// <summary>Queues the preparation of a slot.</summary>

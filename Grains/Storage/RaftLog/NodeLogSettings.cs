@@ -6,11 +6,10 @@ namespace TimeMachine.Storage.RaftLog;
 /// <summary>Settings of a node's log.</summary>
 public sealed class NodeLogSettings : IValidatableObject
 {
-    /// <summary>The section of the configuration.</summary>
+    /// <summary>The configuration section.</summary>
     public const string Section = "TimeMachine:Log";
 
-    /// <summary>The size of a segment file in MiB: 1 to 1,023. It cannot be changed once the data directory
-    /// exists.</summary>
+    /// <summary>The size of a segment file in MiB: 1 to 1,023. Fixed once the data directory exists.</summary>
     [Range(1, 1_023)]
     public int SegmentMib { get; set; } = 64;
 
@@ -39,8 +38,7 @@ public sealed class NodeLogSettings : IValidatableObject
     [Range(1, 64)]
     public int BatchMib { get; set; } = 8;
 
-    /// <summary>The wait after a segment could not be allocated, before the next try, in milliseconds: 10 to
-    /// 60,000.</summary>
+    /// <summary>The delay before a failed segment allocation is retried, in milliseconds: 10 to 60,000.</summary>
     [Range(10, 60_000)]
     public int AllocateRetryMs { get; set; } = 1_000;
 
@@ -65,8 +63,7 @@ public sealed class NodeLogSettings : IValidatableObject
         }
     }
 
-    /// <summary>Converts the settings for the core.</summary>
-    /// <param name="logId">The random id of this log.</param>
+    /// <summary>Converts the settings to the core's options. <paramref name="logId"/> is the log's random id.</summary>
     public LogOptions ToOptions(ulong logId) => new()
     {
         LogId = logId,

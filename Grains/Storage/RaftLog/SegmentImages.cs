@@ -6,10 +6,8 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.RaftLog;
 
-/// <summary>
-/// The content of a log's slots at the start of a node. It takes hundreds of megabytes and is needed only once, so it
-/// is kept outside the garbage-collected heap and freed as soon as the groups are opened.
-/// </summary>
+/// <summary>The content of a log's slots when a node starts. It takes hundreds of megabytes and is needed only once, so
+/// it is kept outside the garbage-collected heap and freed as soon as the groups are opened.</summary>
 public sealed class SegmentImages : ILogImages
 {
     private const int StretchBytes = 64 * 1024;
@@ -21,7 +19,7 @@ public sealed class SegmentImages : ILogImages
     {
     }
 
-    /// <summary>The images, ordered by slot. They must not be used after <see cref="Dispose"/>.</summary>
+    /// <summary>The content of each slot, ordered by slot. Must not be used after <see cref="Dispose"/>.</summary>
     public IReadOnlyList<SegmentImage> All => _all;
 
     /// <summary>Frees the memory.</summary>
@@ -57,8 +55,7 @@ public sealed class SegmentImages : ILogImages
         }
     }
 
-    /// <summary>Reads a file step by step. Unreadable steps become zeros, which recovery treats like other
-    /// damage.</summary>
+    /// <summary>Reads a file in steps. Unreadable parts become zeros, which recovery treats as damage.</summary>
     private static void ReadAround(IStorageFile file, long offset, Span<byte> into, int stepBytes)
     {
         for (var at = 0; at < into.Length; at += stepBytes)

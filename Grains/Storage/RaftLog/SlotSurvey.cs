@@ -4,16 +4,12 @@ using TimeMachine.Core.Log;
 namespace TimeMachine.Storage.RaftLog;
 
 /// <summary>The result of reading one slot offline: its batches and its damage.</summary>
-/// <param name="slot">The slot's number.</param>
-/// <param name="bytes">The content of its file.</param>
 internal sealed class SlotSurvey(int slot, ReadOnlyMemory<byte> bytes)
 {
     private readonly List<LogFinding> _findings = [];
 
-    /// <summary>The slot's number.</summary>
     public int Slot { get; } = slot;
 
-    /// <summary>The file's length, in bytes.</summary>
     public int Length { get; } = bytes.Length;
 
     /// <summary>The segment's header; null if it is missing or invalid.</summary>
@@ -22,7 +18,7 @@ internal sealed class SlotSurvey(int slot, ReadOnlyMemory<byte> bytes)
     /// <summary>The segment's epoch, from its header or else from its newest batch; 0 if unknown.</summary>
     public uint Epoch { get; private set; }
 
-    /// <summary>The log's id, from the same place; 0 if unknown.</summary>
+    /// <summary>The log's id, from the same source as the epoch; 0 if unknown.</summary>
     public ulong LogId { get; private set; }
 
     /// <summary>The number of batches of this epoch.</summary>
@@ -34,10 +30,8 @@ internal sealed class SlotSurvey(int slot, ReadOnlyMemory<byte> bytes)
     /// <summary>The highest "oldest epoch" in its batches.</summary>
     public uint OldestEpoch { get; private set; }
 
-    /// <summary>Whether the slot holds only zeros.</summary>
     public bool IsEmpty { get; } = !bytes.Span.ContainsAnyExcept((byte)0);
 
-    /// <summary>The damage found by <see cref="Check"/>.</summary>
     public IReadOnlyList<LogFinding> Findings => _findings;
 
     private ReadOnlySpan<byte> Bytes => bytes.Span;
@@ -71,9 +65,8 @@ internal sealed class SlotSurvey(int slot, ReadOnlyMemory<byte> bytes)
         }
     }
 
-    /// <summary>Checks every byte in use, up to the segment's end.</summary>
-    /// <param name="end">The segment's end in bytes, according to the next segment or to recovery.</param>
-    /// <param name="segmentBytes">The expected size of the file in bytes.</param>
+    /// <summary>Checks every byte up to <paramref name="end"/>, the offset at which the segment ends according to the
+    /// next segment or to recovery. <paramref name="segmentBytes"/> is the expected file size.</summary>
     public void Check(int end, int segmentBytes)
     {
         if (Length < segmentBytes)
@@ -97,7 +90,7 @@ internal sealed class SlotSurvey(int slot, ReadOnlyMemory<byte> bytes)
     private BatchFrame? OwnBatchAt(int at) =>
         LogFrames.BatchAt(Bytes[at..]) is { } batch && batch.Epoch == Epoch && batch.Slot == Slot ? batch : null;
 
-    // Behind a damaged batch header, the search continues at the next valid one.
+    // After a damaged batch header, the search continues at the next valid one.
     private int FindHole(int at, int bound)
     {
         Find(at, null, "no batch header verifies here");
@@ -111,7 +104,7 @@ internal sealed class SlotSurvey(int slot, ReadOnlyMemory<byte> bytes)
         return next;
     }
 
-    // Valid records behind a damaged batch header still show which groups are affected.
+    // Valid records after a damaged batch header still show which groups are affected.
     private void NameRecords(int at, int end)
     {
         while (at < end && LogFrames.RecordAt(Bytes[at..end], Epoch) is { } record)

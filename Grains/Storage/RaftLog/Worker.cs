@@ -1,6 +1,6 @@
 namespace TimeMachine.Storage.RaftLog;
 
-/// <summary>A thread that takes all queued items at once, in order. It ends at the first exception.</summary>
+/// <summary>A thread that processes all queued items as one batch, in order. It ends at the first exception.</summary>
 internal sealed class Worker<T> : IDisposable
 {
     private readonly Lock _gate = new();
