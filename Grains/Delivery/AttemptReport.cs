@@ -19,17 +19,15 @@ internal sealed class AttemptReport
     private bool _isEnded;
     private bool _isOpen;
 
-    /// <summary>Creates the report of an attempt that has not started.</summary>
     public AttemptReport(in SendRequest attempt, IAttemptLink link, TimeProvider time) =>
         (_attempt, _link, _time) = (attempt, link, time);
 
-    /// <summary>The attempt.</summary>
     public ref readonly SendRequest Attempt => ref _attempt;
 
     /// <summary>The value of <c>traceparent</c>; empty for none.</summary>
     public string TraceHeader => NodeTracing.HeaderOf(_span, _attempt.Trace);
 
-    /// <summary>The rest of the route's time limit, which starts when the write is allowed.</summary>
+    /// <summary>The time left of the route's timeout, which starts when the write is allowed.</summary>
     public TimeSpan Left
     {
         get
@@ -41,11 +39,11 @@ internal sealed class AttemptReport
 
     private int DurationMs => (int)Math.Min(int.MaxValue, _time.GetElapsedTime(_begun).TotalMilliseconds);
 
-    /// <summary>Starts the time and the span. Must run in the async flow that makes the attempt.</summary>
+    /// <summary>Starts the clock and the span. Must run in the async flow that makes the attempt.</summary>
     public void Start() => (_span, _begun) = (NodeTracing.Begin(_attempt), _time.GetTimestamp());
 
-    /// <summary>Asks whether the request may be written. If so, the route's time limit starts.</summary>
-    /// <returns>False if the request may not be written; it then does not count as an attempt.</returns>
+    /// <summary>Asks the node for permission to write. If it is granted, the route's timeout starts.</summary>
+    /// <returns>False if the request must not be written; it then does not count as an attempt.</returns>
     public async Task<bool> MayWriteAsync()
     {
         _mayBeWritten = await _link.MayWriteAsync().ConfigureAwait(false);
@@ -62,12 +60,11 @@ internal sealed class AttemptReport
         return _mayBeWritten;
     }
 
-    /// <summary>Ends an attempt that got no connection.</summary>
     public void EndUnconnected(in ConnectResult result) => End(result.IsFinal
         ? new AttemptResult(AttemptVerdict.Never, result.Error, DurationMs) { WroteNothing = true }
         : AttemptResult.NotConnected(DurationMs, result.Error));
 
-    /// <summary>Ends an attempt that was not written, because the recipient had closed the idle connection.</summary>
+    /// <summary>Ends an unwritten attempt: the idle connection was closed, or the address rules changed.</summary>
     public void EndNotSent()
     {
         _isEnded = true;
@@ -78,11 +75,8 @@ internal sealed class AttemptReport
     /// <summary>Ends an attempt that was written but got no response.</summary>
     public void EndLost(AttemptError error) => End(AttemptResult.Lost(error, DurationMs));
 
-    /// <summary>Ends an attempt with the status of its response.</summary>
-    /// <param name="status">The status code.</param>
-    /// <param name="retryAfter">The value of <c>Retry-After</c>.</param>
-    /// <param name="isOpen">Whether the rest of the response is still to be read; <see cref="Close"/> then ends
-    /// it.</param>
+    /// <summary>Ends an attempt with the status of its response. If <paramref name="isOpen"/>, the rest of the response
+    /// is still unread, and <see cref="Close"/> must follow.</summary>
     public void EndByStatus(int status, string retryAfter, bool isOpen)
     {
         var verdict = StatusVerdict.Of(status);

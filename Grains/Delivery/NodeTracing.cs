@@ -12,7 +12,7 @@ public static class NodeTracing
 
     private static readonly ActivitySource Source = new(SourceName);
 
-    /// <summary>Starts the span of an attempt; null if no exporter listens.</summary>
+    /// <summary>Starts the span of an attempt; null if there is no listener.</summary>
     internal static Activity? Begin(in SendRequest attempt)
     {
         var isAsked = ActivityContext.TryParse(attempt.Trace.ToString(), null, isRemote: true, out var asked);
@@ -25,8 +25,7 @@ public static class NodeTracing
         return span;
     }
 
-    /// <summary>Returns the value of <c>traceparent</c>: the attempt's span, otherwise the trace that created the job,
-    /// otherwise empty.</summary>
+    /// <summary>Returns <c>traceparent</c>: the attempt's span, else the job's trace, else empty.</summary>
     internal static string HeaderOf(Activity? span, TraceContext asked) => span?.Id ?? asked.ToString();
 
     /// <summary>Discards the span of an attempt that was not made.</summary>
@@ -40,7 +39,6 @@ public static class NodeTracing
         }
     }
 
-    /// <summary>Ends the span of an attempt.</summary>
     internal static void End(Activity? span, in AttemptResult result)
     {
         if (result.HttpStatus > 0)

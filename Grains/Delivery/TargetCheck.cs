@@ -8,7 +8,6 @@ public sealed record TargetCheck
     /// <summary>The reason why the URL is refused; null if it is accepted.</summary>
     public ErrorReply? Error { get; init; }
 
-    /// <summary>The reason why deliveries would fail at present although the URL may be correct; null if none is
-    /// known.</summary>
+    /// <summary>The reason why deliveries would fail now although the URL may be correct; null if none.</summary>
     public string? Warning { get; init; }
 }

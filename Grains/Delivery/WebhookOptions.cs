@@ -6,7 +6,7 @@ namespace TimeMachine.Grains.Delivery;
 /// <summary>Settings for sending webhooks.</summary>
 public sealed class WebhookOptions : IValidatableObject
 {
-    /// <summary>The section of the configuration.</summary>
+    /// <summary>The configuration section.</summary>
     public const string Section = "TimeMachine:Webhooks";
 
     /// <summary>The cluster's name, which starts each <c>webhook-id</c>: 1 to 64 letters, digits and hyphens.</summary>
@@ -23,15 +23,13 @@ public sealed class WebhookOptions : IValidatableObject
     /// <summary>Networks, addresses, host names and domains that webhooks never reach, public ones included.</summary>
     public IList<string> DenyNetworks { get; } = [];
 
-    /// <summary>The HTTP proxy for webhooks, for example <c>http://user:password@proxy:3128</c>; empty for
-    /// none.</summary>
+    /// <summary>The HTTP proxy for webhooks, such as <c>http://user:password@proxy:3128</c>; empty for none.</summary>
     public string Proxy { get; set; } = "";
 
     /// <summary>Networks, addresses, host names and domains that webhooks reach without the proxy.</summary>
     public IList<string> NoProxy { get; } = [];
 
-    /// <summary>The time limit for name lookup, connection and TLS handshake together, in milliseconds: 100 to
-    /// 60,000.</summary>
+    /// <summary>The total timeout for name lookup, connect and TLS handshake, in milliseconds: 100 to 60,000.</summary>
     [Range(100, 60_000)]
     public int ConnectTimeoutMs { get; set; } = 5_000;
 
@@ -61,7 +59,7 @@ public sealed class WebhookOptions : IValidatableObject
 
         if (Proxy.Length > 0 && !OutgoingProxy.TryParse(Proxy, out _))
         {
-            // The address may contain a password.
+            // The message omits the value, because it may contain a password.
             yield return new ValidationResult($"{nameof(Proxy)} is refused; allowed is http://HOST:PORT.");
         }
     }

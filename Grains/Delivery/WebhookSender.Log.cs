@@ -3,7 +3,6 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Delivery;
 
-/// <content>Log messages.</content>
 public sealed partial class WebhookSender
 {
     [LoggerMessage(Level = LogLevel.Error, Message = "An exception in the sender ended an attempt of {Route}.")]

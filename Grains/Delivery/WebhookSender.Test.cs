@@ -6,19 +6,15 @@ using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Delivery;
 
-/// <content>Test requests for a route.</content>
 public sealed partial class WebhookSender
 {
-    /// <summary>The lowest number that is no vnode's, so that the idempotency key of a test never equals that of a
-    /// job.</summary>
+    /// <summary>Above all vnode ids, so that the idempotency key of a test never equals that of a job.</summary>
     private const int NoVNode = 4_096;
 
     private const string TestName = "test";
 
-    /// <summary>Sends one test request, signed like those of jobs. Ignores the route's limits and pause.</summary>
-    /// <param name="route">The route.</param>
-    /// <param name="body">The body.</param>
-    /// <param name="token">Cancels the wait for the response.</param>
+    /// <summary>Sends one test request, signed like a job's request. Ignores the route's limits and pause.
+    /// <paramref name="token"/> cancels only the wait for the response.</summary>
     public async Task<TestResult> TestAsync(Route route, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(route);
@@ -43,7 +39,6 @@ public sealed partial class WebhookSender
         return new TestResult(result.HttpStatus, result.DurationMs, AttemptErrorText.Of(result.Error));
     }
 
-    /// <summary>Permits the write at once, and stores the result.</summary>
     private sealed class TestLink(TaskCompletionSource<AttemptResult> ended) : IAttemptLink
     {
         public Task<bool> MayWriteAsync() => Task.FromResult(true);

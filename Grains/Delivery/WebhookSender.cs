@@ -27,12 +27,7 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
     private readonly ConditionalWeakTable<Route, RouteTarget> _routes = [];
     private readonly ConditionalWeakTable<Route, RouteTarget>.CreateValueCallback _parse;
 
-    /// <summary>Creates a sender without connections.</summary>
-    /// <param name="options">The settings.</param>
-    /// <param name="targets">Decides which addresses webhooks may reach.</param>
-    /// <param name="seal">Decrypts the credentials of routes.</param>
-    /// <param name="time">The clocks.</param>
-    /// <param name="log">The log.</param>
+    /// <summary>Creates a sender with an empty connection pool.</summary>
     public WebhookSender(
         WebhookOptions options,
         WebhookTargets targets,
@@ -104,8 +99,14 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
         await WriteAsync(target, connection, report).ConfigureAwait(false);
     }
 
-    /// <summary>Writes the request once, because the permission holds only for now. If the connection provably closed
-    /// before any byte arrived, the attempt ends, and the next one asks again.</summary>
+    /// <summary>Writes the request at most once. If the connection is closed, the attempt ends.</summary>
+    /// <remarks>
+    /// Do not retry on a new connection here, as HTTP clients usually do. If the connection broke after the write, the
+    /// recipient may have processed the request, so a retry could deliver an at-most-once job twice. If provably no
+    /// byte arrived, a retry is still wrong: the node's permission to write holds only for the moment, and the node may
+    /// lose its leadership while the sender connects. The next attempt asks for a new permission. WebhookSenderTests
+    /// covers the first case: A_connection_that_breaks_is_told_and_nothing_is_written_again.
+    /// </remarks>
     private async Task WriteAsync(RouteTarget target, Connection connection, AttemptReport report)
     {
         var wasUsed = connection.IsUsed;

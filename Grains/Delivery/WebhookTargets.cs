@@ -16,10 +16,7 @@ public sealed class WebhookTargets : IDisposable
     private readonly LookupThreads _threads;
     private readonly ConditionalWeakTable<IReadOnlyList<string>, NetworkList> _lists = [];
 
-    /// <summary>Creates the rules of a node.</summary>
-    /// <param name="options">The settings.</param>
-    /// <param name="names">Looks up host names.</param>
-    /// <param name="time">The clocks.</param>
+    /// <summary>Parses the address rules and the proxy from the settings.</summary>
     public WebhookTargets(WebhookOptions options, INameLookup names, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -29,22 +26,16 @@ public sealed class WebhookTargets : IDisposable
         Proxy = OutgoingProxy.Of(options);
     }
 
-    /// <summary>The records of databases, which can restrict the settings further; null until the node has read
-    /// them.</summary>
+    /// <summary>The records of databases, which can restrict the settings further; null until they are read.</summary>
     public DatabaseTable? Databases { get; set; }
 
-    /// <summary>The cache of host names.</summary>
     internal NameCache Names { get; }
 
-    /// <summary>The proxy for webhooks; null if there is none.</summary>
     internal OutgoingProxy? Proxy { get; }
 
-    /// <summary>Checks the URL of a route before the route is stored.</summary>
-    /// <param name="url">The URL as the client wrote it.</param>
-    /// <param name="database">The route's database.</param>
-    /// <param name="token">Cancels the wait for a name server.</param>
-    /// <returns>An error if the rules forbid the address, or all addresses of the host name. A warning if the host name
-    /// does not exist at present, because it may be created later.</returns>
+    /// <summary>Checks a route's URL before the route is stored. May wait for a name server.</summary>
+    /// <returns>An error if the URL is invalid, or the rules forbid all its addresses. A warning if the host name
+    /// cannot be resolved now, because it may be created later.</returns>
     public async Task<TargetCheck> CheckAsync(string url, string database, CancellationToken token)
     {
         if (WebhookUrlRules.Check(url, out var target) is { } error)
@@ -69,16 +60,13 @@ public sealed class WebhookTargets : IDisposable
     /// <summary>Returns a URL's host in the form that is used for lookups and in certificates.</summary>
     internal static string HostOf(Uri target) => target.IdnHost.TrimEnd('.');
 
-    /// <summary>Returns the networks that a database's record allows; null if it does not restrict the
-    /// settings.</summary>
+    /// <summary>Returns the networks that a database's record allows; null if it sets no restriction.</summary>
     internal NetworkList? ListOf(string database) => Databases?.Of(database).AllowNetworks is { } allowed
         ? _lists.GetValue(allowed, static items => new NetworkList(items))
         : null;
 
-    /// <inheritdoc cref="ReachRules.DeniesHost"/>
     internal bool DeniesHost(string host) => _rules.DeniesHost(host);
 
-    /// <summary>Checks one address of a host.</summary>
     internal ReachAnswer Judge(string host, IPAddress address, NetworkList? ofDatabase) =>
         _rules.Judge(host, address, ofDatabase);
 

@@ -4,20 +4,19 @@ using Route = TimeMachine.Core.Routes.Route;
 
 namespace TimeMachine.Grains.Sealing;
 
-/// <summary>Encrypts the credentials of routes before they are stored, and decrypts them to send a request: the values
-/// of headers, signing secrets, and the private keys of client certificates.</summary>
-/// <remarks>Form: docs/formats/system.md.</remarks>
+/// <summary>Encrypts the credentials of routes before they are stored, and decrypts them to send a request. Credentials
+/// are header values, signing secrets, and the private keys of client certificates.</summary>
+/// <remarks>Format: docs/formats/system.md.</remarks>
 public sealed class RouteSeal
 {
-    /// <summary>Begins a sealed text. No header and no PEM block contains it.</summary>
+    /// <summary>Marks the start of sealed text. It cannot occur in a header or a PEM block.</summary>
     private const char Mark = '\u0001';
 
     private readonly SealingKey[] _keys;
     private readonly string _textHead;
 
-    /// <summary>Takes the keys.</summary>
-    /// <param name="keys">At least one, of 32 bytes each. The first one encrypts; each can decrypt.</param>
-    /// <exception cref="ArgumentException">There is no key, or one of another length.</exception>
+    /// <summary>Needs at least one key, of 32 bytes each. The first key encrypts; all keys can decrypt.</summary>
+    /// <exception cref="ArgumentException">There is no key, or a key has the wrong length.</exception>
     public RouteSeal(IReadOnlyList<byte[]> keys)
     {
         ArgumentNullException.ThrowIfNull(keys);
@@ -26,8 +25,7 @@ public sealed class RouteSeal
         _textHead = Mark + Convert.ToBase64String(_keys[0].Head);
     }
 
-    /// <summary>Encrypts the credentials of new values. Empty ones stand for those that the route has, and stay empty.
-    /// </summary>
+    /// <summary>Encrypts a route's credentials. An empty value means "keep the stored one" and stays empty.</summary>
     public Route Seal(Route route)
     {
         ArgumentNullException.ThrowIfNull(route);
@@ -43,7 +41,7 @@ public sealed class RouteSeal
     }
 
     /// <summary>Decrypts the credentials of a stored route.</summary>
-    /// <returns>Null if a key is missing, or a value was changed.</returns>
+    /// <returns>Null if a key is missing, or an encrypted value was altered.</returns>
     public Route? Open(Route route)
     {
         ArgumentNullException.ThrowIfNull(route);
@@ -62,7 +60,7 @@ public sealed class RouteSeal
             : null;
     }
 
-    /// <summary>Returns whether a credential of a stored route is not encrypted with the first key.</summary>
+    /// <summary>Whether any credential of a stored route is not encrypted with the first key.</summary>
     public bool IsStale(Route route)
     {
         ArgumentNullException.ThrowIfNull(route);
@@ -76,8 +74,8 @@ public sealed class RouteSeal
         ? ""
         : Mark + Convert.ToBase64String(_keys[0].Seal(Encoding.UTF8.GetBytes(plain), context));
 
-    /// <summary>Certificates stay readable: the interface shows whose they are. Text between the blocks is left out.
-    /// </summary>
+    /// <summary>Encrypts the private key. Certificates stay readable, because the API shows whose they are. Text
+    /// between the PEM blocks is dropped.</summary>
     private string SealKey(string pem, byte[] context)
     {
         var (certificates, keys) = (new StringBuilder(), new StringBuilder());
@@ -92,7 +90,7 @@ public sealed class RouteSeal
         return certificates.Append(SealText(keys.ToString(), context)).ToString();
     }
 
-    /// <summary>Returns a text with its sealed end decrypted; null if that cannot be decrypted.</summary>
+    /// <summary>Decrypts the sealed suffix of a text, if it has one. Returns null if decryption fails.</summary>
     private string? OpenText(string text)
     {
         var at = text.IndexOf(Mark, StringComparison.Ordinal);

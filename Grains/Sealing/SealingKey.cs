@@ -3,14 +3,13 @@ using System.Security.Cryptography;
 namespace TimeMachine.Grains.Sealing;
 
 /// <summary>One key for the credentials of routes.</summary>
-/// <remarks>The nonce is derived from the plain text and its context, so equal values of a route have equal sealed
-/// forms: a repeated PUT changes nothing. Two different texts share a nonce only by chance (2^-96).</remarks>
+/// <remarks>The nonce is derived from the plaintext and its context, so equal values of a route have equal ciphertexts,
+/// and a repeated PUT changes nothing. Different plaintexts share a nonce only by chance (2^-96).</remarks>
 internal sealed class SealingKey
 {
-    /// <summary>The length of a key, in bytes.</summary>
     public const int KeyBytes = 32;
 
-    /// <summary>The bytes by which a sealed value begins: the version of the form, then the id of its key.</summary>
+    /// <summary>The size of a sealed value's prefix: the format version, then the key id.</summary>
     public const int HeadBytes = 9;
 
     private const byte FormVersion = 1;
@@ -19,8 +18,6 @@ internal sealed class SealingKey
     private readonly byte[] _cipherKey;
     private readonly byte[] _nonceKey;
 
-    /// <summary>Takes a key.</summary>
-    /// <exception cref="ArgumentException">It has another length than <see cref="KeyBytes"/>.</exception>
     public SealingKey(byte[] key)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(key.Length, KeyBytes);
@@ -29,12 +26,10 @@ internal sealed class SealingKey
         Head = [FormVersion, .. Derive(key, "route credentials: id"u8, HeadBytes - 1)];
     }
 
-    /// <summary>How each value begins that this key has sealed.</summary>
+    /// <summary>The prefix of every value that this key has sealed.</summary>
     public byte[] Head { get; }
 
-    /// <summary>Returns the sealed form of a value.</summary>
-    /// <param name="plain">The value.</param>
-    /// <param name="context">What the value belongs to. It is not needed to open the value.</param>
+    /// <summary><paramref name="context"/> identifies the value's owner. It is not needed for decryption.</summary>
     public byte[] Seal(ReadOnlySpan<byte> plain, ReadOnlySpan<byte> context)
     {
         byte[] hashed = [.. SHA256.HashData(context), .. plain];
@@ -48,8 +43,7 @@ internal sealed class SealingKey
         return result;
     }
 
-    /// <summary>Opens a value that begins with <see cref="Head"/>.</summary>
-    /// <returns>The value; null if it was changed.</returns>
+    /// <summary>Decrypts a value that begins with <see cref="Head"/>; null if it was altered.</summary>
     public byte[]? Open(ReadOnlySpan<byte> value)
     {
         if (value.Length < HeadBytes + NonceBytes + TagBytes)

@@ -4,20 +4,18 @@ using TimeMachine.Core.SystemGroup;
 
 namespace TimeMachine.Grains.Sealing;
 
-/// <summary>Finds routes whose credentials are not encrypted with the first key, a few at a time, again and again. This
-/// is how a new key comes into use.</summary>
-/// <param name="seal">The keys.</param>
+/// <summary>Rotates keys: scans the routes page by page, in an endless cycle, for credentials that are not encrypted
+/// with the first key.</summary>
 internal sealed class StaleRoutes(RouteSeal seal)
 {
     private const int RoutesPerTurn = 100;
     private RouteKey _from;
 
-    /// <summary>Looks at the next routes.</summary>
-    /// <returns>Commands that encrypt their credentials with the first key. Each is refused if its route has changed.
-    /// </returns>
+    /// <summary>Returns commands that re-encrypt the stale routes of the next page. A command is refused if its route
+    /// has changed in the meantime.</summary>
     public List<SystemCommand> Next(RouteTable routes)
     {
-        // The page ends with the route that begins the next one.
+        // Reads one extra route, which starts the next page.
         var page = routes.ListFrom(_from, RoutesPerTurn + 1);
         _from = page.Count > RoutesPerTurn ? page[RoutesPerTurn].Key : default;
         var commands = new List<SystemCommand>();

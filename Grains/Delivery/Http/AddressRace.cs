@@ -9,16 +9,11 @@ namespace TimeMachine.Grains.Delivery.Http;
 /// as one fails, and the first connection wins.</remarks>
 internal sealed class AddressRace(TimeProvider time)
 {
-    /// <summary>The maximum number of addresses to try.</summary>
     private const int AddressesMax = 16;
 
     private static readonly TimeSpan Head = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Connects to the first address that accepts.</summary>
-    /// <param name="addresses">The addresses, the preferred one first; at least one.</param>
-    /// <param name="port">The port.</param>
-    /// <param name="token">Cancels all attempts.</param>
-    /// <returns>The socket, or the error. It never throws.</returns>
+    /// <summary>Returns the socket or the error; never throws. Needs at least one address, preferred first.</summary>
     public async Task<Runner> ConnectAsync(IReadOnlyList<IPAddress> addresses, int port, CancellationToken token)
     {
         var finish = new Finish();
@@ -74,7 +69,7 @@ internal sealed class AddressRace(TimeProvider time)
         }
     }
 
-    /// <summary>Returns the first attempt that ended; null if it is time to try the next address first.</summary>
+    /// <summary>Returns the first connection attempt that ends; null if it is time to try the next address.</summary>
     private async Task<Task<Runner>?> FirstAsync(List<Task<Runner>> running, bool hasNext, CancellationToken token)
     {
         if (!hasNext)
@@ -122,8 +117,8 @@ internal sealed class AddressRace(TimeProvider time)
         _ => AttemptError.Connect,
     };
 
-    /// <summary>Prefers any other error to "unreachable": a machine without IPv6 cannot reach IPv6 addresses, which
-    /// says nothing about the recipient.</summary>
+    /// <summary>Prefers any other error to "unreachable". A machine without IPv6 gets that error for every IPv6
+    /// address, whatever the recipient's state.</summary>
     private static AttemptError MoreTelling(AttemptError first, AttemptError second) =>
         first is AttemptError.None or AttemptError.ConnectUnreachable ? second : first;
 
@@ -135,9 +130,6 @@ internal sealed class AddressRace(TimeProvider time)
         public bool TryCross() => Interlocked.Exchange(ref _isCrossed, 1) == 0;
     }
 
-    /// <summary>The result for one address.</summary>
-    /// <param name="Socket">The connected socket; null if there is none.</param>
-    /// <param name="Address">The address.</param>
-    /// <param name="Error">The reason if there is no socket.</param>
+    /// <summary>The result for one address: a connected socket, or else an error.</summary>
     public readonly record struct Runner(Socket? Socket, IPAddress Address, AttemptError Error);
 }

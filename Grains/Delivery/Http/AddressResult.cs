@@ -3,9 +3,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>The addresses to connect to, or an error.</summary>
-/// <param name="Addresses">The addresses, the preferred one first.</param>
-/// <param name="Error">The reason if there are no addresses.</param>
-/// <param name="IsFinal">Whether a later attempt would fail as well.</param>
+/// <summary>The addresses to connect to, the preferred one first, or else an error. <paramref name="IsFinal"/> means
+/// that a later attempt would fail too.</summary>
 internal readonly record struct AddressResult(
     IPAddress[] Addresses, AttemptError Error = AttemptError.None, bool IsFinal = false);

@@ -1,7 +1,6 @@
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>Finds the end of a chunked body and discards its content.</summary>
-/// <remarks>RFC 9112, section 7.1.</remarks>
+/// <summary>Finds the end of a chunked body and discards its content (RFC 9112, section 7.1).</summary>
 internal sealed class ChunkedBody
 {
     private const int SizeDigitsMax = 15;
@@ -21,15 +20,11 @@ internal sealed class ChunkedBody
         Malformed = 6,
     }
 
-    /// <summary>Whether the last chunk and the trailer were read.</summary>
     public bool IsEnded => _state == State.Ended;
 
-    /// <summary>Whether the body violates the format, so that its end cannot be found.</summary>
     public bool IsMalformed => _state == State.Malformed;
 
-    /// <summary>Reads the next bytes of the body.</summary>
-    /// <returns>The number of bytes that belong to the body: all of them, unless the body has ended or is
-    /// malformed.</returns>
+    /// <summary>Returns the number of bytes consumed: all of them, unless the body has ended or is malformed.</summary>
     public int Take(ReadOnlySpan<byte> bytes)
     {
         var position = 0;

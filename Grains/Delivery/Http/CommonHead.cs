@@ -11,8 +11,7 @@ internal static class CommonHead
     private static readonly SearchValues<char> NameCharacters = SearchValues.Create(
         "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
-    /// <summary>Headers that a route may not set, because they frame the request or recipients rely on our
-    /// value.</summary>
+    /// <summary>A route may not set these: they frame the request, or recipients rely on our value.</summary>
     private static readonly HashSet<string> Reserved = new(StringComparer.OrdinalIgnoreCase)
     {
         "Host", "Content-Length", "Transfer-Encoding", "Connection", "Keep-Alive", "Proxy-Connection",
@@ -22,13 +21,11 @@ internal static class CommonHead
 
     private const string ReservedStart = "Time-Machine-";
 
-    /// <summary>Whether a route may set a header.</summary>
     public static bool MaySet(RouteHeader header) =>
         header.Name.Length > 0 && !header.Name.AsSpan().ContainsAnyExcept(NameCharacters)
         && !Reserved.Contains(header.Name) && !header.Name.StartsWith(ReservedStart, StringComparison.OrdinalIgnoreCase)
         && !header.Value.Any(static character => char.IsControl(character) && character != '\t');
 
-    /// <summary>Returns the request line and the headers that all requests of a route share.</summary>
     public static byte[] Of(RouteTarget target, string method, string requestTarget, string host)
     {
         var head = new StringBuilder();

@@ -17,11 +17,7 @@ internal sealed class Connection : IDisposable
     private bool _isProvable;
     private volatile bool _isWritten;
 
-    /// <summary>Takes ownership of a connected socket.</summary>
-    /// <param name="socket">The socket.</param>
-    /// <param name="stream">The stream to read and write, after the TLS handshake if there is one.</param>
-    /// <param name="address">The remote address.</param>
-    /// <param name="time">The clocks.</param>
+    /// <summary>Takes ownership of the socket and its stream. A TLS handshake must already be complete.</summary>
     public Connection(Socket socket, Stream stream, IPAddress address, TimeProvider time)
     {
         (_socket, _stream, Address, _time) = (socket, stream, address, time);
@@ -29,23 +25,21 @@ internal sealed class Connection : IDisposable
         _idleSince = time.GetTimestamp();
     }
 
-    /// <summary>The remote address.</summary>
+    /// <summary>The remote address: the recipient's or the proxy's.</summary>
     public IPAddress Address { get; }
 
-    /// <summary>The stream to and from the recipient.</summary>
     public Stream Stream => _stream;
 
     /// <summary>Whether the connection has carried a request before.</summary>
     public bool IsUsed { get; private set; }
 
-    /// <summary>The time since the last request ended.</summary>
     public TimeSpan IdleTime => _time.GetElapsedTime(_idleSince);
 
-    /// <summary>Whether the present exchange has exceeded its time limit.</summary>
+    /// <summary>Whether the current exchange has exceeded its time limit.</summary>
     public bool IsExpired => _deadline.IsExpired;
 
-    /// <summary>Whether the connection is open as far as this machine knows, and has no unread bytes, which would
-    /// belong to no request. Asks the system at most once in 5 ms.</summary>
+    /// <summary>Whether the connection is open as far as the kernel knows, and has no unread bytes, which would belong
+    /// to no request. Queries the kernel at most once in 5 ms.</summary>
     public bool IsOpen()
     {
         if (_checkedAt is { } last && _time.GetElapsedTime(last) < CheckInterval)
@@ -72,8 +66,7 @@ internal sealed class Connection : IDisposable
         }
     }
 
-    /// <summary>Starts an exchange.</summary>
-    /// <param name="limit">The connection is closed when the exchange takes longer.</param>
+    /// <summary>Starts an exchange, and closes the connection if it exceeds <paramref name="limit"/>.</summary>
     public void Begin(TimeSpan limit)
     {
         _isProvable = TcpState.TryRead(_socket, out var state);
@@ -83,8 +76,7 @@ internal sealed class Connection : IDisposable
     }
 
     /// <summary>Ends an exchange after its complete response was read.</summary>
-    /// <returns>False if the connection cannot be reused: the time limit closed it, or the request was not written
-    /// completely.</returns>
+    /// <returns>False if the connection cannot be reused: it timed out, or the write was incomplete.</returns>
     public bool TryEnd()
     {
         (IsUsed, _checkedAt) = (true, null);
@@ -92,9 +84,7 @@ internal sealed class Connection : IDisposable
         return _deadline.TryStop() && _isWritten;
     }
 
-    /// <summary>Writes a request.</summary>
-    /// <returns>Completes without an exception if the write fails, because a recipient may respond early and stop
-    /// reading.</returns>
+    /// <summary>Does not throw if the write fails, because a recipient may respond early and stop reading.</summary>
     public async Task WriteAsync(ReadOnlyMemory<byte> request)
     {
         try
@@ -116,7 +106,6 @@ internal sealed class Connection : IDisposable
     public bool WasClosedUnread() =>
         _isProvable && TcpState.TryRead(_socket, out var state) && state.AckedBytes == _ackedBytes;
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         _deadline.Dispose();

@@ -12,9 +12,6 @@ internal sealed class Connections : IDisposable
     private readonly TimeProvider _time;
     private readonly ITimer _sweep;
 
-    /// <summary>Creates an empty pool.</summary>
-    /// <param name="targets">Decides which addresses webhooks may reach.</param>
-    /// <param name="time">The clocks.</param>
     public Connections(WebhookTargets targets, TimeProvider time)
     {
         (_addresses, _race, _time) = (new TargetAddresses(targets), new AddressRace(time), time);
@@ -27,10 +24,8 @@ internal sealed class Connections : IDisposable
             null, SweepInterval, SweepInterval);
     }
 
-    /// <summary>Returns an idle connection, or opens a new one.</summary>
-    /// <param name="target">The route.</param>
-    /// <param name="idleMax">The maximum idle time of a used connection.</param>
-    /// <param name="limit">The time limit for name lookup, connection and TLS handshake together.</param>
+    /// <summary>Returns an idle connection, or opens a new one. <paramref name="idleMax"/> limits the idle time of a
+    /// used connection; <paramref name="limit"/> covers name lookup, connect and TLS handshake together.</summary>
     public async ValueTask<ConnectResult> TakeAsync(RouteTarget target, TimeSpan idleMax, TimeSpan limit)
     {
         if (target.Problem != AttemptError.None)
@@ -55,13 +50,11 @@ internal sealed class Connections : IDisposable
         return await OpenAsync(target, found, timeout.Token).ConfigureAwait(false);
     }
 
-    /// <inheritdoc cref="TargetAddresses.IsStillAllowed"/>
     public bool IsStillAllowed(RouteTarget target) => _addresses.IsStillAllowed(target);
 
     /// <summary>Returns a connection to the pool; it must be able to carry another request.</summary>
     public void Return(RouteTarget target, Connection connection) => _idle.Add(target.Key, connection);
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         _sweep.Dispose();

@@ -13,9 +13,6 @@ internal sealed class Deadline : IDisposable
     private bool _isRunning;
     private volatile bool _isExpired;
 
-    /// <summary>Creates a deadline that is not running.</summary>
-    /// <param name="time">The clocks.</param>
-    /// <param name="expire">Called when the time is over; ends the exchange.</param>
     public Deadline(TimeProvider time, Action expire)
     {
         (_time, _expire) = (time, expire);
@@ -23,10 +20,8 @@ internal sealed class Deadline : IDisposable
             static state => ((Deadline)state!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Whether the time limit was exceeded.</summary>
     public bool IsExpired => _isExpired;
 
-    /// <summary>Starts the timer.</summary>
     public void Start(TimeSpan limit)
     {
         lock (_gate)
@@ -36,8 +31,7 @@ internal sealed class Deadline : IDisposable
         }
     }
 
-    /// <summary>Stops the timer.</summary>
-    /// <returns>False if the time limit was already exceeded.</returns>
+    /// <summary>Stops the timer. Returns false if the time limit was already exceeded.</summary>
     public bool TryStop()
     {
         lock (_gate)
@@ -48,7 +42,6 @@ internal sealed class Deadline : IDisposable
         }
     }
 
-    /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
 
     private void OnTimer()

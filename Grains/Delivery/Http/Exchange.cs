@@ -4,11 +4,8 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>One request on one connection, and its response.</summary>
-/// <param name="connection">The connection. After the exchange it is returned to the pool or closed.</param>
-/// <param name="target">The route.</param>
-/// <param name="connections">The pool.</param>
-/// <param name="responseBytesMax">The maximum number of bytes to read from a response's body.</param>
+/// <summary>One request on one connection, and its response. Afterwards the connection is returned to the pool or
+/// closed. <paramref name="responseBytesMax"/> limits how much of the response's body is read.</summary>
 internal sealed class Exchange(
     Connection connection, RouteTarget target, Connections connections, int responseBytesMax)
 {
@@ -17,8 +14,7 @@ internal sealed class Exchange(
 
     /// <summary>Writes the request in a single write and reports the result. Reads the response at the same time,
     /// because a recipient may respond before it has read the whole request.</summary>
-    /// <returns>False, without a report, if the recipient provably closed the connection before any byte
-    /// arrived.</returns>
+    /// <returns>False, without a report, if the recipient provably closed before any byte arrived.</returns>
     public async Task<bool> TryRunAsync(RequestBuffer request, AttemptReport report)
     {
         connection.Begin(report.Left);
@@ -29,7 +25,7 @@ internal sealed class Exchange(
             var hasStatus = await response.ReadStatusAsync().ConfigureAwait(false);
             if (!Thread.CurrentThread.IsThreadPoolThread)
             {
-                // The node's thread has written the request, and the status has already arrived.
+                // The status arrived so fast that this is still the node's thread. Continue on the thread pool.
                 await Task.Yield();
             }
 
@@ -57,8 +53,8 @@ internal sealed class Exchange(
         }
     }
 
-    /// <summary>Whether the status is the proxy's demand for other credentials, which means that it has not forwarded
-    /// the request. Through a tunnel, the status always comes from the recipient.</summary>
+    /// <summary>Whether the proxy demands other credentials, and so has not forwarded the request. Through a tunnel,
+    /// the status always comes from the recipient.</summary>
     private bool IsProxyRefusal(int status) =>
         status == (int)HttpStatusCode.ProxyAuthenticationRequired && target.Proxy is not null && !target.Key.IsTls;
 
@@ -109,15 +105,13 @@ internal sealed class Exchange(
         }
     }
 
-    /// <summary>Reads the rest of the response.</summary>
-    /// <returns>Whether the connection can carry another request.</returns>
+    /// <summary>Reads the rest of the response, and returns whether the connection can be reused.</summary>
     private async ValueTask<bool> ReadRestAsync(ResponseReader response) =>
         await response.ReadHeadAsync().ConfigureAwait(false)
         && await response.DrainAsync(responseBytesMax).ConfigureAwait(false)
         && connection.TryEnd();
 
-    /// <summary>Returns the connection to the pool before the report, because the next attempt may start right after
-    /// the report and need it.</summary>
+    /// <summary>Runs before the report, because the next attempt may need the connection right afterwards.</summary>
     private void Release()
     {
         if (_isReleased)

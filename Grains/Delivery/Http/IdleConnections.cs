@@ -2,19 +2,19 @@ using System.Net;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>The open connections without a request. The most recently used one is reused first, so that the others
-/// become old enough to be closed after a peak.</summary>
+/// <summary>The pool of idle connections. The most recently used one is reused first, so that the surplus after a peak
+/// ages and is closed.</summary>
 internal sealed class IdleConnections : IDisposable
 {
-    /// <summary>The maximum number of idle connections. At the limit, a returned connection is closed.</summary>
+    /// <summary>At this limit, a returned connection is closed.</summary>
     private const int CountMax = 8_192;
 
-    /// <summary>The maximum idle time of a used connection. Many servers close idle connections after 60 s or more,
+    /// <summary>The sweep closes connections that are idle for longer. Many servers close them after 60 s or more,
     /// others after 5 s or less.</summary>
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>The maximum idle time of an unused connection. Servers wait longer than this for the first
-    /// request.</summary>
+    /// <summary>An unused connection may always be taken up to this idle time, even for an at-most-once job. Servers
+    /// wait longer than this for the first request.</summary>
     private static readonly TimeSpan UnusedMax = TimeSpan.FromSeconds(4);
 
     private readonly Lock _gate = new();
@@ -22,11 +22,8 @@ internal sealed class IdleConnections : IDisposable
     private int _count;
     private bool _isDisposed;
 
-    /// <summary>Takes an open connection whose remote address is still valid for the recipient.</summary>
-    /// <param name="key">The required key.</param>
-    /// <param name="addresses">The recipient's present addresses.</param>
-    /// <param name="idleMax">The maximum idle time of a used connection.</param>
-    /// <returns>Null if there is no such connection.</returns>
+    /// <summary>Takes an open connection to one of the recipient's current addresses; null if there is none.
+    /// <paramref name="idleMax"/> limits the idle time of a used connection.</summary>
     public Connection? TryTake(ConnectionKey key, IPAddress[] addresses, TimeSpan idleMax)
     {
         while (TakeLast(key, idleMax) is { } connection)
@@ -42,7 +39,6 @@ internal sealed class IdleConnections : IDisposable
         return null;
     }
 
-    /// <summary>Keeps a connection for the next request.</summary>
     public void Add(ConnectionKey key, Connection connection)
     {
         lock (_gate)
@@ -63,7 +59,6 @@ internal sealed class IdleConnections : IDisposable
         connection.Dispose();
     }
 
-    /// <summary>Closes connections that the recipient has closed, and those that were idle for too long.</summary>
     public void Sweep()
     {
         var closed = new List<Connection>();
@@ -84,7 +79,6 @@ internal sealed class IdleConnections : IDisposable
         closed.ForEach(static connection => connection.Dispose());
     }
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         lock (_gate)
@@ -99,8 +93,7 @@ internal sealed class IdleConnections : IDisposable
         }
     }
 
-    /// <summary>Takes the most recently used connection. Returns null if it was idle for too long, because then all
-    /// others were too.</summary>
+    /// <summary>Takes the most recently returned connection; null if that one is too old.</summary>
     private Connection? TakeLast(ConnectionKey key, TimeSpan idleMax)
     {
         lock (_gate)

@@ -3,14 +3,9 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>Opens a tunnel through a proxy to a recipient.</summary>
-/// <remarks>RFC 9110, section 9.3.6.</remarks>
+/// <summary>Opens a tunnel through a proxy with a CONNECT request (RFC 9110, section 9.3.6).</summary>
 internal static class ProxyTunnel
 {
-    /// <summary>Sends a CONNECT request to the proxy.</summary>
-    /// <param name="stream">The connection to the proxy.</param>
-    /// <param name="target">The recipient.</param>
-    /// <param name="token">Cancels the wait.</param>
     /// <returns>None if the tunnel is open.</returns>
     public static async Task<AttemptError> OpenAsync(
         RecipientStream stream, RouteTarget target, CancellationToken token)
@@ -23,7 +18,7 @@ internal static class ProxyTunnel
         {
             await stream.WriteAsync(Encoding.ASCII.GetBytes(request), token).ConfigureAwait(false);
 
-            // A TLS server sends nothing before the client does, so the reader cannot consume bytes behind the head.
+            // A TLS server sends nothing before the client does, so the reader cannot consume bytes after the head.
             using var response = new ResponseReader(stream, hasBody: false);
             var isOpen = await response.ReadHeadAsync().ConfigureAwait(false)
                 && response.Head.Status is >= 200 and < 300;

@@ -10,12 +10,10 @@ internal sealed class RecipientStream(Socket socket) : NetworkStream(socket, own
     private const byte LastRecordType = 23;
     private bool _hasRead;
 
-    /// <summary>Whether the recipient has sent the start of a TLS record.</summary>
     public bool SpeaksTls { get; private set; }
 
-    /// <inheritdoc/>
-    /// <remarks>The node's thread may begin a read. If bytes are waiting, the thread pool completes it. So a
-    /// recipient that sends without a pause cannot keep the node's thread busy.</remarks>
+    /// <remarks>The node's thread may begin a read, but the thread pool completes it even if bytes are waiting. So a
+    /// recipient that sends continuously cannot keep the node's thread busy.</remarks>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         var read = _hasRead || buffer.IsEmpty

@@ -10,14 +10,10 @@ internal sealed class RequestBuffer : IDisposable
     private byte[] _bytes;
     private int _length;
 
-    /// <summary>Creates an empty buffer.</summary>
-    /// <param name="expectedBytes">The initial size in bytes; the buffer grows if necessary.</param>
     public RequestBuffer(int expectedBytes) => _bytes = ArrayPool<byte>.Shared.Rent(expectedBytes);
 
-    /// <summary>The bytes written so far.</summary>
     public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _length);
 
-    /// <summary>Appends bytes.</summary>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         Reserve(bytes.Length);
@@ -25,9 +21,7 @@ internal sealed class RequestBuffer : IDisposable
         _length += bytes.Length;
     }
 
-    /// <summary>Appends a header line.</summary>
-    /// <param name="name">The name with colon and space.</param>
-    /// <param name="value">The value, without line breaks.</param>
+    /// <summary>The name must end with colon and space; the value must not contain line breaks.</summary>
     public void AddHeader(ReadOnlySpan<byte> name, string value)
     {
         Add(name);
@@ -36,7 +30,6 @@ internal sealed class RequestBuffer : IDisposable
         Add("\r\n"u8);
     }
 
-    /// <summary>Appends a header line with a number.</summary>
     public void AddHeader(ReadOnlySpan<byte> name, long value)
     {
         const int DigitsMax = 20;
@@ -47,7 +40,6 @@ internal sealed class RequestBuffer : IDisposable
         Add("\r\n"u8);
     }
 
-    /// <inheritdoc/>
     public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
 
     private void Reserve(int count)

@@ -8,8 +8,8 @@ internal static class RequestPath
 {
     private const string SchemeEnd = "://";
 
-    /// <summary>Returns the request target: <c>/hook?a=%41</c>.</summary>
-    /// <param name="url">A URL that <see cref="Interfaces.Validation.WebhookUrlRules"/> accepts.</param>
+    /// <summary>Returns the request target, for example <c>/hook?a=%41</c>. The URL must be valid by
+    /// <see cref="Interfaces.Validation.WebhookUrlRules"/>.</summary>
     public static string Of(string url)
     {
         var host = url.IndexOf(SchemeEnd, StringComparison.Ordinal) + SchemeEnd.Length;

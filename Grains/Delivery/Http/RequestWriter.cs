@@ -4,16 +4,11 @@ using TimeMachine.Core.Triggering;
 namespace TimeMachine.Grains.Delivery.Http;
 
 /// <summary>Writes requests as docs/webhooks.md describes them.</summary>
-/// <param name="cluster">The cluster's name.</param>
-/// <param name="time">The clocks.</param>
 internal sealed class RequestWriter(string cluster, TimeProvider time)
 {
     private const int HeadBytes = 768;
 
-    /// <summary>Writes the request of an attempt.</summary>
-    /// <param name="attempt">The attempt.</param>
-    /// <param name="target">Its route.</param>
-    /// <param name="trace">The value of <c>traceparent</c>; empty for none.</param>
+    /// <summary><paramref name="trace"/> is the value of <c>traceparent</c>; empty for none.</summary>
     public RequestBuffer Write(in SendRequest attempt, RouteTarget target, string trace)
     {
         var request = new RequestBuffer(target.Head.Length + HeadBytes + attempt.Meta.Length);
@@ -44,10 +39,8 @@ internal sealed class RequestWriter(string cluster, TimeProvider time)
         return request;
     }
 
-    /// <summary>
-    /// Returns the idempotency key, which is the same for all attempts of a job's version. A version is a log position,
-    /// and these restart in a new cluster and after a restored backup. The salt makes the key unique even then.
-    /// </summary>
+    /// <summary>Returns the idempotency key, which all attempts of a job's version share. Versions are log positions,
+    /// which start over in a new cluster and after a restore. The salt keeps the key unique even then.</summary>
     private string IdOf(in SendRequest attempt) => string.Create(
         CultureInfo.InvariantCulture,
         $"{cluster}_{attempt.Group.VNode.Value}_{attempt.Version.Value}_{attempt.Salt:x16}");

@@ -3,10 +3,8 @@ using System.Text;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>
-/// Parses the head of a response line by line. Only the status line must be valid HTTP, because it already contains the
-/// recipient's decision. Invalid header lines are skipped, and the connection is then closed after the response.
-/// </summary>
+/// <summary>Parses the head of a response line by line. Only the status line must be valid HTTP, because it decides the
+/// outcome. Invalid header lines are skipped, and the connection is then closed after the response.</summary>
 internal sealed class ResponseHead
 {
     private const int SwitchingProtocols = 101;
@@ -18,17 +16,13 @@ internal sealed class ResponseHead
     /// <summary>The status code; 0 until the status line was read. Interim responses (1xx) are skipped.</summary>
     public int Status { get; private set; }
 
-    /// <summary>Whether the response does not start with an HTTP status line.</summary>
     public bool IsNotHttp { get; private set; }
 
-    /// <summary>Whether the head was read completely.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>Whether the connection can be reused: the recipient keeps it open, and the end of the response is
-    /// certain.</summary>
+    /// <summary>Whether the recipient keeps the connection open, and the end of the response is unambiguous.</summary>
     public bool IsPersistent => _keepsOpen && !_isOdd;
 
-    /// <summary>Whether the body is sent in chunks.</summary>
     public bool IsChunked { get; private set; }
 
     /// <summary>The length of the body in bytes; null if the response does not state it.</summary>
@@ -37,8 +31,7 @@ internal sealed class ResponseHead
     /// <summary>The value of <c>Retry-After</c>; empty if the header is missing.</summary>
     public string RetryAfter { get; private set; } = "";
 
-    /// <summary>Parses the next line.</summary>
-    /// <param name="line">The line without its line break.</param>
+    /// <summary>Parses the next line, which must not include its line break.</summary>
     public void Take(ReadOnlySpan<byte> line)
     {
         if (Status == 0)
@@ -111,8 +104,7 @@ internal sealed class ResponseHead
         }
     }
 
-    /// <summary>Parses <c>Content-Length</c>. An invalid value, or a second, different one, makes the end of the
-    /// response uncertain.</summary>
+    /// <summary>An invalid value, or a second, different one, makes the end of the response ambiguous.</summary>
     private void TakeLength(ReadOnlySpan<byte> value)
     {
         if (value.Length is 0 or > LengthDigitsMax || value.ContainsAnyExceptInRange((byte)'0', (byte)'9'))

@@ -2,14 +2,12 @@ using System.Buffers;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>Reads one response from a connection and discards its body.</summary>
-/// <param name="stream">The stream, after the TLS handshake if there is one.</param>
-/// <param name="hasBody">Whether responses to the request's method have a body.</param>
+/// <summary>Reads one response and discards its body. <paramref name="hasBody"/> is false for a HEAD request.</summary>
 internal sealed class ResponseReader(Stream stream, bool hasBody) : IDisposable
 {
     private const int BufferBytes = 4_096;
 
-    /// <summary>The maximum size of a head in bytes. The rest of a longer head is not read.</summary>
+    /// <summary>The rest of a longer head is not read.</summary>
     private const int HeadBytesMax = 1_048_576;
 
     private const int NoContent = 204;
@@ -20,7 +18,6 @@ internal sealed class ResponseReader(Stream stream, bool hasBody) : IDisposable
     private int _headBytes;
     private bool _isInLongLine;
 
-    /// <summary>The head, as far as it was read.</summary>
     public ResponseHead Head { get; } = new();
 
     /// <summary>Whether the recipient closed the connection normally before the response was complete.</summary>
@@ -34,9 +31,7 @@ internal sealed class ResponseReader(Stream stream, bool hasBody) : IDisposable
     /// <returns>False if the connection ended before the head did, or the head is too long.</returns>
     public ValueTask<bool> ReadHeadAsync() => ReadLinesAsync(static head => head.IsComplete);
 
-    /// <summary>Reads and discards the body.</summary>
-    /// <param name="bytesMax">The maximum number of bytes to read.</param>
-    /// <returns>Whether the response ended within the limit, and the connection can carry another request.</returns>
+    /// <summary>Discards the body. True if it ended within the limit and the connection can be reused.</summary>
     public async ValueTask<bool> DrainAsync(int bytesMax)
     {
         if (!hasBody || Head.Status is NoContent or NotModified)
@@ -60,11 +55,9 @@ internal sealed class ResponseReader(Stream stream, bool hasBody) : IDisposable
         return left == 0 && Head.ContentLength <= bytesMax && CanContinue;
     }
 
-    /// <inheritdoc/>
     public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);
 
-    /// <summary>Whether the connection can be reused. Bytes behind the response would be taken for the next
-    /// response.</summary>
+    /// <summary>Bytes after the response forbid reuse: they would be mistaken for the next response.</summary>
     private bool CanContinue => Head.IsPersistent && _start == _end;
 
     private async ValueTask<bool> DrainChunksAsync(int bytesMax)
@@ -100,8 +93,7 @@ internal sealed class ResponseReader(Stream stream, bool hasBody) : IDisposable
         return true;
     }
 
-    /// <summary>Passes the next complete line to the head. If a line is longer than the buffer, only its beginning is
-    /// parsed.</summary>
+    /// <summary>Parses the next complete line. A line that exceeds the buffer is truncated.</summary>
     private bool TryTakeLine()
     {
         var bytes = _buffer.AsSpan(_start, _end - _start);
@@ -124,8 +116,7 @@ internal sealed class ResponseReader(Stream stream, bool hasBody) : IDisposable
         return true;
     }
 
-    /// <summary>Reads more bytes. A broken connection counts as ended; the deadline and the socket know the
-    /// reason.</summary>
+    /// <summary>Returns false if the connection is closed or broken; the caller determines the reason.</summary>
     private async ValueTask<bool> FillAsync()
     {
         if (_start > 0)

@@ -2,12 +2,11 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>Parses <c>Retry-After</c>. The trigger engine limits how long a route really waits.</summary>
+/// <summary>Parses <c>Retry-After</c>. The trigger engine caps the actual wait.</summary>
 /// <remarks>RFC 9110, section 10.2.3. Fractions and other date formats are accepted too.</remarks>
 internal static class RetryAfter
 {
-    /// <summary>The wait for an unreadable value: the longest default backoff, since the recipient did ask for a
-    /// pause.</summary>
+    /// <summary>An unreadable value still asks for a pause, so it gets the longest default backoff.</summary>
     private const long UnreadableMs = 600_000;
 
     private const double MsPerSecond = 1_000;
@@ -15,9 +14,7 @@ internal static class RetryAfter
     /// <summary>The date format of C's asctime, which the general parser does not accept.</summary>
     private const string CDate = "ddd MMM d HH:mm:ss yyyy";
 
-    /// <summary>Returns the time to wait in ms; 0 if the header is missing or its time has passed.</summary>
-    /// <param name="value">The header's value; empty if it is missing.</param>
-    /// <param name="now">The present time.</param>
+    /// <summary>Returns the time to wait in ms; 0 if the value is empty or its time has passed.</summary>
     public static long Read(string value, DateTimeOffset now)
     {
         if (value.Length == 0)

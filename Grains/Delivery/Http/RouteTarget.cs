@@ -16,9 +16,6 @@ internal sealed class RouteTarget
 {
     private const string Post = "POST";
 
-    /// <summary>Parses a route.</summary>
-    /// <param name="route">The route.</param>
-    /// <param name="proxy">The proxy for webhooks; null if there is none.</param>
     public RouteTarget(Route route, OutgoingProxy? proxy)
     {
         Route = route;
@@ -41,15 +38,12 @@ internal sealed class RouteTarget
         ReadCertificates(route);
     }
 
-    /// <summary>Stands for a route that cannot be used.</summary>
-    /// <param name="route">The route.</param>
-    /// <param name="problem">Why not.</param>
+    /// <summary>Creates the target of a route that cannot be used.</summary>
     public RouteTarget(Route route, AttemptError problem) => (Route, Problem) = (route, problem);
 
-    /// <summary>The route.</summary>
     public Route Route { get; }
 
-    /// <summary>The reason why nothing can be sent; none if the route is usable.</summary>
+    /// <summary>The reason why nothing can be sent; None if the route is usable.</summary>
     public AttemptError Problem { get; private set; }
 
     /// <summary>The recipient's host in ASCII, without a trailing dot.</summary>
@@ -64,10 +58,9 @@ internal sealed class RouteTarget
     /// <summary>The proxy for this route's requests; null if they go directly.</summary>
     public OutgoingProxy? Proxy { get; }
 
-    /// <summary>The key of the connections that the requests may use.</summary>
     public ConnectionKey Key { get; } = new("", "", 0, false, "", "");
 
-    /// <summary>Whether responses have a body, which depends on the request's method.</summary>
+    /// <summary>False if the method is HEAD, whose responses have no body.</summary>
     public bool HasBody { get; }
 
     /// <summary>The request line and the headers that are the same in each request.</summary>
@@ -76,10 +69,9 @@ internal sealed class RouteTarget
     /// <summary>The certificate authorities that the route trusts; null for those of the operating system.</summary>
     public X509Certificate2Collection? Authorities { get; private set; }
 
-    /// <summary>The route's client certificate; null if there is none.</summary>
     public SslStreamCertificateContext? ClientCertificate { get; private set; }
 
-    /// <summary>The addresses that were allowed last, and the inputs of that decision.</summary>
+    /// <summary>Caches the last check of the host's addresses.</summary>
     public AllowedAddresses? Allowed { get; set; }
 
     /// <summary>Host and port in the form that a CONNECT request needs.</summary>

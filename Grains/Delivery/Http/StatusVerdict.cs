@@ -5,7 +5,6 @@ namespace TimeMachine.Grains.Delivery.Http;
 /// <summary>Maps a status code to its meaning for the job and its route.</summary>
 internal static class StatusVerdict
 {
-    /// <summary>Returns the meaning of a status code.</summary>
     public static AttemptVerdict Of(int status) => status switch
     {
         >= 200 and < 300 => AttemptVerdict.Done,

@@ -5,14 +5,12 @@ using TimeMachine.Grains.Delivery.Reach;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>Finds the addresses to which a route's requests may go at present.</summary>
+/// <summary>Finds the addresses to which a route's requests may currently go.</summary>
 internal sealed class TargetAddresses(WebhookTargets targets)
 {
-    /// <summary>Resolves the route's host and removes forbidden addresses.</summary>
-    /// <param name="target">The route.</param>
-    /// <param name="limit">The maximum wait for a name server.</param>
+    /// <summary>Resolves the route's host within <paramref name="limit"/>, and removes forbidden addresses.</summary>
     /// <returns>The addresses of the recipient, or of the proxy, which then resolves and checks the host itself. A
-    /// refusal of a host name is not final, because settings may change, node by node.</returns>
+    /// refusal is never final, because settings may change, node by node.</returns>
     public async ValueTask<AddressResult> FindAsync(RouteTarget target, TimeSpan limit)
     {
         if (target.LiteralAnswer is { } literal)
@@ -42,7 +40,7 @@ internal sealed class TargetAddresses(WebhookTargets targets)
         };
     }
 
-    /// <summary>Whether the database's rules are still those by which the route's addresses were allowed.</summary>
+    /// <summary>Whether the database's rules are unchanged since the route's addresses were last checked.</summary>
     public bool IsStillAllowed(RouteTarget target) =>
         target.Allowed is not { } known || known.OfDatabase == targets.ListOf(target.Key.Database);
 

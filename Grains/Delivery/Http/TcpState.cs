@@ -3,11 +3,9 @@ using System.Net.Sockets;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>The kernel's state of a TCP connection. Available only on Linux.</summary>
-/// <param name="IsEstablished">Whether neither side has closed the connection.</param>
-/// <param name="AckedBytes">The number of bytes that the remote kernel has acknowledged.</param>
-/// <remarks><c>struct tcp_info</c> of linux/tcp.h: the state is the first byte, tcpi_bytes_acked is at offset
-/// 120.</remarks>
+/// <summary>The kernel's state of a TCP connection, on Linux only: whether neither side has closed it, and how many
+/// bytes the remote kernel has acknowledged.</summary>
+/// <remarks>In <c>struct tcp_info</c> (linux/tcp.h), the state is at offset 0, tcpi_bytes_acked at 120.</remarks>
 internal readonly record struct TcpState(bool IsEstablished, ulong AckedBytes)
 {
     private const int TcpLevel = 6;
@@ -16,8 +14,7 @@ internal readonly record struct TcpState(bool IsEstablished, ulong AckedBytes)
     private const int AckedBytesAt = 120;
     private const byte Established = 1;
 
-    /// <summary>Reads the state of a connection.</summary>
-    /// <returns>False if the system does not provide it.</returns>
+    /// <returns>False if the system does not provide the state, or the socket is closed.</returns>
     public static bool TryRead(Socket socket, out TcpState state)
     {
         state = default;

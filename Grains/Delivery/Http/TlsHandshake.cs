@@ -10,10 +10,7 @@ internal sealed class TlsHandshake(RouteTarget target)
 {
     private AttemptError _error;
 
-    /// <summary>Encrypts a connection.</summary>
-    /// <param name="stream">The connection. It is closed if the handshake fails.</param>
-    /// <param name="token">Cancels the handshake.</param>
-    /// <returns>The encrypted stream, or the error.</returns>
+    /// <summary>Returns the encrypted stream, or else closes the connection and returns the error.</summary>
     public async Task<(SslStream? Stream, AttemptError Error)> RunAsync(RecipientStream stream, CancellationToken token)
     {
         var encrypted = new SslStream(stream);
@@ -66,8 +63,7 @@ internal sealed class TlsHandshake(RouteTarget target)
         : stream.SpeaksTls ? AttemptError.TlsHandshake
         : AttemptError.NoTls;
 
-    /// <summary>Returns the most specific reason: an expired certificate, for example, often has an unknown issuer
-    /// too.</summary>
+    /// <summary>Returns the most specific reason: an expired certificate often has an unknown issuer too.</summary>
     private static AttemptError ErrorOf(SslPolicyErrors errors, X509Certificate? certificate, X509Chain? chain)
     {
         if (errors == SslPolicyErrors.None)

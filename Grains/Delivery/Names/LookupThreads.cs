@@ -3,11 +3,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Delivery.Names;
 
-/// <summary>
-/// Dedicated threads for name lookups. A lookup blocks its thread for many seconds if the name server does not respond,
-/// and would exhaust the process's thread pool. A database may occupy at most a quarter of the threads, and waiting
-/// databases take turns.
-/// </summary>
+/// <summary>Dedicated threads for name lookups. If the name server does not respond, lookups block for many seconds and
+/// would exhaust the thread pool. A database gets at most a quarter of the threads; databases take turns.</summary>
 internal sealed class LookupThreads(
     INameLookup names, int threadsMax = 32, Action<Thread>? start = null) : IDisposable
 {
@@ -22,9 +19,6 @@ internal sealed class LookupThreads(
     private int _waitingCount;
     private bool _isDisposed;
 
-    /// <summary>Looks up a name without blocking the caller.</summary>
-    /// <param name="database">The database of the route.</param>
-    /// <param name="host">The name.</param>
     public Task<NameAnswer> LookUpAsync(string database, string host)
     {
         var answer = new TaskCompletionSource<NameAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -41,7 +35,7 @@ internal sealed class LookupThreads(
             _waitingCount++;
             if (_waitingCount > _idleCount && _threadCount < threadsMax && !TryStartThread() && _threadCount == 0)
             {
-                // There is no thread to answer the request. The next lookup tries again to start one.
+                // No thread exists to serve the request. The next lookup tries again to start one.
                 _waitingCount--;
                 share.Waiting.Dequeue();
                 Forget(share);
@@ -132,8 +126,7 @@ internal sealed class LookupThreads(
         }
     }
 
-    /// <summary>Returns the next database, in turn, that has a waiting request and is below its share of
-    /// threads.</summary>
+    /// <summary>Returns the next database, round-robin, that has a waiting request and is below its share.</summary>
     private Share? Next()
     {
         foreach (var share in _turns)

@@ -4,29 +4,26 @@ using TimeMachine.Core.Jobs;
 namespace TimeMachine.Grains.Delivery.Names;
 
 /// <summary>Caches the addresses of host names for up to 30 s, or up to 10 minutes while the name server does not
-/// respond. Each database has its own entries, so that the lookups of one never delay those of another.</summary>
+/// respond. Entries are kept per database, so that the lookups of one never delay those of another.</summary>
 internal sealed class NameCache(LookupThreads threads, TimeProvider time)
 {
-    /// <summary>After this time, an answer is refreshed in the background while it is still used.</summary>
+    /// <summary>After this time, a result is refreshed in the background while it is still used.</summary>
     private static readonly TimeSpan RefreshAge = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan FreshAge = TimeSpan.FromSeconds(30);
 
-    /// <summary>The lifetime of a failed or useless answer, which may be a temporary mistake of the name
-    /// server.</summary>
+    /// <summary>The lifetime of a failed or unusable result, which may be a temporary DNS error.</summary>
     private static readonly TimeSpan DoubtfulAge = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan StaleAge = TimeSpan.FromMinutes(10);
 
-    /// <summary>The time that an attempt waits for a new answer before it uses the expired one.</summary>
+    /// <summary>How long after the start of a lookup callers wait for it before they use the expired result.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<(string Database, string Host), Entry> _entries = new();
 
-    /// <summary>Returns the addresses of a host.</summary>
-    /// <param name="database">The database of the route.</param>
-    /// <param name="host">The host name.</param>
-    /// <param name="limit">The maximum wait. The lookup itself continues, and its answer is cached.</param>
+    /// <summary>Returns the addresses of a host. Waits up to <paramref name="limit"/>, or up to <see cref="Patience"/>
+    /// if there is an expired result. After a timeout, the lookup continues and its result is cached.</summary>
     public ValueTask<NameAnswer> ResolveAsync(string database, string host, TimeSpan limit)
     {
         var entry = _entries.GetOrAdd((database, host), static _ => new Entry());
@@ -45,8 +42,7 @@ internal sealed class NameCache(LookupThreads threads, TimeProvider time)
         }
     }
 
-    /// <summary>Expires an answer whose addresses were all unusable, so that the next attempt looks the name up
-    /// again.</summary>
+    /// <summary>Cuts the lifetime of a result without usable addresses to <see cref="DoubtfulAge"/>.</summary>
     public void Doubt(string database, string host)
     {
         if (_entries.TryGetValue((database, host), out var entry))
@@ -58,7 +54,6 @@ internal sealed class NameCache(LookupThreads threads, TimeProvider time)
         }
     }
 
-    /// <summary>Removes names that were not used for a long time.</summary>
     public void Sweep()
     {
         foreach (var (key, entry) in _entries)
@@ -99,7 +94,7 @@ internal sealed class NameCache(LookupThreads threads, TimeProvider time)
 
     private async Task<NameAnswer> LookUpAsync(Entry entry, string database, string host)
     {
-        // The forced yield lets the caller, who holds the entry's lock, store this task before it completes.
+        // The forced yield lets the caller, which holds the entry's lock, store this task before it completes.
         var answer = await threads.LookUpAsync(database, host).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var stale = answer.Error == AttemptError.NoNameAnswer ? StaleAnswerOf(entry) : null;
         lock (entry)

@@ -2,17 +2,15 @@ using System.Net;
 
 namespace TimeMachine.Grains.Delivery.Reach;
 
-/// <summary>Classifies addresses.</summary>
-/// <remarks>IANA IPv4 and IPv6 Special-Purpose Address Registries.</remarks>
+/// <summary>Classifies addresses by the IANA IPv4 and IPv6 Special-Purpose Address Registries.</summary>
 internal static class AddressKinds
 {
-    /// <summary>A connection to 0.0.0.0 or :: reaches this machine, so a false answer of a name server could bypass the
+    /// <summary>A connection to 0.0.0.0 or :: reaches this machine, so a forged DNS response could otherwise bypass the
     /// loopback rule.</summary>
     private static readonly IPNetwork[] Unusable = Parse(
         "0.0.0.0/8", "224.0.0.0/4", "255.255.255.255/32", "::/128", "ff00::/8");
 
-    /// <summary>Link-local addresses, and the metadata services that clouds have at other addresses: Azure, Alibaba,
-    /// Oracle, AWS, Google and Scaleway.</summary>
+    /// <summary>Link-local addresses, and metadata services of Azure, Alibaba, Oracle, AWS, Google, Scaleway.</summary>
     private static readonly IPNetwork[] Metadata = Parse(
         "169.254.0.0/16", "168.63.129.16/32", "100.100.100.200/32", "192.0.0.192/32", "fd00:ec2::/32",
         "fd20:ce::254/128", "fd00:42::42/128", "fe80::/10");

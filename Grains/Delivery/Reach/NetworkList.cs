@@ -14,7 +14,6 @@ public sealed class NetworkList
     private readonly List<string> _domains = [];
 
     /// <summary>Parses a list. Invalid items match nothing.</summary>
-    /// <param name="items">The items.</param>
     public NetworkList(IEnumerable<string> items)
     {
         ArgumentNullException.ThrowIfNull(items);
@@ -24,20 +23,18 @@ public sealed class NetworkList
         }
     }
 
-    /// <summary>Whether an item has a valid format.</summary>
-    /// <param name="item">The item as the user wrote it.</param>
+    /// <summary>Whether an item is a valid network, address, host name or domain.</summary>
     public static bool IsValid(string? item) =>
         TryParse(item, out _) || (!string.IsNullOrEmpty(item) && IsHostName(WithoutStar(item)));
 
-    /// <summary>Whether a network or an address of the list contains an address.</summary>
+    /// <summary>Whether an address is in the list or in one of its networks.</summary>
     public bool Contains(IPAddress address) =>
         _networks.Exists(network => network.Contains(address));
 
     /// <summary>Whether the list names this single address, not only a network that contains it.</summary>
     public bool HasSingle(IPAddress address) => _addresses.Contains(address);
 
-    /// <summary>Whether the list contains a host name or one of its parent domains.</summary>
-    /// <param name="host">The name without a trailing dot.</param>
+    /// <summary>Whether the list contains a host name (without trailing dot) or one of its parent domains.</summary>
     public bool ContainsHost(string host)
     {
         ArgumentNullException.ThrowIfNull(host);

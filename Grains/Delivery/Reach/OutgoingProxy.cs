@@ -18,20 +18,16 @@ internal sealed class OutgoingProxy
         }
     }
 
-    /// <summary>The proxy's host.</summary>
     public string Host { get; }
 
-    /// <summary>The proxy's port.</summary>
     public int Port { get; }
 
     /// <summary>The value of <c>Proxy-Authorization</c>; empty if the proxy needs no credentials.</summary>
     public string Authorization { get; } = "";
 
-    /// <summary>Returns the configured proxy; null if there is none.</summary>
     public static OutgoingProxy? Of(WebhookOptions options) =>
         TryParse(options.Proxy, out var address) ? new(address!, new NetworkList(options.NoProxy)) : null;
 
-    /// <summary>Parses a proxy's URL.</summary>
     public static bool TryParse(string text, out Uri? address) =>
         Uri.TryCreate(text, UriKind.Absolute, out address) && address.Scheme == Uri.UriSchemeHttp
         && address.Host.Length > 0 && address.PathAndQuery == "/";

@@ -3,7 +3,6 @@ namespace TimeMachine.Grains.Delivery.Reach;
 /// <summary>Whether a webhook may go to an address, or the rule that forbids it.</summary>
 internal enum ReachAnswer
 {
-    /// <summary>The address is allowed.</summary>
     Allowed = 1,
 
     /// <summary>The settings deny the network or the host.</summary>

@@ -3,22 +3,18 @@ using System.Net;
 namespace TimeMachine.Grains.Delivery.Reach;
 
 /// <summary>Decides which addresses webhooks may reach. Public addresses are allowed unless the settings deny them.
-/// Private addresses need a permission in the settings, and also in the database's record if that has a list. Addresses
-/// of metadata services must be listed one by one: a permission for a network or a host name does not include
-/// them.</summary>
+/// Private addresses must be allowed by the settings, and by the database's record if it has a list. Metadata addresses
+/// must be listed individually: allowing a network or a host name does not include them.</summary>
 internal sealed class ReachRules(WebhookOptions options)
 {
     private readonly NetworkList _allowed = new(options.AllowNetworks);
     private readonly NetworkList _denied = new(options.DenyNetworks);
 
-    /// <summary>Whether the settings deny a host by its name. If a proxy resolves the host, this is the only
-    /// check.</summary>
+    /// <summary>If a proxy resolves the host, this check of its name is the only one.</summary>
     public bool DeniesHost(string host) => _denied.ContainsHost(host);
 
-    /// <summary>Checks an address.</summary>
-    /// <param name="host">The host in the URL, without a trailing dot; may be the address itself.</param>
-    /// <param name="address">An address of that host.</param>
-    /// <param name="ofDatabase">The networks that the database's record allows; null if it has no list.</param>
+    /// <summary>Checks one address of a host. The host has no trailing dot and may be the address itself.
+    /// <paramref name="ofDatabase"/> is the database's list of allowed networks; null if it has none.</summary>
     public ReachAnswer Judge(string host, IPAddress address, NetworkList? ofDatabase)
     {
         if (DeniesHost(host) || _denied.Contains(address))
