@@ -2,8 +2,8 @@ using System.Net.Sockets;
 
 namespace TimeMachine.Grains.Links;
 
-/// <summary>A socket's stream that keeps the bytes which a non-blocking socket does not take. TLS above it can
-/// therefore always write whole records. Not thread-safe.</summary>
+/// <summary>A stream that queues the bytes that a non-blocking socket does not accept, so that the TLS layer above can
+/// always write whole records. Not thread-safe.</summary>
 internal sealed class BacklogStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
 {
     private readonly Queue<byte[]> _backlog = new();
@@ -12,10 +12,8 @@ internal sealed class BacklogStream(Socket socket) : NetworkStream(socket, ownsS
     /// <summary>The bytes that wait for room in the socket's send buffer.</summary>
     public int BacklogBytes { get; private set; }
 
-    /// <inheritdoc/>
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
-    /// <inheritdoc/>
     public override void Write(ReadOnlySpan<byte> buffer)
     {
         var rest = _backlog.Count == 0 ? buffer[Send(buffer)..] : buffer;
@@ -26,7 +24,7 @@ internal sealed class BacklogStream(Socket socket) : NetworkStream(socket, ownsS
         }
     }
 
-    /// <summary>Sends as much of the backlog as the socket takes.</summary>
+    /// <summary>Sends as much of the backlog as the socket accepts.</summary>
     public void Drain()
     {
         while (_backlog.TryPeek(out var first) && Send(first.AsSpan(_sentOfFirst)) is > 0 and var sent)

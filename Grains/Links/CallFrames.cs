@@ -19,7 +19,7 @@ internal static class CallFrames
         answer.Write(writer);
     }
 
-    /// <summary>Reads a call. If its request cannot be read, the error is the answer to the call.</summary>
+    /// <summary>Reads a call. If its request is malformed, the returned error is the response to the call.</summary>
     public static ErrorCode TryReadCall(byte[] body, out CallId id, out GroupId group, out JobRequest? request)
     {
         (id, var number, var rest) = ReadHead(body);
@@ -27,7 +27,7 @@ internal static class CallFrames
         return JobRequest.TryRead(rest, out request);
     }
 
-    /// <summary>Reads a reply. If its answer cannot be read, the outcome is unknown.</summary>
+    /// <summary>Reads a reply. If its response is malformed, the outcome is unknown.</summary>
     public static (CallId Id, NodeId Leader, JobAnswer Answer) ReadReply(byte[] body)
     {
         var (id, number, rest) = ReadHead(body);

@@ -1,7 +1,5 @@
 namespace TimeMachine.Grains.Links;
 
-/// <summary>Identifies a call in its reply.</summary>
-/// <param name="Process">A random number of the calling process. Without it, a restarted node could take a reply to its
-/// previous process for the reply to a new call.</param>
-/// <param name="Number">The number of the call in that process.</param>
+/// <summary>Matches a reply to its call. <paramref name="Process"/> is a random id of the calling process. Without it,
+/// a restarted node could mistake a reply to its previous process for the reply to a new call.</summary>
 internal readonly record struct CallId(ulong Process, ulong Number);

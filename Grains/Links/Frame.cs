@@ -2,14 +2,12 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Grains.Links;
 
-/// <summary>One message on a peer link. Format: docs/formats/peer-link.md.</summary>
-/// <param name="Kind">The content.</param>
-/// <param name="Body">The bytes, which belong to this frame alone.</param>
+/// <summary>One message on a peer link. The frame owns its body. Format: docs/formats/peer-link.md.</summary>
 internal readonly record struct Frame(FrameKind Kind, byte[] Body)
 {
     public const int HeadBytes = sizeof(uint) + sizeof(FrameKind) + sizeof(uint);
 
-    /// <summary>The receiver closes a link on which a longer body is announced.</summary>
+    /// <summary>The reading end closes the link if a frame announces a longer body.</summary>
     public const int BodyBytesMax = 4 * 1024 * 1024;
 
     public static void Write(ByteWriter writer, FrameKind kind, ReadOnlySpan<byte> body)

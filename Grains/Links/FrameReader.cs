@@ -36,7 +36,6 @@ internal sealed class FrameReader(Stream stream)
         return frames;
     }
 
-    /// <summary>Returns the first frame; null if it is not complete.</summary>
     private static Frame? First(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);

@@ -3,11 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Grains.Links;
 
-/// <summary>Keeps a link open to one process of another node, until it is disposed.</summary>
-/// <param name="node">The node's name, for the log.</param>
-/// <param name="options">The settings.</param>
-/// <param name="time">Measures the pauses.</param>
-/// <param name="log">The log.</param>
+/// <summary>Keeps a link open to one process of another node, until the dialer is disposed of.</summary>
 internal sealed partial class LinkDialer(string node, PeerLinkOptions options, TimeProvider time, ILogger log)
     : IDisposable
 {
@@ -20,19 +16,16 @@ internal sealed partial class LinkDialer(string node, PeerLinkOptions options, T
     private volatile OutboundLink? _link;
     private int _failureCount;
 
-    /// <summary>The link; null while there is none.</summary>
     public OutboundLink? Link => _link;
 
-    /// <summary>Begins to connect, on other threads.</summary>
-    /// <param name="address">The address of the node's silo.</param>
-    /// <param name="askAsync">Asks the node for an offer; the result is null if it makes none at the moment.</param>
+    /// <summary>Starts connecting to a silo's address in the background. <paramref name="askAsync"/> requests an offer
+    /// from the node, and returns null if the node makes none at the moment.</summary>
     public void Start(IPAddress address, Func<Task<LinkOffer?>> askAsync)
     {
         var ending = _ending.Token;
         Task.Run(() => KeepAsync(address, askAsync, ending), ending).Ignore();
     }
 
-    /// <summary>Closes the link.</summary>
     public void Dispose()
     {
         _ending.Cancel();
@@ -57,7 +50,7 @@ internal sealed partial class LinkDialer(string node, PeerLinkOptions options, T
                 LogNoLink(node, error.Message);
             }
 
-            // A link that fails soon after it was opened loses messages, so it is tried less and less often.
+            // A link that fails soon after it opens loses messages, so the pause is reset only after a long-lived link.
             pause = time.GetElapsedTime(begun) > PauseMax ? PauseMin : pause;
             await Task.Delay(pause, time, ending);
         }

@@ -6,11 +6,10 @@ using Microsoft.Extensions.Logging;
 namespace TimeMachine.Grains.Links;
 
 /// <summary>The receiving ends of a node's peer links. Each has a thread that blocks on its socket.</summary>
-/// <remarks>No asynchronous method may touch these sockets: afterwards, each read would pass through another thread.
-/// </remarks>
+/// <remarks>Never use these sockets asynchronously: each later read would pass through another thread.</remarks>
 internal sealed partial class LinkListener : IDisposable
 {
-    /// <summary>The most connections that have not shown a ticket yet. A further one replaces the oldest.</summary>
+    /// <summary>The limit of connections that have not sent a ticket yet. At the limit, the oldest is closed.</summary>
     public const int HandshakesMax = 16;
 
     private const int AcceptPauseMs = 100;
@@ -24,7 +23,7 @@ internal sealed partial class LinkListener : IDisposable
     private readonly Dictionary<NodeId, Socket> _links = [];
     private volatile bool _isClosed;
 
-    /// <summary>Begins to listen.</summary>
+    /// <summary>Starts listening immediately.</summary>
     /// <exception cref="SocketException">The port is in use.</exception>
     public LinkListener(IPAddress address, PeerLinkOptions options, TimeProvider time, ILogger log)
     {
@@ -38,10 +37,8 @@ internal sealed partial class LinkListener : IDisposable
 
     public int Port { get; }
 
-    /// <summary>Allows one link from a node. The offer replaces the node's earlier offer, and the link its earlier
-    /// link.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="take">Receives the frames on the link's thread. It returns false to close the link.</param>
+    /// <summary>Allows one link from a node. The offer and the link replace the node's earlier ones.
+    /// <paramref name="take"/> receives the frames on the link's thread; it returns false to close the link.</summary>
     public LinkOffer Offer(NodeId node, Func<List<Frame>, bool> take)
     {
         var offer = new LinkOffer(Port, NewSecret(), NewSecret());
@@ -117,7 +114,7 @@ internal sealed partial class LinkListener : IDisposable
             _ => socket.Dispose(), null, LinkOffer.HandshakeMax, Timeout.InfiniteTimeSpan);
         try
         {
-            // Keep-alive ends the thread of a link whose other machine has disappeared.
+            // Keep-alive ends this thread if the peer's machine disappears.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.NoDelay = true;
             using var stream = _options.SecureInbound(new NetworkStream(socket));
@@ -130,7 +127,7 @@ internal sealed partial class LinkListener : IDisposable
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // Strangers reach this code, so no error may end the process. A node opens its link again.
+            // Unauthenticated peers reach this code, so no error may end the process. A real node reconnects.
             LogEnded(_log, error.Message);
         }
         finally

@@ -6,14 +6,13 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Grains.Links;
 
 /// <summary>The sending end of a peer link. The node's thread writes to the socket itself and never blocks. A second
-/// thread sends the bytes that did not fit, and closes a link whose other end is silent.</summary>
+/// thread sends the bytes that did not fit, and closes the link if the peer stops responding.</summary>
 internal sealed class OutboundLink : IDisposable
 {
-    /// <summary>With more waiting bytes, messages take another way. The socket's buffer has the same size.
-    /// </summary>
+    /// <summary>At this backlog, messages use the silo port instead. Also the socket's send buffer size.</summary>
     public const int CongestedBytes = 256 * 1024;
 
-    /// <summary>With more waiting bytes, the link is closed.</summary>
+    /// <summary>A larger backlog closes the link.</summary>
     public const int BacklogBytesMax = 32 * 1024 * 1024;
 
     /// <summary>After this number of unanswered pings in a row, the link is closed.</summary>
@@ -36,7 +35,7 @@ internal sealed class OutboundLink : IDisposable
     /// <summary>Why the link is closed; null while it is open.</summary>
     public string? WhyClosed => _whyClosed;
 
-    /// <summary>Whether the link is open, not congested, and has answered its pings. Thread-safe.</summary>
+    /// <summary>Whether the link is open, not congested, and has at most one unanswered ping. Thread-safe.</summary>
     public bool HasRoom => _whyClosed is null && _openPings <= 1 && _socket.BacklogBytes < CongestedBytes;
 
     /// <summary>Connects to the node that has made an offer. Blocks; for errors see <see cref="LinkFaults"/>.</summary>
@@ -80,8 +79,7 @@ internal sealed class OutboundLink : IDisposable
         }
     }
 
-    /// <summary>Sends the added frames together; drops them if the link is closed. Only the node's thread may call it.
-    /// </summary>
+    /// <summary>Sends the added frames together, or drops them if the link is closed. Node's thread only.</summary>
     public void Flush()
     {
         if (_frames.Length > 0)
@@ -116,11 +114,11 @@ internal sealed class OutboundLink : IDisposable
         }
     }
 
-    /// <summary>Checks the answer to the last ping and sends the next. Pings are counted, not timed, so a pause of this
-    /// process does not close the link.</summary>
+    /// <summary>Checks the response to the last ping and sends the next. Pings are counted, not timed, so a pause of
+    /// this process does not close the link.</summary>
     public void Ping()
     {
-        // The other end sends nothing but answers to pings, so the bytes need not be decrypted.
+        // The peer sends only responses to pings, so the bytes need not be decrypted.
         var isAnswered = _socket.Socket.Receive(stackalloc byte[256], SocketFlags.None, out var error) > 0;
         _openPings = isAnswered ? 0 : _openPings;
         if (!isAnswered && error != SocketError.WouldBlock)

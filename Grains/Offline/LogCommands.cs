@@ -3,20 +3,17 @@ using TimeMachine.Storage.RaftLog;
 
 namespace TimeMachine.Grains.Offline;
 
-/// <summary>What the program can do with the log of a node that need not run: look at it, never change it.</summary>
+/// <summary>Read-only commands for a node's log. The node need not be running.</summary>
 public static class LogCommands
 {
-    /// <summary>How the commands are called.</summary>
+    /// <summary>The help text for the commands.</summary>
     public const string Usage = """
         inspect DIRECTORY   prints the segments and groups of the node log in a directory
         verify DIRECTORY    checks every byte of it and names what is not as it was written; exit status 0 if nothing is
         """;
 
-    /// <summary>Runs a command.</summary>
-    /// <param name="args">The command line.</param>
-    /// <param name="output">Where it prints to.</param>
-    /// <returns>The exit status: 0 if all is well, 1 if something is bad; null if it is none of these commands.
-    /// </returns>
+    /// <summary>Runs the command that the arguments name; returns null if there is no such command.</summary>
+    /// <returns>The exit status: 0 if the log is intact, 1 if it is damaged or missing.</returns>
     public static int? Run(IReadOnlyList<string> args, TextWriter output)
     {
         ArgumentNullException.ThrowIfNull(args);

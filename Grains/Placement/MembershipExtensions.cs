@@ -1,10 +1,9 @@
 namespace TimeMachine.Grains.Placement;
 
-/// <summary>Finds nodes in the cluster membership.</summary>
 internal static class MembershipExtensions
 {
-    /// <summary>Returns the silo of a node; null if the node is not an active member. Of several with one name it is
-    /// the one that started first: the others wait until it has ended.</summary>
+    /// <summary>Returns the silo of a node; null if the node is not an active member. If several silos have the name,
+    /// returns the one that started first: the others wait until it has ended.</summary>
     public static SiloAddress? Find(this ClusterMembershipSnapshot snapshot, ReadOnlySpan<char> node)
     {
         SiloAddress? found = null;

@@ -1,7 +1,7 @@
 namespace TimeMachine.Grains.Placement;
 
-/// <summary>The grain's node is not an active member. This type is none of Orleans' own exceptions, because Orleans
-/// retries those for hundreds of milliseconds.</summary>
+/// <summary>The grain's node is not an active member. This is not an Orleans exception type, because Orleans retries
+/// those for hundreds of milliseconds.</summary>
 [GenerateSerializer]
 [Alias("timemachine.node-down")]
 public sealed class NodeDownException : Exception

@@ -2,6 +2,6 @@ using Orleans.Placement;
 
 namespace TimeMachine.Grains.Placement;
 
-/// <summary>Marks a grain that runs on the node in its key.</summary>
+/// <summary>Marks a grain that runs on the node named in its key.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class NodePinnedAttribute() : PlacementAttribute(new NodePinnedStrategy());

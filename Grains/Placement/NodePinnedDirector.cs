@@ -2,11 +2,9 @@ using Orleans.Runtime.Placement;
 
 namespace TimeMachine.Grains.Placement;
 
-/// <summary>Places a grain on the active silo with the name in its key.</summary>
-/// <param name="membership">The cluster membership.</param>
+/// <summary>Places a grain on the active silo named in its key.</summary>
 internal sealed class NodePinnedDirector(IClusterMembershipService membership) : IPlacementDirector
 {
-    /// <inheritdoc/>
     public Task<SiloAddress> OnAddActivation(
         PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {

@@ -8,6 +8,5 @@ internal static class PinnedKey
     /// <summary>Returns the node; the whole key if it contains no <c>@</c>.</summary>
     public static ReadOnlySpan<char> NodeOf(ReadOnlySpan<char> key) => key[(key.IndexOf('@') + 1)..];
 
-    /// <summary>Returns the part before the node.</summary>
     public static ReadOnlySpan<char> NameOf(ReadOnlySpan<char> key) => key[..Math.Max(0, key.IndexOf('@'))];
 }
