@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>All stored keys of the REST interface.</summary>
+/// <summary>All stored API keys.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.api-keys-reply")]

@@ -1,6 +1,6 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The reply to a request for one key of the REST interface.</summary>
+/// <summary>The reply to a request for one API key.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.api-key-reply")]
@@ -10,10 +10,10 @@ public sealed record ApiKeyReply : Reply
     [Id(0)]
     public ApiKey? Key { get; init; }
 
-    /// <summary>The key itself, which requests carry; only after a create, and never again.</summary>
+    /// <summary>The secret that requests must carry. Only a create returns it; it cannot be read again.</summary>
     [Id(1)]
     public string? Secret { get; init; }
 
-    /// <summary>Names the key, and does not show it.</summary>
+    /// <summary>Returns the key's id and the error code, never the secret.</summary>
     public override string ToString() => $"key {Key?.Id} {Error?.Code}";
 }

@@ -1,11 +1,11 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>One attempt.</summary>
-/// <param name="Number">1 for the first.</param>
+/// <summary>One request to the recipient of a job.</summary>
+/// <param name="Number">The attempt's number, starting at 1.</param>
 /// <param name="AtMs">When it was sent, in ms since 1970.</param>
-/// <param name="Status">The recipient's status; 0 if none came.</param>
-/// <param name="Error">Why it failed; null if it did not.</param>
-/// <param name="DurationMs">From the sending to the outcome.</param>
+/// <param name="Status">The HTTP status of the response; 0 if there was no response.</param>
+/// <param name="Error">Why it failed; null if it succeeded.</param>
+/// <param name="DurationMs">The time from the send to the outcome, in ms.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.attempt")]

@@ -8,19 +8,19 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.backup-reply")]
 public sealed record BackupReply : Reply
 {
-    /// <summary>What the page contains: <c>jobs</c>, <c>databases</c>, <c>keys</c> or <c>routes</c>.</summary>
+    /// <summary>The kind of records in the page: <c>jobs</c>, <c>databases</c>, <c>keys</c> or <c>routes</c>.</summary>
     [Id(0)]
     public string Kind { get; init; } = "";
 
-    /// <summary>How many of them.</summary>
+    /// <summary>The number of records in the page.</summary>
     [Id(1)]
     public int Count { get; init; }
 
-    /// <summary>The content, in the form of docs/formats/backup.md.</summary>
+    /// <summary>The records, in the format of docs/formats/backup.md.</summary>
     [Id(2)]
     public ReadOnlyMemory<byte> Data { get; init; }
 
-    /// <summary>The highest offset that the vnode or the routes had: see <see cref="RestoreSpec.Offset"/>.</summary>
+    /// <summary>The highest log offset of the vnode or of the routes; see <see cref="RestoreSpec.Offset"/>.</summary>
     [Id(3)]
     public long Offset { get; init; }
 
@@ -32,7 +32,7 @@ public sealed record BackupReply : Reply
     [Id(6)]
     public ImmutableArray<RouteName> ActiveRoutes { get; init; } = [];
 
-    /// <summary>Where the next page begins; null behind the last.</summary>
+    /// <summary>The cursor of the next page; null on the last page.</summary>
     [Id(5)]
     public string? Cursor { get; init; }
 }

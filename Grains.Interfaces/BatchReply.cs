@@ -8,7 +8,7 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.batch-reply")]
 public sealed record BatchReply : Reply
 {
-    /// <summary>A reply for each job, in their order; empty if the batch was refused as a whole.</summary>
+    /// <summary>One reply per job, in the order of the request; empty if the whole batch was refused.</summary>
     [Id(0)]
     public ImmutableArray<JobReply> Jobs { get; init; } = [];
 }

@@ -1,8 +1,8 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A certificate as it is shown.</summary>
-/// <param name="Subject">Its subject.</param>
-/// <param name="ExpiresAtMs">When it expires, in ms since 1970.</param>
+/// <summary>The fields of a certificate that are safe to show.</summary>
+/// <param name="Subject">The subject's distinguished name.</param>
+/// <param name="ExpiresAtMs">The expiry time, in ms since 1970.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.certificate")]

@@ -4,9 +4,9 @@ using Microsoft.AspNetCore.Connections;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The first bytes on a connection from an Orleans client to a node: the client sends an API key, and the node
-/// answers if it accepts the key. Then Orleans uses the connection.</summary>
-/// <remarks>Form: docs/formats/connections.md.</remarks>
+/// <summary>The handshake of an Orleans client with a node: the client sends an API key, and the node responds if it
+/// accepts the key. Then Orleans uses the connection.</summary>
+/// <remarks>Format: docs/formats/connections.md.</remarks>
 public static class ClientGreeting
 {
     /// <summary>The length limit of a key, in bytes.</summary>
@@ -15,10 +15,10 @@ public static class ClientGreeting
     private const byte Accepted = 1;
     private const string Header = "Authorization: Bearer ";
 
-    // Orleans begins with a length. As a length, these bytes would be too large for it.
+    // Orleans starts a connection with a length. Read as a length, these bytes would exceed its limit.
     private static ReadOnlySpan<byte> Magic => "TMK1"u8;
 
-    /// <summary>Returns the key in a text: a key alone, or the line of a key file, as curl reads it.</summary>
+    /// <summary>Extracts the key from a bare key, or from the header line in a key file for curl.</summary>
     /// <exception cref="ArgumentException">The text has no key, or a key that is too long.</exception>
     public static string KeyOf(string text)
     {
@@ -79,7 +79,7 @@ public static class ClientGreeting
         return Encoding.UTF8.GetString(key);
     }
 
-    /// <summary>Tells the client that its key is accepted. To refuse it, close the connection.</summary>
+    /// <summary>Confirms the key to the client. To refuse a key, close the connection instead.</summary>
     public static async Task AcceptAsync(ConnectionContext link, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(link);

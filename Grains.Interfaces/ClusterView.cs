@@ -8,11 +8,11 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.cluster-view")]
 public sealed record ClusterView : Reply
 {
-    /// <summary>The number of vnodes, fixed at the formation.</summary>
+    /// <summary>The number of vnodes, fixed when the cluster is formed.</summary>
     [Id(0)]
     public int VNodeCount { get; init; }
 
-    /// <summary>How many replicas each vnode shall have, as soon as there are nodes enough.</summary>
+    /// <summary>How many replicas each vnode should have once there are enough nodes.</summary>
     [Id(1)]
     public int ReplicaTarget { get; init; }
 
@@ -20,11 +20,11 @@ public sealed record ClusterView : Reply
     [Id(2)]
     public string? SystemLeader { get; init; }
 
-    /// <summary>The nodes of the plan, and those that run without being in it, by id.</summary>
+    /// <summary>All nodes that ever registered, ordered by id; see <see cref="Node.IsPlanned"/>.</summary>
     [Id(3)]
     public ImmutableArray<Node> Nodes { get; init; } = [];
 
-    /// <summary>The vnodes.</summary>
+    /// <summary>All vnodes, ordered by number.</summary>
     [Id(4)]
     public ImmutableArray<VNode> VNodes { get; init; } = [];
 
@@ -32,7 +32,7 @@ public sealed record ClusterView : Reply
     [Id(5)]
     public int FeatureLevel { get; init; }
 
-    /// <summary>The nodes that keep the cluster from a higher level that others read; empty if none does.</summary>
+    /// <summary>The nodes that prevent a higher feature level, which other nodes support; may be empty.</summary>
     [Id(6)]
     public ImmutableArray<string> FeatureLevelHeldBy { get; init; } = [];
 }

@@ -1,16 +1,13 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A collection's full name, and its form as a grain's key: both parts percent-encoded, with a slash between.
-/// </summary>
-/// <param name="Database">The database's name.</param>
-/// <param name="Collection">The collection's name.</param>
+/// <summary>A collection's full name: the name of its database, and its own name.</summary>
 public readonly record struct CollectionName(string Database, string Collection)
 {
-    /// <summary>The key.</summary>
+    /// <summary>Returns the grain key: both names percent-encoded, separated by a slash.</summary>
     public string ToKey() => Uri.EscapeDataString(Database) + "/" + Uri.EscapeDataString(Collection);
 
-    /// <summary>Reads a key.</summary>
-    /// <exception cref="FormatException">It does not have two parts.</exception>
+    /// <summary>Parses a grain key that <see cref="ToKey"/> returned.</summary>
+    /// <exception cref="FormatException">The key does not have exactly two parts.</exception>
     public static CollectionName Parse(string key)
     {
         ArgumentNullException.ThrowIfNull(key);

@@ -1,22 +1,22 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A database as it is.</summary>
-/// <param name="Record">The limits that were set; null where the default holds.</param>
-/// <param name="Effective">The limits that hold; null where the nodes' own limits do.</param>
+/// <summary>The limits and the usage of a database.</summary>
+/// <param name="Record">The limits that were set; a field is null if its default applies.</param>
+/// <param name="Effective">The limits in force; a field is null if the nodes' own limit applies.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.database")]
 public sealed record Database([property: Id(0)] DatabaseSpec Record, [property: Id(1)] DatabaseSpec Effective)
 {
-    /// <summary>The number of the command that last changed the record; 0 if there is none.</summary>
+    /// <summary>The number of the command that last changed the record; 0 if there is no record.</summary>
     [Id(2)]
     public long Version { get; init; }
 
-    /// <summary>What counts towards the limit of routes.</summary>
+    /// <summary>The routes, counted as for <see cref="DatabaseSpec.RoutesMax"/>.</summary>
     [Id(3)]
     public int RouteCount { get; init; }
 
-    /// <summary>The unfinished jobs; null in a list, which does not count them.</summary>
+    /// <summary>The number of unfinished jobs; null in a list, which does not count them.</summary>
     [Id(4)]
     public long? JobCount { get; init; }
 

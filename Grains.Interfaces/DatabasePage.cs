@@ -12,7 +12,7 @@ public sealed record DatabasePage : Reply
     [Id(0)]
     public ImmutableArray<Database> Databases { get; init; } = [];
 
-    /// <summary>Where the next page begins; null behind the last.</summary>
+    /// <summary>The cursor of the next page; null on the last page.</summary>
     [Id(1)]
     public string? Cursor { get; init; }
 }

@@ -10,15 +10,15 @@ public sealed record DatabaseReply : Reply
     [Id(0)]
     public string Name { get; init; } = "";
 
-    /// <summary>The record's version now.</summary>
+    /// <summary>The record's current version.</summary>
     [Id(1)]
     public long Version { get; init; }
 
-    /// <summary>Whether the request made a new record.</summary>
+    /// <summary>Whether the request created the record.</summary>
     [Id(2)]
     public bool IsNew { get; init; }
 
-    /// <summary>The database; of a read.</summary>
+    /// <summary>The database; set only by a read.</summary>
     [Id(3)]
     public Database? Database { get; init; }
 }

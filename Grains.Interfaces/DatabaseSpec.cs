@@ -2,38 +2,38 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The limits of a database. Null takes the default of the nodes' settings.</summary>
+/// <summary>The limits of a database. A null field uses the default from the nodes' settings.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.database-spec")]
 public sealed record DatabaseSpec
 {
-    /// <summary>Its name, 1 to 256 code points.</summary>
+    /// <summary>The database's name: 1 to 256 code points.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The most routes. A route of more than 4 KiB counts as one for each 4 KiB begun.</summary>
+    /// <summary>The maximum number of routes. A route counts once per 4 KiB of its size, rounded up.</summary>
     [Id(1)]
     public int? RoutesMax { get; init; }
 
-    /// <summary>The most unfinished jobs.</summary>
+    /// <summary>The maximum number of unfinished jobs.</summary>
     [Id(2)]
     public long? JobsMax { get; init; }
 
-    /// <summary>The most bytes of stored jobs, those included that ended and are still readable.</summary>
+    /// <summary>The maximum bytes of stored jobs, including finished jobs that are still readable.</summary>
     [Id(3)]
     public long? JobBytesMax { get; init; }
 
-    /// <summary>The most deliveries under way on each node.</summary>
+    /// <summary>The maximum number of deliveries in progress on each node.</summary>
     [Id(4)]
     public int? ClaimsMax { get; init; }
 
-    /// <summary>The most bytes of request bodies that each node reads at a time.</summary>
+    /// <summary>The maximum bytes of request bodies that each node reads at a time: at least 1 MiB.</summary>
     [Id(5)]
     public long? RequestBytesMax { get; init; }
 
-    /// <summary>Networks (CIDR) and host names that webhooks may reach beside public addresses, of those that the
-    /// nodes' settings allow; null allows all of these.</summary>
+    /// <summary>Up to 64 networks (CIDR) and host names that webhooks may reach in addition to public addresses. The
+    /// nodes' settings must allow them too. Null allows everything that those settings allow.</summary>
     [Id(6)]
     public ImmutableArray<string>? AllowNetworks { get; init; }
 

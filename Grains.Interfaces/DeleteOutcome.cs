@@ -1,19 +1,19 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>What a delete achieved. Numbers are stable and append-only.</summary>
+/// <summary>The outcome of a delete. Numbers are stable and append-only.</summary>
 [GenerateSerializer]
 [Alias("timemachine.deleted")]
 public enum DeleteOutcome
 {
-    /// <summary>It was no delete, or it was refused.</summary>
+    /// <summary>The request was not a delete, or it was refused.</summary>
     None = 0,
 
-    /// <summary>Never attempted: nothing of it is ever sent.</summary>
+    /// <summary>The job was never attempted, and it will never be sent.</summary>
     Won = 1,
 
-    /// <summary>It was attempted: no further attempt is made, one under way may still arrive.</summary>
+    /// <summary>The job was attempted. No attempt follows, but one in progress may still arrive.</summary>
     Stopped = 2,
 
-    /// <summary>It was dead or unknown already: its meta is gone, and it can no longer be redriven.</summary>
+    /// <summary>The job was already dead or unknown. Its meta is deleted, and it cannot be redriven.</summary>
     Erased = 3,
 }

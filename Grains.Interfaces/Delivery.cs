@@ -5,12 +5,12 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.mode")]
 public enum Delivery
 {
-    /// <summary>As the route says.</summary>
+    /// <summary>The job uses the mode of its route.</summary>
     RouteDefault = 0,
 
-    /// <summary>Again, until the recipient takes it or the attempts are used up.</summary>
+    /// <summary>The job is retried until the recipient accepts it or the route's retry limits are reached.</summary>
     AtLeastOnce = 1,
 
-    /// <summary>Never a second time once a byte may have been written.</summary>
+    /// <summary>The job is never sent again once a byte of it may have been written.</summary>
     AtMostOnce = 2,
 }

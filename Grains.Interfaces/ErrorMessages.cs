@@ -1,6 +1,6 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The text of each refusal that has no more exact one.</summary>
+/// <summary>The default message of each error code, used when there is no more specific one.</summary>
 public static class ErrorMessages
 {
     /// <summary><see cref="ErrorCodes.VersionMismatch"/>, if nothing exists under the name.</summary>
@@ -17,7 +17,7 @@ public static class ErrorMessages
     private const string InItsRecord =
         " in the record of the database: read it by GET /database/NAME, change it, and PUT all of it.";
 
-    /// <summary>The message of a code.</summary>
+    /// <summary>Returns the default message of an error code; a generic one if the code has none.</summary>
     public static string Of(string code) => code switch
     {
         ErrorCodes.InvalidRequest => "The request is malformed, or a field is out of its range.",

@@ -4,16 +4,15 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.backup")]
 public interface IBackupGrain : IGrainWithIntegerKey
 {
-    /// <summary>Reads the next page of a backup. It contains every change that was acknowledged before the call.
-    /// </summary>
-    /// <param name="database">The database to back up; null for all of them.</param>
-    /// <param name="cursor">The cursor of the page before; null for the first page.</param>
+    /// <summary>Reads the next page of a backup, with every change acknowledged before the call.</summary>
+    /// <param name="database">The database to back up; null for all databases.</param>
+    /// <param name="cursor">The cursor from the previous page; null for the first page.</param>
     [ResponseTimeout("00:00:30")]
     [Alias("read")]
     public Task<BackupReply> ReadAsync(string? database = null, string? cursor = null);
 
-    /// <summary>Writes a page of a backup into this cluster. Restore the databases and routes first, then the jobs. A
-    /// repeat changes nothing.</summary>
+    /// <summary>Writes a page of a backup into this cluster. Restore the databases and routes first, then the jobs.
+    /// Repeating the call changes nothing.</summary>
     [ResponseTimeout("00:02:00")]
     [Alias("restore")]
     public Task<RestoreReply> RestoreAsync(RestoreSpec page);

@@ -4,19 +4,20 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.databases")]
 public interface IDatabasesGrain : IGrainWithIntegerKey
 {
-    /// <summary>Reads a database. Any name has one: without a record it has the default limits.</summary>
+    /// <summary>Reads a database. Every valid name is a database; without a record it has the default limits.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("get")]
     public Task<DatabaseReply> GetAsync(string name);
 
     /// <summary>Reads a page of the databases that have a record or a route, ordered by name.</summary>
-    /// <param name="query">Which page.</param>
-    /// <param name="limitsBodies">Whether to read only those whose records limit request bodies.</param>
+    /// <param name="query">The size and the cursor of the page.</param>
+    /// <param name="limitsBodies">True to read only databases that set
+    /// <see cref="DatabaseSpec.RequestBytesMax"/>.</param>
     [ResponseTimeout("00:00:10")]
     [Alias("page")]
     public Task<DatabasePage> ListAsync(PageQuery query, bool limitsBodies = false);
 
-    /// <summary>Sets all limits of a database. Returns when every node works by them.</summary>
+    /// <summary>Sets all limits of a database. Returns when every node uses them.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("put")]
     public Task<DatabaseReply> PutAsync(DatabaseSpec database, RequestOptions? options = null);

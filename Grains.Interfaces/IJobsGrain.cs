@@ -3,26 +3,25 @@ using System.Collections.Immutable;
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The jobs of one collection; see <see cref="JobsExtensions.Jobs"/>.</summary>
-/// <remarks>
-/// No method throws for what a caller can do wrong: look at <see cref="Reply.Error"/>, or call
-/// <see cref="ReplyExtensions.OrThrow{T}"/>. What an answer without an error says is on stable storage on a majority of
-/// the replicas. Each waits longer than the nodes themselves do, so that their own word on what became of the request
-/// comes first.
-/// </remarks>
+/// <remarks>No method throws for an invalid request: check <see cref="Reply.Error"/>, or call
+/// <see cref="ReplyExtensions.OrThrow{T}"/>. A reply without an error means that the result is durable on a majority of
+/// the replicas. Each call's timeout is longer than the nodes' own time limit, so the caller normally gets the nodes'
+/// error code instead of a timeout.</remarks>
 [Alias("timemachine.jobs")]
 public interface IJobsGrain : IGrainWithStringKey
 {
     /// <summary>
-    /// Creates a job. While it waits, the same again answers with the job as it is now. Over a finished job it is
-    /// refused with <see cref="ErrorCodes.JobExists"/>, unless it repeats the idempotency key of the first.
+    /// Creates a job. While the job is waiting, an identical create returns its current state. If the job is finished,
+    /// the call is refused with <see cref="ErrorCodes.JobExists"/>, unless it repeats the idempotency key of the first
+    /// create.
     /// </summary>
     [ResponseTimeout("00:00:10")]
     [Alias("create")]
     public Task<JobReply> CreateAsync(JobSpec job, RequestOptions? options = null);
 
     /// <summary>
-    /// Creates a job, or writes a new version of it if it was never attempted or is finished. A job that waits for
-    /// another attempt is replaced only if <see cref="RequestOptions.IfVersion"/> names it: see
+    /// Creates a job, or writes a new version of it if it was never attempted or is finished. A job that waits for a
+    /// retry is replaced only if <see cref="RequestOptions.IfVersion"/> matches its version; see
     /// <see cref="JobReply.EarlierAttempts"/>.
     /// </summary>
     [ResponseTimeout("00:00:10")]
@@ -42,23 +41,20 @@ public interface IJobsGrain : IGrainWithStringKey
     [Alias("delete")]
     public Task<JobReply> DeleteAsync(string id, RequestOptions? options = null);
 
-    /// <summary>
-    /// Makes a waiting job due now: a new version of it, or the next attempt of the same version if it was sent before.
-    /// </summary>
+    /// <summary>Makes a waiting job due now. This writes a new version, or, if the job was sent before, starts the next
+    /// attempt of the same version.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("run")]
     public Task<JobReply> RunAsync(string id, RequestOptions? options = null);
 
-    /// <summary>
-    /// Writes a new version of a waiting job that differs in its trigger time alone. It is refused where a put would
-    /// be.
-    /// </summary>
+    /// <summary>Writes a new version of a waiting job that differs only in its trigger time. It is refused in the same
+    /// cases as <see cref="PutAsync"/>.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("move")]
     public Task<JobReply> MoveAsync(string id, JobMove move, RequestOptions? options = null);
 
-    /// <summary>Sends a dead or unknown job again; refused with <see cref="ErrorCodes.RouteNotFound"/> if its route is
-    /// gone.</summary>
+    /// <summary>Sends a dead or unknown job again. Refused with <see cref="ErrorCodes.RouteNotFound"/> if its route no
+    /// longer exists.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("redrive")]
     public Task<JobReply> RedriveAsync(string id, RequestOptions? options = null);
@@ -68,8 +64,8 @@ public interface IJobsGrain : IGrainWithStringKey
     [Alias("list")]
     public Task<JobPage> ListAsync(JobQuery query);
 
-    /// <summary>Creates up to 10,000 jobs. Each is created, or refused, on its own.</summary>
-    /// <returns>A reply for each job, in their order.</returns>
+    /// <summary>Creates 1 to 10,000 jobs. Each job is created or refused independently.</summary>
+    /// <returns>One reply per job, in the order of the request.</returns>
     [ResponseTimeout("00:02:00")]
     [Alias("create-many")]
     public Task<BatchReply> CreateManyAsync(ImmutableArray<JobSpec> jobs, RequestOptions? options = null);

@@ -1,6 +1,6 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The stored keys of the REST interface; see <see cref="JobsExtensions.Keys"/>.</summary>
+/// <summary>The stored API keys of the REST interface; see <see cref="JobsExtensions.Keys"/>.</summary>
 [Alias("timemachine.api-keys")]
 public interface IKeysGrain : IGrainWithIntegerKey
 {

@@ -4,22 +4,22 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.routes")]
 public interface IRoutesGrain : IGrainWithStringKey
 {
-    /// <summary>Creates a route. The same again answers with the route as it is.</summary>
+    /// <summary>Creates a route. An identical create returns the existing route.</summary>
     [ResponseTimeout("00:00:15")]
     [Alias("create")]
     public Task<RouteReply> CreateAsync(RouteSpec route, RequestOptions? options = null);
 
-    /// <summary>Creates or replaces a route; see <see cref="RouteSpec"/> for what a replaced one keeps. Returns when
-    /// every node works by the new route.</summary>
+    /// <summary>Creates or replaces a route; <see cref="RouteSpec"/> lists the fields that a replaced route keeps.
+    /// Returns when every node uses the new route.</summary>
     [ResponseTimeout("00:00:15")]
     [Alias("put")]
     public Task<RouteReply> PutAsync(RouteSpec route, RequestOptions? options = null);
 
-    /// <summary>Changes some fields of a route. Changes of different fields at the same time all take effect. Returns
-    /// when every node works by the new route.</summary>
-    /// <param name="route">The new values; null takes the default, which for credentials is none.</param>
-    /// <param name="fields">The fields to change; the others of <paramref name="route"/> are not read.</param>
-    /// <param name="options">What to know besides.</param>
+    /// <summary>Changes some fields of a route. Concurrent changes of different fields all take effect. Returns when
+    /// every node uses the new route.</summary>
+    /// <param name="route">The new values. Null sets the default; for credentials, it removes them.</param>
+    /// <param name="fields">The fields to change; the other values of <paramref name="route"/> are not applied.</param>
+    /// <param name="options">The idempotency key and the expected version, if any.</param>
     [ResponseTimeout("00:00:15")]
     [Alias("patch")]
     public Task<RouteReply> PatchAsync(RouteSpec route, RouteFields fields, RequestOptions? options = null);
@@ -34,28 +34,26 @@ public interface IRoutesGrain : IGrainWithStringKey
     [Alias("page")]
     public Task<RoutePage> ListAsync(PageQuery query);
 
-    /// <summary>Deletes a route.</summary>
-    /// <param name="id">The route.</param>
-    /// <param name="force">Whether unfinished jobs do not stop the delete; then each is dead when it is due.</param>
-    /// <param name="options">What to know besides.</param>
+    /// <summary>Deletes a route. Refused with <see cref="ErrorCodes.RouteInUse"/> if it has unfinished jobs, unless
+    /// <paramref name="force"/> is true: then each of these jobs becomes dead when it is due.</summary>
     [ResponseTimeout("00:00:25")]
     [Alias("delete")]
     public Task<RouteReply> DeleteAsync(string id, bool force = false, RequestOptions? options = null);
 
-    /// <summary>Nothing more is claimed for the route when this returns.</summary>
+    /// <summary>Pauses a route. After this call returns, no more jobs of the route are claimed.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("pause")]
     public Task<RouteReply> PauseAsync(string id, RequestOptions? options = null);
 
-    /// <summary>Sends one request of the route at once, signed as those of jobs are, past its limits and its pause. No
-    /// job is touched. A node tests the same route once a second at most.</summary>
-    /// <param name="id">The route.</param>
+    /// <summary>Sends one test request at once, signed like a job's webhook. It ignores the route's limits and pause,
+    /// and affects no job. A node tests the same route at most once a second.</summary>
+    /// <param name="id">The route's id.</param>
     /// <param name="meta">The body to send: any JSON.</param>
     [ResponseTimeout("00:02:10")]
     [Alias("test")]
     public Task<RouteTestReply> TestAsync(string id, ReadOnlyMemory<byte> meta);
 
-    /// <summary>Ends a pause.</summary>
+    /// <summary>Resumes a paused route.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("resume")]
     public Task<RouteReply> ResumeAsync(string id, RequestOptions? options = null);

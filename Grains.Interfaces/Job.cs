@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A job as it is.</summary>
+/// <summary>A stored job and its current state.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.job")]
@@ -16,23 +16,23 @@ public sealed record Job
     [Id(1)]
     public required string Collection { get; init; }
 
-    /// <summary>The job's id.</summary>
+    /// <summary>The job's id, unique within its collection.</summary>
     [Id(2)]
     public required string Id { get; init; }
 
-    /// <summary>Where it is in its life.</summary>
+    /// <summary>The job's current state.</summary>
     [Id(3)]
     public JobStatus State { get; init; }
 
-    /// <summary>The number of the command that wrote it: it never falls.</summary>
+    /// <summary>The number of the command that wrote this version. It never decreases.</summary>
     [Id(4)]
     public long Version { get; init; }
 
-    /// <summary>When it triggers, in ms since 1970.</summary>
+    /// <summary>The trigger time, in ms since 1970.</summary>
     [Id(5)]
     public long TriggerTimeMs { get; init; }
 
-    /// <summary>When it was created, in ms since 1970.</summary>
+    /// <summary>The creation time, in ms since 1970.</summary>
     [Id(6)]
     public long CreatedAtMs { get; init; }
 
@@ -40,39 +40,39 @@ public sealed record Job
     [Id(7)]
     public required string Route { get; init; }
 
-    /// <summary>How often it may be sent, as it was asked for.</summary>
+    /// <summary>The delivery mode that the client requested.</summary>
     [Id(8)]
     public Delivery Mode { get; init; }
 
-    /// <summary>How long after its trigger time it is of use, in ms; null for ever.</summary>
+    /// <summary>The job expires if it is not sent within this many ms after its trigger time; null for never.</summary>
     [Id(9)]
     public long? ExpireAfterMs { get; init; }
 
-    /// <summary>What it delivers; empty once the body is dropped, with its delivery, cancel or expiry.</summary>
+    /// <summary>The body of the webhook; empty once the job is delivered, cancelled or expired.</summary>
     [Id(10)]
     public ReadOnlyMemory<byte> Meta { get; init; }
 
-    /// <summary>How many attempts were made, one under way included.</summary>
+    /// <summary>The number of attempts, including one in progress.</summary>
     [Id(11)]
     public int AttemptCount { get; init; }
 
-    /// <summary>The newest attempts; of unfinished, dead and unknown jobs.</summary>
+    /// <summary>The most recent attempts; set only for unfinished, dead and unknown jobs.</summary>
     [Id(12)]
     public ImmutableArray<Attempt> Attempts { get; init; } = [];
 
-    /// <summary>The status of the last attempt; 0 if none came.</summary>
+    /// <summary>The HTTP status of the last attempt; 0 if there was no response.</summary>
     [Id(13)]
     public int LastStatus { get; init; }
 
-    /// <summary>How late the last attempt was sent, in ms; null if none was.</summary>
+    /// <summary>How late the last attempt was sent, in ms; null if there was no attempt.</summary>
     [Id(14)]
     public long? LatenessMs { get; init; }
 
-    /// <summary>Whether it was deleted while an attempt was under way.</summary>
+    /// <summary>Whether the job was deleted during an attempt.</summary>
     [Id(15)]
     public bool IsStopped { get; init; }
 
-    /// <summary>When its next attempt is due, in ms since 1970; of a waiting job.</summary>
+    /// <summary>When the next attempt is due, in ms since 1970; valid only for a waiting job.</summary>
     [Id(16)]
     public long DueMs { get; init; }
 }

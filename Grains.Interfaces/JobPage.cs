@@ -8,11 +8,11 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.page")]
 public sealed record JobPage : Reply
 {
-    /// <summary>The jobs; may be fewer than asked for, even none, while a cursor is given.</summary>
+    /// <summary>The jobs. A page that is not the last may have fewer jobs than requested, or none.</summary>
     [Id(0)]
     public ImmutableArray<Job> Jobs { get; init; } = [];
 
-    /// <summary>Where the next page begins; null behind the last.</summary>
+    /// <summary>The cursor of the next page; null on the last page.</summary>
     [Id(1)]
     public string? Cursor { get; init; }
 }

@@ -10,42 +10,40 @@ public sealed record JobReply : Reply
     [Id(0)]
     public string Id { get; init; } = "";
 
-    /// <summary>The job's version now.</summary>
+    /// <summary>The job's current version.</summary>
     [Id(1)]
     public long Version { get; init; }
 
-    /// <summary>The log index of what the request wrote.</summary>
+    /// <summary>The log index of the change that the request wrote.</summary>
     [Id(2)]
     public long Offset { get; init; }
 
-    /// <summary>The job's state now.</summary>
+    /// <summary>The job's current state.</summary>
     [Id(3)]
     public JobStatus State { get; init; }
 
-    /// <summary>Whether the request created the job: false if there was one of that id.</summary>
+    /// <summary>Whether the request created the job; false if a job with this id existed.</summary>
     [Id(4)]
     public bool IsNew { get; init; }
 
-    /// <summary>What a delete achieved.</summary>
+    /// <summary>The outcome of a delete.</summary>
     [Id(5)]
     public DeleteOutcome Deleted { get; init; }
 
-    /// <summary>How many attempts were made, one under way included.</summary>
+    /// <summary>The number of attempts, including one in progress.</summary>
     [Id(6)]
     public int AttemptCount { get; init; }
 
-    /// <summary>The job; of a read.</summary>
+    /// <summary>The job; set only by a read.</summary>
     [Id(7)]
     public Job? Job { get; init; }
 
-    /// <summary>When the job triggers, in ms since 1970; of a change that was not refused.</summary>
+    /// <summary>The trigger time, in ms since 1970; set only by a successful change.</summary>
     [Id(8)]
     public long TriggerTimeMs { get; init; }
 
-    /// <summary>
-    /// Of a new version: how many attempts were made of the one that it replaced. Their requests may have reached the
-    /// recipient, under another <c>webhook-id</c>.
-    /// </summary>
+    /// <summary>If the request wrote a new version: the number of attempts of the replaced version. They may have
+    /// reached the recipient, with a different <c>webhook-id</c>.</summary>
     [Id(9)]
     public int EarlierAttempts { get; init; }
 }

@@ -1,21 +1,21 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A job to be.</summary>
+/// <summary>A job to create or replace.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.job-spec")]
 public sealed record JobSpec
 {
-    /// <summary>Its id, 1 to 256 code points; null draws one (or takes one from the idempotency key).</summary>
+    /// <summary>The id: 1 to 256 code points. If null, it is generated, or derived from the idempotency key.</summary>
     [Id(0)]
     public string? Id { get; init; }
 
-    /// <summary>When to trigger, in ms since 1970; null if <see cref="DelayMs"/> says it. A past time is due at once.
-    /// </summary>
+    /// <summary>The trigger time, in ms since 1970: at most 100 years ahead. A past time is due at once. Set either
+    /// this or <see cref="DelayMs"/>.</summary>
     [Id(1)]
     public long? TriggerTimeMs { get; init; }
 
-    /// <summary>How long from now to trigger, in ms; null if <see cref="TriggerTimeMs"/> says it.</summary>
+    /// <summary>The delay from now, in ms: 0 to 100 years. Set either this or <see cref="TriggerTimeMs"/>.</summary>
     [Id(2)]
     public long? DelayMs { get; init; }
 
@@ -23,15 +23,15 @@ public sealed record JobSpec
     [Id(3)]
     public required string Route { get; init; }
 
-    /// <summary>What is delivered, byte for byte; JSON, 256 KiB at most.</summary>
+    /// <summary>The body of the webhook, delivered byte for byte: JSON in UTF-8, at most 256 KiB.</summary>
     [Id(4)]
     public ReadOnlyMemory<byte> Meta { get; init; }
 
-    /// <summary>How often it may be sent.</summary>
+    /// <summary>The delivery mode. Default: the mode of the route.</summary>
     [Id(5)]
     public Delivery Mode { get; init; }
 
-    /// <summary>How long after its trigger time it is of use, in ms; null for ever.</summary>
+    /// <summary>The job expires if it is not sent within this many ms after its trigger time; null for never.</summary>
     [Id(6)]
     public long? ExpireAfterMs { get; init; }
 }

@@ -1,34 +1,34 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>Where a job is in its life. Numbers are stable and append-only.</summary>
+/// <summary>The state of a job. Numbers are stable and append-only.</summary>
 [GenerateSerializer]
 [Alias("timemachine.state")]
 public enum JobStatus
 {
-    /// <summary>Not known.</summary>
+    /// <summary>No state is available.</summary>
     None = 0,
 
-    /// <summary>Waits for its trigger time; never attempted.</summary>
+    /// <summary>The job waits for its trigger time, and was never attempted.</summary>
     Scheduled = 1,
 
-    /// <summary>An attempt is committed and not yet resolved.</summary>
+    /// <summary>An attempt is committed, and has no outcome yet.</summary>
     Claimed = 2,
 
-    /// <summary>Waits for its next attempt.</summary>
+    /// <summary>The job waits for its next attempt.</summary>
     Retrying = 3,
 
-    /// <summary>The recipient took it.</summary>
+    /// <summary>The recipient accepted the job.</summary>
     Delivered = 4,
 
-    /// <summary>Given up; kept for redrive.</summary>
+    /// <summary>The job was given up. It can be redriven.</summary>
     Dead = 5,
 
-    /// <summary>At most once: sent, and the outcome is not known; kept for redrive.</summary>
+    /// <summary>An at-most-once job may or may not have arrived. It can be redriven.</summary>
     Unknown = 6,
 
-    /// <summary>Deleted before it was delivered.</summary>
+    /// <summary>The job was deleted before it was delivered.</summary>
     Cancelled = 7,
 
-    /// <summary>Its time to be of use was over before it could be sent.</summary>
+    /// <summary>The job could not be sent within <see cref="Job.ExpireAfterMs"/>.</summary>
     Expired = 8,
 }

@@ -1,19 +1,19 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The way in for .NET services: <c>client.Jobs("shop", "timeouts").CreateAsync(…)</c>.</summary>
+/// <summary>The entry point for .NET services: <c>client.Jobs("shop", "timeouts").CreateAsync(…)</c>.</summary>
 public static class JobsExtensions
 {
-    /// <summary>The jobs of a collection.</summary>
-    /// <param name="grains">An Orleans client, or a silo's factory.</param>
-    /// <param name="database">The database's name; it begins to be with its first route.</param>
-    /// <param name="collection">The collection's name; it begins to be with its first job.</param>
+    /// <summary>Returns the grain for the jobs of a collection.</summary>
+    /// <param name="grains">An Orleans client, or a silo's grain factory.</param>
+    /// <param name="database">The database's name. Its first route creates it.</param>
+    /// <param name="collection">The collection's name. Its first job creates it.</param>
     public static IJobsGrain Jobs(this IGrainFactory grains, string database, string collection)
     {
         ArgumentNullException.ThrowIfNull(grains);
         return grains.GetGrain<IJobsGrain>(new CollectionName(database, collection).ToKey());
     }
 
-    /// <summary>Moves a job to a time; see <see cref="IJobsGrain.MoveAsync"/>.</summary>
+    /// <summary>Sets a job's trigger time; see <see cref="IJobsGrain.MoveAsync"/>.</summary>
     public static Task<JobReply> MoveToAsync(
         this IJobsGrain jobs, string id, DateTimeOffset triggerTime, RequestOptions? options = null)
     {
@@ -21,7 +21,7 @@ public static class JobsExtensions
         return jobs.MoveAsync(id, new JobMove { TriggerTimeMs = triggerTime.ToUnixTimeMilliseconds() }, options);
     }
 
-    /// <summary>Puts a job off until so long from now; see <see cref="IJobsGrain.MoveAsync"/>.</summary>
+    /// <summary>Sets a job's trigger time to now plus a delay; see <see cref="IJobsGrain.MoveAsync"/>.</summary>
     public static Task<JobReply> PutOffAsync(
         this IJobsGrain jobs, string id, TimeSpan delay, RequestOptions? options = null)
     {
@@ -29,35 +29,35 @@ public static class JobsExtensions
         return jobs.MoveAsync(id, new JobMove { DelayMs = (long)Math.Ceiling(delay.TotalMilliseconds) }, options);
     }
 
-    /// <summary>The routes of a database.</summary>
+    /// <summary>Returns the grain for the routes of a database.</summary>
     public static IRoutesGrain Routes(this IGrainFactory grains, string database)
     {
         ArgumentNullException.ThrowIfNull(grains);
         return grains.GetGrain<IRoutesGrain>(database);
     }
 
-    /// <summary>The limits of the databases.</summary>
+    /// <summary>Returns the grain for the limits of databases.</summary>
     public static IDatabasesGrain Databases(this IGrainFactory grains)
     {
         ArgumentNullException.ThrowIfNull(grains);
         return grains.GetGrain<IDatabasesGrain>(0);
     }
 
-    /// <summary>Backups.</summary>
+    /// <summary>Returns the grain that reads and restores backups.</summary>
     public static IBackupGrain Backups(this IGrainFactory grains)
     {
         ArgumentNullException.ThrowIfNull(grains);
         return grains.GetGrain<IBackupGrain>(0);
     }
 
-    /// <summary>The stored keys of the REST interface.</summary>
+    /// <summary>Returns the grain for the stored API keys.</summary>
     public static IKeysGrain Keys(this IGrainFactory grains)
     {
         ArgumentNullException.ThrowIfNull(grains);
         return grains.GetGrain<IKeysGrain>(0);
     }
 
-    /// <summary>The cluster.</summary>
+    /// <summary>Returns the grain that reads and changes the cluster.</summary>
     public static IClusterGrain Cluster(this IGrainFactory grains)
     {
         ArgumentNullException.ThrowIfNull(grains);

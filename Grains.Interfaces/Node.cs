@@ -1,40 +1,40 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A node.</summary>
+/// <summary>A node of the cluster and its current state.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.node")]
 public sealed record Node
 {
-    /// <summary>Its number in the cluster; 0 if it never was in the plan.</summary>
+    /// <summary>The node's number in the cluster, starting at 1. It is never reused.</summary>
     [Id(0)]
     public int Id { get; init; }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The node's stable name, unique in the cluster.</summary>
     [Id(1)]
     public required string Name { get; init; }
 
-    /// <summary>Where other nodes reach it; null if it does not run.</summary>
+    /// <summary>The address that other nodes connect to; null if the node is not running.</summary>
     [Id(2)]
     public string? Address { get; init; }
 
-    /// <summary>Whether it answers.</summary>
+    /// <summary>Whether the node responds.</summary>
     [Id(3)]
     public bool IsAlive { get; init; }
 
-    /// <summary>Whether the plan has it; if not, it gives its replicas away.</summary>
+    /// <summary>Whether the node is in the plan; if not, its replicas move to other nodes.</summary>
     [Id(4)]
     public bool IsPlanned { get; init; }
 
-    /// <summary>How many vnodes it leads.</summary>
+    /// <summary>The number of vnodes that the node leads.</summary>
     [Id(5)]
     public int LeaderCount { get; init; }
 
-    /// <summary>How many replicas of vnodes it has.</summary>
+    /// <summary>The number of vnode replicas on the node.</summary>
     [Id(6)]
     public int ReplicaCount { get; init; }
 
-    /// <summary>Whether everything that it leads can fire.</summary>
+    /// <summary>Whether the node can send the jobs of all vnodes that it leads.</summary>
     [Id(7)]
     public bool IsReady { get; init; }
 

@@ -6,11 +6,11 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.page-query")]
 public sealed record PageQuery
 {
-    /// <summary>The most entries of the page: 1 to 1,000.</summary>
+    /// <summary>The maximum number of entries in the page: 1 to 1,000.</summary>
     [Id(0)]
     public int Limit { get; init; } = 100;
 
-    /// <summary>Where the page before ended; null for the first.</summary>
+    /// <summary>The cursor from the previous page; null for the first page.</summary>
     [Id(1)]
     public string? Cursor { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>What all replies have.</summary>
+/// <summary>The base of all replies. Check <see cref="Error"/> before you use the other properties.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.reply")]
@@ -10,6 +10,6 @@ public abstract record Reply
     [Id(0)]
     public ErrorReply? Error { get; init; }
 
-    /// <summary>Whether the request was not refused.</summary>
+    /// <summary>Whether the request succeeded: <see cref="Error"/> is null.</summary>
     public bool IsOk => Error is null;
 }

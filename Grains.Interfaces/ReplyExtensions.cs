@@ -1,10 +1,10 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>What may be done with every reply.</summary>
+/// <summary>Turns refusals into exceptions.</summary>
 public static class ReplyExtensions
 {
-    /// <summary>The reply, if it is no refusal.</summary>
-    /// <exception cref="TimeMachineException">It is one.</exception>
+    /// <summary>Returns the reply if the request succeeded.</summary>
+    /// <exception cref="TimeMachineException">The request was refused.</exception>
     public static T OrThrow<T>(this T reply)
         where T : Reply
     {

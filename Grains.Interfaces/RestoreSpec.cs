@@ -1,6 +1,6 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A page of a backup that is to be restored.</summary>
+/// <summary>A page of a backup to restore.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.restore")]
@@ -15,21 +15,20 @@ public sealed record RestoreSpec
     [Id(1)]
     public long Offset { get; init; }
 
-    /// <summary>Jobs that were due before this time expire, in ms since 1970; null if all overdue jobs are to be sent.
-    /// </summary>
+    /// <summary>Jobs that were due before this time expire, in ms since 1970; null to send all overdue jobs.</summary>
     [Id(2)]
     public long? ExpireBeforeMs { get; init; }
 
-    /// <summary>Whether jobs that were cancelled in this cluster after the backup come back.</summary>
+    /// <summary>Whether to restore jobs that were cancelled in this cluster after the backup.</summary>
     [Id(3)]
     public bool RestoresCancelled { get; init; }
 
-    /// <summary>The only database to restore; null for all of the page.</summary>
+    /// <summary>The only database to restore; null for all databases in the page.</summary>
     [Id(4)]
     public string? Database { get; init; }
 
-    /// <summary>When restored API keys expire at the latest, in ms since 1970; null for no limit. No key can create one
-    /// that lasts longer than itself.</summary>
+    /// <summary>The latest expiry time of restored API keys, in ms since 1970; null for no limit. A key must not create
+    /// a key that outlives it.</summary>
     [Id(5)]
     public long? KeysExpireAtMs { get; init; }
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A route as it is.</summary>
+/// <summary>A stored route, without its credentials.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.route")]
@@ -12,19 +12,19 @@ public sealed record Route
     [Id(0)]
     public required string Database { get; init; }
 
-    /// <summary>The route's id.</summary>
+    /// <summary>The route's id, unique within its database.</summary>
     [Id(1)]
     public required string Id { get; init; }
 
-    /// <summary>The address of the recipient.</summary>
+    /// <summary>The URL of the recipient.</summary>
     [Id(2)]
     public required string WebhookUrl { get; init; }
 
-    /// <summary>How often a job may be sent that does not say it itself.</summary>
+    /// <summary>The delivery mode of jobs that do not set one.</summary>
     [Id(3)]
     public Delivery Mode { get; init; }
 
-    /// <summary>The time that an attempt may take, in ms.</summary>
+    /// <summary>The timeout of an attempt, in ms.</summary>
     [Id(4)]
     public int TimeoutMs { get; init; }
 
@@ -40,31 +40,31 @@ public sealed record Route
     [Id(7)]
     public int BackoffMaxMs { get; init; }
 
-    /// <summary>The most sends under way in the whole cluster; null for no limit.</summary>
+    /// <summary>The maximum number of concurrent attempts in the whole cluster; null for no limit.</summary>
     [Id(8)]
     public int? Concurrency { get; init; }
 
-    /// <summary>The most sends in any second in the whole cluster; null for no limit.</summary>
+    /// <summary>The maximum number of attempts in any second in the whole cluster; null for no limit.</summary>
     [Id(9)]
     public int? RatePerSecond { get; init; }
 
-    /// <summary>Whether nothing is claimed for it.</summary>
+    /// <summary>Whether the route is paused: its jobs wait.</summary>
     [Id(10)]
     public bool IsPaused { get; init; }
 
-    /// <summary>Whether a delete is under way.</summary>
+    /// <summary>Whether the route is being deleted.</summary>
     [Id(11)]
     public bool IsDeleting { get; init; }
 
-    /// <summary>How many signing secrets it has.</summary>
+    /// <summary>The number of signing secrets: 0 to 2.</summary>
     [Id(12)]
     public int SecretCount { get; init; }
 
-    /// <summary>The number of the command that last changed it: it never falls.</summary>
+    /// <summary>The number of the command that last changed the route. It never decreases.</summary>
     [Id(13)]
     public long Version { get; init; }
 
-    /// <summary>How long after its due time a job is still tried, in ms.</summary>
+    /// <summary>How long a job is retried after its first attempt, in ms.</summary>
     [Id(14)]
     public long RetryForMs { get; init; }
 
@@ -72,7 +72,7 @@ public sealed record Route
     [Id(15)]
     public bool PrefersNew { get; init; }
 
-    /// <summary>The HTTP method.</summary>
+    /// <summary>The HTTP method: POST, PUT or PATCH.</summary>
     [Id(16)]
     public string Method { get; init; } = "POST";
 
@@ -80,12 +80,11 @@ public sealed record Route
     [Id(17)]
     public ImmutableArray<string> HeaderNames { get; init; } = [];
 
-    /// <summary>The authorities that may have issued the recipient's certificate; empty for those that the nodes trust.
-    /// </summary>
+    /// <summary>The authorities trusted for the recipient's certificate; empty for the nodes' default ones.</summary>
     [Id(18)]
     public ImmutableArray<CertificateSummary> Authorities { get; init; } = [];
 
-    /// <summary>The certificate that is shown to the recipient; null for none.</summary>
+    /// <summary>The client certificate that is presented to the recipient; null for none.</summary>
     [Id(19)]
     public CertificateSummary? ClientCertificate { get; init; }
 }

@@ -1,8 +1,6 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The full name of a route.</summary>
-/// <param name="Database">Its database.</param>
-/// <param name="Id">Its id in the database.</param>
+/// <summary>The full name of a route: the name of its database, and its id in that database.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.route-name")]

@@ -10,24 +10,24 @@ public sealed record RouteReply : Reply
     [Id(0)]
     public string Id { get; init; } = "";
 
-    /// <summary>The route's version now.</summary>
+    /// <summary>The route's current version.</summary>
     [Id(1)]
     public long Version { get; init; }
 
-    /// <summary>Whether the request made something new.</summary>
+    /// <summary>Whether the request created the route.</summary>
     [Id(2)]
     public bool IsNew { get; init; }
 
-    /// <summary>Of a delete that was refused: the unfinished jobs.</summary>
+    /// <summary>The number of unfinished jobs, if they caused a delete to be refused.</summary>
     [Id(3)]
     public long UnfinishedCount { get; init; }
 
-    /// <summary>The route; of a read.</summary>
+    /// <summary>The route; set only by a read.</summary>
     [Id(4)]
     public Route? Route { get; init; }
 
-    /// <summary>What is likely to stop deliveries although the change was made: a name that does not resolve yet, a
-    /// certificate that has expired. Null for nothing.</summary>
+    /// <summary>A problem that is likely to stop deliveries although the change succeeded, such as a host name that
+    /// does not resolve yet, or an expired certificate; null if there is none.</summary>
     [Id(5)]
     public string? Warning { get; init; }
 }

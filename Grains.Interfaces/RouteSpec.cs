@@ -2,37 +2,39 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The fields of a route to write. Null takes the default, but <see cref="IRoutesGrain.PutAsync"/> keeps the
-/// pause and the credentials of a route that exists: what is null of <see cref="IsPaused"/>, <see cref="Headers"/>,
-/// <see cref="Authorities"/>, <see cref="ClientCertificate"/> and <see cref="Secrets"/> stays as it is.</summary>
+/// <summary>
+/// The fields of a route to write. A null field gets its default, with one exception: for an existing route,
+/// <see cref="IRoutesGrain.PutAsync"/> keeps the stored value if <see cref="IsPaused"/>, <see cref="Headers"/>,
+/// <see cref="Authorities"/>, <see cref="ClientCertificate"/> or <see cref="Secrets"/> is null.
+/// </summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.route-spec")]
 public sealed record RouteSpec
 {
-    /// <summary>Its id, 1 to 256 code points.</summary>
+    /// <summary>The route's id: 1 to 256 code points.</summary>
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>The address of the recipient: absolute, http or https, 2,048 bytes at most.</summary>
+    /// <summary>The URL of the recipient: absolute, http or https, at most 2,048 bytes.</summary>
     [Id(1)]
     public required string WebhookUrl { get; init; }
 
-    /// <summary>How often a job may be sent that does not say it itself. Default: at least once.</summary>
+    /// <summary>The delivery mode of jobs that do not set one. Default: at least once.</summary>
     [Id(2)]
     public Delivery? Mode { get; init; }
 
-    /// <summary>The time that an attempt may take, in ms: 1 to 60,000. Default 10,000.</summary>
+    /// <summary>The timeout of an attempt, in ms: 1 to 60,000. Default 10,000.</summary>
     [Id(3)]
     public int? TimeoutMs { get; init; }
 
-    /// <summary>How many attempts that the recipient refused or did not answer make a job dead: 1 to 1,000. Default
-    /// 1,000: <see cref="RetryForMs"/> ends it first.</summary>
+    /// <summary>A job is dead after this many attempts that were refused or got no response: 1 to 1,000. Default 1,000,
+    /// so that <see cref="RetryForMs"/> usually ends the retries first.</summary>
     [Id(4)]
     public int? AttemptsMax { get; init; }
 
-    /// <summary>The backoff after the first failure, in ms: 1 to 86,400,000, and at most the longest; it doubles.
-    /// Default 1,000, or the longest if that is less.</summary>
+    /// <summary>The backoff after the first failure, in ms: 1 to 86,400,000, and at most <see cref="BackoffMaxMs"/>. It
+    /// doubles after each failure. Default 1,000, or <see cref="BackoffMaxMs"/> if that is less.</summary>
     [Id(5)]
     public int? BackoffInitialMs { get; init; }
 
@@ -40,28 +42,28 @@ public sealed record RouteSpec
     [Id(6)]
     public int? BackoffMaxMs { get; init; }
 
-    /// <summary>The most sends under way in the whole cluster: 1 to 65,535; null for no limit.</summary>
+    /// <summary>The limit of concurrent attempts in the whole cluster: 1 to 65,535; null for no limit.</summary>
     [Id(7)]
     public int? Concurrency { get; init; }
 
-    /// <summary>The most sends in any second in the whole cluster: 1 to 100,000; null for no limit.</summary>
+    /// <summary>The limit of attempts in any second in the whole cluster: 1 to 100,000; null for no limit.</summary>
     [Id(8)]
     public int? RatePerSecond { get; init; }
 
-    /// <summary>Whether nothing is claimed for it. Default: no.</summary>
+    /// <summary>Whether the route is paused: its jobs wait. Default: false.</summary>
     [Id(9)]
     public bool? IsPaused { get; init; }
 
-    /// <summary>The signing secrets, at most two, each <c>whsec_</c> and base64 of 24 to 64 bytes; never shown again.
-    /// An empty one stands for the next secret that the route has, so that a new one can be put before it.</summary>
+    /// <summary>At most two signing secrets, each <c>whsec_</c> and the base64 of 24 to 64 bytes; never returned. An
+    /// empty entry keeps the next stored secret, so a new secret can be put before an existing one.</summary>
     [Id(10)]
     public ImmutableArray<string>? Secrets { get; init; }
 
-    /// <summary>How long after its due time a job is still tried, in ms: 1 to 30 days. Default 3 days.</summary>
+    /// <summary>How long a job is retried after its first attempt, in ms: 1 ms to 30 days. Default 3 days.</summary>
     [Id(11)]
     public long? RetryForMs { get; init; }
 
-    /// <summary>Whether jobs that have just become due are sent before the backlog. Default: no.</summary>
+    /// <summary>Whether jobs that have just become due are sent before the backlog. Default: false.</summary>
     [Id(12)]
     public bool? PrefersNew { get; init; }
 
@@ -69,20 +71,20 @@ public sealed record RouteSpec
     [Id(13)]
     public string? Method { get; init; }
 
-    /// <summary>Headers that are added to each request, 32 at most. Values are never shown again.</summary>
+    /// <summary>At most 32 headers that are added to each request. Their values are never returned.</summary>
     [Id(14)]
     public ImmutableArray<RouteHeader>? Headers { get; init; }
 
-    /// <summary>Certificates, as PEM, of the authorities that may have issued the recipient's certificate, instead of
-    /// those that the nodes trust; empty for none.</summary>
+    /// <summary>The certificates (PEM) of the authorities that are trusted for the recipient's certificate. They
+    /// replace the nodes' default ones. An empty text removes them.</summary>
     [Id(15)]
     public string? Authorities { get; init; }
 
-    /// <summary>The certificate that is shown to the recipient, and its private key, as PEM; empty for none. Never
-    /// shown again.</summary>
+    /// <summary>The client certificate for the recipient and its private key, as PEM. An empty text removes it. The
+    /// text is never returned.</summary>
     [Id(16)]
     public string? ClientCertificate { get; init; }
 
-    /// <summary>Names the route, and shows no address and no secret: logs may hold it.</summary>
+    /// <summary>Returns only the id, without URL or secrets, so it is safe to log.</summary>
     public override string ToString() => $"route {Id}";
 }

@@ -6,15 +6,15 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.route-test-reply")]
 public sealed record RouteTestReply : Reply
 {
-    /// <summary>The recipient's status; 0 if none came.</summary>
+    /// <summary>The HTTP status of the response; 0 if there was no response.</summary>
     [Id(0)]
     public int Status { get; init; }
 
-    /// <summary>From the write to the status, in ms.</summary>
+    /// <summary>The time from the write to the response status, in ms.</summary>
     [Id(1)]
     public int DurationMs { get; init; }
 
-    /// <summary>Why it failed, as the attempts of jobs say it; null if the recipient accepted it.</summary>
+    /// <summary>Why the test failed, as in <see cref="Attempt.Error"/>; null if the recipient accepted it.</summary>
     [Id(2)]
     public string? Reason { get; init; }
 }

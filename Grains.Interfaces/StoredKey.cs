@@ -10,6 +10,6 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.stored-key")]
 public sealed record StoredKey([property: Id(0)] ApiKey Key, [property: Id(1)] ImmutableArray<byte> Sha256)
 {
-    /// <summary>Names the key, and nothing of its hash.</summary>
+    /// <summary>Returns only the key's id, never its hash.</summary>
     public override string ToString() => $"key {Key.Id}";
 }

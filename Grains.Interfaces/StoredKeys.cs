@@ -8,11 +8,11 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.stored-keys")]
 public sealed record StoredKeys : Reply
 {
-    /// <summary>The keys.</summary>
+    /// <summary>All stored keys.</summary>
     [Id(0)]
     public ImmutableArray<StoredKey> Keys { get; init; } = [];
 
-    /// <summary>The time by the cluster's clock, in ms since 1970: keys expire by it.</summary>
+    /// <summary>The cluster's current time, in ms since 1970. Use it to check whether a key has expired.</summary>
     [Id(1)]
     public long NowMs { get; init; }
 }

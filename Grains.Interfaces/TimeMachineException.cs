@@ -1,9 +1,8 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A refusal, for callers that like exceptions.</summary>
-/// <param name="error">The refusal.</param>
+/// <summary>A refused request; thrown by <see cref="ReplyExtensions.OrThrow{T}"/>.</summary>
 public sealed class TimeMachineException(ErrorReply error) : Exception($"{error?.Code}: {error?.Message}")
 {
-    /// <summary>The refusal.</summary>
+    /// <summary>The error of the reply, with its code and details.</summary>
     public ErrorReply Error { get; } = error ?? throw new ArgumentNullException(nameof(error));
 }

@@ -1,9 +1,9 @@
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>A replica of a vnode.</summary>
-/// <param name="Node">Its node.</param>
-/// <param name="IsVoter">Whether it votes; if not, it catches up.</param>
-/// <param name="LagEntries">How many entries of the log it has not confirmed.</param>
+/// <param name="Node">The name of its node.</param>
+/// <param name="IsVoter">Whether it votes; if not, it is a learner that is catching up.</param>
+/// <param name="LagEntries">The number of log entries that it has not acknowledged.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.vnode-replica")]

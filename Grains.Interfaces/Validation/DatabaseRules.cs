@@ -4,12 +4,10 @@ using System.Net;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>Which limits a database may have. The upper bounds of the nodes' settings are checked by the
-/// nodes.</summary>
+/// <summary>Validates the limits of a database. The nodes also check the upper bounds in their settings.</summary>
 public static class DatabaseRules
 {
-    /// <summary>Checks the limits of a database.</summary>
-    /// <returns>The refusal; null if they are fine.</returns>
+    /// <summary>Returns the error if a limit is invalid; otherwise null.</summary>
     public static ErrorReply? Check(DatabaseSpec? database) => database is null
         ? InvalidField.Because("database", "is required")
         : NameRules.Check("db", database.Name)

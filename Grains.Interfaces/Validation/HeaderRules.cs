@@ -4,8 +4,8 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>Which headers a route may add to its requests. Refusals name an entry by its place, so that a credential
-/// in the wrong field is not shown.</summary>
+/// <summary>Validates the headers that a route adds to its requests. Errors identify an entry by its position, so that
+/// a credential in the wrong field is not shown.</summary>
 public static class HeaderRules
 {
     private const string Field = "headers";
@@ -21,10 +21,9 @@ public static class HeaderRules
 
     private static readonly string[] ReservedPrefixes = ["webhook-", "Time-Machine-"];
 
-    /// <summary>Checks the headers of a route.</summary>
-    /// <param name="headers">The headers; null or none is fine.</param>
-    /// <param name="isNew">Whether each must have a value, because there is no route to keep one of.</param>
-    /// <returns>The refusal; null if they are fine. It shows no value.</returns>
+    /// <summary>Returns the error if a header is invalid; otherwise null. The error never shows a value.</summary>
+    /// <param name="headers">The headers; null and empty are valid.</param>
+    /// <param name="isNew">True for a new route: it has no stored values to keep, so each header needs one.</param>
     public static ErrorReply? Check(ImmutableArray<RouteHeader>? headers, bool isNew)
     {
         if (headers is not { IsDefaultOrEmpty: false } given)

@@ -3,13 +3,13 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>Makes the refusals with <see cref="ErrorCodes.InvalidRequest"/>.</summary>
+/// <summary>Creates errors with the code <see cref="ErrorCodes.InvalidRequest"/>.</summary>
 public static class InvalidField
 {
-    /// <summary>Refuses a field. The message reads as a sentence: the field, then the reason.</summary>
-    /// <param name="field">The field as clients write it: <c>trigger_time</c>.</param>
-    /// <param name="reason">What it must be or must not be: "must be positive".</param>
-    /// <param name="limit">The limit that it breaks, if it breaks one.</param>
+    /// <summary>Creates the error for a field. The message is a sentence: the field, then the reason.</summary>
+    /// <param name="field">The field's name as clients write it: <c>trigger_time</c>.</param>
+    /// <param name="reason">The rest of the sentence: "must be positive".</param>
+    /// <param name="limit">The limit that was violated, if any.</param>
     public static ErrorReply Because(string field, string reason, string? limit = null)
     {
         var details = ImmutableSortedDictionary<string, string>.Empty.Add("field", field).Add("reason", reason);
@@ -19,10 +19,7 @@ public static class InvalidField
         };
     }
 
-    /// <summary>Refuses an integer that is outside of its range, or no integer.</summary>
-    /// <param name="field">The field as clients write it.</param>
-    /// <param name="min">The least.</param>
-    /// <param name="max">The most.</param>
+    /// <summary>Creates the error for a field that is not an integer within an inclusive range.</summary>
     public static ErrorReply NotWithin(string field, long min, long max)
     {
         var limit = string.Create(CultureInfo.InvariantCulture, $"{min} to {max}");

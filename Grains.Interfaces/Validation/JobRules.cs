@@ -2,31 +2,25 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>What a job to be, and a question for jobs, may say.</summary>
+/// <summary>Validates jobs and queries for jobs. The current time is passed in ms since 1970.</summary>
 public static class JobRules
 {
     private static readonly string Horizon =
         string.Create(CultureInfo.InvariantCulture, $"{Limits.HorizonMs} ms (100 years)");
 
-    /// <summary>A time below is taken for seconds: in milliseconds it would lie before March 1973.</summary>
+    /// <summary>A lower time is assumed to be in seconds: in milliseconds it would be before March 1973.</summary>
     private const long TimeMsMin = 100_000_000_000;
 
-    /// <summary>A time from here on is taken for microseconds: in milliseconds it would lie behind the year 33,000.
-    /// </summary>
+    /// <summary>Times from here on are assumed to be microseconds: in ms they are after the year 33,000.</summary>
     private const long MicrosecondsMin = 1_000_000_000_000_000;
 
-    /// <summary>Checks a job, its meta included.</summary>
-    /// <param name="job">The job.</param>
-    /// <param name="nowMs">The time, in ms since 1970.</param>
-    /// <returns>The refusal; null if the job is fine.</returns>
+    /// <summary>Returns the error if a job or its meta is invalid; otherwise null.</summary>
     public static ErrorReply? Check(JobSpec? job, long nowMs) => job is null
         ? InvalidField.Because("job", "is required")
         : CheckFields(job, nowMs) ?? MetaRules.Check(job.Meta.Span);
 
-    /// <summary>Checks a job whose meta was read as JSON already: of the meta only the length is looked at.</summary>
-    /// <param name="job">The job.</param>
-    /// <param name="nowMs">The time, in ms since 1970.</param>
-    /// <returns>The refusal; null if the job is fine.</returns>
+    /// <summary>Like <see cref="Check(JobSpec, long)"/>, for a meta that was already parsed as JSON: only its length is
+    /// checked.</summary>
     public static ErrorReply? CheckFields(JobSpec job, long nowMs)
     {
         ArgumentNullException.ThrowIfNull(job);
@@ -38,16 +32,12 @@ public static class JobRules
             ?? CheckExpiry(job.ExpireAfterMs);
     }
 
-    /// <summary>Checks a new trigger time.</summary>
-    /// <param name="move">The new time.</param>
-    /// <param name="nowMs">The time, in ms since 1970.</param>
-    /// <returns>The refusal; null if the time is fine.</returns>
+    /// <summary>Returns the error if a new trigger time is invalid; otherwise null.</summary>
     public static ErrorReply? Check(JobMove? move, long nowMs) => move is null
         ? InvalidField.Because("move", "is required")
         : CheckTime(move.TriggerTimeMs, move.DelayMs, nowMs);
 
-    /// <summary>Checks a question for jobs.</summary>
-    /// <returns>The refusal; null if the question is fine.</returns>
+    /// <summary>Returns the error if a query is invalid; otherwise null.</summary>
     public static ErrorReply? Check(JobQuery? query) => query switch
     {
         null => InvalidField.Because("query", "is required"),
@@ -61,8 +51,7 @@ public static class JobRules
         _ => null,
     };
 
-    /// <summary>Checks the number of jobs of a batch.</summary>
-    /// <returns>The refusal; null if it is fine.</returns>
+    /// <summary>Returns the error if a batch does not have 1 to 10,000 jobs; otherwise null.</summary>
     public static ErrorReply? CheckCount(int jobs)
     {
         var limit = string.Create(CultureInfo.InvariantCulture, $"1 to {Limits.BatchJobsMax}");
@@ -85,7 +74,7 @@ public static class JobRules
             _ => null,
         };
 
-    /// <summary>A time in another unit would be a valid time long ago or far ahead, and do harm silently.</summary>
+    /// <summary>A time in the wrong unit would silently pass as a time long ago or far ahead.</summary>
     private static ErrorReply? CheckUnit(string field, long? ms) => ms switch
     {
         > 0 and < TimeMsMin => InvalidField.Because(

@@ -3,17 +3,16 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>Which keys of the REST interface can be created.</summary>
+/// <summary>Validates API keys before they are created.</summary>
 public static class KeyRules
 {
-    /// <summary>The scope of a database's name that stands for all databases.</summary>
+    /// <summary>In a scope, this name stands for all databases.</summary>
     public const string EveryDatabase = "*";
 
     private const string Form = "must be read:DB, write:DB or admin:DB, with a database's name or *, or cluster:read "
         + "or cluster:admin";
 
-    /// <summary>Checks a key.</summary>
-    /// <returns>The refusal; null if it is fine.</returns>
+    /// <summary>Returns the error if a key is invalid; otherwise null.</summary>
     public static ErrorReply? Check(ApiKeySpec? key) => key is null
         ? InvalidField.Because("key", "is required")
         : NameRules.Check("name", key.Name)

@@ -4,14 +4,13 @@ using System.Text.Unicode;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>What a job's meta may be: one JSON value in UTF-8, within <see cref="Limits.MetaBytesMax"/> bytes and
+/// <summary>Validates a job's meta: one JSON value in UTF-8, within <see cref="Limits.MetaBytesMax"/> bytes and
 /// <see cref="Limits.MetaDepthMax"/> levels.</summary>
 public static class MetaRules
 {
     private const string Field = "meta";
 
-    /// <summary>Checks a meta.</summary>
-    /// <returns>The refusal; null if it is fine.</returns>
+    /// <summary>Returns the error if a meta is invalid; otherwise null.</summary>
     public static ErrorReply? Check(ReadOnlySpan<byte> meta)
     {
         if (CheckLength(meta.Length) is { } tooLong)
@@ -29,7 +28,7 @@ public static class MetaRules
             var reader = new Utf8JsonReader(meta, new JsonReaderOptions { MaxDepth = Limits.MetaDepthMax + 1 });
             reader.Read();
             var refusal = Walk(ref reader);
-            // Whatever follows the value throws.
+            // Read throws if anything follows the value.
             return refusal ?? (reader.Read() ? InvalidField.Because(Field, "must be one JSON value") : null);
         }
         catch (JsonException)
@@ -38,8 +37,7 @@ public static class MetaRules
         }
     }
 
-    /// <summary>Checks a meta's length.</summary>
-    /// <returns>The refusal; null if it is fine.</returns>
+    /// <summary>Returns the error if a meta is empty or too long; otherwise null.</summary>
     public static ErrorReply? CheckLength(int bytes) => bytes switch
     {
         0 => InvalidField.Because(Field, "is required"),
@@ -50,9 +48,9 @@ public static class MetaRules
         _ => null,
     };
 
-    /// <summary>Moves a reader from a value's first token to its last.</summary>
-    /// <param name="reader">Its bytes are valid UTF-8.</param>
-    /// <returns>The refusal, with the reader somewhere inside; null if the value is fine.</returns>
+    /// <summary>Checks one JSON value, and moves the reader from its first token to its last.</summary>
+    /// <param name="reader">A reader of valid UTF-8.</param>
+    /// <returns>Null if the value is valid. Otherwise the error, and the reader stops inside the value.</returns>
     /// <exception cref="JsonException">The bytes are not JSON.</exception>
     public static ErrorReply? Walk(ref Utf8JsonReader reader)
     {
@@ -80,8 +78,7 @@ public static class MetaRules
         }
     }
 
-    /// <summary>Whether a JSON string, as it is written, escapes one half of a surrogate pair without the other.
-    /// </summary>
+    /// <summary>Returns whether the raw text of a JSON string has an escaped, unpaired surrogate.</summary>
     public static bool HasHalfPair(ReadOnlySpan<byte> text)
     {
         var isHighBefore = false;

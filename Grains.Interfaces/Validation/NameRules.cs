@@ -4,17 +4,15 @@ using System.Text;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>What a database, collection, job or route may be called: 1 to 256 code points, no control characters, not
-/// <c>.</c> or <c>..</c>.</summary>
+/// <summary>Validates the name of a database, collection, job or route: 1 to 256 code points, no control characters,
+/// not <c>.</c> or <c>..</c>.</summary>
 public static class NameRules
 {
     private static readonly string Limit =
         string.Create(CultureInfo.InvariantCulture, $"1 to {Limits.NameCodePointsMax} code points");
 
-    /// <summary>Checks a name.</summary>
-    /// <param name="field">What it names, as clients write it: <c>id</c>, <c>route</c>.</param>
-    /// <param name="name">The name.</param>
-    /// <returns>The refusal; null if the name is fine.</returns>
+    /// <summary>Returns the error if a name is invalid; otherwise null. The error refers to <paramref name="field"/>,
+    /// spelled as clients write it: <c>id</c>, <c>route</c>.</summary>
     public static ErrorReply? Check(string field, string? name)
     {
         if (name is null)
@@ -49,8 +47,7 @@ public static class NameRules
             : null;
     }
 
-    /// <summary>Whether a text has both halves of every surrogate pair: others would not come back as they were.
-    /// </summary>
+    /// <summary>Rejects unpaired surrogates, which would not survive a round trip through UTF-8.</summary>
     internal static bool IsWellFormed(ReadOnlySpan<char> text)
     {
         while (!text.IsEmpty)

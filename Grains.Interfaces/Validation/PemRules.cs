@@ -4,15 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>Which certificates a route may have. Refusals show no part of the text: it may be a private key.</summary>
+/// <summary>Validates a route's certificates. Errors never quote the text: it may be a private key.</summary>
 public static class PemRules
 {
     private const string CertificateLabel = "CERTIFICATE";
     private static readonly string Limit =
         string.Create(CultureInfo.InvariantCulture, $"{Limits.PemCharsMax} characters");
 
-    /// <summary>Checks the authorities of a route.</summary>
-    /// <returns>The refusal; null if they are fine, or none.</returns>
+    /// <summary>Returns the error if a route's authorities are invalid; null if they are valid or absent.</summary>
     public static ErrorReply? CheckAuthorities(string? pem)
     {
         const string field = "authorities";
@@ -37,8 +36,7 @@ public static class PemRules
             : InvalidField.Because(field, "must hold valid certificates only");
     }
 
-    /// <summary>Checks the client certificate of a route.</summary>
-    /// <returns>The refusal; null if it is fine, or none.</returns>
+    /// <summary>Returns the error if a route's client certificate is invalid; null if it is valid or absent.</summary>
     public static ErrorReply? CheckClient(string? pem)
     {
         const string field = "client_certificate";
@@ -69,7 +67,7 @@ public static class PemRules
             : InvalidField.Because(field, "must begin with a valid certificate whose private key is in the text");
     }
 
-    /// <summary>Returns what may be shown of the certificates in a text that was checked.</summary>
+    /// <summary>Returns the summaries of the certificates in a PEM text; empty if it cannot be parsed.</summary>
     public static IReadOnlyList<CertificateSummary> Summaries(string pem)
     {
         var certificates = new X509Certificate2Collection();
@@ -81,7 +79,7 @@ public static class PemRules
         }
         catch (CryptographicException)
         {
-            // The reason may quote the text.
+            // The exception is dropped, because its message may quote the text.
             return [];
         }
         finally
@@ -93,8 +91,7 @@ public static class PemRules
         }
     }
 
-    /// <summary>Returns what may be shown of the first certificate in a text that was checked; null if it has none.
-    /// </summary>
+    /// <summary>Returns the summary of the first certificate in a PEM text; null if it has none.</summary>
     public static CertificateSummary? SummaryOf(string pem) => Summaries(pem) is [var first, ..] ? first : null;
 
     private static bool IsPair(string pem)
@@ -106,7 +103,7 @@ public static class PemRules
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            // The reason may quote the text.
+            // The exception is dropped, because its message may quote the text.
             return false;
         }
     }

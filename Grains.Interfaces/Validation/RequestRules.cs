@@ -2,11 +2,10 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>What a caller may add to a request.</summary>
+/// <summary>Validates <see cref="RequestOptions"/>.</summary>
 public static class RequestRules
 {
-    /// <summary>Checks what was added.</summary>
-    /// <returns>The refusal; null if it is fine.</returns>
+    /// <summary>Returns the error if the options are invalid; otherwise null.</summary>
     public static ErrorReply? Check(RequestOptions? options)
     {
         if (options is { IfAbsent: true, IfVersion: not null })

@@ -3,15 +3,13 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>What a route to be may say. Whether its address may be reached from here, the nodes say.</summary>
+/// <summary>Validates routes. The nodes also check whether webhooks may reach the route's URL.</summary>
 public static class RouteRules
 {
     private static readonly string[] Methods = ["POST", "PUT", "PATCH"];
 
-    /// <summary>Checks a route.</summary>
-    /// <param name="route">The route.</param>
-    /// <param name="isNew">Whether it is to be created: then no header or secret may leave out its value.</param>
-    /// <returns>The refusal; null if the route is fine. It never shows a credential.</returns>
+    /// <summary>Returns the error if a route is invalid; otherwise null. The error never shows a credential. If
+    /// <paramref name="isNew"/> is true, each header and secret must have a value.</summary>
     public static ErrorReply? Check(RouteSpec? route, bool isNew) => route is null
         ? InvalidField.Because("route", "is required")
         : NameRules.Check("id", route.Id)
@@ -20,10 +18,7 @@ public static class RouteRules
             ?? CheckBackoff(route)
             ?? CheckRequest(route, isNew);
 
-    /// <summary>Checks a change of some fields.</summary>
-    /// <param name="route">The new values.</param>
-    /// <param name="fields">The fields to change.</param>
-    /// <returns>The refusal; null if the change is fine. It never shows a credential.</returns>
+    /// <summary>Returns the error if a patch is invalid; otherwise null. The error never shows a credential.</summary>
     public static ErrorReply? CheckPatch(RouteSpec? route, RouteFields fields)
     {
         const RouteFields backoffs = RouteFields.BackoffInitialMs | RouteFields.BackoffMaxMs;
@@ -73,7 +68,7 @@ public static class RouteRules
     private static ErrorReply? CheckRange(string field, long? value, long max) =>
         value is { } given && (given < 1 || given > max) ? InvalidField.NotWithin(field, 1, max) : null;
 
-    /// <summary>The first backoff is no longer than the longest; one that is not given is not either.</summary>
+    /// <summary>The initial backoff must not exceed the maximum. Its default never does.</summary>
     private static ErrorReply? CheckBackoff(RouteSpec route)
     {
         var maxMs = route.BackoffMaxMs ?? Limits.BackoffMaxMsDefault;

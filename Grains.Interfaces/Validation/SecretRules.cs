@@ -1,13 +1,12 @@
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>What a signing secret is: <c>whsec_</c> and base64, as Standard Webhooks writes it.</summary>
+/// <summary>The format of a signing secret: <c>whsec_</c> and base64, as in Standard Webhooks.</summary>
 public static class SecretRules
 {
-    /// <summary>What a secret begins with.</summary>
+    /// <summary>The prefix of every secret.</summary>
     public const string Prefix = "whsec_";
 
-    /// <summary>Decodes a secret.</summary>
-    /// <returns>Its bytes; null if the text is no secret.</returns>
+    /// <summary>Decodes a secret; returns null if it is malformed or does not have 24 to 64 bytes.</summary>
     public static byte[]? Decode(string? secret)
     {
         if (secret is null || !secret.StartsWith(Prefix, StringComparison.Ordinal) || secret.Any(char.IsWhiteSpace))

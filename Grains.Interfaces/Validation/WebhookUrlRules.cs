@@ -3,7 +3,7 @@ using System.Text;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
-/// <summary>What the address of a route may look like. Whether it may be reached from here, the nodes say.</summary>
+/// <summary>Validates the syntax of a route's URL. The nodes also check whether webhooks may reach it.</summary>
 public static class WebhookUrlRules
 {
     private const string Field = "webhook_url";
@@ -12,10 +12,9 @@ public static class WebhookUrlRules
     private static readonly string Limit =
         string.Create(CultureInfo.InvariantCulture, $"{Limits.WebhookUrlBytesMax} bytes");
 
-    /// <summary>Checks an address.</summary>
-    /// <param name="url">As the client wrote it.</param>
-    /// <param name="target">What to send to: its host has plain letters and dots only.</param>
-    /// <returns>The refusal, which shows no part of the address; null if the address is fine.</returns>
+    /// <summary>Returns the error if a URL is invalid; otherwise null. The error never quotes the URL.</summary>
+    /// <param name="url">The URL as the client wrote it.</param>
+    /// <param name="target">The URL to send to, with its host in ASCII; null if the URL is invalid.</param>
     public static ErrorReply? Check(string? url, out Uri? target)
     {
         target = null;
@@ -60,7 +59,7 @@ public static class WebhookUrlRules
 
         try
         {
-            // Dots of other scripts become plain ones only here.
+            // Only IdnHost converts the dots of other scripts to ASCII dots.
             var host = parsed.IdnHost;
             var kind = Uri.CheckHostName(host.TrimEnd('.'));
             if (kind is not (UriHostNameType.Dns or UriHostNameType.IPv4 or UriHostNameType.IPv6)
@@ -78,8 +77,7 @@ public static class WebhookUrlRules
         }
     }
 
-    /// <summary>Digits of other scripts, full width or circled, may become an address when the name is resolved.
-    /// </summary>
+    /// <summary>Non-ASCII digits (full-width, circled) may turn into an IP address during name resolution.</summary>
     private static bool HasOtherNumbers(string host)
     {
         foreach (var character in host)
