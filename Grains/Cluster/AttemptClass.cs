@@ -3,15 +3,12 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>How an attempt ended, as metrics name it. There are few classes, so each route can have a counter for all
-/// of them from the beginning.</summary>
-/// <param name="Outcome">The label <c>outcome</c>.</param>
-/// <param name="Status">The label <c>status</c>: the class of the response's status, or none.</param>
+/// <summary>The labels <c>outcome</c> and <c>status</c> of an attempt in metrics. There are few classes, so each route
+/// can have a counter for all of them from the start.</summary>
 internal readonly record struct AttemptClass(string Outcome, string Status)
 {
     private const string NoStatus = "none";
 
-    /// <summary>All classes.</summary>
     public static IReadOnlyList<AttemptClass> All { get; } =
     [
         new("delivered", "2xx"),
@@ -24,7 +21,7 @@ internal readonly record struct AttemptClass(string Outcome, string Status)
         new("forbidden", NoStatus),
     ];
 
-    /// <summary>Returns the class of an attempt that has ended: one of <see cref="All"/>.</summary>
+    /// <summary>Returns one of <see cref="All"/>.</summary>
     public static AttemptClass Of(in AttemptResult result) => result.Verdict switch
     {
         AttemptVerdict.Done => new("delivered", "2xx"),

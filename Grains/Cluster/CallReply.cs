@@ -5,7 +5,7 @@ using TimeMachine.Core.Node;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>The encoded answer to a call between nodes: the known leader, the answer, and a page of a list.</summary>
+/// <summary>Encodes the reply to a call between nodes: the known leader, the answer, and a page of a list.</summary>
 internal static class CallReply
 {
     private const byte Version = 1;
@@ -27,8 +27,8 @@ internal static class CallReply
 
     public static Immutable<byte[]> Refusal(ErrorCode code) => Encode(new CallAnswer(0, new JobAnswer(code), default));
 
-    /// <summary>Reads an answer of another node.</summary>
-    /// <exception cref="InvalidDataException">This version cannot read it.</exception>
+    /// <summary>Decodes another node's reply.</summary>
+    /// <exception cref="InvalidDataException">This version cannot read the reply.</exception>
     public static CallAnswer Decode(byte[] bytes)
     {
         var reader = new ByteReader(bytes);

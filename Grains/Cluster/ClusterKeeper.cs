@@ -7,14 +7,11 @@ using CoreView = TimeMachine.Core.Cluster.ClusterView;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>
-/// Compares the nodes' reports with the plan, and decides which steps to request from which nodes. Runs on the leader
-/// of the system group. Two nodes may run it for a moment, which is harmless.
-/// </summary>
-/// <param name="options">The reconciler's limits.</param>
+/// <summary>Compares the nodes' reports with the plan, and decides which steps to request from which nodes. Runs on the
+/// leader of the system group. Two nodes may run it for a moment, which is harmless.</summary>
 internal sealed class ClusterKeeper(ReconcilerOptions options)
 {
-    /// <summary>The first serial that the keeper gives out; those before belong to a formation.</summary>
+    /// <summary>Lower serials are reserved for the replicas that form the cluster.</summary>
     private const uint FirstSerial = 1u << 20;
 
     private readonly Reconciler _reconciler = new(options);
@@ -111,11 +108,8 @@ internal sealed class ClusterKeeper(ReconcilerOptions options)
         return commands;
     }
 
-    /// <summary>Returns the nodes that keep the cluster below the highest feature level that any node reads: those of
-    /// an older version, and those that are down.</summary>
-    /// <param name="plan">The nodes.</param>
-    /// <param name="reports">Their reports.</param>
-    /// <param name="level">The cluster's level.</param>
+    /// <summary>Returns the nodes that keep the cluster below the highest feature level that any node reads: nodes with
+    /// an older version, and nodes that are down. Also returns the cluster's current level.</summary>
     public static List<string> HoldersOfLevel(
         ClusterPlan plan, IReadOnlyDictionary<NodeId, NodeReport> reports, out int level)
     {
@@ -189,7 +183,7 @@ internal sealed class ClusterKeeper(ReconcilerOptions options)
         return new NodeStatus(node, report is not null, report?.MayLead ?? false);
     }
 
-    /// <summary>Collects lost members: those of another disk, and those that their nodes have ended.</summary>
+    /// <summary>Collects lost members: replicas of a previous disk, and replicas that their nodes have ended.</summary>
     private static void NoteLost(
         ReplicaReport leader, IReadOnlyDictionary<NodeId, NodeReport> reports, HashSet<LostReplica> lost)
     {
@@ -219,7 +213,7 @@ internal sealed class ClusterKeeper(ReconcilerOptions options)
         ConfigurationIndex = step.ConfigurationIndex.Value,
     };
 
-    /// <summary>Draws an id that the disk has never used.</summary>
+    /// <summary>Draws a random replica id that the disk has never used.</summary>
     private static ReplicaId DrawReplica(NodeReport report)
     {
         var disk = new NodeIdentity(report.Tag, IsFormed: true);

@@ -7,7 +7,7 @@ namespace TimeMachine.Grains.Cluster;
 [Alias("timemachine.plan")]
 public sealed record ClusterPlan
 {
-    /// <summary>Grows with every change.</summary>
+    /// <summary>Increases with every change that other nodes must see.</summary>
     [Id(0)]
     public int Revision { get; init; }
 
@@ -27,7 +27,7 @@ public sealed record ClusterPlan
     [Id(4)]
     public bool IsFormed { get; init; }
 
-    /// <summary>All nodes that ever were in the plan, by id.</summary>
+    /// <summary>All nodes that were ever in the plan, ordered by id.</summary>
     [Id(5)]
     public List<PlannedNode> Nodes { get; init; } = [];
 
@@ -35,12 +35,12 @@ public sealed record ClusterPlan
     [Id(6)]
     public byte[] ShardMap { get; init; } = [];
 
-    /// <summary>A feature level that the cluster has reached. The system group decides on it; this copy is for nodes
-    /// that have not opened their disks.</summary>
+    /// <summary>A feature level that the cluster has reached. The system group decides the level; this copy is for
+    /// nodes that have not opened their disks.</summary>
     [Id(7)]
     public int Level { get; init; }
 
-    /// <summary>Finds a node by its name.</summary>
+    /// <summary>Finds a node by its name; null if the plan has none.</summary>
     public PlannedNode? Find(string name) =>
         Nodes.Find(node => string.Equals(node.Name, name, StringComparison.Ordinal));
 }

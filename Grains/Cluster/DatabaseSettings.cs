@@ -3,8 +3,7 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Limits of databases: either the defaults for records that do not set them, or the most that a record may
-/// set.</summary>
+/// <summary>Limits of databases: the defaults for their records, or the upper bounds.</summary>
 public sealed class DatabaseSettings
 {
     private const int MinutesMax = 3_650 * 24 * 60;
@@ -27,16 +26,16 @@ public sealed class DatabaseSettings
         DeadRetentionMinutes = MinutesMax,
     };
 
-    /// <summary>The most routes of a database: 1 to 100,000, the limit of a cluster.</summary>
+    /// <summary>The maximum number of routes of a database: 1 to 100,000, the limit of a cluster.</summary>
     [Range(1, 100_000)]
     public int RoutesMax { get; set; } = 10_000;
 
-    /// <summary>The most unfinished jobs of a database.</summary>
+    /// <summary>The maximum number of unfinished jobs of a database.</summary>
     [Range(1, int.MaxValue)]
     public int JobsMax { get; set; } = 100_000_000;
 
-    /// <summary>The most MiB of stored jobs of a database, uncompressed, including finished jobs that are still
-    /// readable.</summary>
+    /// <summary>The maximum size of a database's stored jobs, in MiB, uncompressed. Includes finished jobs that are
+    /// still readable.</summary>
     [Range(1, int.MaxValue)]
     public int JobMibMax { get; set; } = 32_768;
 

@@ -5,7 +5,6 @@ namespace TimeMachine.Grains.Cluster;
 /// <summary>Measures how full the disks of a node's directories are.</summary>
 internal static class DiskMetrics
 {
-    /// <summary>Adds the instruments to a meter.</summary>
     public static void Add(Meter meter, NodeSettings node)
     {
         var disks = new[] { (Name: "data", Path: node.DataDirectory), (Name: "log", Path: node.LogDirectory) };

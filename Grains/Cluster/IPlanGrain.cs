@@ -2,8 +2,7 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Keeps the plan; the grain's key is 0. Needs the SQL database only to activate and to change the plan.
-/// </summary>
+/// <summary>Stores the plan under the grain key 0. Only activation and changes need the SQL database.</summary>
 [Alias("timemachine.plan-grain")]
 internal interface IPlanGrain : IGrainWithIntegerKey
 {
@@ -11,7 +10,7 @@ internal interface IPlanGrain : IGrainWithIntegerKey
     [Alias("read")]
     public Task<ClusterPlan?> ReadAsync();
 
-    /// <summary>Registers a node that has started. The first one begins the cluster; later ones get a number.</summary>
+    /// <summary>Registers a node that has started. The first one creates the plan; later ones get a number.</summary>
     [Alias("register")]
     public Task<ClusterPlan> RegisterAsync(
         string node, int vnodeCount, int replicaTarget, bool joins, int levelMax);

@@ -4,29 +4,29 @@ using TimeMachine.Grains.Links;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Receives messages for a node from its peers, and requests from the node that keeps the cluster.</summary>
+/// <summary>Receives messages for a node from its peers, and requests from <see cref="KeeperLoop"/>.</summary>
 [Alias("timemachine.raft-log")]
 internal interface IRaftLogGrain : IGrainWithStringKey
 {
-    /// <summary>Takes a batch of Raft messages of another node. May be lost, repeated or late.</summary>
+    /// <summary>Receives a batch of Raft messages. It may be lost, duplicated or late.</summary>
     [OneWay]
     [Alias("batch")]
     public Task TakeBatchAsync(Immutable<byte[]> batch);
 
-    /// <summary>Takes another message of a node. May be lost, repeated or late.</summary>
+    /// <summary>Receives any other message from a node. It may be lost, duplicated or late.</summary>
     [OneWay]
     [Alias("message")]
     public Task TakeMessageAsync(Immutable<byte[]> message);
 
-    /// <summary>Takes the reply to a call that this node has sent by a peer link. May be lost or late.</summary>
+    /// <summary>Receives the reply to a call that this node sent over a peer link. It may be lost or late.</summary>
     [OneWay]
     [Alias("reply")]
     public Task TakeReplyAsync(Immutable<byte[]> reply);
 
     /// <summary>Allows another node to open a peer link to this one.</summary>
     /// <param name="node">The other node's number.</param>
-    /// <param name="silo">Its process.</param>
-    /// <param name="version">The version of the format that it writes.</param>
+    /// <param name="silo">The other node's process.</param>
+    /// <param name="version">The version of the format that the other node writes.</param>
     /// <returns>Null if this node has no links, cannot read the format, or does not know the process yet.</returns>
     [ResponseTimeout("00:00:02")]
     [Alias("link")]
@@ -39,15 +39,13 @@ internal interface IRaftLogGrain : IGrainWithStringKey
     [Alias("system")]
     public Task<Immutable<byte[]>> CallSystemAsync(Immutable<byte[]> command);
 
-    /// <summary>Counts the unfinished jobs of a route in the vnodes that this node leads.</summary>
-    /// <param name="route">The bytes of its key.</param>
+    /// <summary>Counts the unfinished jobs of a route (an encoded key) in the vnodes that this node leads.</summary>
     [ResponseTimeout("00:00:02")]
     [Alias("unfinished")]
     public Task<long> CountUnfinishedAsync(Immutable<byte[]> route);
 
-    /// <summary>Counts what a database has stored in the vnodes that this node leads.</summary>
-    /// <param name="database">Its name in UTF-8.</param>
-    /// <returns>The unfinished jobs, and the bytes of all jobs.</returns>
+    /// <summary>Measures a database (its name in UTF-8) in the vnodes that this node leads.</summary>
+    /// <returns>Two numbers: the unfinished jobs, and the bytes of all jobs.</returns>
     [ResponseTimeout("00:00:02")]
     [Alias("use")]
     public Task<long[]> CountDatabaseAsync(Immutable<byte[]> database);

@@ -21,7 +21,6 @@ internal sealed partial class KeeperLoop(
     private readonly ClusterKeeper _keeper = new(new ReconcilerOptions());
     private long _levelToldAt;
 
-    /// <summary>Runs rounds until the token is canceled.</summary>
     public async Task RunAsync(CancellationToken token)
     {
         using var timer = new PeriodicTimer(service.PauseOf(RoundPause), time);
@@ -128,8 +127,7 @@ internal sealed partial class KeeperLoop(
 
     private string NameOf(NodeId node) => service.Plan!.Nodes.Find(known => known.Id == node.Value)!.Name;
 
-    /// <summary>Stores the level in the plan. The database may be down, so a failed attempt is repeated later.
-    /// </summary>
+    /// <summary>Stores the level in the plan, and retries later if the SQL database is down.</summary>
     private async Task TellLevelAsync()
     {
         var level = service.Level.Value;

@@ -4,13 +4,9 @@ using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Measures the attempts of another sender.</summary>
-/// <param name="sender">The sender.</param>
-/// <param name="metrics">Where the measurements go.</param>
-/// <param name="time">The clocks.</param>
+/// <summary>Records the metrics of another sender's attempts.</summary>
 internal sealed class MeasuredSender(IAttemptSender sender, NodeMetrics metrics, TimeProvider time) : IAttemptSender
 {
-    /// <inheritdoc/>
     public void Send(in SendRequest attempt, IAttemptLink link) =>
         sender.Send(attempt, new MeasuredLink(link, attempt.Route.Key, attempt.Due, metrics, time));
 

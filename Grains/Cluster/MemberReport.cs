@@ -1,11 +1,7 @@
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>A member as its group's leader sees it.</summary>
-/// <param name="Replica">The replica.</param>
-/// <param name="Node">Its node.</param>
-/// <param name="IsVoter">Whether it votes.</param>
-/// <param name="IsHeard">Whether it answers.</param>
-/// <param name="LagEntries">How many entries it has not confirmed.</param>
+/// <summary>A member as its group's leader sees it. <paramref name="IsHeard"/> is true if it responds;
+/// <paramref name="LagEntries"/> counts the entries that it has not acknowledged.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.member-report")]

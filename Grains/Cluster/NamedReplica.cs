@@ -1,8 +1,5 @@
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Names a replica.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Replica">The replica.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.group-replica")]

@@ -24,7 +24,6 @@ internal sealed class NodeMetrics
     private readonly Histogram<double> _duration;
     private volatile NodeFigures _figures = new();
 
-    /// <summary>Creates the meter.</summary>
     public NodeMetrics(NodeSettings node, IMeterFactory meters, TimeProvider time)
     {
         _meter = meters.Create(MeterName);
@@ -68,7 +67,6 @@ internal sealed class NodeMetrics
             static now => now.RefusedMessages);
     }
 
-    /// <summary>The metrics by route.</summary>
     public RouteMetrics Routes { get; }
 
     /// <summary>Adds the instruments that read an open node directly.</summary>
@@ -78,21 +76,16 @@ internal sealed class NodeMetrics
         Gauge("unlinked_peers", "Running nodes to which this node has no peer link.", _ => peers.UnlinkedCount);
     }
 
-    /// <summary>Replaces the figures that the meter shows.</summary>
-    /// <param name="figures">The figures.</param>
-    /// <param name="routes">The routes that exist.</param>
+    /// <summary>Publishes a new sample; <paramref name="routes"/> has all routes that exist.</summary>
     public void Show(NodeFigures figures, RouteTable routes)
     {
         _figures = figures;
         Routes.Show(figures, routes);
     }
 
-    /// <summary>Records that an attempt begins.</summary>
-    /// <param name="latenessMs">How late it begins, in ms; negative if the machine's clock is behind the cluster's.
-    /// </param>
+    /// <summary>Records an attempt's lateness, which is negative if this clock lags the cluster's.</summary>
     public void OnBegun(long latenessMs) => _lateness.Record(latenessMs / MsPerSecond);
 
-    /// <summary>Records that an attempt has ended.</summary>
     public void OnEnded(RouteKey route, in AttemptResult result)
     {
         _duration.Record(

@@ -21,8 +21,8 @@ internal sealed partial class NodeService
         while (await timer.WaitForNextTickAsync(_stopping.Token));
     }
 
-    /// <summary>Stores the disk's mark in the plan. If the database is down, the plan keeps the previous mark, which is
-    /// still valid.</summary>
+    /// <summary>Stores the disk's mark in the plan. If the SQL database is down, the plan keeps the previous mark,
+    /// which is still valid.</summary>
     private async Task NoteDiskAsync(NodeHost host, CancellationToken token)
     {
         var mark = (await host.ReadStateAsync()).Mark;

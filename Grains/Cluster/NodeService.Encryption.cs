@@ -3,7 +3,7 @@ using TimeMachine.Grains.Sealing;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <content>Encrypts the credentials of routes again after the first encryption key has changed. Each change of a route
+/// <content>Re-encrypts the credentials of routes after the first encryption key has changed. Each change of a route
 /// waits for all nodes, so this loop is separate from the one that repairs the cluster.</content>
 internal sealed partial class NodeService
 {

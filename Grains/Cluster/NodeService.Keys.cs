@@ -6,13 +6,11 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <content>The stored keys of the REST interface, for requests to this node.</content>
 internal sealed partial class NodeService
 {
     private volatile KeyCopy? _keys;
     private volatile ConvertedKeys? _converted;
 
-    /// <inheritdoc/>
     public StoredKeys? ReadKeys()
     {
         if (_keys is not { } copy)

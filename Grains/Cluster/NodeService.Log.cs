@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <content>Log messages.</content>
 internal sealed partial class NodeService
 {
     [LoggerMessage(LogLevel.Information, "Node {Node} is open as number {NodeId}, by plan {Revision}.")]

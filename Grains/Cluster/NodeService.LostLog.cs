@@ -5,10 +5,8 @@ internal sealed partial class NodeService
 {
     private const int LeaderlessMsMax = 20_000;
 
-    /// <summary>
-    /// Waits until the other nodes fill this one again. If most nodes of the plan have lost their logs and none leads
-    /// the system group for 20 s, only a person can restore the logs, so this node ends.
-    /// </summary>
+    /// <summary>Waits until the other nodes have refilled this one. If most nodes of the plan have lost their logs and
+    /// the system group has no leader for 20 s, only an operator can restore the logs, so this node ends.</summary>
     private async Task WatchLostLogAsync()
     {
         var host = _host!;

@@ -8,7 +8,6 @@ internal sealed partial class NodeService
     private volatile string _notReady = "the node is starting";
     private long _lookedAt;
 
-    /// <inheritdoc/>
     public bool IsReady(out string reason)
     {
         reason = _isStopping ? "the node is stopping" : _notReady;

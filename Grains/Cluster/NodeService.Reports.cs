@@ -3,7 +3,6 @@ using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <content>Collects the reports of nodes, and ends replicas that have left their groups.</content>
 internal sealed partial class NodeService
 {
     private static readonly TimeSpan ReportWait = TimeSpan.FromSeconds(1);
@@ -25,8 +24,7 @@ internal sealed partial class NodeService
         };
     }
 
-    /// <summary>Ends the replicas that are no longer members of their groups, by the reports of the groups' leaders.
-    /// </summary>
+    /// <summary>Ends the replicas that their leaders' reports no longer list as members.</summary>
     public async Task DropLeftoversAsync()
     {
         if (_host is not { } host)
@@ -34,7 +32,7 @@ internal sealed partial class NodeService
             return;
         }
 
-        // A replica that is created from here on may be unknown to reports that are under way.
+        // Read the local replicas first: one created later may be missing from the leaders' reports.
         var own = await host.ReportAsync();
         var present = own.Replicas.Select(static replica => replica.Replica).ToHashSet();
         var all = await ReportsAsync();
@@ -55,7 +53,7 @@ internal sealed partial class NodeService
         }
     }
 
-    /// <summary>Returns the reports of all nodes that answer in time.</summary>
+    /// <summary>Returns the reports of all nodes that respond in time.</summary>
     public async Task<IReadOnlyDictionary<NodeId, NodeReport>> ReportsAsync()
     {
         var members = Membership.CurrentSnapshot;

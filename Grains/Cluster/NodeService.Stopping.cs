@@ -1,12 +1,10 @@
 namespace TimeMachine.Grains.Cluster;
 
-/// <content>Stops the node gracefully.</content>
 internal sealed partial class NodeService
 {
     private static readonly TimeSpan HandoverMax = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan FinishMax = TimeSpan.FromSeconds(3);
 
-    /// <inheritdoc/>
     public async Task HandOverAsync(CancellationToken cancellationToken)
     {
         _isStopping = true;

@@ -58,25 +58,21 @@ internal sealed partial class NodeService
         (_metrics, _troubles) = (metrics, new RouteTroubles(time, log));
     }
 
-    /// <summary>The node's name.</summary>
     public string Name => _silo.Name;
 
-    /// <summary>The address of this process.</summary>
     public SiloAddress Silo => _silo.SiloAddress;
 
-    /// <summary>Carries messages to and from other nodes.</summary>
     public PeerLinks Peers { get; }
 
-    /// <summary>The node; null while it is not open.</summary>
+    /// <summary>Null while the node is not open.</summary>
     public NodeHost? Host => _host;
 
     /// <summary>Routes requests to the vnodes' leaders; null while the node is not open.</summary>
     public JobRouter? Router => _router;
 
-    /// <summary>The newest plan that is known; null before the first.</summary>
+    /// <summary>The newest known plan; null until the node is open.</summary>
     public ClusterPlan? Plan => _plan;
 
-    /// <summary>The members of the cluster.</summary>
     public IClusterMembershipService Membership { get; }
 
     /// <summary>The node's number; none before the plan is known.</summary>
@@ -89,7 +85,6 @@ internal sealed partial class NodeService
             ? planned.Name
             : null;
 
-    /// <inheritdoc/>
     public void Participate(ISiloLifecycle observer) => observer.Subscribe(
         nameof(NodeService), ServiceLifecycleStage.Active, StartAsync, StopAsync);
 
@@ -99,7 +94,6 @@ internal sealed partial class NodeService
         ? Task.CompletedTask
         : throw new NodeDownException($"'{key}' does not live on '{Name}'.");
 
-    /// <inheritdoc/>
     public void Dispose()
     {
         _router?.Dispose();
@@ -245,7 +239,7 @@ internal sealed partial class NodeService
     }
 
     /// <summary>Checks that the plan has all nodes of this disk's groups. If one is missing, the plan was lost, and the
-    /// node numbers that it gives out may already be in use.</summary>
+    /// node numbers that it assigns may already be in use.</summary>
     private static async Task CheckKnownAsync(NodeHost host, ClusterPlan plan)
     {
         var unknown = (await host.ListMembersAsync())
@@ -320,8 +314,7 @@ internal sealed partial class NodeService
         }
     }
 
-    /// <summary>Logs once that the plan is unavailable, and once that it is back: the database may be down for hours.
-    /// </summary>
+    /// <summary>Logs only the start and the end of an outage: the SQL database may be down for hours.</summary>
     private void NotePlan(string away)
     {
         if (away.Length > 0 && _planAway.Length == 0)

@@ -11,13 +11,13 @@ public sealed record NodeServiceOptions
     /// <summary>The node's name, directories and cluster settings.</summary>
     public required NodeSettings Node { get; init; }
 
-    /// <summary>The sender's settings.</summary>
+    /// <summary>The settings for sending webhooks.</summary>
     public WebhookOptions Webhooks { get; init; } = new();
 
     /// <summary>The limits of databases whose records do not set them.</summary>
     public DatabaseSettings DatabaseDefaults { get; init; } = new();
 
-    /// <summary>The most that a database's record may set.</summary>
+    /// <summary>The upper bounds for the limits in a database's record.</summary>
     public DatabaseSettings DatabaseMaxima { get; init; } = DatabaseSettings.Highest();
 
     /// <summary>The settings of the peer links; null to send all messages through grains.</summary>
@@ -32,16 +32,13 @@ public sealed record NodeServiceOptions
     /// <summary>The job stores' settings.</summary>
     public JobStoreOptions JobStore { get; init; } = new();
 
-    /// <summary>The address of the node's REST interface, for people who look at the cluster; empty if it has none.
-    /// </summary>
+    /// <summary>The address of the node's REST interface, shown in the cluster view; empty if it has none.</summary>
     public string RestAddress { get; init; } = "";
 
-    /// <summary>The name of an interface that Orleans clients may call besides those of the contract; empty if there is
-    /// none.</summary>
+    /// <summary>The name of an interface outside the contract that Orleans clients may call; empty for none.</summary>
     public string ClientInterface { get; init; } = "";
 
-    /// <summary>A text that only the nodes of the cluster know. Each call between nodes contains it, so that no client
-    /// can pretend to be a node.</summary>
+    /// <summary>A secret that calls between nodes carry, so that a client cannot pose as a node.</summary>
     public string CallToken { get; init; } = "";
 
     /// <summary>The log category of audit lines.</summary>
@@ -51,7 +48,7 @@ public sealed record NodeServiceOptions
     /// </summary>
     public IReadOnlyList<byte[]> RouteKeys { get; init; } = [];
 
-    /// <summary>Called once, on any thread, if the node cannot start; gets the message for the operator and must end
-    /// the process. If null, the process ends at once.</summary>
+    /// <summary>Called once, on any thread, if the node cannot start. It receives the message for the operator, and
+    /// must end the process. If null, the process ends at once.</summary>
     public Action<NodeStartProblem, string>? CannotStart { get; init; }
 }

@@ -41,8 +41,8 @@ public sealed class NodeSettings
     /// of the same time: everything acknowledged later is lost.</summary>
     public bool AcceptsOlderCopy { get; set; }
 
-    /// <summary>The highest feature level that this node reads, if its version reads a higher one: 0 to 65,535. The
-    /// cluster stays at this level, so that the previous version can be installed again.</summary>
+    /// <summary>Caps the feature level that this node reads: 0 to 65,535. The cluster does not rise above this level,
+    /// so the previous version can be installed again.</summary>
     [Range(0, ushort.MaxValue)]
     public int FeatureLevelMax { get; set; } = ushort.MaxValue;
 

@@ -1,12 +1,12 @@
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Why a node could not start, for the decision whether to start it again.</summary>
+/// <summary>Why a node could not start. It determines whether a restart can help.</summary>
 public enum NodeStartProblem
 {
     /// <summary>Another error; the next start may succeed.</summary>
     Failed = 1,
 
-    /// <summary>Another process has the node's name or one of its directories.</summary>
+    /// <summary>Another process uses the node's name or one of its directories.</summary>
     InUse = 2,
 
     /// <summary>The disk does not match the plan, or holds unreadable data that may have no other copy. Nothing was

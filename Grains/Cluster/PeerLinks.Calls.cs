@@ -21,12 +21,11 @@ internal sealed partial class PeerLinks
     private readonly ByteWriter _body = new();
     private long _flushedAt;
 
-    /// <summary>Returns whether a try should take the link rather than the vnode's grain. Thread-safe.</summary>
+    /// <summary>Returns whether to send a try over the link rather than the vnode's grain. Thread-safe.</summary>
     public bool MayForward(in RouterSend send) => send.Request.Meta.Length <= MetaBytesMax
         && time.GetElapsedTime(Volatile.Read(ref _flushedAt)) <= StallMin
         && _peers.TryGetValue(send.Node, out var peer) && peer.Link is { HasRoom: true };
 
-    /// <inheritdoc/>
     public bool TryForward(in RouterSend send)
     {
         if (_peers[send.Node].Link is not { WhyClosed: null } link)
@@ -80,7 +79,6 @@ internal sealed partial class PeerLinks
         return true;
     }
 
-    /// <inheritdoc/>
     public void SendReply(NodeId node, ReadOnlySpan<byte> reply)
     {
         var peer = _peers[node];

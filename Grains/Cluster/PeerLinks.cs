@@ -10,14 +10,9 @@ using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Sends messages to other nodes: by the peer link if it has room, otherwise by one-way calls of the Raft log
-/// grain. Drops messages to nodes that are not active members: the runtime would retry, wait and log errors.</summary>
-/// <remarks>Source: docs/adr/0026-a-peer-link-beside-orleans.md.</remarks>
-/// <param name="service">The node.</param>
-/// <param name="options">The settings of the links; null to use only the grain.</param>
-/// <param name="grains">The silo's factory.</param>
-/// <param name="time">The clocks.</param>
-/// <param name="log">The log.</param>
+/// <summary>Sends messages to other nodes: over the peer link if it has room, otherwise by one-way calls of the Raft
+/// log grain. Drops messages to nodes that are not active members: Orleans would retry, wait and log errors.</summary>
+/// <remarks>Null options disable the links. Source: docs/adr/0026-a-peer-link-beside-orleans.md.</remarks>
 internal sealed partial class PeerLinks(
     NodeService service, PeerLinkOptions? options, IGrainFactory grains, TimeProvider time, ILogger log)
     : IPeerLinks, IDisposable
@@ -37,7 +32,7 @@ internal sealed partial class PeerLinks(
     private volatile Peer[] _all = [];
     private LinkListener? _listener;
 
-    /// <summary>The number of nodes to which this one tries in vain to open a link. Thread-safe.</summary>
+    /// <summary>The number of nodes to which this node is trying to open a link. Thread-safe.</summary>
     public int UnlinkedCount => _all.Count(static peer => peer is { Dialer: not null, Link: null });
 
     /// <summary>Opens the port for the links of other nodes.</summary>
@@ -55,7 +50,7 @@ internal sealed partial class PeerLinks(
         }
     }
 
-    /// <summary>Learns the names of the nodes.</summary>
+    /// <summary>Adds the plan's nodes as peers.</summary>
     public void Learn(ClusterPlan plan)
     {
         foreach (var node in plan.Nodes)
@@ -72,7 +67,6 @@ internal sealed partial class PeerLinks(
             ? _listener?.Offer(node, frames => TryTake(node, peer, silo, frames))
             : null;
 
-    /// <inheritdoc/>
     public void SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes)
     {
         if (FindActive(peer) is not { } found)
@@ -99,7 +93,6 @@ internal sealed partial class PeerLinks(
         }
     }
 
-    /// <inheritdoc/>
     public void SendMessage(NodeId node, byte[] bytes)
     {
         var peer = FindActive(node);
@@ -113,7 +106,6 @@ internal sealed partial class PeerLinks(
         }
     }
 
-    /// <inheritdoc/>
     public void Flush()
     {
         foreach (var peer in _all)
@@ -138,7 +130,7 @@ internal sealed partial class PeerLinks(
 
     private Peer? FindActive(NodeId node) => _peers.TryGetValue(node, out var peer) && Refresh(peer) ? peer : null;
 
-    /// <summary>Follows the membership: a link belongs to one process of a node.</summary>
+    /// <summary>Replaces the link if the peer's process has changed: a link belongs to one process.</summary>
     /// <returns>Whether the node is an active member.</returns>
     private bool Refresh(Peer peer)
     {

@@ -7,7 +7,7 @@ namespace TimeMachine.Grains.Cluster;
 /// <summary>Changes the plan. Each method returns the new plan, or the old one if nothing changes.</summary>
 public static class PlanChange
 {
-    /// <summary>Creates the plan of a cluster that a node begins alone.</summary>
+    /// <summary>Creates the plan of a new cluster with one node.</summary>
     public static ClusterPlan Begin(string node, int vnodeCount, int replicaTarget) => Planned(new ClusterPlan
     {
         VNodeCount = vnodeCount,
@@ -59,7 +59,7 @@ public static class PlanChange
     }
 
     /// <summary>Removes a node from the cluster. Refused for the last node, and if the vnodes would have fewer
-    /// replicas: reduce their number by <see cref="Configure"/> first.</summary>
+    /// replicas: reduce their number with <see cref="Configure"/> first.</summary>
     public static ClusterPlan Remove(ClusterPlan plan, string node, out ErrorReply? error)
     {
         error = null;

@@ -2,19 +2,14 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Keeps the plan in grain storage. If two activations exist for a moment, storage accepts only one's writes.
-/// </summary>
-/// <param name="state">The plan as stored.</param>
+/// <summary>Keeps the plan in grain storage, which accepts only one writer if two activations overlap.</summary>
 internal sealed class PlanGrain([PersistentState("plan", PlanGrain.Storage)] IPersistentState<PlanState> state)
     : Grain, IPlanGrain
 {
-    /// <summary>The name of the grain storage.</summary>
     public const string Storage = "control";
 
-    /// <inheritdoc/>
     public Task<ClusterPlan?> ReadAsync() => Task.FromResult(state.State.Plan);
 
-    /// <inheritdoc/>
     public async Task<ClusterPlan> RegisterAsync(
         string node, int vnodeCount, int replicaTarget, bool joins, int levelMax)
     {
@@ -24,12 +19,10 @@ internal sealed class PlanGrain([PersistentState("plan", PlanGrain.Storage)] IPe
         return state.State.Plan!;
     }
 
-    /// <inheritdoc/>
     public Task NoteDiskAsync(string node, uint disk, long batch) => state.State.Plan is { } plan
         ? WriteAsync(PlanChange.NoteDisk(plan, node, disk, batch))
         : Task.CompletedTask;
 
-    /// <inheritdoc/>
     public async Task RaiseLevelAsync(int level)
     {
         if (state.State.Plan is { } plan)
@@ -38,7 +31,6 @@ internal sealed class PlanGrain([PersistentState("plan", PlanGrain.Storage)] IPe
         }
     }
 
-    /// <inheritdoc/>
     public async Task<ClusterPlan> ConfirmFormedAsync(string node)
     {
         var plan = state.State.Plan ?? throw new InvalidOperationException("There is no plan.");
@@ -51,15 +43,12 @@ internal sealed class PlanGrain([PersistentState("plan", PlanGrain.Storage)] IPe
         return state.State.Plan!;
     }
 
-    /// <inheritdoc/>
     public Task<ErrorReply?> JoinAsync(string node) =>
         ChangeAsync((ClusterPlan plan, out ErrorReply? error) => PlanChange.Join(plan, node, out error));
 
-    /// <inheritdoc/>
     public Task<ErrorReply?> RemoveAsync(string node) =>
         ChangeAsync((ClusterPlan plan, out ErrorReply? error) => PlanChange.Remove(plan, node, out error));
 
-    /// <inheritdoc/>
     public Task<ErrorReply?> ConfigureAsync(int vnodeCount, int replicaTarget) => ChangeAsync(
         (ClusterPlan plan, out ErrorReply? error) =>
             PlanChange.Configure(plan, vnodeCount, replicaTarget, out error));
@@ -93,7 +82,7 @@ internal sealed class PlanGrain([PersistentState("plan", PlanGrain.Storage)] IPe
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // The plan is only what is stored.
+            // Never serve a plan that may not be stored. The next activation reads it from storage.
             state.State.Plan = before;
             DeactivateOnIdle();
             throw;

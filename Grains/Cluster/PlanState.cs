@@ -5,7 +5,7 @@ namespace TimeMachine.Grains.Cluster;
 [Alias("timemachine.plan-state")]
 public sealed class PlanState
 {
-    /// <summary>The plan; null before the cluster has begun.</summary>
+    /// <summary>The plan; null until the first node has registered.</summary>
     [Id(0)]
     public ClusterPlan? Plan { get; set; }
 }

@@ -8,8 +8,7 @@ using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Forwards all calls to the node's own thread.</summary>
-/// <param name="service">The node.</param>
+/// <summary>Forwards all calls to the node's thread.</summary>
 [NodePinned]
 [GrainDirectory(EmptyDirectory.Name)]
 [KeepAlive]
@@ -17,36 +16,30 @@ namespace TimeMachine.Grains.Cluster;
 [Reentrant]
 internal sealed class RaftLogGrain(NodeService service) : Grain, IRaftLogGrain
 {
-    /// <inheritdoc/>
     public override Task OnActivateAsync(CancellationToken cancellationToken) =>
         service.CheckHomeAsync(this.GetPrimaryKeyString());
 
-    /// <inheritdoc/>
     public Task TakeBatchAsync(Immutable<byte[]> batch)
     {
         service.Host?.TakeBatch(batch.Value);
         return Task.CompletedTask;
     }
 
-    /// <inheritdoc/>
     public Task TakeMessageAsync(Immutable<byte[]> message)
     {
         service.Host?.TakeMessage(message.Value);
         return Task.CompletedTask;
     }
 
-    /// <inheritdoc/>
     public Task TakeReplyAsync(Immutable<byte[]> reply)
     {
         service.Peers.TakeReply(reply.Value);
         return Task.CompletedTask;
     }
 
-    /// <inheritdoc/>
     public Task<LinkOffer?> OfferLinkAsync(int node, SiloAddress silo, int version) =>
         Task.FromResult(service.Peers.Offer(new NodeId(node), silo, version));
 
-    /// <inheritdoc/>
     public async Task<Immutable<byte[]>> CallSystemAsync(Immutable<byte[]> command)
     {
         if (SystemCommandCodec.TryDecode(command.Value, out var decoded) != ErrorCode.None || decoded.Count != 1)
@@ -59,25 +52,20 @@ internal sealed class RaftLogGrain(NodeService service) : Grain, IRaftLogGrain
             : CallReply.Refusal(ErrorCode.NotLeader);
     }
 
-    /// <inheritdoc/>
     public async Task<long> CountUnfinishedAsync(Immutable<byte[]> route) =>
         RouteKey.TryDecode(route.Value, out var key) && service.Host is { } host
             ? await host.CountUnfinishedAsync(key)
             : 0;
 
-    /// <inheritdoc/>
     public async Task<long[]> CountDatabaseAsync(Immutable<byte[]> database)
     {
         var use = service.Host is { } host ? await host.CountDatabaseAsync(database.Value) : default;
         return [use.Jobs, use.Bytes];
     }
 
-    /// <inheritdoc/>
     public Task<NodeReport?> ReportAsync() => service.ReportAsync();
 
-    /// <inheritdoc/>
     public async Task<bool> StepAsync(GroupStep step) => service.Host is { } host && await host.StepAsync(step);
 
-    /// <inheritdoc/>
     public Task DropLeftoversAsync() => service.DropLeftoversAsync();
 }

@@ -2,7 +2,6 @@ using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Returns references to the grains of a node.</summary>
 internal static class RaftLogGrainExtensions
 {
     public static IRaftLogGrain RaftLog(this IGrainFactory grains, string node) =>

@@ -5,7 +5,7 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>The metrics of a node by database and route: they answer which route fails, and why.</summary>
+/// <summary>A node's metrics by database and route. They show which route fails, and why.</summary>
 internal sealed class RouteMetrics
 {
     private readonly RouteTallies _tallies;
@@ -13,7 +13,6 @@ internal sealed class RouteMetrics
     private volatile HashSet<RouteKey> _held = [];
     private volatile IReadOnlyList<KeyValuePair<string, long>> _pending = [];
 
-    /// <summary>Adds the instruments to a meter.</summary>
     public RouteMetrics(Meter meter, int routesMax, TimeProvider time)
     {
         _tallies = new RouteTallies(routesMax, time);
@@ -39,20 +38,19 @@ internal sealed class RouteMetrics
             "jobs_pending", MeasurePending, description: "Unfinished jobs of the vnodes that the node leads.");
     }
 
-    /// <summary>The databases whose unfinished jobs are to be counted.</summary>
+    /// <summary>The databases whose unfinished jobs are counted separately.</summary>
     public IReadOnlyList<KeyValuePair<string, byte[]>> Databases => _tallies.Databases;
 
-    /// <summary>Counts an attempt.</summary>
     public void OnEnded(RouteKey route, in AttemptResult result)
     {
-        // The recipient had closed an idle connection. The job is sent again at once, on a new one.
+        // NotSent: the recipient had closed an idle connection. The job is sent again at once, on a new one.
         if (result.Verdict != AttemptVerdict.NotSent)
         {
             _tallies.Of(route).CountAttempt(AttemptClass.Of(result));
         }
     }
 
-    /// <summary>Takes over what the node's thread has counted.</summary>
+    /// <summary>Adds the counts of a sample from the node's thread.</summary>
     public void Show(NodeFigures figures, RouteTable routes)
     {
         _routes = routes;

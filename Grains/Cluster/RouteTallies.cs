@@ -4,19 +4,16 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>The counts of a node by route. At most a given number of routes have their own counts; all others share
-/// one, with the name <c>other</c>.</summary>
-/// <param name="routesMax">How many routes may have their own counts.</param>
-/// <param name="time">The clock.</param>
+/// <summary>A node's counters by route. At most <paramref name="routesMax"/> routes have separate counters; all others
+/// share one set, named <c>other</c>.</summary>
 internal sealed class RouteTallies(int routesMax, TimeProvider time)
 {
-    /// <summary>The labels of all routes without their own counts.</summary>
     public const string Other = "other";
 
-    /// <summary>The counts of a deleted route stay for this long, so that Prometheus reads the last of them.</summary>
+    /// <summary>A deleted route keeps its counters this long, so that Prometheus reads their final values.</summary>
     private static readonly TimeSpan GoneKept = TimeSpan.FromMinutes(10);
 
-    /// <summary>A route of this name shares the counts of the others, since their labels are the same.</summary>
+    /// <summary>A route with this name uses the shared counters, because its labels are the same.</summary>
     private static readonly RouteKey OtherKey = RouteKey.Of(Other, Other);
     private readonly ConcurrentDictionary<RouteKey, RouteTally> _routes = new();
     private readonly RouteTally _other = new(Other, Other);
@@ -25,20 +22,21 @@ internal sealed class RouteTallies(int routesMax, TimeProvider time)
     private volatile bool _isChanged;
     private CommandNumber _revision;
 
-    /// <summary>The databases of the routes that have their own counts, in UTF-8, with their names.</summary>
+    /// <summary>The databases of the routes with separate counters: each name as text and in UTF-8.</summary>
     public IReadOnlyList<KeyValuePair<string, byte[]>> Databases { get; private set; } = [];
 
-    /// <summary>The counts of each route, then those of all others if there are any.</summary>
+    /// <summary>The counters of each route, then the shared ones unless they are all zero.</summary>
     public IEnumerable<KeyValuePair<RouteKey, RouteTally>> All =>
         _other.IsEmpty ? _routes : _routes.Append(new(default, _other));
 
-    /// <summary>Returns the counts of a route.</summary>
     public RouteTally Of(RouteKey route) =>
         _routes.TryGetValue(route, out var known) ? known : _count >= routesMax ? _other : Add(route);
 
-    /// <summary>Gives new routes counts of zero, so that a rate over their first attempts is right, and removes those
-    /// of deleted routes. If there are more routes than may have counts, only used ones get them. One thread calls this
-    /// regularly.</summary>
+    /// <summary>
+    /// Creates zeroed counters for new routes, so that a rate includes their first attempts, and removes the counters
+    /// of deleted routes. If there are too many routes, only those in use get counters. One thread calls this
+    /// regularly.
+    /// </summary>
     public void Follow(RouteTable routes)
     {
         if (routes.Revision == _revision && !_isChanged)

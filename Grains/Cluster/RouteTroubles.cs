@@ -132,16 +132,15 @@ internal sealed partial class RouteTroubles(TimeProvider time, ILogger log)
 
     private sealed class Trouble
     {
-        /// <summary>When it was first seen.</summary>
         public required long Since { get; init; }
 
-        /// <summary>When it was last seen.</summary>
         public long SeenAt { get; set; }
 
         /// <summary>When a job last became dead or unknown.</summary>
         public long? LostJobAt { get; set; }
 
-        /// <summary>When the newest job that the recipient had accepted was sent, as of <see cref="SeenAt"/>.</summary>
+        /// <summary>The send time of the newest job that the recipient had accepted, as of
+        /// <see cref="SeenAt"/>.</summary>
         public UnixMs AcceptedAt { get; set; }
 
         public long? LoggedAt { get; set; }

@@ -7,8 +7,7 @@ using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Forwards all calls to the node's own thread.</summary>
-/// <param name="service">The node.</param>
+/// <summary>Forwards all calls to the node's thread.</summary>
 [NodePinned]
 [GrainDirectory(EmptyDirectory.Name)]
 [KeepAlive]
@@ -18,7 +17,6 @@ internal sealed class VnodeGrain(NodeService service) : Grain, IVnodeGrain
 {
     private GroupId _group;
 
-    /// <inheritdoc/>
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         var key = this.GetPrimaryKeyString();
@@ -27,7 +25,6 @@ internal sealed class VnodeGrain(NodeService service) : Grain, IVnodeGrain
         return service.CheckHomeAsync(key);
     }
 
-    /// <inheritdoc/>
     public async Task<Immutable<byte[]>> CallAsync(Immutable<byte[]> request)
     {
         if (service.Host is not { } host)
@@ -42,7 +39,6 @@ internal sealed class VnodeGrain(NodeService service) : Grain, IVnodeGrain
             : CallReply.Refusal(error);
     }
 
-    /// <inheritdoc/>
     public async Task<Immutable<byte[]>> ListAsync(Immutable<byte[]> request)
     {
         if (service.Host is not { } host)

@@ -3,7 +3,7 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Grains.Hosting;
 
-/// <summary>Forwards a sender's question and reports to the node's thread.</summary>
+/// <summary>Forwards a sender's calls to the node's thread.</summary>
 internal sealed class AttemptLink(NodeMachine machine, GroupId group, CommandNumber claim, int metaBytes)
     : IAttemptLink, IWriteRequest, IThreadPoolWorkItem
 {
@@ -14,7 +14,6 @@ internal sealed class AttemptLink(NodeMachine machine, GroupId group, CommandNum
 
     public CommandNumber Claim => claim;
 
-    /// <inheritdoc/>
     public Task<bool> MayWriteAsync()
     {
         var answer = new TaskCompletionSource<bool>();
@@ -23,11 +22,9 @@ internal sealed class AttemptLink(NodeMachine machine, GroupId group, CommandNum
         return answer.Task;
     }
 
-    /// <inheritdoc/>
     public void OnEnded(AttemptResult result) => machine.PostOutcome(
         loop => loop.Core.Trigger.OnAttemptEnded(group, claim, result, loop.Now), result.Verdict);
 
-    /// <inheritdoc/>
     public void OnClosed() => machine.Post(loop => loop.Core.Trigger.OnAttemptClosed(group, claim, loop.Now));
 
     /// <summary>Completes <see cref="MayWriteAsync"/>, on the node's thread or on a thread of the pool.</summary>
@@ -44,6 +41,5 @@ internal sealed class AttemptLink(NodeMachine machine, GroupId group, CommandNum
         }
     }
 
-    /// <inheritdoc/>
     public void Execute() => _answer!.SetResult(_mayWrite);
 }

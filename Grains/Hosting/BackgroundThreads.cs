@@ -9,10 +9,7 @@ internal sealed class BackgroundThreads : IDisposable
     private readonly Action<Exception> _fail;
     private readonly List<Thread> _threads = [];
 
-    /// <summary>Starts the threads.</summary>
-    /// <param name="name">The threads' name.</param>
-    /// <param name="count">The number of threads, 1 or more.</param>
-    /// <param name="fail">Called if work throws; that thread then ends.</param>
+    /// <summary>Starts one or more threads. If work throws, its thread calls <c>fail</c> and ends.</summary>
     public BackgroundThreads(string name, int count, Action<Exception> fail)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
@@ -25,7 +22,6 @@ internal sealed class BackgroundThreads : IDisposable
         }
     }
 
-    /// <summary>Appends work to the queue.</summary>
     public void Run(Action work) => _work.Add(work);
 
     /// <summary>Waits until the queue is empty, then ends the threads.</summary>

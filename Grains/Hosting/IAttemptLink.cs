@@ -5,8 +5,8 @@ namespace TimeMachine.Grains.Hosting;
 /// <summary>Connects the sender of one attempt with the node. Thread-safe.</summary>
 public interface IAttemptLink
 {
-    /// <summary>Asks whether the request may still be written. The sender asks when the connection is open, right
-    /// before the first byte. The answer waits for the job's due time and for the route's rate limit.</summary>
+    /// <summary>Asks whether the request may still be written. The sender calls this when the connection is open, right
+    /// before the first byte. The task waits for the job's due time and for the route's rate limit.</summary>
     /// <returns>False if the request must not be written. The attempt is then over and needs no report.</returns>
     /// <remarks>Call it once. The caller may continue on the node's thread. It must not block there, and must leave
     /// that thread before any work whose duration the recipient controls.</remarks>

@@ -4,9 +4,7 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Grains.Hosting;
 
-/// <summary>
-/// Receives a node's output. The node's thread calls these methods, so they must not block.
-/// </summary>
+/// <summary>Receives a node's output. The node's thread calls these methods, so they must not block.</summary>
 public interface INodeOutlets
 {
     /// <summary>Sends a batch to a peer. The node reuses the batch's buffer after this call returns.</summary>

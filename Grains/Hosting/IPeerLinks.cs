@@ -3,7 +3,7 @@ using TimeMachine.Core.Routing;
 
 namespace TimeMachine.Grains.Hosting;
 
-/// <summary>Sends to other nodes. Drops what cannot be sent; the node repeats everything that matters.</summary>
+/// <summary>Sends to other nodes. Drops messages that cannot be sent; the node repeats all important ones.</summary>
 public interface IPeerLinks
 {
     /// <summary>Sends a batch. The caller may reuse the bytes after this call returns.</summary>
@@ -12,7 +12,7 @@ public interface IPeerLinks
     /// <summary>Sends a message to a node.</summary>
     public void SendMessage(NodeId node, byte[] bytes);
 
-    /// <summary>Sends a try by the link, with the other messages of this turn. The router gets the answer, if any
+    /// <summary>Sends a try over the link, with the other messages of this turn. The router gets the response, if one
     /// arrives.</summary>
     /// <returns>False if the link is closed; then nothing was sent.</returns>
     public bool TryForward(in RouterSend send);

@@ -15,7 +15,11 @@ public sealed class NodeClock(TimeProvider time) : INodeClock
     /// <summary>Reads both clocks. The wall time belongs to the start of the returned monotonic millisecond.</summary>
     public (MonoMs Mono, UnixMs Wall) Sample()
     {
-        // The wall clock is read first: a pause between the two readings can then make it too low, never too high.
+        // Read the wall clock first. The node extrapolates the wall time from this pair, so the order matters:
+        // if the monotonic clock were read first and the thread then paused for 40 ms, an old monotonic time would be
+        // paired with a new wall time. Each time computed from the pair would be 40 ms ahead, and jobs could be sent
+        // early. In this order, a pause only makes the result too low.
+        // NodeClockTests pauses the thread before any reading, and fails if the result is ever ahead.
         var wall = time.GetUtcNow();
         var elapsed = time.GetElapsedTime(_begun);
         var intoMs = elapsed.Ticks % TimeSpan.TicksPerMillisecond;

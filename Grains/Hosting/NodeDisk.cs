@@ -20,9 +20,6 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
     private readonly bool _isNewLog;
 
     /// <summary>Locks and opens the directories.</summary>
-    /// <param name="options">The paths and sizes.</param>
-    /// <param name="files">The disk.</param>
-    /// <param name="observer">Notified of syncs and prepared slots.</param>
     /// <exception cref="DirectoryInUseException">Another process uses one of the directories.</exception>
     public NodeDisk(NodeMachineOptions options, IFileSystem files, ILogWriterObserver observer)
     {
@@ -34,36 +31,26 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
         Rows = new RowDisk(files, Path.Combine(options.DataDirectory, StoreDirectory), options.JobStore);
     }
 
-    /// <summary>The rows of the replicas.</summary>
     public RowDisk Rows { get; }
 
-    /// <inheritdoc/>
     public bool HasData => LogDirectory.HasSlots(_files, _options.LogDirectory) || Rows.Exists;
 
-    /// <inheritdoc/>
     public NodeIdentity? ReadIdentity(out bool exists) =>
         IdentityFile.Read(_files, _options.DataDirectory, out exists);
 
-    /// <inheritdoc/>
     public void WriteIdentity(NodeIdentity identity) =>
         IdentityFile.Write(_files, _options.DataDirectory, identity);
 
-    /// <inheritdoc/>
     public ILogImages ReadLog() => _log.ReadImages();
 
-    /// <inheritdoc/>
     public void SetLogAside() => _log.SetAside();
 
-    /// <inheritdoc/>
     public bool TryPrepareNow(int slot) => _log.TryPrepare(slot);
 
-    /// <inheritdoc/>
     public void Prepare(int slot) => _writer.Prepare(slot);
 
-    /// <inheritdoc/>
     public void Write(LogBatch batch) => _writer.Write(batch);
 
-    /// <inheritdoc/>
     public bool TryRead(in LogLocation location, Span<byte> into) => _log.TryRead(location, into);
 
     /// <summary>Writes all queued batches, then ends the threads.</summary>

@@ -15,7 +15,7 @@ public sealed partial class NodeHost
 
     /// <summary>Waits until <see cref="Routes"/> has every change that was acknowledged before this call.</summary>
     /// <returns>False if the system group has not confirmed that within the time limit.</returns>
-    /// <remarks>Each turn checks all open waits. So the caller lets its clients share one call at a time.</remarks>
+    /// <remarks>Each turn checks all open waits, so concurrent readers should share one call.</remarks>
     internal async Task<bool> ConfirmRoutesAsync(TimeSpan limit)
     {
         var isOver = StartTimeLimit(limit, CancellationToken.None);
@@ -128,7 +128,7 @@ public sealed partial class NodeHost
         }
     }
 
-    /// <summary>Returns the voter that has most of the log. Among equal ones, the choice depends on the group, which
+    /// <summary>Returns the responsive voter with the highest match index. Ties are broken by the group's number, which
     /// spreads the leaders.</summary>
     private static ReplicaId? TakerOf(NodeLoop loop, RaftCore raft)
     {

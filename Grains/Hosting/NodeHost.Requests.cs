@@ -12,7 +12,7 @@ public sealed partial class NodeHost
 {
     private readonly ByteWriter _reply = new();
 
-    /// <summary>Queues the router's tries. Those for other nodes are forwarded by their links.</summary>
+    /// <summary>Queues the router's tries. Those for other nodes are forwarded over their links.</summary>
     /// <param name="sends">The tries. The caller must not use the list again.</param>
     /// <param name="onAnswer">Receives the id and the answer of each try that was not forwarded. Runs on the node's
     /// thread and must not block.</param>

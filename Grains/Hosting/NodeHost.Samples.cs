@@ -12,10 +12,9 @@ public sealed partial class NodeHost
     private const long OldestDueMsMax = 5_000;
 
     /// <summary>Takes a sample, and resets the counts of undelivered jobs.</summary>
-    /// <param name="troubled">The routes that failed before.</param>
-    /// <param name="databases">The databases that have their own metrics: their names, as text and in UTF-8.</param>
-    /// <returns>Why the node is not ready, or an empty text; its metrics; its keys, unless they were never confirmed.
-    /// </returns>
+    /// <param name="troubled">The routes that have failed before.</param>
+    /// <param name="databases">The databases with separate metrics: each name as text and in UTF-8.</param>
+    /// <returns>Why the node is not ready (or empty), its metrics, and its keys (null if never confirmed).</returns>
     internal Task<(string NotReady, NodeFigures Figures, KeyCopy? Keys)> SampleAsync(
         IReadOnlyList<RouteKey> troubled, IReadOnlyList<KeyValuePair<string, byte[]>> databases)
     {
@@ -25,7 +24,6 @@ public sealed partial class NodeHost
             loop => (NotReadyReason(loop), FiguresOf(loop, troubled, databases), KeysOf(loop, askedAt)));
     }
 
-    /// <summary>Returns why the node cannot do its work; empty if it can.</summary>
     private static string NotReadyReason(NodeLoop loop)
     {
         if (loop.IsLogLost)
@@ -112,7 +110,7 @@ public sealed partial class NodeHost
         };
     }
 
-    /// <summary>Returns the unfinished jobs of the databases that have their own metrics, and those of all others
+    /// <summary>Counts the unfinished jobs of each database with separate metrics, and of all others
     /// together.</summary>
     private static List<KeyValuePair<string, long>> PendingOf(
         NodeCore core, IReadOnlyList<KeyValuePair<string, byte[]>> databases)

@@ -29,13 +29,8 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
     private volatile bool _isEnding;
     private volatile bool _isClosed;
 
-    /// <summary>Recovers the node from its disk and starts its thread.</summary>
-    /// <param name="options">The node's settings.</param>
-    /// <param name="files">The disk.</param>
-    /// <param name="peers">Sends to other nodes.</param>
-    /// <param name="sender">Sends attempts.</param>
-    /// <param name="time">The clocks.</param>
-    /// <param name="fail">Called with a fatal error, on any thread; it must end the process.</param>
+    /// <summary>Recovers the node from its disk and starts its thread. A fatal error is passed to
+    /// <paramref name="fail"/>, on any thread; it must end the process.</summary>
     public NodeHost(
         NodeMachineOptions options,
         IFileSystem files,
@@ -134,16 +129,12 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
     /// <summary>Queues another node's message. The caller must not use the bytes again.</summary>
     public void TakeMessage(ReadOnlyMemory<byte> bytes) => _machine.Post(loop => loop.TakeMessage(bytes));
 
-    /// <inheritdoc/>
     void INodeOutlets.SendBatch(in PeerBatch batch) => _peers.SendBatch(batch.Peer, batch.Lane, batch.Bytes.Span);
 
-    /// <inheritdoc/>
     void INodeOutlets.SendMessage(in NodeEnvelope message) => _peers.SendMessage(message.To, message.Bytes);
 
-    /// <inheritdoc/>
     void INodeOutlets.BeginAttempt(in SendRequest attempt, IAttemptLink link) => _sender.Send(attempt, link);
 
-    /// <inheritdoc/>
     void INodeOutlets.Answer(in CallAnswer answer)
     {
         if (_callbacks.Remove(answer.Token, out var onAnswer))
@@ -156,7 +147,6 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
         }
     }
 
-    /// <inheritdoc/>
     void INodeOutlets.Fail(Exception error) => _fail(error);
 
     /// <summary>Ends the thread and closes the files. Cancels open calls, and all later ones.</summary>

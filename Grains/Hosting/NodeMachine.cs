@@ -42,10 +42,6 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private volatile bool _mayOutcomesWait;
 
     /// <summary>Recovers the node from its disks.</summary>
-    /// <param name="options">The settings.</param>
-    /// <param name="files">The disk.</param>
-    /// <param name="outlets">Receives the node's output.</param>
-    /// <param name="time">The clocks.</param>
     /// <exception cref="DirectoryInUseException">Another process uses one of the directories.</exception>
     /// <exception cref="InvalidDataException">The disk belongs to another node, or it holds the only copy of data that
     /// cannot be read. Nothing was changed.</exception>
@@ -100,8 +96,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         _news.Set();
     }
 
-    /// <summary>Runs one iteration of the event loop, and waits if there was no work.</summary>
-    /// <param name="waitMsMax">The maximum wait for new inputs, in ms.</param>
+    /// <summary>Runs one iteration of the event loop; blocks up to <paramref name="waitMsMax"/> ms when idle.</summary>
     public void Turn(int waitMsMax)
     {
         Turn();
@@ -141,7 +136,6 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     /// <inheritdoc cref="INodeOutlets.Fail"/>
     public void OnFailed(Exception error) => _outlets.Fail(error);
 
-    /// <inheritdoc/>
     void IBackground.Run(BackgroundLane lane, Action work) =>
         (lane switch
         {
@@ -150,17 +144,13 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
             _ => _checkpoints,
         }).Run(work);
 
-    /// <inheritdoc/>
     void ILoopOutlets.SendBatch(in PeerBatch batch) => _outlets.SendBatch(batch);
 
-    /// <inheritdoc/>
     void ILoopOutlets.SendMessage(in NodeEnvelope message) => _outlets.SendMessage(message);
 
-    /// <inheritdoc/>
     void ILoopOutlets.BeginAttempt(in SendRequest attempt) =>
         _outlets.BeginAttempt(attempt, new AttemptLink(this, attempt.Group, attempt.Claim, attempt.Meta.Length));
 
-    /// <inheritdoc/>
     void ILoopOutlets.Answer(in CallAnswer answer) => _outlets.Answer(answer);
 
     /// <summary>Returns whether the node's thread may write one more webhook in this turn.</summary>
@@ -168,8 +158,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         metaBytes <= InlineMetaBytesMax && _inlineWriteCount++ < InlineWritesMax;
 
     /// <summary>Queues the outcome of an attempt. Thread-safe.</summary>
-    /// <remarks>A success is not urgent unless a job waits for a connection. It does not wake the node's thread if that
-    /// sleeps for at most one claim step. So it is proposed within two steps.</remarks>
+    /// <remarks>A success is not urgent unless a job waits for a connection. It does not wake the node's thread if the
+    /// thread sleeps for at most one claim step, so it is proposed within two steps.</remarks>
     internal void PostOutcome(Action<NodeLoop> input, AttemptVerdict verdict)
     {
         _inputs.Enqueue(input);
@@ -222,8 +212,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
 
     private bool HasInputs => !_inputs.IsEmpty || !_logInputs.IsEmpty;
 
-    /// <summary>Waits until there is work for a turn.</summary>
-    /// <param name="waitMsMax">The maximum wait, in ms.</param>
+    /// <summary>Blocks until there is work for a turn, at most <paramref name="waitMsMax"/> ms.</summary>
     public void Wait(int waitMsMax)
     {
         var now = Loop.Now;

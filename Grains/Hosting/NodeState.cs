@@ -5,7 +5,6 @@ namespace TimeMachine.Grains.Hosting;
 /// <summary>A copy of the node's state for its background loops.</summary>
 internal sealed record NodeState
 {
-    /// <summary>The moment, by the node's monotonic clock.</summary>
     public MonoMs Now { get; init; }
 
     /// <summary>Whether the node has lost its log and waits for replicas.</summary>
