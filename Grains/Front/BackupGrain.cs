@@ -13,11 +13,8 @@ using Route = TimeMachine.Core.Routes.Route;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Reads and restores backups, page by page.</summary>
-/// <param name="service">The node.</param>
-/// <param name="lister">Reads jobs.</param>
-/// <param name="desk">The way to the system group.</param>
-/// <param name="time">The clock of a node that does not know the cluster's yet.</param>
+/// <summary>Reads and restores backups. Uses <paramref name="time"/> only while the cluster's clock is
+/// unknown.</summary>
 [StatelessWorker]
 [Reentrant]
 internal sealed class BackupGrain(NodeService service, JobLister lister, SystemGroupClient desk, TimeProvider time)
@@ -29,7 +26,6 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemG
     private const int LongRecordsPerPage = 100;
     private const int BytesPerPage = 1024 * 1024;
 
-    /// <inheritdoc/>
     public async Task<BackupReply> ReadAsync(string? database = null, string? cursor = null)
     {
         if (service.Router is not { VNodeCount: var vnodeCount })
@@ -65,7 +61,6 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemG
         };
     }
 
-    /// <inheritdoc/>
     public async Task<RestoreReply> RestoreAsync(RestoreSpec page)
     {
         if (service.Router is not { } router || await desk.RoutesAsync() is not { } routes)
@@ -155,7 +150,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemG
         return ReplyOf("databases", page.Count, BackupPage.Encode(page), routes, next);
     }
 
-    /// <summary>A backup of a single database has no keys: they may be for others, too.</summary>
+    /// <summary>A backup of a single database has no keys, because a key may also cover other databases.</summary>
     private static BackupReply ReadKeys(RouteTable routes, string? database, BackupCursor position)
     {
         IEnumerable<ApiKey> keys = database is null ? routes.Keys.ByName.Values : [];
@@ -222,7 +217,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemG
         };
     }
 
-    /// <summary>It comes before all ids, and is none: it is a control character.</summary>
+    /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
     private const string FirstId = "\u0001";
 
     private static async Task<RestoreReply> WriteJobsAsync(

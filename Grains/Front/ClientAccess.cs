@@ -5,15 +5,15 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Knows which interfaces Orleans clients may call, and marks the calls between nodes.</summary>
+/// <summary>Decides which interfaces Orleans clients may call, and marks the calls between nodes.</summary>
 internal static class ClientAccess
 {
     private const string Mark = "time-machine-node";
 
-    // A client reads from it which grains exist.
+    // A client calls this interface to learn which grains exist.
     private const string ManifestInterface = "IClusterManifestSystemTarget";
 
-    // The client inside of each silo. All other clients get a random id from Orleans.
+    // The id prefix of the client inside each silo. All other clients get a random id from Orleans.
     private const string OwnPrefix = "hosted-";
 
     /// <summary>Returns whether clients may call an interface.</summary>
@@ -26,13 +26,13 @@ internal static class ClientAccess
     public static bool IsClient(GrainId id) =>
         id.IsClient() && id.Key.ToString()?.StartsWith(OwnPrefix, StringComparison.Ordinal) != true;
 
-    /// <summary>Marks the calls that follow in this flow as calls of a node.</summary>
+    /// <summary>Marks the following calls of this async flow as calls from a node.</summary>
     public static void SetMark(NodeServiceOptions options) => RequestContext.Set(Mark, options.CallToken);
 
-    /// <summary>Takes the mark away, so that no client receives it.</summary>
+    /// <summary>Removes the mark, so that no client receives it.</summary>
     public static void RemoveMark() => RequestContext.Remove(Mark);
 
-    /// <summary>Returns whether the present call has the mark of this cluster's nodes.</summary>
+    /// <summary>Returns whether the current call has the mark of this cluster's nodes.</summary>
     public static bool HasMark(NodeServiceOptions options) =>
         RequestContext.Get(Mark) is string given
         && CryptographicOperations.FixedTimeEquals(

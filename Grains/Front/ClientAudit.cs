@@ -8,8 +8,6 @@ namespace TimeMachine.Grains.Front;
 
 /// <summary>Writes an audit line when an Orleans client changes a route, a database, a key or the cluster. The node's
 /// REST interface writes its own lines.</summary>
-/// <param name="options">The node's options.</param>
-/// <param name="loggers">Creates the audit log.</param>
 internal sealed partial class ClientAudit(NodeServiceOptions options, ILoggerFactory loggers) : IIncomingGrainCallFilter
 {
     private const string None = "-";
@@ -24,7 +22,6 @@ internal sealed partial class ClientAudit(NodeServiceOptions options, ILoggerFac
             or nameof(IClusterGrain.DescribeAsync) or nameof(IBackupGrain.ReadAsync)
             or nameof(IKeysGrain.ReadHashesAsync));
 
-    /// <inheritdoc/>
     public Task Invoke(IIncomingGrainCallContext context)
     {
         ArgumentNullException.ThrowIfNull(context);

@@ -3,27 +3,22 @@ using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>
-/// Lets Orleans clients call only the grains of the contract. Everything else is for nodes, which trust each other:
-/// such a call could, for example, forge the messages of a leader.
-/// </summary>
-/// <remarks>Orleans lets a client choose the sender of its calls. A call therefore counts as a node's only if it has
-/// the mark that <see cref="NodeCallFilter"/> sets.</remarks>
-/// <param name="options">The node's options.</param>
-/// <param name="logger">Logs refused calls.</param>
+/// <summary>Lets Orleans clients call only the grains of the contract. All other grains are for nodes, which trust each
+/// other: a client that called them could, for example, forge a leader's messages.</summary>
+/// <remarks>Orleans lets a client choose the sender of its calls. So a call counts as a node's only if it has the mark
+/// that <see cref="NodeCallFilter"/> sets.</remarks>
 internal sealed partial class ClientFilter(NodeServiceOptions options, ILogger<ClientFilter> logger)
     : IIncomingGrainCallFilter
 {
     private const int LogEveryMs = 10_000;
     private long _loggedAt = -LogEveryMs;
 
-    /// <inheritdoc/>
     public Task Invoke(IIncomingGrainCallContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
         var called = context.Request.GetInterfaceType();
 
-        // Timers of this silo are calls too. They are no RequestBase, as everything is that comes from another process.
+        // This silo's timers are calls too. Unlike all calls from other processes, they are not a RequestBase.
         if (ClientAccess.IsOpen(called, options) || context.Request is not RequestBase || ClientAccess.HasMark(options))
         {
             return context.Invoke();

@@ -5,13 +5,11 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>The cluster as a whole: asks all nodes, and the plan.</summary>
-/// <param name="service">The node.</param>
+/// <summary>Describes the cluster from the nodes' reports, and forwards changes to the plan.</summary>
 [StatelessWorker]
 [Reentrant]
 internal sealed class ClusterGrain(NodeService service) : Grain, IClusterGrain
 {
-    /// <inheritdoc/>
     public async Task<ClusterView> DescribeAsync()
     {
         if (service.Plan is not { } plan)
@@ -34,14 +32,11 @@ internal sealed class ClusterGrain(NodeService service) : Grain, IClusterGrain
         };
     }
 
-    /// <inheritdoc/>
     public async Task<ClusterReply> ConfigureAsync(int vnodes, int replicas) =>
         new() { Error = await PlanGrain().ConfigureAsync(vnodes, replicas) };
 
-    /// <inheritdoc/>
     public async Task<ClusterReply> JoinAsync(string node) => new() { Error = await PlanGrain().JoinAsync(node) };
 
-    /// <inheritdoc/>
     public async Task<ClusterReply> RemoveAsync(string node) => new() { Error = await PlanGrain().RemoveAsync(node) };
 
     private IPlanGrain PlanGrain() => GrainFactory.GetGrain<IPlanGrain>(0);

@@ -7,11 +7,7 @@ using TimeMachine.Grains.Routing;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>The jobs of one collection: validates requests, gives ids, and asks the vnodes. Thread-safe.</summary>
-/// <param name="name">The collection.</param>
-/// <param name="service">The node.</param>
-/// <param name="lister">Reads lists.</param>
-/// <param name="time">The clocks.</param>
+/// <summary>Validates a collection's requests, assigns ids, and forwards them to the vnodes. Thread-safe.</summary>
 internal sealed class CollectionJobs(CollectionName name, NodeService service, JobLister lister, TimeProvider time)
 {
     /// <inheritdoc cref="IJobsGrain.CreateAsync"/>
@@ -149,7 +145,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
         return request with { RequestId = RequestIdOf(kind, id, options, item, content) };
     }
 
-    /// <summary>The leader of the job's vnode may run the version before, which does not read traces.</summary>
+    /// <summary>The vnode's leader may still run the previous version, which cannot read traces.</summary>
     private TraceContext TraceOf(RequestOptions? options) => service.Level >= FeatureLevel.Traces
         && TraceContext.TryParse(options?.TraceParent, out var trace) ? trace : default;
 
@@ -184,7 +180,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
     private ErrorReply? CollectionErrorOf() =>
         NameRules.Check("db", name.Database) ?? NameRules.Check("collection", name.Collection);
 
-    /// <summary>The id of a job that came without: the same for every repeat of one request.</summary>
+    /// <summary>Generates a job id. With an idempotency key, every repeat of the request gets the same id.</summary>
     private string IdOf(RequestOptions? options, int item) => options?.IdempotencyKey is { } key
         ? Convert.ToHexStringLower(RequestIds.HashOf(key, item, "id", name.Database, name.Collection))
         : Guid.CreateVersion7().ToString("N");

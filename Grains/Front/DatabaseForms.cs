@@ -5,10 +5,9 @@ using CoreDatabase = TimeMachine.Core.Routes.Database;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Databases in the words of the contract and of the core.</summary>
+/// <summary>Converts databases between the types of the contract and of the core.</summary>
 internal static class DatabaseForms
 {
-    /// <summary>Returns the record that a client asks for.</summary>
     public static CoreDatabase RecordOf(DatabaseSpec spec) => new()
     {
         Name = spec.Name,
@@ -22,7 +21,6 @@ internal static class DatabaseForms
         DeadRetentionMs = spec.DeadRetentionMs,
     };
 
-    /// <summary>Returns a record as it was asked for.</summary>
     public static DatabaseSpec SpecOf(CoreDatabase record) => new()
     {
         Name = record.Name,
@@ -36,7 +34,6 @@ internal static class DatabaseForms
         DeadRetentionMs = record.DeadRetentionMs,
     };
 
-    /// <summary>Returns a record with the defaults in the place of nulls.</summary>
     public static DatabaseSpec EffectiveOf(CoreDatabase record, DatabaseDefaults defaults) => SpecOf(record) with
     {
         RoutesMax = record.RoutesMax ?? defaults.RoutesMax,
@@ -46,8 +43,7 @@ internal static class DatabaseForms
         DeadRetentionMs = record.DeadRetentionMs ?? defaults.DeadRetentionMs,
     };
 
-    /// <summary>Checks limits against the upper bounds of the settings.</summary>
-    /// <returns>The refusal, which names the setting; null if the limits are fine.</returns>
+    /// <summary>Returns an error that names the setting if a limit exceeds its upper bound; otherwise null.</summary>
     public static ErrorReply? CheckMaxima(DatabaseSpec spec, DatabaseDefaults maxima) =>
         CheckMaximum("routes_max", spec.RoutesMax, maxima.RoutesMax, "RoutesMax")
             ?? CheckMaximum("jobs_max", spec.JobsMax, maxima.JobsMax, "JobsMax")

@@ -11,14 +11,11 @@ using Database = TimeMachine.Grains.Interfaces.Database;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>The records of the databases: checks, and asks the system group.</summary>
-/// <param name="desk">The way to the system group.</param>
-/// <param name="node">The node's settings, which have the defaults and the upper bounds.</param>
+/// <summary>Validates the records of databases, and stores them in the system group.</summary>
 [StatelessWorker]
 [Reentrant]
 internal sealed class DatabasesGrain(SystemGroupClient desk, NodeServiceOptions node) : Grain, IDatabasesGrain
 {
-    /// <inheritdoc/>
     public async Task<DatabaseReply> GetAsync(string name)
     {
         if (NameRules.Check("db", name) is { } error)
@@ -40,7 +37,6 @@ internal sealed class DatabasesGrain(SystemGroupClient desk, NodeServiceOptions 
         return new DatabaseReply { Name = name, Version = database.Version, Database = database };
     }
 
-    /// <inheritdoc/>
     public async Task<DatabasePage> ListAsync(PageQuery query, bool limitsBodies = false)
     {
         if (PageRules.Check(query) is { } error)
@@ -68,7 +64,6 @@ internal sealed class DatabasesGrain(SystemGroupClient desk, NodeServiceOptions 
         };
     }
 
-    /// <inheritdoc/>
     public async Task<DatabaseReply> PutAsync(DatabaseSpec database, RequestOptions? options = null)
     {
         var error = RequestRules.Check(options) ?? DatabaseRules.Check(database)

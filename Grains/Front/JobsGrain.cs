@@ -5,39 +5,29 @@ using TimeMachine.Grains.Interfaces;
 namespace TimeMachine.Grains.Front;
 
 /// <summary>Serves the jobs of one collection to Orleans clients.</summary>
-/// <param name="node">The node.</param>
 [StatelessWorker]
 [Reentrant]
 internal sealed class JobsGrain(NodeJobs node) : Grain, IJobsGrain
 {
     private CollectionJobs Jobs => field ??= node.Of(CollectionName.Parse(this.GetPrimaryKeyString()));
 
-    /// <inheritdoc/>
     public Task<JobReply> CreateAsync(JobSpec job, RequestOptions? options = null) => Jobs.CreateAsync(job, options);
 
-    /// <inheritdoc/>
     public Task<JobReply> PutAsync(JobSpec job, RequestOptions? options = null) => Jobs.PutAsync(job, options);
 
-    /// <inheritdoc/>
     public Task<JobReply> GetAsync(string id) => Jobs.GetAsync(id);
 
-    /// <inheritdoc/>
     public Task<JobReply> DeleteAsync(string id, RequestOptions? options = null) => Jobs.DeleteAsync(id, options);
 
-    /// <inheritdoc/>
     public Task<JobReply> RunAsync(string id, RequestOptions? options = null) => Jobs.RunAsync(id, options);
 
-    /// <inheritdoc/>
     public Task<JobReply> MoveAsync(string id, JobMove move, RequestOptions? options = null) =>
         Jobs.MoveAsync(id, move, options);
 
-    /// <inheritdoc/>
     public Task<JobReply> RedriveAsync(string id, RequestOptions? options = null) => Jobs.RedriveAsync(id, options);
 
-    /// <inheritdoc/>
     public Task<BatchReply> CreateManyAsync(ImmutableArray<JobSpec> jobs, RequestOptions? options = null) =>
         Jobs.CreateManyAsync(jobs, options);
 
-    /// <inheritdoc/>
     public Task<JobPage> ListAsync(JobQuery query) => Jobs.ListAsync(query);
 }

@@ -2,7 +2,7 @@ using CoreKey = TimeMachine.Core.Routes.ApiKey;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Stored keys in the words of the contract.</summary>
+/// <summary>Converts stored keys to the types of the contract.</summary>
 internal static class KeyForms
 {
     /// <summary>Returns a key's record, without its hash.</summary>

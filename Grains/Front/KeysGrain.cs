@@ -12,10 +12,8 @@ using ApiKey = TimeMachine.Core.Routes.ApiKey;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>The stored keys of the REST interface: draws them, and asks the system group.</summary>
-/// <param name="desk">The way to the system group.</param>
-/// <param name="service">The node.</param>
-/// <param name="time">The clock of a node that does not know the cluster's yet.</param>
+/// <summary>Generates API keys, and stores them in the system group. Uses <paramref name="time"/> only while the
+/// cluster's clock is unknown.</summary>
 [StatelessWorker]
 [Reentrant]
 internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, TimeProvider time) : Grain, IKeysGrain
@@ -23,7 +21,6 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
     private const int KeyBytes = 32;
     private const int IdBytes = 8;
 
-    /// <inheritdoc/>
     public async Task<ApiKeyReply> CreateAsync(ApiKeySpec key)
     {
         if (KeyRules.Check(key) is { } error)
@@ -56,7 +53,7 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
         });
         if (!answer.IsOk)
         {
-            // The rest was checked: only the cluster's clock can refuse a field.
+            // The other fields were validated above, so InvalidRequest means expired by the cluster's clock.
             return new ApiKeyReply
             {
                 Error = answer.Code == ErrorCode.InvalidRequest
@@ -68,7 +65,6 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
         return new ApiKeyReply { Key = KeyForms.RecordOf(record), Secret = secret };
     }
 
-    /// <inheritdoc/>
     public async Task<ApiKeyReply> GetAsync(string id)
     {
         if (await desk.RoutesAsync() is not { Keys: var keys })
@@ -81,12 +77,10 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
             : new ApiKeyReply { Error = Replies.ErrorOf(ErrorCode.ApiKeyNotFound) };
     }
 
-    /// <inheritdoc/>
     public async Task<ApiKeyPage> ListAsync() => await desk.RoutesAsync() is { Keys: var keys }
         ? new ApiKeyPage { Keys = [.. keys.ByName.Values.Select(KeyForms.RecordOf)] }
         : new ApiKeyPage { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
 
-    /// <inheritdoc/>
     public async Task<ApiKeyReply> DeleteAsync(string id)
     {
         if (id is null || Encoding.UTF8.GetByteCount(id) > ApiKeyLimits.IdBytesMax)
@@ -103,7 +97,6 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
         return new ApiKeyReply { Error = Replies.ErrorOf(answer) };
     }
 
-    /// <inheritdoc/>
     public async Task<StoredKeys> ReadHashesAsync() =>
         await desk.RoutesAsync() is not null && service.ReadKeys() is { } keys
             ? keys

@@ -5,14 +5,12 @@ using TimeMachine.Grains.Interfaces.Validation;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Pages of a list that is ordered by name. A cursor is the last name of its page, in base64 for
-/// addresses.</summary>
+/// <summary>Pages a list that is ordered by name. A cursor is the page's last name, in URL-safe base64.</summary>
 internal static class NameCursor
 {
-    /// <summary>Reads where a page begins.</summary>
-    /// <param name="query">Its limit and its cursor are within their ranges.</param>
-    /// <param name="after">The name to begin behind; empty for the first page.</param>
-    /// <returns>False if no list gives such a cursor.</returns>
+    /// <summary>Decodes the name after which a page begins; it is empty for the first page. The query must have passed
+    /// <see cref="PageRules"/>.</summary>
+    /// <returns>False if the cursor is invalid.</returns>
     public static bool TryRead(PageQuery query, out string after)
     {
         after = "";
@@ -25,11 +23,7 @@ internal static class NameCursor
         return NameRules.Check("cursor", after) is null;
     }
 
-    /// <summary>Cuts a page off a list.</summary>
-    /// <param name="rest">The list behind the page before.</param>
-    /// <param name="limit">The most entries of the page.</param>
-    /// <param name="nameOf">The name of an entry.</param>
-    /// <returns>The page, and the cursor of the next one; null if there is none.</returns>
+    /// <summary>Returns the next page of the remaining entries, and its cursor; null on the last page.</summary>
     public static (IReadOnlyList<T> Page, string? Cursor) Cut<T>(IEnumerable<T> rest, int limit, Func<T, string> nameOf)
     {
         var page = rest.Take(limit + 1).ToList();

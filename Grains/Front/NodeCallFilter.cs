@@ -3,10 +3,8 @@ using TimeMachine.Grains.Cluster;
 namespace TimeMachine.Grains.Front;
 
 /// <summary>Marks the calls of this node for <see cref="ClientFilter"/> and <see cref="ClientAudit"/>.</summary>
-/// <param name="options">The node's options.</param>
 internal sealed class NodeCallFilter(NodeServiceOptions options) : IOutgoingGrainCallFilter
 {
-    /// <inheritdoc/>
     public Task Invoke(IOutgoingGrainCallContext context)
     {
         ArgumentNullException.ThrowIfNull(context);

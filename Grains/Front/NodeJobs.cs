@@ -10,22 +10,17 @@ internal sealed class NodeJobs(NodeService service, JobLister lister, TimeProvid
 {
     public CollectionJobs Of(CollectionName name) => new(name, service, lister, time);
 
-    /// <inheritdoc/>
     public Task<JobReply> CreateAsync(CollectionName name, JobSpec job, RequestOptions? options) =>
         Of(name).CreateAsync(job, options);
 
-    /// <inheritdoc/>
     public Task<JobReply> PutAsync(CollectionName name, JobSpec job, RequestOptions? options) =>
         Of(name).PutAsync(job, options);
 
-    /// <inheritdoc/>
     public Task<JobReply> GetAsync(CollectionName name, string id) => Of(name).GetAsync(id);
 
-    /// <inheritdoc/>
     public Task<JobReply> DeleteAsync(CollectionName name, string id, RequestOptions? options) =>
         Of(name).DeleteAsync(id, options);
 
-    /// <inheritdoc/>
     public Task<BatchReply> CreateManyAsync(
         CollectionName name, ImmutableArray<JobSpec> jobs, RequestOptions? options) =>
         Of(name).CreateManyAsync(jobs, options);

@@ -7,14 +7,14 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>What the options of a request say to the core: which request it is, and what must be there.</summary>
+/// <summary>Derives the core's request id and version precondition from the options of a request.</summary>
 internal static class RequestIds
 {
     private static readonly CommandNumber Absent = new(-1);
     private static readonly ulong Process = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
     private static ulong _sequence;
 
-    /// <summary>The version that must be there; -1 for none; null for any.</summary>
+    /// <summary>Returns the required version: -1 if the target must not exist, null for any version.</summary>
     public static CommandNumber? IfMatchOf(RequestOptions? options) => options switch
     {
         { IfAbsent: true } => Absent,
@@ -22,11 +22,11 @@ internal static class RequestIds
         _ => null,
     };
 
-    /// <summary>The id of a request: the same for every repeat that has its idempotency key.</summary>
-    /// <param name="options">What came with the request.</param>
-    /// <param name="content">A hash of what is asked: with another one the key is refused.</param>
-    /// <param name="item">Its place in a batch.</param>
-    /// <param name="names">What it is about, so that one key may be used for many things.</param>
+    /// <summary>Returns the id of a request. All repeats with the same idempotency key get the same id.</summary>
+    /// <param name="options">The options with the key. Without a key, each call returns a new id.</param>
+    /// <param name="content">A hash of the request's content. Reusing the key with other content is refused.</param>
+    /// <param name="item">The request's index in a batch.</param>
+    /// <param name="names">The operation and its target, so that one key can be used for several targets.</param>
     public static RequestId RequestIdOf(
         RequestOptions? options, ulong content, int item, params ReadOnlySpan<string> names)
     {
@@ -42,7 +42,7 @@ internal static class RequestIds
             BinaryPrimitives.ReadUInt64LittleEndian(HashOf(key, item, names)), XxHash64.HashToUInt64(writer.Written));
     }
 
-    /// <summary>128 bits of a key and of what it is about: the same on every node and for ever.</summary>
+    /// <summary>Hashes a key and its target to 128 bits. All nodes and versions must get the same result.</summary>
     public static byte[] HashOf(string key, int item, params ReadOnlySpan<string> names)
     {
         var writer = new ByteWriter();

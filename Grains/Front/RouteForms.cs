@@ -9,11 +9,10 @@ using Route = TimeMachine.Grains.Interfaces.Route;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Routes in the words of the contract and of the core.</summary>
+/// <summary>Converts routes between the types of the contract and of the core.</summary>
 internal static class RouteForms
 {
-    /// <summary>Returns the fields that a PUT sets: it keeps the pause and the credentials that it does not
-    /// name.</summary>
+    /// <summary>Returns the fields that a PUT sets. It keeps the pause and the credentials if they are null.</summary>
     public static CoreFields FieldsOfPut(RouteSpec spec) => CoreFields.All
         & ~(spec.IsPaused is null ? CoreFields.IsPaused : 0)
         & ~(spec.Headers is null ? CoreFields.Headers : 0)
@@ -21,8 +20,7 @@ internal static class RouteForms
         & ~(spec.ClientCertificate is null ? CoreFields.ClientCertificate : 0)
         & ~(spec.Secrets is null ? CoreFields.Secrets : 0);
 
-    /// <summary>Returns the new values, with the defaults in the place of nulls, as <see cref="RouteEdit"/> reads them.
-    /// </summary>
+    /// <summary>Returns the new values for a <see cref="RouteEdit"/>, with defaults instead of nulls.</summary>
     public static CoreRoute ValuesOf(RouteKey key, RouteSpec spec)
     {
         var defaults = new CoreRoute { Key = key, WebhookUrl = spec.WebhookUrl ?? "" };
@@ -46,7 +44,7 @@ internal static class RouteForms
         };
     }
 
-    /// <summary>Returns a route as it may be shown: without any credential.</summary>
+    /// <summary>Returns the route for clients, without any credential.</summary>
     public static Route RouteOf(CoreRoute route) => new()
     {
         Database = route.Key.Database,
@@ -71,7 +69,6 @@ internal static class RouteForms
         Version = route.Revision.Value,
     };
 
-    /// <summary>Returns why an edit does not fit its route; null if it does.</summary>
     public static ErrorReply? ErrorOf(RouteEditProblem problem) => problem switch
     {
         RouteEditProblem.None => null,

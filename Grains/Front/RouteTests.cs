@@ -2,13 +2,13 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Bounds the tests of routes that a node sends: they pass the limits of their routes.</summary>
+/// <summary>Limits the route tests of a node, because tests bypass the limits of their routes.</summary>
 internal sealed class RouteTests(TimeProvider time)
 {
     /// <summary>The maximum number of tests that are open or ended within <see cref="Pause"/>.</summary>
     private const int RecentMax = 128;
 
-    /// <summary>The most of them of one database: silent recipients of others do not keep its tests out.</summary>
+    /// <summary>The same limit per database, so that its unresponsive recipients cannot block others' tests.</summary>
     private const int DatabaseRecentMax = 8;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);

@@ -14,13 +14,7 @@ using CoreRoute = TimeMachine.Core.Routes.Route;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>The routes of one database: checks, and asks the system group.</summary>
-/// <param name="desk">The way to the system group.</param>
-/// <param name="targets">Knows where webhooks may go.</param>
-/// <param name="sender">Sends tests.</param>
-/// <param name="tests">Bounds the tests.</param>
-/// <param name="seal">Encrypts credentials.</param>
-/// <param name="time">The time, for certificates that have expired.</param>
+/// <summary>Validates the routes of one database, and stores them in the system group.</summary>
 [StatelessWorker]
 [Reentrant]
 internal sealed class RoutesGrain(
@@ -32,19 +26,17 @@ internal sealed class RoutesGrain(
     TimeProvider time)
     : Grain, IRoutesGrain
 {
-    /// <summary>It comes before all ids, and is none: it is a control character.</summary>
+    /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
     private const string FirstId = "\u0001";
 
     private string _database = "";
 
-    /// <inheritdoc/>
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _database = this.GetPrimaryKeyString();
         return Task.CompletedTask;
     }
 
-    /// <inheritdoc/>
     public async Task<RouteReply> CreateAsync(RouteSpec route, RequestOptions? options = null)
     {
         var absent = (options ?? new RequestOptions()) with { IfAbsent = true, IfVersion = null };
@@ -61,19 +53,16 @@ internal sealed class RoutesGrain(
             : reply;
     }
 
-    /// <inheritdoc/>
     public Task<RouteReply> PutAsync(RouteSpec route, RequestOptions? options = null)
     {
         var fields = route is null ? CoreFields.All : RouteForms.FieldsOfPut(route);
         return WriteAsync(SystemCommandKind.PutRoute, route, fields, options);
     }
 
-    /// <inheritdoc/>
     public Task<RouteReply> PatchAsync(
         RouteSpec route, Interfaces.RouteFields fields, RequestOptions? options = null) =>
         WriteAsync(SystemCommandKind.PatchRoute, route, (CoreFields)fields, options);
 
-    /// <inheritdoc/>
     public async Task<RouteReply> GetAsync(string id)
     {
         if (NameErrorOf(id) is { } error)
@@ -91,7 +80,6 @@ internal sealed class RoutesGrain(
             : new RouteReply { Error = Replies.ErrorOf(ErrorCode.RouteNotFound), Id = id };
     }
 
-    /// <inheritdoc/>
     public async Task<RoutePage> ListAsync(PageQuery query)
     {
         if ((NameRules.Check("db", _database) ?? PageRules.Check(query)) is { } error)
@@ -109,7 +97,7 @@ internal sealed class RoutesGrain(
             return new RoutePage { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
 
-        // Besides the page: the route that it begins behind, and the one that shows whether more follow.
+        // Two extra routes: the last one of the previous page, and one that shows whether more follow.
         var from = RouteKey.Of(_database, after.Length > 0 ? after : FirstId);
         var rest = routes.ListFrom(from, query.Limit + 2)
             .Where(route => route.Key != from && route.Key.Database == _database);
@@ -117,7 +105,6 @@ internal sealed class RoutesGrain(
         return new RoutePage { Routes = [.. page.Select(RouteForms.RouteOf)], Cursor = cursor };
     }
 
-    /// <inheritdoc/>
     public async Task<RouteReply> DeleteAsync(string id, bool force = false, RequestOptions? options = null)
     {
         var mayAsk = NameErrorOf(id) is null && RequestRules.Check(options) is null;
@@ -125,15 +112,12 @@ internal sealed class RoutesGrain(
         return refusal ?? await ActAsync(SystemCommandKind.MarkRouteDeleting, id, options, force);
     }
 
-    /// <inheritdoc/>
     public Task<RouteReply> PauseAsync(string id, RequestOptions? options = null) =>
         ActAsync(SystemCommandKind.PauseRoute, id, options);
 
-    /// <inheritdoc/>
     public Task<RouteReply> ResumeAsync(string id, RequestOptions? options = null) =>
         ActAsync(SystemCommandKind.ResumeRoute, id, options);
 
-    /// <inheritdoc/>
     public async Task<RouteTestReply> TestAsync(string id, ReadOnlyMemory<byte> meta)
     {
         if ((NameErrorOf(id) ?? MetaRules.Check(meta.Span)) is { } error)
@@ -175,8 +159,8 @@ internal sealed class RoutesGrain(
         }
     }
 
-    /// <summary>A route with unfinished jobs is not marked at all: the mark would refuse creates until it is taken
-    /// back. Whether there are none is decided behind the mark.</summary>
+    /// <summary>Refuses the delete of a route with unfinished jobs before the route is marked: the mark would refuse
+    /// creates until it is removed. The authoritative check runs after the mark is set.</summary>
     private async Task<RouteReply?> RefusalIfUsedAsync(string id, RequestOptions? options)
     {
         var key = RouteKey.Of(_database, id);
@@ -243,8 +227,7 @@ internal sealed class RoutesGrain(
             : null;
     }
 
-    /// <summary>The system group refuses an edit that does not fit the route; the reason is found by trying it here.
-    /// </summary>
+    /// <summary>Repeats an edit locally to find out why the system group refused it.</summary>
     private async Task<ErrorReply?> ExplainAsync(RouteEdit edit, RequestOptions? options)
     {
         var routes = await desk.RoutesAsync();

@@ -3,12 +3,10 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Routing;
 
-/// <summary>The position in a backup: the jobs of each vnode, then the databases, the API keys and the routes.
-/// </summary>
-/// <param name="VNode">The vnode to read. The numbers behind the last vnode stand for databases, keys and routes.
-/// </param>
-/// <param name="After">The key of the last record before the page; empty at the beginning.</param>
-/// <remarks>The routes are last. So each job of a backup has its route in it, unless the route was deleted.</remarks>
+/// <summary>The position in a backup: the jobs of each vnode, then databases, API keys and routes.</summary>
+/// <param name="VNode">The vnode to read. The three numbers after the last one mean databases, keys and routes.</param>
+/// <param name="After">The key at which reading resumes; empty at the beginning.</param>
+/// <remarks>Routes are read last, so the backup has the route of each job, unless the route was deleted.</remarks>
 internal sealed record BackupCursor(int VNode, ReadOnlyMemory<byte> After)
 {
     public string Encode() => string.Create(

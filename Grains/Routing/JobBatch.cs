@@ -20,7 +20,7 @@ internal sealed class JobBatch
     private readonly int _vnodeCount;
     private int _openCount;
 
-    /// <summary>Creates a batch of at least one request.</summary>
+    /// <summary>A batch has at least one request.</summary>
     public JobBatch(IReadOnlyList<JobRequest> requests, int vnodeCount)
     {
         (Requests, _vnodeCount, _openCount) = (requests, vnodeCount, requests.Count);
@@ -42,7 +42,6 @@ internal sealed class JobBatch
         }
     }
 
-    /// <summary>Identifies the batch in its router.</summary>
     public required ulong Id { get; init; }
 
     /// <summary>After this time no more requests are sent, because the caller's own timeout follows soon.</summary>
@@ -58,7 +57,7 @@ internal sealed class JobBatch
 
     public bool MaySend(VNodeId vnode, MonoMs now) => now < End && !_away.Contains(vnode);
 
-    /// <summary>Takes the router's result for an item. The caller waits for the other items anyway, so an unanswered
+    /// <summary>Handles the router's result for an item. The caller waits for the other items anyway, so an unanswered
     /// request gets further rounds, with the same request id.</summary>
     /// <returns>The item to send now: the same one again, or the next one for its job. Null for none.</returns>
     public int? OnResult(int item, in JobAnswer answer)
@@ -75,7 +74,12 @@ internal sealed class JobBatch
             _away.Add(ShardMap.VNodeOf(Requests[item].Key, _vnodeCount));
         }
 
-        // If an earlier round is unanswered, its request may still take effect after a later round was refused.
+        // A refusal promises that the request had no effect and never will. The last round cannot promise that alone:
+        // 1. Round 1 reaches the leader, which appends it, but the response times out: OutcomeUnknown.
+        // 2. Round 2 is refused, for example with StorageFull.
+        // 3. The entry of round 1 commits, and the job is sent.
+        // A client that received StorageFull would rely on the job not existing. So report OutcomeUnknown.
+        // See JobBatchTests.A_refusal_counts_only_if_no_earlier_round_may_take_effect.
         _answers[item] = answer.IsOk || !state.MayTakeEffect ? answer : new JobAnswer(ErrorCode.OutcomeUnknown);
         if (--_openCount == 0)
         {

@@ -21,13 +21,10 @@ internal sealed partial class JobLister(
     /// <summary>After this number of rows, a page ends early, with a cursor.</summary>
     private const int RowsPerPageMax = 8_192;
 
-    /// <summary>When the bodies reach this size in bytes, the page ends after the present vnode's part.</summary>
+    /// <summary>When the metas reach this size in bytes, the page ends after the current vnode's part.</summary>
     private const long BytesPerPage = 4 * 1024 * 1024;
 
-    /// <summary>Reads a page.</summary>
-    /// <param name="request">The filter, and the job after which the page begins.</param>
-    /// <param name="limit">The maximum number of jobs.</param>
-    /// <param name="from">The first vnode to read.</param>
+    /// <summary>Reads up to <paramref name="limit"/> jobs, starting at the vnode <paramref name="from"/>.</summary>
     public async Task<ListedPage> ReadAsync(JobListRequest request, int limit, int from)
     {
         var jobs = new List<JobView>();

@@ -15,8 +15,7 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
     private readonly Action<ulong, RouterAnswer> _onAnswer;
     private int _isScheduled;
 
-    /// <summary>Takes the answer to a try. Never blocks: a thread of the pool handles all waiting answers together.
-    /// </summary>
+    /// <summary>Queues the answer to a try. Never blocks: a pool thread handles all queued answers together.</summary>
     public void OnAnswer(ulong tryId, in RouterAnswer answer)
     {
         _answers.Enqueue((tryId, answer));
@@ -26,7 +25,6 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
         }
     }
 
-    /// <inheritdoc/>
     void IThreadPoolWorkItem.Execute()
     {
         List<RouterSend>? sends;

@@ -31,7 +31,6 @@ internal sealed partial class JobRouter : IDisposable
     private volatile bool _isClosed;
     private MonoMs _timerAt = new(long.MaxValue);
 
-    /// <summary>Creates a router with the given shard map.</summary>
     public JobRouter(NodeService service, NodeId self, IGrainFactory grains, ShardMap map, TimeProvider time)
     {
         (_service, _self, _grains, _time) = (service, self, grains, time);
@@ -44,12 +43,10 @@ internal sealed partial class JobRouter : IDisposable
         _timer = time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>The number of vnodes.</summary>
     public int VNodeCount => _leaders.VNodeCount;
 
     private MonoMs Now => new(1 + (long)_time.GetElapsedTime(_begun).TotalMilliseconds);
 
-    /// <summary>Updates the shard map.</summary>
     public void OnMap(ShardMap map)
     {
         lock (_gate)
@@ -59,8 +56,8 @@ internal sealed partial class JobRouter : IDisposable
     }
 
     /// <summary>Sends a request to its job's vnode.</summary>
-    /// <returns>The answer. Overloaded if the request was never sent. At the router's time limit Unavailable, or
-    /// OutcomeUnknown if the request may take effect.</returns>
+    /// <returns>The answer; Overloaded if the request was never sent. At the router's time limit: OutcomeUnknown if the
+    /// request may still take effect, otherwise Unavailable.</returns>
     public Task<JobAnswer> AskAsync(JobRequest request)
     {
         var answer = new TaskCompletionSource<JobAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -86,12 +83,8 @@ internal sealed partial class JobRouter : IDisposable
         return answer.Task;
     }
 
-    /// <summary>Returns whether the cluster has room for a batch. The caller asks before it prepares the requests.
-    /// </summary>
-    /// <param name="database">The jobs' database.</param>
-    /// <param name="count">The number of requests in the batch.</param>
-    /// <param name="bytes">The total size of their metas, in bytes.</param>
-    /// <param name="retryAfterMs">The time after which a refused caller should try again, in ms.</param>
+    /// <summary>Returns whether the cluster has room for a batch of <paramref name="count"/> requests whose metas total
+    /// <paramref name="bytes"/>. Call it before preparing the requests.</summary>
     public bool MayBegin(string database, int count, long bytes, out int retryAfterMs)
     {
         lock (_gate)

@@ -3,9 +3,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Routing;
 
-/// <summary>The position at which a page begins.</summary>
-/// <param name="VNode">The vnode.</param>
-/// <param name="After">The last job before the page; empty to begin with the vnode's first job.</param>
+/// <summary>A page begins after the job <paramref name="After"/>; if that is empty, at the vnode's start.</summary>
 internal sealed record ListCursor(int VNode, JobKey After)
 {
     /// <summary>Encodes the cursor for clients: the vnode, then the job's key in URL-safe base64.</summary>

@@ -18,8 +18,8 @@ internal sealed partial class SystemGroupClient(
     private static readonly TimeSpan TableWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
 
-    /// <summary>The time limit for deleting a route, which waits until all vnodes have agreed and no node can send to
-    /// the route any more, and for changing a key, which waits until all nodes work by the change.</summary>
+    /// <summary>The time limit for commands that wait for other nodes. A route's delete waits until all vnodes have
+    /// agreed and no node can send to the route; a key's change waits until all nodes have applied it.</summary>
     private static readonly TimeSpan LongLimit = TimeSpan.FromSeconds(20);
 
     private readonly List<TaskCompletionSource<RouteTable?>> _readers = [];
