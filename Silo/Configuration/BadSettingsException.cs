@@ -1,15 +1,15 @@
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>The node cannot start as it is configured; trying again does not help.</summary>
-/// <param name="problems">A sentence for each; names the key, never a secret.</param>
+/// <summary>The settings are invalid, so a restart does not help.</summary>
+/// <param name="problems">One sentence per problem. It names the key, and never shows a secret.</param>
 public sealed class BadSettingsException(IReadOnlyList<string> problems) : Exception(string.Join('\n', problems))
 {
-    /// <summary>One problem.</summary>
+    /// <summary>Creates the exception for a single problem.</summary>
     public BadSettingsException(string problem)
         : this([problem])
     {
     }
 
-    /// <summary>A sentence for each.</summary>
+    /// <summary>One sentence per problem.</summary>
     public IReadOnlyList<string> Problems { get; } = problems;
 }

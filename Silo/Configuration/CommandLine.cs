@@ -1,17 +1,14 @@
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>What the command line sets.</summary>
-/// <param name="File">The cluster's file; null if none is named.</param>
-/// <param name="Values">By full key.</param>
+/// <summary>The parsed command line: the settings file, if one is named, and the values by full key.</summary>
 internal sealed record CommandLine(string? File, Dictionary<string, string> Values)
 {
-    /// <summary>How it is written.</summary>
     public const string Usage = """
         --config FILE           the settings of the cluster; else the variable TIMEMACHINE_CONFIG names it
         --Section:Key=value     one setting, as --Node:Name=node2; docs/settings.md has them all
         """;
 
-    /// <summary>Reads it: <c>--name=value</c> or <c>--name value</c>.</summary>
+    /// <summary>Accepts <c>--name=value</c> and <c>--name value</c>.</summary>
     public static CommandLine Parse(IReadOnlyList<string> args, List<string> problems)
     {
         string? file = null;
@@ -20,7 +17,7 @@ internal sealed record CommandLine(string? File, Dictionary<string, string> Valu
         {
             if (!args[i].StartsWith("--", StringComparison.Ordinal))
             {
-                // Its text may be the rest of a connection string that was not quoted.
+                // Do not print the argument: it may be the rest of an unquoted connection string.
                 problems.Add($"Argument {i + 1} is not known. A setting is written --Section:Key=value.");
                 continue;
             }

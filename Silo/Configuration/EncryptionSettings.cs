@@ -9,13 +9,12 @@ public sealed class EncryptionSettings
     private const int KeyBytes = 32;
 
     /// <summary>A file with one key on each line: 32 random bytes in Base64. The first one encrypts; each can decrypt.
-    /// Default: none, the first node makes a key and stores it in the cluster's database.</summary>
+    /// By default there is no file: the first node generates a key and stores it in the SQL database.</summary>
     public string KeyFile { get; set; } = "";
 
-    /// <summary>Reads the keys.</summary>
-    /// <returns>None if no file is set.</returns>
-    /// <exception cref="BadSettingsException">The file cannot be read, or a line is no key. No part of a key is in the
-    /// message.</exception>
+    /// <summary>Reads the keys; empty if no file is set.</summary>
+    /// <exception cref="BadSettingsException">The file cannot be read, or a line is not a key. The message never
+    /// contains a part of a key.</exception>
     internal IReadOnlyList<byte[]> ReadKeys()
     {
         if (KeyFile.Length == 0)

@@ -2,8 +2,8 @@ using TimeMachine.Api;
 
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>The key of a node whose settings have none. Without a key, the node could not distinguish local programs
-/// from a public reverse proxy.</summary>
+/// <summary>The API key of a node whose settings have none. Without a key, the node could not distinguish local
+/// programs from a public reverse proxy.</summary>
 internal static class FirstKey
 {
     /// <summary>The file in the data directory. It holds one line, the header <c>Authorization</c> as
@@ -12,11 +12,11 @@ internal static class FirstKey
 
     private const string Header = "Authorization: Bearer ";
 
-    /// <summary>Adds the key to the settings if they have none and do not allow requests without one. Makes the key if
-    /// the file has none.</summary>
-    /// <returns>The file; null if no key was added.</returns>
+    /// <summary>Adds the key to the settings if they have none and do not allow anonymous requests. Generates the key
+    /// if the file has none.</summary>
+    /// <returns>The file's path; null if no key was added.</returns>
     /// <exception cref="IOException">The file cannot be read or written.</exception>
-    /// <exception cref="UnauthorizedAccessException">The process may not do that.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access to the file is denied.</exception>
     public static string? AddTo(SiloSettings settings)
     {
         if (settings.Api.AllowAnonymous || settings.Api.Keys.Count > 0)

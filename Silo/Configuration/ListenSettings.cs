@@ -2,23 +2,23 @@ using System.ComponentModel.DataAnnotations;
 
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>Where a node is reached.</summary>
+/// <summary>The addresses and ports on which a node listens.</summary>
 public sealed class ListenSettings
 {
     /// <summary>The section of the configuration.</summary>
     public const string Section = "TimeMachine:Listen";
 
-    /// <summary>The IP address of the REST interface. Off loopback it needs keys.</summary>
+    /// <summary>The IP address of the REST interface. Any address but loopback requires API keys.</summary>
     [Required]
     public string Address { get; set; } = "127.0.0.1";
 
-    /// <summary>The IP address of the silo and gateway ports: what the other nodes connect to. Off loopback it needs
-    /// TLS. Not the address of all interfaces.</summary>
+    /// <summary>The IP address of the silo and gateway ports, to which other nodes connect. Any address but loopback
+    /// requires TLS. The wildcard address is not allowed.</summary>
     [Required]
     public string SiloAddress { get; set; } = "127.0.0.1";
 
-    /// <summary>The port for the other nodes: 1 to 65,535. Keep it: a node that comes back under another one is only
-    /// let in when the old one has been given up.</summary>
+    /// <summary>The port for the other nodes: 1 to 65,535. Keep it stable: a node that restarts on another port can
+    /// join only after its previous process has been declared dead.</summary>
     [Range(1, 65_535)]
     public int SiloPort { get; set; } = 11111;
 
@@ -38,8 +38,8 @@ public sealed class ListenSettings
     [Range(1, 65_535)]
     public int RestPort { get; set; } = 8001;
 
-    /// <summary>The most connections to the silo port, and as many to the gateway port: 0 to 1,000,000. 0: a sixteenth
-    /// of the process's file descriptors each, at most 4,000.</summary>
+    /// <summary>The maximum number of connections to the silo port, and separately to the gateway port: 0 to 1,000,000.
+    /// With 0, each gets a sixteenth of the process's file descriptors, at most 4,000.</summary>
     [Range(0, 1_000_000)]
     public int ConnectionsMax { get; set; }
 }

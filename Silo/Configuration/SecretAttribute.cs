@@ -1,5 +1,5 @@
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>The value is never printed, not even when it is refused.</summary>
+/// <summary>Marks a setting whose value is never printed, not even when it is invalid.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class SecretAttribute : Attribute;

@@ -4,13 +4,11 @@ using System.Reflection;
 
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>
-/// Reads values into settings. Unlike the framework's binder it refuses keys that it does not know, finds all problems
-/// and not just the first, and names the range with the key.
-/// </summary>
+/// <summary>Binds values to settings. Unlike the framework's binder, it refuses unknown keys, reports all problems at
+/// once, and states the allowed range with each key.</summary>
 internal sealed class SettingsBinder(List<string> problems)
 {
-    /// <summary>Reads all sections; what is absent keeps its default.</summary>
+    /// <summary>Binds all sections. Absent keys keep their defaults.</summary>
     public void BindAll(IConfigurationSection root, IReadOnlyDictionary<string, object> sections)
     {
         foreach (var child in root.GetChildren())
@@ -26,7 +24,6 @@ internal sealed class SettingsBinder(List<string> problems)
         }
     }
 
-    /// <summary>The settings of a class.</summary>
     public static IEnumerable<PropertyInfo> PropertiesOf(Type type) =>
         type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(property => property.CanRead);
 

@@ -8,7 +8,7 @@ namespace TimeMachine.Silo.Configuration;
 /// <summary>Checks each value by its attributes and each section by its own rules.</summary>
 internal static class SettingsChecks
 {
-    /// <summary>What is wrong with the settings of a section and those below it.</summary>
+    /// <summary>Returns the problems of a section and of its subsections.</summary>
     public static IEnumerable<string> ProblemsOf(object section, string path)
     {
         foreach (var property in SettingsBinder.PropertiesOf(section.GetType()))
@@ -30,7 +30,6 @@ internal static class SettingsChecks
         }
     }
 
-    /// <summary>Says that a value is refused and what is allowed.</summary>
     public static string Refusal(string key, PropertyInfo property, object? value)
     {
         var isSecret = property.GetCustomAttribute<SecretAttribute>() is not null;
@@ -38,7 +37,7 @@ internal static class SettingsChecks
         return $"{key}{shown} is refused. Allowed: {AllowedFor(property)}.";
     }
 
-    /// <summary>What a setting may be, for people.</summary>
+    /// <summary>Describes the allowed values of a setting, for error messages.</summary>
     public static string AllowedFor(PropertyInfo property)
     {
         var parts = property.GetCustomAttributes<ValidationAttribute>().Select(Allowed).OfType<string>().ToList();

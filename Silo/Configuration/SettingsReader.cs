@@ -5,15 +5,12 @@ using TimeMachine.Grains.Delivery;
 
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>
-/// Puts the layers of settings on each other: defaults, the cluster's file, the part of it for this node, the
-/// environment, the command line. The later one wins.
-/// </summary>
+/// <summary>Merges the layers of settings: defaults, the cluster's file, this node's part of that file, the
+/// environment, the command line. A later layer wins.</summary>
 internal static class SettingsReader
 {
-    /// <summary>Reads the settings of this process: from its command line, its variables and the cluster's file.
-    /// </summary>
-    /// <exception cref="BadSettingsException">Something is wrong.</exception>
+    /// <summary>Reads the settings with the environment variables of this process.</summary>
+    /// <exception cref="BadSettingsException">A setting is unknown, malformed or out of range.</exception>
     public static SiloSettings Read(IReadOnlyList<string> args)
     {
         var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
@@ -24,17 +21,15 @@ internal static class SettingsReader
     /// <summary>The variable that names the file, if the command line does not.</summary>
     public const string FileVariable = "TIMEMACHINE_CONFIG";
 
-    /// <summary>What variables begin with: <c>TIMEMACHINE_NODE__NAME</c> is <c>TimeMachine:Node:Name</c>.</summary>
+    /// <summary><c>TIMEMACHINE_NODE__NAME</c> sets <c>TimeMachine:Node:Name</c>.</summary>
     public const string VariablePrefix = "TIMEMACHINE_";
 
     private const string Root = SiloSettings.Section + ":";
     private const string Nodes = Root + "Nodes:";
     private const string NodeName = Root + "Node:Name";
 
-    /// <summary>Reads and checks all settings.</summary>
-    /// <param name="args">The command line: <c>--config FILE</c>, and any <c>--Section:Key=value</c>.</param>
-    /// <param name="environment">The process's variables.</param>
-    /// <exception cref="BadSettingsException">Something is unknown, malformed or out of its range.</exception>
+    /// <summary>Reads and validates all settings.</summary>
+    /// <exception cref="BadSettingsException">A setting is unknown, malformed or out of range.</exception>
     public static SiloSettings Read(IReadOnlyList<string> args, IReadOnlyDictionary<string, string> environment)
     {
         var problems = new List<string>();
@@ -126,7 +121,7 @@ internal static class SettingsReader
         else if (key.StartsWith(Nodes, StringComparison.OrdinalIgnoreCase)
             && !key[Nodes.Length..].Contains(':', StringComparison.Ordinal))
         {
-            // A node whose part is empty is a node all the same.
+            // An empty part still declares its node.
             values[key] = "";
         }
     }
@@ -134,7 +129,7 @@ internal static class SettingsReader
     private static Dictionary<string, string> OfAllNodes(Dictionary<string, string> file) =>
         new(file.Where(pair => !pair.Key.StartsWith(Nodes, StringComparison.OrdinalIgnoreCase)), file.Comparer);
 
-    // The parts for other nodes are looked at too, so that a slip in the file shows at the first start of any node.
+    // Also validates the parts of other nodes, so that the first node to start reports any mistake in the file.
     private static Dictionary<string, string> OfNode(
         Dictionary<string, string> file, string name, List<string> problems)
     {

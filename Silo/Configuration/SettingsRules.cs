@@ -8,10 +8,9 @@ using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>Checks what sections must be to each other.</summary>
+/// <summary>Checks the rules that involve more than one setting.</summary>
 internal static class SettingsRules
 {
-    /// <summary>What is wrong.</summary>
     public static IEnumerable<string> ProblemsOf(SiloSettings settings) =>
     [
         .. RestProblems(settings),
@@ -23,7 +22,7 @@ internal static class SettingsRules
         .. SqlProblems(settings.Sql, settings.Node),
     ];
 
-    // Without the REST interface the port serves health and metrics alone, which hold nothing of the users'.
+    // Without the REST interface the port serves only health and metrics, which need no API key.
     private static IEnumerable<string> RestProblems(SiloSettings settings)
     {
         const string Key = ListenSettings.Section + ":" + nameof(ListenSettings.Address);
@@ -79,7 +78,7 @@ internal static class SettingsRules
         where api.Keys.Take(key.Index).Any(other => other.Name == key.Item.Name)
         select $"{ApiOptions.Section}:{nameof(ApiOptions.Keys)}:{key.Index}:Name '{key.Item.Name}' is there twice.";
 
-    // The log's directory is emptied of what does not belong there, so nothing else may live in it.
+    // The log deletes and moves files in its directory, so nothing else may be stored there.
     private static IEnumerable<string> DirectoryProblems(NodeSettings node)
     {
         if (node.DataDirectory.Length == 0 || node.LogDirectory.Length == 0)
@@ -120,7 +119,7 @@ internal static class SettingsRules
         }
         catch (Exception found) when (found is ArgumentException or FormatException or KeyNotFoundException)
         {
-            // The reason may quote the text, and with it a password.
+            // The exception's message may quote the connection string, including a password.
             return [$"{Key} is refused. Allowed: a connection string for {sql.Provider}."];
         }
 

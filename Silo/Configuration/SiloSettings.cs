@@ -7,19 +7,19 @@ using TimeMachine.Grains.Delivery;
 
 namespace TimeMachine.Silo.Configuration;
 
-/// <summary>All settings of a node, checked. docs/settings.md has each key.</summary>
+/// <summary>All validated settings of a node. docs/settings.md describes each key.</summary>
 public sealed class SiloSettings
 {
-    /// <summary>What every section begins with.</summary>
+    /// <summary>The prefix of all sections.</summary>
     public const string Section = "TimeMachine";
 
-    /// <summary>What the nodes have in common.</summary>
+    /// <summary>The settings that all nodes share.</summary>
     public ClusterSettings Cluster { get; } = new();
 
-    /// <summary>The database of members and plan.</summary>
+    /// <summary>The SQL database that stores the membership and the plan.</summary>
     public SqlSettings Sql { get; } = new();
 
-    /// <summary>Where the node is reached.</summary>
+    /// <summary>The node's addresses and ports.</summary>
     public ListenSettings Listen { get; } = new();
 
     /// <summary>Mutual TLS of the silo and gateway ports.</summary>
@@ -31,23 +31,21 @@ public sealed class SiloSettings
     /// <summary>The keys for the credentials of routes.</summary>
     public EncryptionSettings Encryption { get; } = new();
 
-    /// <summary>What the node prints.</summary>
+    /// <summary>The console log.</summary>
     public ConsoleSettings Console { get; } = new();
 
-    /// <summary>What only the separate REST process uses.</summary>
+    /// <summary>The settings that only the separate REST process uses.</summary>
     public ClientSettings Client { get; } = new();
 
-    /// <summary>The node itself. Its sections (Node, Webhooks, Log, Checkpoints, JobStore) stand beside the others.
-    /// </summary>
+    /// <summary>The sections Node, Webhooks, Log, Checkpoints and JobStore. In the configuration they are at the same
+    /// level as the other sections.</summary>
     public NodeServiceOptions NodeOptions { get; } = new() { Node = new NodeSettings() };
 
-    /// <summary>Who the node is, and where its disk is.</summary>
     internal NodeSettings Node => NodeOptions.Node;
 
-    /// <summary>The sender of webhooks.</summary>
     internal WebhookOptions Webhooks => NodeOptions.Webhooks;
 
-    /// <summary>Where people reach the node over HTTP; one that listens everywhere has the silo's address.</summary>
+    /// <summary>The URL of the REST interface; with the silo's address if it listens on all interfaces.</summary>
     internal string RestUrl
     {
         get

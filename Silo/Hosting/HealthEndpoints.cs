@@ -2,16 +2,12 @@ using System.Text.Json;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>
-/// Health of a node that serves no REST interface, at the same paths and with the same statuses: <c>/livez</c> answers
-/// as long as the process does, <c>/readyz</c> and <c>/health</c> are 503 while the node cannot do its work.
-/// </summary>
+/// <summary>The health endpoints of a node without a REST interface, with the same paths and statuses: <c>/livez</c>
+/// responds while the process runs; <c>/readyz</c> and <c>/health</c> return 503 while the node is not ready.</summary>
 internal static class HealthEndpoints
 {
-    /// <summary>Adds the service that the endpoints need.</summary>
     public static void AddServices(IServiceCollection services) => services.AddSingleton<NodeReadiness>();
 
-    /// <summary>Maps the endpoints.</summary>
     public static void Map(WebApplication app)
     {
         app.MapGet("/livez", static (HttpContext http) => WriteAsync(http, isGood: true, "alive"));

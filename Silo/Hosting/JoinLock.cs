@@ -1,19 +1,14 @@
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>
-/// Lets the nodes of one machine become active members one after the other. If two update the membership table at the
-/// same moment, Orleans makes one of them wait for several seconds.
-/// </summary>
-/// <remarks>The lock only saves time. A node that does not get it within a second continues without it.</remarks>
-/// <param name="path">The lock file that the nodes share.</param>
-/// <param name="time">Measures the pauses.</param>
+/// <summary>Lets the nodes of one machine become active members one after the other. If two update the membership table
+/// at the same moment, Orleans makes one of them wait for several seconds.</summary>
+/// <remarks>The lock file only saves time. A node that does not get it within a second continues without it.</remarks>
 internal sealed class JoinLock(string path, TimeProvider time) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private const int TriesMax = 50;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
     private FileStream? _file;
 
-    /// <inheritdoc/>
     public void Participate(ISiloLifecycle observer)
     {
         // A silo writes its row in two stages: as joining, and as active.

@@ -5,12 +5,10 @@ using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>TLS on the ports of a node.</summary>
 internal static class NodeTls
 {
-    /// <summary>Wraps every connection of the silo.</summary>
-    /// <exception cref="BadSettingsException">A file is no certificate or no key, or they do not belong together.
-    /// </exception>
+    /// <summary>Adds mutual TLS to every connection of the silo.</summary>
+    /// <exception cref="BadSettingsException">A certificate or key is invalid, or they do not match.</exception>
     public static MutualTls Add(IServiceCollection services, TlsSettings settings)
     {
         var files = Load(() => TlsFiles.Load(settings));
@@ -29,8 +27,7 @@ internal static class NodeTls
         return tls;
     }
 
-    /// <summary>Reads the certificate of the REST port.</summary>
-    /// <returns>Null if the port speaks HTTP.</returns>
+    /// <summary>Loads the certificate of the REST port; null if the port uses plain HTTP.</summary>
     /// <exception cref="BadSettingsException">As for <see cref="Add"/>.</exception>
     public static TlsFiles? AddHttps(IServiceCollection services, ApiOptions settings)
     {

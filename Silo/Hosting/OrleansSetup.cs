@@ -7,17 +7,16 @@ using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>How Orleans is set up in a node.</summary>
 internal static class OrleansSetup
 {
     /// <summary>The same in every cluster: it is the first part of each grain's key in SQL.</summary>
     public const string ServiceId = "timemachine";
 
-    /// <summary>The name of the grain storage of plan and settings.</summary>
+    /// <summary>The name of the grain storage that holds the plan.</summary>
     public const string ControlStorage = "control";
 
-    // Orleans makes room for all of it at the start: its default, a million, takes 19 MB. What is looked up here are
-    // other nodes' vnodes and a grain a collection; one that is forgotten is found again by its key.
+    // Orleans allocates the whole cache at the start: its default of a million entries takes 19 MB. We look up only
+    // other nodes' vnodes and one grain per collection, and an evicted grain is found again by its key.
     private const int DirectoryCacheSize = 16_384;
 
     // Nothing is placed by load: nodes' grains are pinned, the others are stateless.
@@ -79,9 +78,9 @@ internal static class OrleansSetup
         return links;
     }
 
-    // A killed node counts as dead after about 2 s, a hung one after about 3 s. Without the upper bound of the probes a
-    // hung one would be kept for four times as long. Three missed signs of life in the table let a lone node start
-    // after a crash of all.
+    // A killed node is declared dead after about 2 s, a hung one after about 3 s. Without MaxProbeTimeout, a hung node
+    // would stay four times as long. After all nodes have crashed, a single node can start once the others have missed
+    // three heartbeats in the table.
     private static void SetMembership(ClusterMembershipOptions options)
     {
         options.ProbeTimeout = TimeSpan.FromSeconds(1);
@@ -99,7 +98,7 @@ internal static class OrleansSetup
         options.SiloGenerationRetirementAge = null;
     }
 
-    // A placement that failed says which node is down; trying it again only delays the answer.
+    // A failed placement means that the node is down. A retry would only delay the response.
     private static void SetMessaging(SiloMessagingOptions options)
     {
         options.ResponseTimeout = TimeSpan.FromSeconds(5);

@@ -11,7 +11,7 @@ internal static class PeerLimits
     private const int DescriptorPart = 16;
     private const int ConnectionsMaxDefault = 4_000;
 
-    /// <summary>Adds the limits: before TLS, so that a refused connection costs no handshake.</summary>
+    /// <summary>Adds the limits before TLS, so that a refused connection costs no handshake.</summary>
     public static void AddBeforeTls(IServiceCollection services, ListenSettings settings)
     {
         var limits = ConnectionLimits.Of(settings.ConnectionsMax, DescriptorPart, ConnectionsMaxDefault);
@@ -24,7 +24,7 @@ internal static class PeerLimits
         });
     }
 
-    /// <summary>Adds what makes a connection count as used: behind TLS, where strangers do not come.</summary>
+    /// <summary>Marks a connection as used at its first byte after TLS, a point that strangers do not reach.</summary>
     public static void AddBehindTls(IServiceCollection services) =>
         services.Configure<SiloConnectionOptions>(ports =>
         {

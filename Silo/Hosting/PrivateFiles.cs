@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Keeps the files of a node from other users of its machine: they contain jobs and signing secrets.</summary>
+/// <summary>Hides a node's files from other users of the machine: they contain jobs and signing secrets.</summary>
 internal static class PrivateFiles
 {
     private const uint GroupAndOthers = 0b000_111_111;

@@ -2,10 +2,9 @@ using TimeMachine.Api;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Where the REST interface of Api joins the node, behind <c>TimeMachine:Api:Enabled</c>.</summary>
+/// <summary>Adds the REST interface to a node if <c>TimeMachine:Api:Enabled</c> is set.</summary>
 internal static class RestEndpoints
 {
-    /// <summary>Adds the services that the endpoints need.</summary>
     public static void AddServices(IServiceCollection services, ApiOptions settings)
     {
         services.AddSingleton<IReadiness, NodeReadiness>();
@@ -13,6 +12,5 @@ internal static class RestEndpoints
         services.AddTimeMachineApi(settings);
     }
 
-    /// <summary>Maps the endpoints: jobs, routes, cluster, health, Swagger.</summary>
     public static void Map(WebApplication app) => app.MapTimeMachine();
 }

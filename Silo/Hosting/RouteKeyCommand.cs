@@ -5,21 +5,16 @@ using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Prints the keys that decrypt the credentials of routes. They belong to a backup.</summary>
+/// <summary>Prints the keys that decrypt the credentials of routes. Keep them with each backup.</summary>
 internal static class RouteKeyCommand
 {
-    /// <summary>The name of the command.</summary>
     public const string Name = "encryption-key";
 
-    /// <summary>How the command is called.</summary>
     public const string Usage =
         "encryption-key --config FILE  prints the keys that encrypt the credentials of routes, one on each line";
 
-    /// <summary>Runs the command.</summary>
-    /// <param name="args">The settings of a node.</param>
-    /// <param name="output">Takes the keys, in the form of <c>Encryption:KeyFile</c>.</param>
-    /// <param name="errors">Takes the reason of a failure.</param>
-    /// <returns>The exit status.</returns>
+    /// <summary>Prints the keys in the format of <c>Encryption:KeyFile</c>, and returns the exit status. The arguments
+    /// select the settings, as for a node.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> args, TextWriter output, TextWriter errors)
     {
         try

@@ -11,18 +11,17 @@ using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Builds the one host of a node: Orleans, the node itself, and what is served over HTTP.</summary>
+/// <summary>Builds a node's single host: Orleans, the node itself, and the HTTP endpoints.</summary>
 internal static class SiloHost
 {
-    // Leaders are handed over within 10 s; the rest is for Orleans and open requests.
+    // The handover of leaders takes at most 12 s; the rest is for Orleans and open requests.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(40);
 
-    /// <summary>Builds it. Nothing is read but the settings: no file beside the program, no variable.</summary>
-    /// <param name="settings">The settings, checked.</param>
-    /// <param name="sql">The database, with its schema.</param>
-    /// <param name="secret">The secret of the cluster's nodes.</param>
-    /// <param name="cannotStart">Told if the node cannot open its disk; it is to end the process.</param>
-    /// <exception cref="BadSettingsException">A file that settings name is not what it should be.</exception>
+    /// <summary>
+    /// Builds the host from validated settings, without ASP.NET's default files and variables. The SQL schema must
+    /// exist. <paramref name="cannotStart"/> is called if the node cannot open its disk, and must end the process.
+    /// </summary>
+    /// <exception cref="BadSettingsException">A file that the settings name is invalid.</exception>
     public static WebApplication Build(
         SiloSettings settings, SqlDatabase sql, ClusterSecret secret, Action<NodeStartProblem, string> cannotStart)
     {
@@ -64,7 +63,6 @@ internal static class SiloHost
         return app;
     }
 
-    /// <summary>Sets where log lines go and which.</summary>
     public static void AddLogging(ILoggingBuilder logging, ConsoleSettings settings)
     {
         if (settings.Format == "json")
@@ -83,17 +81,17 @@ internal static class SiloHost
         logging.SetMinimumLevel(LevelOf(settings.LibraryLevel));
         logging.AddFilter("TimeMachine", LevelOf(settings.Level));
 
-        // Audit lines are logged whatever the level of the other lines is.
+        // Audit lines are logged regardless of the configured level.
         logging.AddFilter(ApiOptions.AuditCategory, LogLevel.Information);
 
-        // It tells of each failed start with all of the stack; the process says why in a line of its own.
+        // The host logs each failed start with a full stack trace. SiloProcess logs the reason in one line.
         logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
 
-        // At each start it warns of a check that has not ended since the machine was booted.
+        // At each start, the watchdog warns about a check that has not completed since the machine booted.
         logging.AddFilter("Orleans.Runtime.Watchdog", LogLevel.Error);
         if (LevelOf(settings.LibraryLevel) is >= LogLevel.Warning and var level)
         {
-            // Orleans recommends the server's garbage collector at each start. Its pauses would make jobs late.
+            // Orleans recommends the server garbage collector at each start. Its pauses would make jobs late.
             logging.AddFilter("Orleans.Runtime.Silo", level == LogLevel.Warning ? LogLevel.Error : level);
 
             // While this category is enabled, each request gets an activity and a logging scope.

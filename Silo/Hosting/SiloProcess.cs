@@ -9,36 +9,32 @@ using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>
-/// The life of a node's process. A start that fails because the SQL database is away is tried again; anything else ends
-/// the process with a status that tells its supervisor whether to start it again.
-/// </summary>
+/// <summary>Runs a node's process. The start is retried while the SQL database is unavailable. Any other failure ends
+/// the process, with an exit status from which a supervisor can decide whether to restart it.</summary>
 internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger, TimeProvider time)
 {
-    /// <summary>Stopped as asked.</summary>
+    /// <summary>The node was stopped on request.</summary>
     public const int Stopped = 0;
 
-    /// <summary>Ended by an error; a new start may help.</summary>
+    /// <summary>An error ended the node; a restart may help.</summary>
     public const int Failed = 1;
 
-    /// <summary>A new start does not help before the settings are changed.</summary>
+    /// <summary>A restart does not help until the settings are changed.</summary>
     public const int BadConfiguration = 2;
 
-    /// <summary>A new start does not help before somebody decides what is to become of the disk or the plan.</summary>
+    /// <summary>A restart does not help until an operator decides what to do with the disk or the plan.</summary>
     public const int NeedsDecision = 3;
 
-    /// <summary>Another process has the node's name or one of its directories; a new start helps when that one has
-    /// ended.</summary>
+    /// <summary>Another process uses the node's name or directories; a restart helps once it has ended.</summary>
     public const int InUse = 4;
 
-    /// <summary>The disk has no room for a start; a new one helps when there is some.</summary>
+    /// <summary>The disk is too full to start; a restart helps once there is room.</summary>
     public const int StorageFull = 5;
 
     private static readonly TimeSpan BackoffMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Runs the node until it is told to stop.</summary>
-    /// <returns>The exit status.</returns>
+    /// <summary>Runs the node until SIGTERM or SIGINT, and returns the exit status.</summary>
     public async Task<int> RunAsync()
     {
         using var stop = new CancellationTokenSource();
@@ -72,11 +68,8 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
     }
 
-    /// <summary>Starts something that needs the SQL database, again and again while that is away.</summary>
-    /// <param name="start">One try.</param>
-    /// <param name="time">Measures the pauses.</param>
-    /// <param name="onAway">Told of each failed try: its number, the pause that follows, and the error.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <summary>Retries <paramref name="start"/> with backoff while the SQL database is unavailable. After each
+    /// failure, <paramref name="onAway"/> receives the number of the try, the next pause, and the error.</summary>
     public static async Task<T> StartAsync<T>(
         Func<CancellationToken, Task<T>> start,
         TimeProvider time,
@@ -100,7 +93,6 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
     }
 
-    /// <summary>What a status means.</summary>
     public static int StatusOf(NodeStartProblem problem) => problem switch
     {
         NodeStartProblem.Failed => Failed,
@@ -110,9 +102,8 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         _ => throw new ArgumentOutOfRangeException(nameof(problem), problem, "not a problem that is known"),
     };
 
-    /// <summary>Runs the node until it is told to stop.</summary>
-    /// <param name="stop">Tells it; also used by the node itself if it cannot start.</param>
-    /// <returns>The exit status.</returns>
+    /// <summary>Runs the node until <paramref name="stop"/> is canceled, and returns the exit status. The node cancels
+    /// it too if it cannot start.</summary>
     public async Task<int> RunAsync(CancellationTokenSource stop)
     {
         var status = Stopped;
@@ -147,7 +138,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
         catch (Exception error)
         {
-            // A node that could not start has said why already; that it does not stop well either says less.
+            // If the node could not start, keep that status: it is more specific than a failed shutdown.
             LogFailed(error, settings.Node.Name);
             return status == Stopped ? Failed : status;
         }
@@ -162,7 +153,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
     }
 
-    // A host that failed to start cannot be started again, so each try has its own.
+    // A host that failed to start cannot be started again, so each try builds a new one.
     private async Task<WebApplication> StartOnceAsync(
         SqlDatabase sql, Action<NodeStartProblem, string> cannotStart, CancellationToken cancellation)
     {
@@ -189,7 +180,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         return new ClusterSecret(ofNodes) { RouteKeys = [.. settings.Encryption.ReadKeys(), ofRoutes] };
     }
 
-    // What had started already, as the node when only the port of the REST interface is taken, leaves in good order.
+    // Stops the parts that did start: for example, the silo is already running if only the REST port is in use.
     private async Task EndAsync(WebApplication app)
     {
         try
@@ -207,7 +198,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     private static bool IsPortInUse(Exception error) => SqlDatabase.Causes(error).Any(cause =>
         cause is AddressInUseException or SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse });
 
-    // The message of the error only: its data may hold the connection string.
+    // Log only the message: the exception's data may hold the connection string.
     private void LogAway(int attempt, TimeSpan pause, Exception error) =>
         LogSqlAway(attempt, pause.TotalSeconds, error.GetBaseException().Message);
 }

@@ -7,24 +7,21 @@ using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Sends metrics and traces to a collector if the process's variables name one, as OpenTelemetry defines them.
-/// </summary>
+/// <summary>Exports metrics and traces if the standard OpenTelemetry variables name a collector.</summary>
 internal static class Telemetry
 {
     private const string Prefix = "OTEL_";
     private const string Endpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
     private const string OwnMeter = "TimeMachine";
 
-    /// <summary>What OpenTelemetry keeps for an instrument without a setting.</summary>
+    /// <summary>OpenTelemetry's default limit of series per instrument.</summary>
     private const int SeriesDefault = 2_000;
 
     /// <summary>The instrument with eight series for each route; others have one.</summary>
     private const string Attempts = "attempts_total";
 
-    /// <summary>Whether a collector is named.</summary>
     public static bool IsOn => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(Endpoint));
 
-    /// <summary>Adds the exporters, or nothing.</summary>
     public static void Add(WebApplicationBuilder builder, SiloSettings settings)
     {
         if (!IsOn)
@@ -43,8 +40,10 @@ internal static class Telemetry
                 .AddSource("TimeMachine.*", "Microsoft.AspNetCore", "Microsoft.Orleans.*").AddOtlpExporter());
     }
 
-    /// <summary>Gives our metrics the names that they have in <c>/metrics</c>, so that dashboards and alert rules work
-    /// with both. Twice the series of all routes fit in, since OpenTelemetry keeps those of deleted routes.</summary>
+    /// <summary>
+    /// Gives our metrics the names that they have in <c>/metrics</c>, so that dashboards and alert rules work with
+    /// both. The limit is twice the series of all routes, because OpenTelemetry keeps those of deleted routes.
+    /// </summary>
     private static MetricStreamConfiguration? ViewOf(Instrument instrument, int routesMax) =>
         instrument.Meter.Name != OwnMeter ? null : new MetricStreamConfiguration
         {

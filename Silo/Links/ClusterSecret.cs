@@ -2,15 +2,13 @@ using System.Security.Cryptography;
 
 namespace TimeMachine.Silo.Links;
 
-/// <summary>The secret that the nodes of a cluster share, and the keys that are derived from it, one for each purpose.
-/// </summary>
-/// <param name="secret">The secret, random.</param>
+/// <summary>The random secret that the nodes of a cluster share, and one derived key for each purpose.</summary>
 internal sealed class ClusterSecret(byte[] secret)
 {
-    /// <summary>The secret's name in the database.</summary>
+    /// <summary>The secret's name in the SQL database.</summary>
     public const string Name = "nodes";
 
-    /// <summary>The name of the key for the credentials of routes in the database.</summary>
+    /// <summary>The name in the SQL database of the key that encrypts the credentials of routes.</summary>
     public const string RouteKeyName = "routes";
 
     private const int KeyBytes = 32;
@@ -18,10 +16,10 @@ internal sealed class ClusterSecret(byte[] secret)
     /// <summary>The keys for the credentials of routes. The first one encrypts; each can decrypt.</summary>
     public IReadOnlyList<byte[]> RouteKeys { get; init; } = [];
 
-    /// <summary>The key by which nodes recognize each other when they connect.</summary>
+    /// <summary>Authenticates connections between nodes.</summary>
     public byte[] LinkKey => Derive("connections between nodes"u8);
 
-    /// <summary>The text by which nodes recognize each other's calls.</summary>
+    /// <summary>Authenticates grain calls between nodes.</summary>
     public string CallToken => Convert.ToBase64String(Derive("calls between nodes"u8));
 
     private byte[] Derive(ReadOnlySpan<byte> purpose)

@@ -6,10 +6,8 @@ using Microsoft.AspNetCore.Connections;
 namespace TimeMachine.Silo.Links;
 
 /// <summary>Two nodes prove to each other that they know the cluster's secret, without sending it.</summary>
-/// <remarks>Each proof covers the random numbers of both sides and the address that the caller wanted to reach. A
-/// program that pretends to be a node can therefore not pass the proof on to another node. Form:
-/// docs/formats/connections.md.</remarks>
-/// <param name="key">The key that only nodes know.</param>
+/// <remarks>Each proof covers the nonces of both sides and the address that the caller wanted to reach. So a program
+/// that poses as a node cannot relay the proof to another node. Format: docs/formats/connections.md.</remarks>
 internal sealed class NodeHandshake(byte[] key)
 {
     private const int NonceBytes = 32;
@@ -17,11 +15,7 @@ internal sealed class NodeHandshake(byte[] key)
 
     private static ReadOnlySpan<byte> Magic => "TMN1"u8;
 
-    /// <summary>Runs the side that connects.</summary>
-    /// <param name="link">The connection.</param>
-    /// <param name="target">The address of the node that it connects to.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <returns>Whether the other side is a node of the cluster.</returns>
+    /// <summary>Runs the connecting side, and returns whether the peer is a node of the cluster.</summary>
     /// <exception cref="IOException">The connection ended.</exception>
     public async Task<bool> TryCallAsync(ConnectionContext link, IPEndPoint target, CancellationToken cancellation)
     {
@@ -38,11 +32,8 @@ internal sealed class NodeHandshake(byte[] key)
         return true;
     }
 
-    /// <summary>Runs the side that was connected to.</summary>
-    /// <param name="link">The connection.</param>
-    /// <param name="self">The address under which other nodes know this one.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <returns>Whether the other side is a node of the cluster.</returns>
+    /// <summary>Runs the accepting side, and returns whether the peer is a node of the cluster. <paramref name="self"/>
+    /// is the address by which other nodes know this one.</summary>
     /// <exception cref="IOException">The connection ended.</exception>
     public async Task<bool> TryAnswerAsync(ConnectionContext link, IPEndPoint self, CancellationToken cancellation)
     {

@@ -5,11 +5,8 @@ using TimeMachine.Api.Tls;
 
 namespace TimeMachine.Silo.Links;
 
-/// <summary>Serves only authenticated connections of the silo and gateway ports.</summary>
-/// <param name="nodes">Authenticates nodes.</param>
-/// <param name="self">The address under which other nodes know this one.</param>
-/// <param name="clients">Authenticates clients.</param>
-/// <param name="refused">Logs refused connections.</param>
+/// <summary>Serves only authenticated connections of the silo and gateway ports. <paramref name="self"/> is the address
+/// by which other nodes know this one.</summary>
 internal sealed class PortGuard(NodeHandshake nodes, IPEndPoint self, ClientGate clients, RefusedLinks refused)
 {
     private const string NoNode =
@@ -17,19 +14,16 @@ internal sealed class PortGuard(NodeHandshake nodes, IPEndPoint self, ClientGate
 
     private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Serves a connection from this node to another one.</summary>
     public Task ToNodeAsync(ConnectionContext link, ConnectionDelegate next) =>
         ServeAsync(link, next, async cancellation =>
             link.RemoteEndPoint is IPEndPoint target && await nodes.TryCallAsync(link, target, cancellation)
                 ? null
                 : NoNode);
 
-    /// <summary>Serves a connection from another node to this one.</summary>
     public Task FromNodeAsync(ConnectionContext link, ConnectionDelegate next) =>
         ServeAsync(link, next, async cancellation =>
             await nodes.TryAnswerAsync(link, self, cancellation) ? null : NoNode);
 
-    /// <summary>Serves a connection from a client to this node.</summary>
     public Task FromClientAsync(ConnectionContext link, ConnectionDelegate next) => ServeAsync(
         link,
         async accepted =>
@@ -64,7 +58,7 @@ internal sealed class PortGuard(NodeHandshake nodes, IPEndPoint self, ClientGate
             }
             catch (Exception error) when (error is IOException or OperationCanceledException)
             {
-                // A probe of the port, a node that stops, or a caller that refuses this node and logs why.
+                // The peer is a port probe, a node that is stopping, or a caller that refuses this node and logs why.
                 link.Abort(new ConnectionAbortedException("The connection ended before it was authenticated.", error));
                 return;
             }

@@ -9,10 +9,10 @@ using TimeMachine.Silo.Hosting;
 
 namespace TimeMachine.Silo.Links;
 
-/// <summary>Adds the authentication to the silo and gateway ports of a node.</summary>
+/// <summary>Adds authentication to the silo and gateway ports of a node.</summary>
 internal static class PortGuardSetup
 {
-    /// <summary>Adds it. TLS must be added before.</summary>
+    /// <summary>TLS must be added first.</summary>
     public static void Add(IServiceCollection services, SiloSettings settings, ClusterSecret secret)
     {
         services.TryAddSingleton<IKeySource, NodeKeys>();
@@ -23,7 +23,7 @@ internal static class PortGuardSetup
         {
             var log = provider.GetRequiredService<ILogger<RefusedLinks>>();
 
-            // The keys are in the node, which itself needs these connections.
+            // The keys are resolved lazily: they come from the node, which itself needs these connections.
             var clients = new ClientGate(provider.GetRequiredService<IClientKeys>);
             var guard = new PortGuard(nodes, self, clients, new RefusedLinks(log, TimeProvider.System));
             ports.ConfigureSiloOutboundConnection(pipe => pipe.Use(next => link => guard.ToNodeAsync(link, next)));

@@ -5,7 +5,7 @@ using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Sql;
 
-/// <summary>The cluster's SQL database, as Orleans and the schema reach it.</summary>
+/// <summary>Connects to the cluster's SQL database, and classifies its errors.</summary>
 internal sealed class SqlDatabase
 {
     private const int BusySeconds = 5;
@@ -17,41 +17,38 @@ internal sealed class SqlDatabase
 
     private readonly bool _isSqlite;
 
-    /// <summary>Takes checked settings. The directory of a file is made.</summary>
-    /// <exception cref="BadSettingsException">It cannot be made.</exception>
+    /// <summary>The settings must be validated. Creates the directory of an SQLite file.</summary>
+    /// <exception cref="BadSettingsException">The directory cannot be created.</exception>
     public SqlDatabase(SqlSettings settings)
     {
         _isSqlite = settings.Provider == SqlSettings.Sqlite;
         ConnectionString = _isSqlite ? ForSqlite(settings.ConnectionString) : settings.ConnectionString;
     }
 
-    /// <summary>What Orleans calls the provider. Its name for SQLite is not that of the package that it loads.
-    /// </summary>
+    /// <summary>Orleans' name for the provider. For SQLite, it differs from the package that Orleans loads.</summary>
     public string Invariant => _isSqlite ? "System.Data.SQLite" : "Npgsql";
 
-    /// <summary>The connection string; a secret.</summary>
+    /// <summary>May contain a password: never log it.</summary>
     public string ConnectionString { get; }
 
     /// <summary>The path of the SQLite file; null for a database server.</summary>
     public string? FilePath => _isSqlite ? new SqliteConnectionStringBuilder(ConnectionString).DataSource : null;
 
-    /// <summary>The embedded script.</summary>
     public string Script => ReadScript(_isSqlite ? "sqlite.sql" : "postgresql.sql");
 
-    /// <summary>Creates what the cluster needs if it is not there yet; any number of nodes may do so at once.</summary>
+    /// <summary>Creates or updates the schema if needed. Any number of nodes may call this concurrently.</summary>
     public Task EnsureSchemaAsync(CancellationToken cancellation) =>
         new SqlSchema(this).EnsureAsync(cancellation);
 
-    /// <summary>A new connection, closed.</summary>
     public DbConnection CreateConnection() =>
         _isSqlite ? new SqliteConnection(ConnectionString) : new NpgsqlConnection(ConnectionString);
 
-    /// <summary>Begins the one transaction that may change the schema.</summary>
+    /// <summary>Begins a transaction that excludes all other transactions that change the schema.</summary>
     public static async Task<DbTransaction> BeginExclusiveAsync(DbConnection connection, CancellationToken cancellation)
     {
         if (connection is SqliteConnection sqlite)
         {
-            // Readers then never wait for a writer. It holds for the life of the file, and is not set in a transaction.
+            // With WAL, readers never wait for a writer. The mode is persistent, and cannot be set in a transaction.
             await SqlSchema.ExecuteAsync(connection, null, "PRAGMA journal_mode = WAL", cancellation);
             return sqlite.BeginTransaction(deferred: false);
         }
@@ -62,7 +59,7 @@ internal sealed class SqlDatabase
         return transaction;
     }
 
-    /// <summary>Whether an error of the database may be over by itself: nobody answers, or others are at it.</summary>
+    /// <summary>Returns whether an error is transient: the database is unreachable or busy.</summary>
     public static bool IsAway(Exception error) => Causes(error).Any(cause => cause switch
     {
         PostgresException postgres => postgres.IsTransient || postgres.SqlState[..2] is "08" or "53" or "57",
@@ -71,8 +68,8 @@ internal sealed class SqlDatabase
         _ => false,
     });
 
-    /// <summary>Whether an error says that the connection string is wrong: user, password, database, rights, file; or
-    /// that the server wants what it does not have, as a password or TLS.</summary>
+    /// <summary>Returns whether the connection string causes an error: a wrong user, password, database or file,
+    /// missing permissions, or a missing option that the server requires, such as a password or TLS.</summary>
     public static bool IsMisconfigured(Exception error) => Causes(error).Any(cause => cause switch
     {
         PostgresException postgres => postgres.SqlState[..2] is "28" or "3D" || postgres.SqlState == "42501",
@@ -81,12 +78,12 @@ internal sealed class SqlDatabase
         _ => false,
     });
 
-    /// <summary>An error and all that it comes from.</summary>
+    /// <summary>Returns an exception and all its inner exceptions.</summary>
     public static IEnumerable<Exception> Causes(Exception error) => error is AggregateException many
         ? many.Flatten().InnerExceptions.SelectMany(Causes)
         : error.InnerException is { } inner ? Causes(inner).Prepend(error) : [error];
 
-    // A pooled connection keeps the write lock for ever when a statement dies between BEGIN and COMMIT.
+    // No pooling: a pooled connection keeps the write lock forever if a statement fails between BEGIN and COMMIT.
     private static string ForSqlite(string given)
     {
         var builder = new SqliteConnectionStringBuilder(given) { Pooling = false, DefaultTimeout = BusySeconds };

@@ -6,17 +6,17 @@ namespace TimeMachine.Silo.Sql;
 /// <summary>Creates the tables and statements of Orleans, once per version of our scripts.</summary>
 internal sealed class SqlSchema(SqlDatabase database)
 {
-    /// <summary>Goes up by one with each change of a script. An older program leaves a newer schema as it is.</summary>
+    /// <summary>Increment this when a script changes. An older program leaves a newer schema unchanged.</summary>
     public const int Version = 1;
 
-    /// <summary>The advisory lock in PostgreSQL; any number that nobody else takes.</summary>
+    /// <summary>The key of the advisory lock in PostgreSQL: any number that no other program uses.</summary>
     public const long LockKey = 0x54_4D_44_42;
 
     private const string CreateVersions = "CREATE TABLE IF NOT EXISTS TimeMachineSchema (Version integer NOT NULL)";
     private const string ReadVersion = "SELECT coalesce(max(Version), 0) FROM TimeMachineSchema";
 
-    /// <summary>Creates or updates the schema if its version is lower; else it changes nothing.</summary>
-    /// <exception cref="DbException">The database refuses or does not answer.</exception>
+    /// <summary>Creates the schema, or updates it if its version is lower.</summary>
+    /// <exception cref="DbException">The database refuses a statement or does not respond.</exception>
     public async Task EnsureAsync(CancellationToken cancellation)
     {
         await using var connection = database.CreateConnection();
@@ -34,7 +34,7 @@ internal sealed class SqlSchema(SqlDatabase database)
         await transaction.CommitAsync(cancellation);
     }
 
-    /// <summary>Runs a text of ours; it never holds anything that came from outside.</summary>
+    /// <summary>Runs trusted SQL. The text must never contain external input.</summary>
     public static async Task ExecuteAsync(
         DbConnection connection, DbTransaction? transaction, string text, CancellationToken cancellation)
     {

@@ -3,11 +3,10 @@ using System.Security.Cryptography;
 
 namespace TimeMachine.Silo.Sql;
 
-/// <summary>Random secrets that all nodes of a cluster share. The first node that needs one makes it.</summary>
-/// <param name="database">The cluster's database. Its schema exists.</param>
+/// <summary>Random secrets that all nodes of a cluster share. The first node that needs one creates it. The schema must
+/// exist.</summary>
 internal sealed class SqlSecrets(SqlDatabase database)
 {
-    /// <summary>The length of a secret, in bytes.</summary>
     public const int SecretBytes = 32;
 
     private const string Create = """
@@ -20,8 +19,8 @@ internal sealed class SqlSecrets(SqlDatabase database)
     private const string Insert =
         "INSERT INTO TimeMachineSecrets (Cluster, Name, Value) VALUES (@cluster, @name, @value)";
 
-    /// <summary>Returns a secret; null if the cluster has none of this name.</summary>
-    /// <exception cref="DbException">The database refuses, does not answer, or has no table of secrets.</exception>
+    /// <summary>Returns a secret; null if the cluster has none with this name.</summary>
+    /// <exception cref="DbException">The database refuses, does not respond, or has no table of secrets.</exception>
     public async Task<byte[]?> ReadAsync(string cluster, string name, CancellationToken cancellation)
     {
         await using var connection = database.CreateConnection();
@@ -30,11 +29,8 @@ internal sealed class SqlSecrets(SqlDatabase database)
         return await read.ExecuteScalarAsync(cancellation) is string found ? Convert.FromBase64String(found) : null;
     }
 
-    /// <summary>Returns a secret, and makes it if it does not exist.</summary>
-    /// <param name="cluster">The cluster's name.</param>
-    /// <param name="name">The secret's name.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="DbException">The database refuses or does not answer.</exception>
+    /// <summary>Returns a secret, and creates it if it does not exist.</summary>
+    /// <exception cref="DbException">The database refuses a statement or does not respond.</exception>
     public async Task<byte[]> ReadOrMakeAsync(string cluster, string name, CancellationToken cancellation)
     {
         await using var connection = database.CreateConnection();
