@@ -30,7 +30,7 @@ internal sealed class Admission(
 
     private TriggerOptions Options => context.Options;
 
-    /// <summary>Gives every database with waiting routes its turns, until nothing more can be claimed.</summary>
+    /// <summary>Visits the databases with waiting routes in rotation, until nothing more can be claimed.</summary>
     public void AdmitAll()
     {
         if (!context.Gate.IsConfirmed(context.Now))
@@ -92,8 +92,7 @@ internal sealed class Admission(
         return true;
     }
 
-    /// <summary>Admits the first jobs of a route.</summary>
-    /// <returns>Whether the route is still active and needs another turn.</returns>
+    /// <summary>Admits up to <see cref="TriggerOptions.RouteQuantum"/> jobs of a route.</summary>
     private bool AdmitSome(RouteQueue queue)
     {
         for (var turns = 0; turns < Options.RouteQuantum; turns++)
@@ -176,8 +175,8 @@ internal sealed class Admission(
         return queues.Shares.HasRoom(queue) ? LateReason.None : LateReason.DatabaseShare;
     }
 
-    /// <summary>Blocks a route until one of its claims ends, the route changes, or a timer expires. If no reason is
-    /// given, the route waits for a lease.</summary>
+    /// <summary>Blocks a route until one of its claims ends, the route changes, or a timer expires.
+    /// <see cref="LateReason.None"/> means that the route waits for a lease.</summary>
     private void Block(RouteQueue queue, LateReason reason)
     {
         queue.WaitsFor = reason == LateReason.None ? LateReason.RouteLimit : reason;
@@ -230,7 +229,7 @@ internal sealed class Admission(
     }
 
     /// <summary>Proposes to end a job without an attempt. The job stays in memory until that is applied.</summary>
-    /// <returns>False if this turn has ended enough jobs.</returns>
+    /// <returns>False if this turn has reached its limit of ended and spilled jobs.</returns>
     private bool TryEnd(int id, JobCommandKind kind)
     {
         if (outbox.MaintenanceLeft <= 0)

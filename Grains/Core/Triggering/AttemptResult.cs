@@ -2,19 +2,19 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>The end of an attempt, as the sender saw it.</summary>
-/// <param name="Verdict">What it means.</param>
-/// <param name="Error">The fixed reason; <see cref="AttemptError.None"/> if the recipient accepted the job.</param>
-/// <param name="DurationMs">From the write to the end, in ms; without a write, from the start of the attempt.</param>
+/// <summary>The result of an attempt, as the sender reports it.</summary>
+/// <param name="Verdict">The consequence for the job and its route.</param>
+/// <param name="Error">The cause of a failure; <see cref="AttemptError.None"/> if the job was accepted.</param>
+/// <param name="DurationMs">The time since the write, in ms; without a write, since the start of the attempt.</param>
 public readonly record struct AttemptResult(AttemptVerdict Verdict, AttemptError Error, int DurationMs)
 {
-    /// <summary>The status code of the response, for the job's history; 0 if none came.</summary>
+    /// <summary>The status code of the response, for the job's history; 0 if there was no response.</summary>
     public ushort HttpStatus { get; init; }
 
-    /// <summary>How long the recipient asked to wait, in ms; 0 if it did not ask.</summary>
+    /// <summary>The delay that the recipient requested, in ms; 0 for none.</summary>
     public long RetryAfterMs { get; init; }
 
-    /// <summary>Whether provably no byte of the request was written.</summary>
+    /// <summary>Whether it is certain that no byte of the request was written.</summary>
     public bool WroteNothing { get; init; }
 
     /// <summary>Whether the response is still arriving. The attempt then keeps its slots until
@@ -38,7 +38,7 @@ public readonly record struct AttemptResult(AttemptVerdict Verdict, AttemptError
     public static AttemptResult NotSent(int durationMs) =>
         new(AttemptVerdict.NotSent, AttemptError.ConnectClosed, durationMs) { WroteNothing = true };
 
-    /// <summary>Something was written, and no response came.</summary>
+    /// <summary>At least part of the request was written, and no response arrived.</summary>
     public static AttemptResult Lost(AttemptError error, int durationMs) =>
         new(AttemptVerdict.Unknown, error, durationMs);
 }

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>What an attempt's end means for its job and its route. The sender decides it: only the sender knows the
-/// protocol that the recipient speaks.</summary>
+/// <summary>The consequence of an attempt for its job and its route. The sender decides it, because only the sender
+/// knows the recipient's protocol.</summary>
 public enum AttemptVerdict : byte
 {
     /// <summary>The recipient accepted the job.</summary>
@@ -13,10 +13,10 @@ public enum AttemptVerdict : byte
     /// <summary>The recipient accepts nothing at the moment, or cannot be reached: hold the whole route.</summary>
     HoldRoute = 3,
 
-    /// <summary>The recipient, or a rule of this cluster, refused the job for good.</summary>
+    /// <summary>The recipient, or a rule of this cluster, refused the job permanently.</summary>
     Never = 4,
 
-    /// <summary>The request was written at least in part, and no response came.</summary>
+    /// <summary>At least part of the request was written, and no response arrived.</summary>
     Unknown = 5,
 
     /// <summary>Nothing was written, and the recipient is not at fault. The job is claimed again immediately.</summary>

@@ -3,19 +3,18 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>Where a claim is on this node.</summary>
 internal enum ClaimStage : byte
 {
-    /// <summary>Made by an earlier leader; nothing of it is sent from here.</summary>
+    /// <summary>Made by an earlier leader. This node never sends it.</summary>
     Inherited = 1,
 
-    /// <summary>Proposed and not applied: it has no number yet.</summary>
+    /// <summary>Proposed and not yet applied, so it has no number.</summary>
     Proposed = 2,
 
     /// <summary>Committed and not sent.</summary>
     Ready = 3,
 
-    /// <summary>The sender was told to write it.</summary>
+    /// <summary>The sender has permission to write the request.</summary>
     Sending = 4,
 
     /// <summary>The sender's report is late, and gets a last grace period.</summary>
@@ -36,20 +35,18 @@ internal enum ClaimSlots : byte
 {
     None,
 
-    /// <summary>The node's connections, and the shares of its route and database in them.</summary>
+    /// <summary>The node's connections, including the shares of the claim's route and database.</summary>
     Node,
 
-    /// <summary>Also the route's limits for the whole cluster.</summary>
+    /// <summary>Also the route's cluster-wide limits.</summary>
     NodeAndGate,
 }
 
-/// <summary>The state to which a job returns if its proposed claim fails.</summary>
-/// <param name="Job">The job.</param>
-/// <param name="InBacklog">Whether its row is in its route's backlog.</param>
-/// <param name="IsConfirmed">Whether it is certain that the job still waits.</param>
+/// <summary>The state to which a job returns if its proposed claim fails. <paramref name="IsConfirmed"/> is true if it
+/// is certain that the job still waits.</summary>
 internal readonly record struct UnclaimedJob(DueJob Job, bool InBacklog, bool IsConfirmed);
 
-/// <summary>One claim that this node answers for, from its proposal until its outcome is applied.</summary>
+/// <summary>A claim that this node tracks, from its proposal until its outcome is applied.</summary>
 internal sealed class ClaimRecord
 {
     public required LedGroup Group { get; set; }
@@ -67,16 +64,16 @@ internal sealed class ClaimRecord
     /// <summary>The route at the revision of the claim; null for inherited claims.</summary>
     public Route? Route { get; init; }
 
-    /// <summary>The queue that the claim counts in; null for inherited claims, which take no slot.</summary>
+    /// <summary>The queue that the claim counts against; null for inherited claims, which take no slot.</summary>
     public RouteQueue? Queue { get; init; }
 
-    /// <summary>What its recipient allowed when it was made; null for inherited claims.</summary>
+    /// <summary>The route's send window at the time of the claim; null for inherited claims.</summary>
     public SendWindow? Window { get; init; }
 
-    /// <summary>The hold of its route that it probes: whether the recipient accepts jobs again. 0 for none.</summary>
+    /// <summary>The number of the hold that this claim probes; 0 if it is not a probe.</summary>
     public int Probe { get; init; }
 
-    /// <summary>It holds its slot for long.</summary>
+    /// <summary>Whether it has held its slot for <see cref="TriggerOptions.QuickMs"/> or longer.</summary>
     public bool IsLong { get; set; }
 
     public ClaimStage Stage { get; set; }
@@ -85,7 +82,7 @@ internal sealed class ClaimRecord
 
     public CommandNumber Number { get; set; }
 
-    /// <summary>The inherited claim that it takes the place of.</summary>
+    /// <summary>The inherited claim that this claim replaces.</summary>
     public CommandNumber Supersedes { get; init; }
 
     public long ProposalId { get; set; }
@@ -95,7 +92,7 @@ internal sealed class ClaimRecord
     /// <summary>Null if the job was cancelled or replaced after the claim was proposed.</summary>
     public UnclaimedJob? Unclaimed { get; set; }
 
-    /// <summary>Of an inherited claim: what the applied state says of it.</summary>
+    /// <summary>The claim as stored in the applied state; set only for inherited claims.</summary>
     public ClaimView Inherited { get; init; }
 
     public UnixMs TriggerTime { get; set; }
@@ -109,33 +106,33 @@ internal sealed class ClaimRecord
 
     public int FailedCount { get; set; }
 
-    /// <summary>When the job's attempt before ended.</summary>
+    /// <summary>When the job's previous attempt ended.</summary>
     public UnixMs TriedAt { get; set; }
 
-    /// <summary>By when it must be sent, counted from its proposal.</summary>
+    /// <summary>The request must be written before this time, which is counted from the proposal.</summary>
     public MonoMs SendDeadline { get; init; }
 
-    /// <summary>When the engine looks at it again; timers of another time are void.</summary>
+    /// <summary>When the claim's timer expires. Queued timers with a different time are stale.</summary>
     public MonoMs TimerAt { get; set; }
 
     public UnixMs SentAt { get; set; }
 
     public bool IsWritten => SentAt != default;
 
-    /// <summary>The response is still arriving: the slots stay taken.</summary>
+    /// <summary>Whether the response is still arriving. The claim keeps its slots until it ends.</summary>
     public bool IsResponseOpen { get; set; }
 
     public ClaimSlots Slots { get; set; }
 
     public bool HoldsSlot => Slots != ClaimSlots.None;
 
-    /// <summary>The outcome that is to be applied; null while it is open.</summary>
+    /// <summary>The outcome to apply; null until it is known.</summary>
     public JobCommand? Outcome { get; set; }
 
-    /// <summary>The claim of the same job that was the newest before; it may be over.</summary>
+    /// <summary>The previous claim of the same job, which may already be settled.</summary>
     public ClaimRecord? Older { get; set; }
 
-    /// <summary>Its place in the group's list.</summary>
+    /// <summary>The index in <see cref="LedGroup.Claims"/>.</summary>
     public int ListIndex { get; set; }
 
     public SendRequest ToRequest() =>

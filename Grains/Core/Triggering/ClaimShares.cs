@@ -1,21 +1,19 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>
-/// Shares the claims of a node, which are its connections. A claim cannot be taken back while its recipient is silent,
-/// so something always stays free for whoever comes next: a database holds at most as many claims as are free. Slow
-/// routes, which hold claims for long or have not answered yet, hold at most half of the share of their database and
-/// half of the node. If quick routes become slow, they can hold more than that. Other slow routes may then still use a
-/// sixteenth of the free claims, because every new route counts as slow until its first response.
-/// </summary>
+/// <summary>Divides a node's claims, and so its connections, among databases and routes.</summary>
+/// <remarks>A claim cannot be revoked while it waits for a response, so some claims always stay free for later jobs: a
+/// database holds at most as many claims as are free. A route is slow if it holds a claim for a long time or has had no
+/// response yet. Slow routes hold at most half of their database's share, and half of the node's claims. They can
+/// exceed that if quick routes become slow. Other slow routes may then still use a sixteenth of the free claims,
+/// because every new route starts as slow.</remarks>
 internal sealed class ClaimShares(int claimsMax)
 {
-    /// <summary>All claims that hold a slot.</summary>
+    /// <summary>The number of claims that hold a slot.</summary>
     public int ClaimCount { get; private set; }
 
-    /// <summary>Those of them that belong to slow routes.</summary>
+    /// <summary>The part of <see cref="ClaimCount"/> that belongs to slow routes.</summary>
     public int SlowCount { get; private set; }
 
-    /// <summary>Whether hardly anything is free.</summary>
     public bool IsFull => ClaimCount >= claimsMax - (claimsMax / 16);
 
     /// <summary>How many more claims a database may make for its quick or its slow routes.</summary>
@@ -33,7 +31,8 @@ internal sealed class ClaimShares(int claimsMax)
         return Math.Min(room, roomOfSlow);
     }
 
-    /// <summary>Whether a route may make one more claim. A slow one leaves its database as much as it holds.</summary>
+    /// <summary>Whether a route may make one more claim. A slow route must not hold more claims than the slow routes of
+    /// its database have left.</summary>
     public bool HasRoom(RouteQueue route)
     {
         var room = RoomOf(route.Database, route.IsSlow);
@@ -44,7 +43,6 @@ internal sealed class ClaimShares(int claimsMax)
 
     public void Free(RouteQueue route) => Add(route, -1);
 
-    /// <summary>Moves a route, with its claims, to the slow or the quick ones.</summary>
     public void SetSlow(RouteQueue route, bool isSlow)
     {
         if (route.IsSlow != isSlow)

@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>The voters' nodes that some led groups have in common, and their due time in this turn.</summary>
+/// <summary>The due clock in this turn, shared by all led groups that have the same voters.</summary>
 internal sealed class ClockView(NodeId[] voters)
 {
     /// <summary>Work that needs a valid clock is tried again after this time, in ms.</summary>
@@ -10,7 +10,7 @@ internal sealed class ClockView(NodeId[] voters)
 
     public int GroupCount { get; set; }
 
-    /// <summary>Whether a majority of the clocks was fresh at the last advance.</summary>
+    /// <summary>Whether a majority of the voters had a fresh clock at the last reading.</summary>
     public bool IsValid { get; set; }
 
     public UnixMs Now { get; set; }

@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>What one database holds of a node's claims, and its routes that wait for their turn.</summary>
+/// <summary>One database's share of a node's claims, and its routes that wait for their turn.</summary>
 internal sealed class DatabaseShare(string name)
 {
     private readonly Queue<(RouteQueue Route, long Turn)> _quick = new();
@@ -11,42 +11,38 @@ internal sealed class DatabaseShare(string name)
 
     public string Name { get; } = name;
 
-    /// <summary>The most claims that its record allows on a node.</summary>
+    /// <summary>The database's configured limit of claims per node.</summary>
     public int ClaimsMax { get; set; } = int.MaxValue;
 
-    /// <summary>When <see cref="ClaimsMax"/> was read.</summary>
     public MonoMs? ReadAt { get; set; }
 
-    /// <summary>Its claims that hold a slot.</summary>
+    /// <summary>The number of the database's claims that hold a slot.</summary>
     public int ClaimCount { get; set; }
 
-    /// <summary>Those of them that belong to slow routes.</summary>
+    /// <summary>The part of <see cref="ClaimCount"/> that belongs to slow routes.</summary>
     public int SlowCount { get; set; }
 
-    /// <summary>In the list of databases that have their turn.</summary>
+    /// <summary>Whether the database is in <see cref="RouteQueues.Turns"/>.</summary>
     public bool IsListed { get; set; }
 
     public bool HasTurns => _quick.Count > 0 || _slow.Count > 0;
 
-    /// <summary>Whether its slow or its quick routes could claim nothing more at their last turn.</summary>
+    /// <summary>Whether the slow or the quick routes had no room for a claim at their last turn.</summary>
     public bool IsFull(bool isSlow) => isSlow ? _isSlowFull : _isQuickFull;
 
-    /// <inheritdoc cref="IsFull"/>
     public void SetFull(bool isSlow, bool isFull)
     {
         _isSlowFull = isSlow ? isFull : _isSlowFull;
         _isQuickFull = isSlow ? _isQuickFull : isFull;
     }
 
-    /// <summary>Puts a route behind the others of its kind. Its earlier place in the queue is ignored.</summary>
+    /// <summary>Appends a route to the slow or the quick queue. Its earlier entry becomes stale.</summary>
     public void Add(RouteQueue route)
     {
         route.Turn = ++_turns;
         TurnsOf(route.IsSlow).Enqueue((route, route.Turn));
     }
 
-    /// <summary>Takes the next of the slow or the quick routes out.</summary>
-    /// <returns>False if none waits.</returns>
     public bool TryTake(bool isSlow, out RouteQueue route)
     {
         while (TurnsOf(isSlow).TryDequeue(out var next))
@@ -62,7 +58,7 @@ internal sealed class DatabaseShare(string name)
         return false;
     }
 
-    /// <summary>How many places there are, void ones included.</summary>
+    /// <summary>The length of the slow or the quick queue, including stale entries.</summary>
     public int CountTurns(bool isSlow) => TurnsOf(isSlow).Count;
 
     private Queue<(RouteQueue Route, long Turn)> TurnsOf(bool isSlow) => isSlow ? _slow : _quick;

@@ -1,15 +1,12 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>
-/// The clock that triggers follow: monotonic time plus an anchor. A step of the wall clock is adopted at once only when
-/// it is small; a large one needs a majority of the wall clocks. A group is led by the lower median of its voters' due
-/// clocks, so that one wrong clock of three makes nothing early.
-/// </summary>
-/// <param name="self">This node.</param>
-/// <param name="options">How far clocks are trusted.</param>
+/// <summary>The clock that decides when jobs are due: monotonic time plus an anchor.</summary>
+/// <remarks>A small step of the wall clock is adopted at once. A large step is adopted only if a majority of the wall
+/// clocks agree. A group uses the lower median of its voters' due clocks, so one wrong clock of three never triggers a
+/// job early.</remarks>
 public sealed class DueClock(NodeId self, DueClockOptions options)
 {
-    /// <summary>The most voters that a group can have.</summary>
+    /// <summary>The maximum number of voters in a group.</summary>
     public const int VotersMax = 64;
 
     private readonly List<Reading> _peers = [];
@@ -17,9 +14,7 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
     private long _wallOffsetMs;
     private bool _isSet;
 
-    /// <summary>Takes a reading of this node's own clocks. The first sets the anchor.</summary>
-    /// <param name="mono">The monotonic clock.</param>
-    /// <param name="wall">The wall clock at the same moment.</param>
+    /// <summary>Records this node's two clocks, read at the same moment. The first sample sets the anchor.</summary>
     public void Sample(MonoMs mono, UnixMs wall)
     {
         _wallOffsetMs = wall.Value - mono.Value;
@@ -32,11 +27,8 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         }
     }
 
-    /// <summary>Takes a peer's clocks. Transit makes them late, never early.</summary>
-    /// <param name="peer">The peer; readings of this node itself are ignored.</param>
-    /// <param name="peerDueNow">Its own due clock when it sent.</param>
-    /// <param name="peerWallNow">Its wall clock at that moment.</param>
-    /// <param name="receivedAt">When the reading arrived here.</param>
+    /// <summary>Records a peer's due clock and wall clock as of the moment when it sent them. Network delay makes them
+    /// look late, never early. Readings from this node and out-of-order readings are ignored.</summary>
     public void OnPeerReading(NodeId peer, UnixMs peerDueNow, UnixMs peerWallNow, MonoMs receivedAt)
     {
         if (peer == self)
@@ -57,7 +49,7 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         }
     }
 
-    /// <summary>Forgets a node that left the cluster: its clock no longer counts towards a majority.</summary>
+    /// <summary>Forgets a node that left the cluster, so that its clock no longer counts towards a majority.</summary>
     public void Forget(NodeId peer) => _peers.RemoveAll(known => known.Node == peer);
 
     /// <summary>This node's due clock.</summary>
@@ -68,18 +60,17 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         return new UnixMs(mono.Value + _anchorMs);
     }
 
-    /// <summary>This node's wall clock, as sampled last: told to the peers, and never used to trigger.</summary>
+    /// <summary>This node's wall clock, extrapolated from the last sample. It is sent to the peers, and never used to
+    /// trigger jobs.</summary>
     public UnixMs Wall(MonoMs mono) => new(mono.Value + _wallOffsetMs);
 
     /// <summary>How far the due clock is ahead of this node's wall clock, in ms; negative if behind. It stays large
     /// only while the wall clock differs from those of a majority.</summary>
     public long AheadOfWallMs => _anchorMs - _wallOffsetMs;
 
-    /// <summary>The due time of a group: the lower median of its voters' fresh clocks, this node's included.</summary>
-    /// <param name="voters">The nodes of the group's voters, each once.</param>
-    /// <param name="mono">The monotonic clock now.</param>
-    /// <param name="now">The due time.</param>
-    /// <returns>False if not a majority of the voters has a fresh clock: nothing may be triggered.</returns>
+    /// <summary>Gets a group's due clock: the lower median of its voters' fresh clocks, including this node's.
+    /// <paramref name="voters"/> must not contain duplicates.</summary>
+    /// <returns>False if no majority of the voters has a fresh clock. No job may be triggered then.</returns>
     public bool TryNow(ReadOnlySpan<NodeId> voters, MonoMs mono, out UnixMs now)
     {
         Invariant.Require(voters.Length <= VotersMax);
@@ -104,17 +95,14 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         return true;
     }
 
-    /// <summary>
-    /// How far this clock is ahead of the lower median of all fresh clocks, in ms; negative if behind.
-    /// </summary>
+    /// <summary>This node's due clock minus the lower median of all fresh clocks, in ms.</summary>
     public long SkewMs(MonoMs mono) => Own(mono).Value - MedianOfAll(mono);
 
-    /// <summary>Whether this node's clock is near enough to the others for it to lead.</summary>
+    /// <summary>Whether this node's clock is close enough to the median for the node to lead.</summary>
     public bool MayLead(MonoMs mono) => Math.Abs(SkewMs(mono)) <= options.LeadSkewMs;
 
-    /// <summary>Whether another node's clock, as heard of last, is: leadership goes to no other.</summary>
-    /// <param name="node">The node; one that is not heard of may not lead.</param>
-    /// <param name="mono">The monotonic clock now.</param>
+    /// <summary>Whether a node has a fresh clock that is close enough to the median. Leadership is transferred only to
+    /// such nodes.</summary>
     public bool MayLead(NodeId node, MonoMs mono) =>
         TryRead(node, mono, out var clock) && Math.Abs(clock - MedianOfAll(mono)) <= options.LeadSkewMs;
 
@@ -134,11 +122,21 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         return LowerMedian(clocks.AsSpan(0, count));
     }
 
-    /// <summary>
-    /// Compares wall clocks: due clocks agree with a step only after they followed it, and none would be the first. All
-    /// clocks that are remembered count, and one at least must agree: a node that is cut off does not adopt a step
-    /// by itself. A peer that is not heard of for long has no more to do with this node, or has left.
-    /// </summary>
+    /// <summary>Returns whether a majority of the wall clocks agree with a new wall time.</summary>
+    /// <remarks>
+    /// This must compare the peers' wall clocks, although jobs are triggered by due clocks. With due clocks:
+    /// <list type="number">
+    /// <item>An operator corrects the wall clocks of all nodes by one hour.</item>
+    /// <item>Each node waits for a majority of the due clocks to show the new time.</item>
+    /// <item>A due clock shows the new time only after it has adopted the step, so no node can be the first.</item>
+    /// <item>The cluster keeps triggering every job an hour early or late.</item>
+    /// </list>
+    /// <c>CommonStepTests</c> and the simulator's rule <c>clock-follow</c> detect this.
+    /// <para>An unresponsive peer counts in the total only for <see cref="DueClockOptions.RememberMs"/>, so that nodes
+    /// that have left cannot block a step forever. A partitioned node then becomes a majority of one, and would adopt
+    /// any wrong step. So a node that knows any peer needs at least one peer to agree. See the test
+    /// <c>However_long_it_is_cut_off_it_does_not_adopt_a_step_by_itself</c>.</para>
+    /// </remarks>
     private bool IsMajorityNear(UnixMs wall, MonoMs mono)
     {
         var (near, all) = (1, 1);

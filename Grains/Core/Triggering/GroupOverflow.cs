@@ -9,20 +9,20 @@ internal sealed class GroupOverflow(RouteQueue queue, LedGroup group, DuePositio
 
     public LedGroup Group { get; } = group;
 
-    /// <summary>Where the range begins.</summary>
+    /// <summary>The start of the range.</summary>
     public ScanCursor Cursor { get; } = new(from);
 
     public UnixMs FirstDue => Cursor.Position.Due;
 
     public UnixMs LastDue { get; private set; } = from.Due;
 
-    /// <summary>An estimate of the jobs in the range: cancelled ones still count.</summary>
+    /// <summary>The estimated number of jobs in the range. Cancelled jobs still count.</summary>
     public int Count { get; set; }
 
     /// <summary>How long the first job has been due; negative if it is not due yet.</summary>
     public long LateMs => Group.Clock.Now - FirstDue;
 
-    /// <summary>An estimate of the jobs that are due, as if they were spread evenly; at least 1.</summary>
+    /// <summary>The estimated number of due jobs, assuming an even spread; at least 1.</summary>
     public int DueCount => (int)Math.Max(1, Math.Min(Count, Count * LateMs / Math.Max(1, LastDue - FirstDue)));
 
     public void Add(in DueJob job)

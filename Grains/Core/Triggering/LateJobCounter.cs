@@ -42,7 +42,7 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
             return LateReason.None;
         }
 
-        // A database without claims is kept waiting by those of others.
+        // If a database has no claims and no room, other databases are using the node's claims.
         return queues.Shares.IsFull || queue.Database.ClaimCount == 0
             ? LateReason.NodeFull
             : LateReason.DatabaseShare;

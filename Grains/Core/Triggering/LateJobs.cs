@@ -1,7 +1,6 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>The due jobs that a node has not sent yet, by what keeps them. Jobs that are less than a second late do not
-/// count.</summary>
+/// <summary>The due jobs that a node has not sent yet, by reason. A job counts once it is a second late.</summary>
 public sealed class LateJobs
 {
     /// <summary>A job counts as late once it has been due for this time, in ms.</summary>
@@ -11,20 +10,20 @@ public sealed class LateJobs
     private readonly Figure[] _figures = new Figure[(int)LateReason.NodeFull + 1];
     private readonly List<HeldRoute> _held = [];
 
-    /// <summary>How many routes are held.</summary>
+    /// <summary>The number of held routes, including those that <see cref="Held"/> omits.</summary>
     public int HeldRoutes { get; private set; }
 
-    /// <summary>The held routes; if there are more than 1,000, the first ones.</summary>
+    /// <summary>The held routes; at most the first 1,000.</summary>
     public IReadOnlyList<HeldRoute> Held => _held;
 
-    /// <summary>How many jobs wait for a reason. Jobs that were filed before this node led their vnode count as one for
-    /// each route and vnode.</summary>
+    /// <summary>The number of jobs that are late for a reason. Jobs that were spilled before this node led their vnode
+    /// count as one job per route and vnode.</summary>
     public long CountOf(LateReason reason) => _figures[(int)reason].Count;
 
-    /// <summary>How late the oldest of them is, in ms.</summary>
+    /// <summary>The lateness of the oldest job that is late for a reason, in ms; 0 if there is none.</summary>
     public long OldestMsOf(LateReason reason) => _figures[(int)reason].OldestMs;
 
-    /// <summary>How late the oldest job is that another node could send sooner, in ms.</summary>
+    /// <summary>The lateness of the oldest job that another node could send sooner, in ms.</summary>
     public long OldestOfNodeMs => Math.Max(
         Math.Max(OldestMsOf(LateReason.None), OldestMsOf(LateReason.Log)), OldestMsOf(LateReason.Clock));
 

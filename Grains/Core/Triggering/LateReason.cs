@@ -1,9 +1,9 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>Why a due job is not sent yet.</summary>
+/// <summary>Why a due job has not been sent yet.</summary>
 public enum LateReason : byte
 {
-    /// <summary>Nothing keeps it: its turn comes at once.</summary>
+    /// <summary>Nothing blocks the job. It only waits for its turn.</summary>
     None = 0,
 
     /// <summary>Its route is paused.</summary>
@@ -12,10 +12,10 @@ public enum LateReason : byte
     /// <summary>Its route is held: the recipient accepts nothing, or cannot be reached.</summary>
     Held = 2,
 
-    /// <summary>Its route sends as much as its limits and its recipient allow.</summary>
+    /// <summary>Its route is sending as much as its limits and its recipient allow.</summary>
     RouteLimit = 3,
 
-    /// <summary>Its database holds its share of the node's claims.</summary>
+    /// <summary>Its database has used up its share of the node's claims.</summary>
     DatabaseShare = 4,
 
     /// <summary>Its route is not in the route table.</summary>
@@ -24,12 +24,12 @@ public enum LateReason : byte
     /// <summary>The system group has not confirmed the route table for a while.</summary>
     RoutesUnconfirmed = 6,
 
-    /// <summary>The node does not know the time: too few clocks agree.</summary>
+    /// <summary>The due clock is unknown, because no majority of the voters has a fresh clock.</summary>
     Clock = 7,
 
-    /// <summary>The log does not take or commit its claim.</summary>
+    /// <summary>The log has refused its claim, or has not committed it yet.</summary>
     Log = 8,
 
-    /// <summary>All claims of the node are in use.</summary>
+    /// <summary>Almost all claims of the node are in use.</summary>
     NodeFull = 9,
 }

@@ -2,13 +2,11 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>
-/// What a new leader finds in the applied state at the moment it has applied the first entry of its own term. Taken in
-/// one go between two applies; the effects of all later entries follow it.
-/// </summary>
-/// <param name="Applied">The applied index.</param>
-/// <param name="DueFloor">No waiting job outside of the backlogs is due before.</param>
-/// <param name="OpenClaims">The claims that it inherits, by number.</param>
+/// <summary>The applied state of a new leader, right after the first entry of its term. It is read atomically between
+/// two applies. All later entries arrive as effects.</summary>
+/// <param name="Applied">The index of the last applied entry.</param>
+/// <param name="DueFloor">No waiting job outside the backlogs is due before this time.</param>
+/// <param name="OpenClaims">The claims that the leader inherits, ordered by number.</param>
 /// <param name="RoutesWithBacklog">The routes that have a backlog, in order.</param>
 public sealed record LeadingState(
     LogIndex Applied,
@@ -16,7 +14,7 @@ public sealed record LeadingState(
     IReadOnlyList<ClaimView> OpenClaims,
     IReadOnlyList<RouteKey> RoutesWithBacklog)
 {
-    /// <summary>Takes it from the applied state.</summary>
+    /// <summary>Copies the values from the applied state.</summary>
     public static LeadingState Of(IJobReader reader) => new(
         reader.Applied, reader.DueFloor, [.. reader.OpenClaims], [.. reader.RoutesWithBacklog]);
 }

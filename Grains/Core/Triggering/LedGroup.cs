@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>What a node keeps of one group while it leads it. Another term is another object.</summary>
+/// <summary>A node's state for one group that it leads. Each term has a new instance.</summary>
 internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs dueFloor)
 {
     public GroupId Id { get; } = id;
@@ -11,33 +11,32 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
 
     public ClockView Clock { get; set; } = clock;
 
-    /// <summary>Leadership is over: what is left of it only waits for outcomes.</summary>
+    /// <summary>Whether the leadership has ended. The remaining claims only wait for their outcomes.</summary>
     public bool IsOver { get; set; }
 
-    /// <summary>Until when no new claims are made, since a proposal was refused; null if they are.</summary>
+    /// <summary>After a refused proposal, no claims are made until this time; null if claims are allowed.</summary>
     public MonoMs? HeldUntil { get; set; }
 
-    /// <summary>The first of its waiting jobs in memory.</summary>
+    /// <summary>The head of the linked list of the group's waiting jobs in memory.</summary>
     public int FirstPending { get; set; } = PendingJobs.None;
 
-    /// <summary>Everything due before it is in memory, or was when it was read.</summary>
+    /// <summary>Every job before this cursor is in memory, or was in memory when it was read.</summary>
     public ScanCursor Window { get; } = new(new DuePosition(dueFloor, default));
 
-    /// <summary>Where sweeps begin: no job that waits outside of the backlogs is due before.</summary>
+    /// <summary>The time at which sweeps begin. No waiting job outside the backlogs is due before it.</summary>
     public UnixMs Watermark { get; set; } = dueFloor;
 
     /// <summary>The unsettled claims, unordered.</summary>
     public List<ClaimRecord> Claims { get; } = [];
 
-    /// <summary>The same by number: those that are committed.</summary>
+    /// <summary>The committed claims among <see cref="Claims"/>.</summary>
     public Dictionary<CommandNumber, ClaimRecord> ClaimsByNumber { get; } = [];
 
     /// <summary>The newest claim of each job.</summary>
     public Dictionary<JobKey, ClaimRecord> ClaimsByKey { get; } = [];
 
-    /// <summary>
-    /// Versions that stopped waiting since the oldest scan under way was asked for: its answer may be older.
-    /// </summary>
+    /// <summary>The versions that stopped waiting while a scan was in progress. The scan's result may still contain
+    /// them.</summary>
     public Dictionary<JobKey, CommandNumber> GoneSinceScan { get; } = [];
 
     public int ScansUnderWay { get; set; }
@@ -45,20 +44,19 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// <summary>Commands that wait for the end of the turn.</summary>
     public List<(JobCommand Command, ClaimRecord? Claim)> Outbox { get; } = [];
 
-    /// <summary>When the group's own work is next looked at.</summary>
+    /// <summary>When the group's timer expires. Queued timers with a different time are stale.</summary>
     public MonoMs TimerAt { get; set; }
 
-    /// <summary>The sweep under way.</summary>
     public SweepState Sweep { get; } = new();
 
     public MonoMs NextFloorAt { get; set; }
 
     public MonoMs NextFinishedFloorAt { get; set; }
 
-    /// <summary>The floor as applied at the start, or proposed since.</summary>
+    /// <summary>The due floor that was last proposed; initially the applied one.</summary>
     public UnixMs FloorProposed { get; set; } = dueFloor;
 
-    /// <summary>Whether jobs left the due index since the floor was moved: else there is nothing to gain.</summary>
+    /// <summary>Whether jobs have left the due index since the floor last moved. If not, it need not move.</summary>
     public bool HasDoneSinceFloor { get; set; } = true;
 
     public ClaimRecord? FindClaim(CommandNumber number) =>
@@ -89,7 +87,7 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
         }
     }
 
-    /// <summary>Removes a settled claim.</summary>
+    /// <summary>The claim must already be settled.</summary>
     public void Remove(ClaimRecord claim)
     {
         var last = Claims[^1];

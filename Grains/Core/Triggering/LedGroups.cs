@@ -1,7 +1,6 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>The groups that this node leads, with their clocks and timers. Groups with the same voters share a
-/// clock.</summary>
+/// <summary>The groups that this node leads, with their timers. Groups with the same voters share a clock.</summary>
 internal sealed class LedGroups(TriggerContext context)
 {
     private readonly Dictionary<GroupId, LedGroup> _led = [];
@@ -73,7 +72,6 @@ internal sealed class LedGroups(TriggerContext context)
         }
     }
 
-    /// <summary>Returns the next group whose timer has expired; null if there is none.</summary>
     public LedGroup? TakeExpired()
     {
         while (_groupTimers.TryPeek(out var group, out var due) && due.At <= context.Now.Value)

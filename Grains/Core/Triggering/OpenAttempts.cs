@@ -2,14 +2,12 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>Claims whose attempts a node still makes after it stopped leading their group.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Claims">The claims.</param>
+/// <summary>The claims whose attempts are still open on a node that no longer leads their group.</summary>
 public readonly record struct OpenAttempts(GroupId Group, CommandNumber[] Claims)
 {
     private const int ClaimsMax = 65_536;
 
-    /// <summary>Encodes the claims.</summary>
+    /// <summary>Encodes the claim numbers, without the group.</summary>
     public byte[] Encode()
     {
         var writer = new ByteWriter();
@@ -22,7 +20,7 @@ public readonly record struct OpenAttempts(GroupId Group, CommandNumber[] Claims
         return writer.Written.ToArray();
     }
 
-    /// <summary>Decodes claims.</summary>
+    /// <summary>Decodes the output of <see cref="Encode"/>; at most 65,536 claims.</summary>
     /// <returns><see cref="ErrorCode.None"/> or <see cref="ErrorCode.MalformedFormat"/>.</returns>
     public static ErrorCode TryDecode(GroupId group, ReadOnlySpan<byte> bytes, out OpenAttempts open)
     {

@@ -11,14 +11,14 @@ internal sealed class Outbox(TriggerContext context)
     private readonly List<ScanRequest> _scans = [];
     private readonly List<ReadySend> _sends = [];
 
-    /// <summary>The cluster's level: no command that needs a higher one is proposed.</summary>
+    /// <summary>The cluster's feature level. No command that needs a higher level is proposed.</summary>
     public FeatureLevel Level
     {
         get => _batch.Level;
         set => _batch.Level = value;
     }
 
-    /// <summary>When the posted commands are proposed at the latest; null if there are none.</summary>
+    /// <summary>The deadline for proposing the posted commands; null if there are none.</summary>
     public MonoMs? ProposeAt { get; private set; }
 
     /// <summary>How many more jobs this turn may end without an attempt, or move to a backlog.</summary>
@@ -28,7 +28,6 @@ internal sealed class Outbox(TriggerContext context)
 
     public void Hasten() => ProposeAt = ProposeAt is null ? null : context.Now;
 
-    /// <summary>Puts a command into the group's next proposal.</summary>
     public void Post(LedGroup group, JobCommand command, ClaimRecord? claim = null)
     {
         if (group.Outbox.Count == 0)
@@ -95,8 +94,7 @@ internal sealed class Outbox(TriggerContext context)
         return terms == default ? command : command with { Terms = terms };
     }
 
-    /// <summary>Returns when the next jobs are claimed. Outcomes that wait until then share their messages and syncs.
-    /// </summary>
+    /// <summary>Returns the next claim step. Outcomes that wait for it share messages and syncs with claims.</summary>
     private MonoMs NextStep(LedGroup group)
     {
         var stepMs = Options.ClaimStepMs;

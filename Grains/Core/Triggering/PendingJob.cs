@@ -12,10 +12,10 @@ internal struct PendingJob
     public UnixMs Due;
     public UnixMs ExpiresAt;
 
-    /// <summary>Orders jobs of one millisecond by when they became known.</summary>
+    /// <summary>Orders jobs with the same due time by their arrival in memory.</summary>
     public long Order;
 
-    /// <summary>The inherited claim that its claim takes the place of; none for most.</summary>
+    /// <summary>The inherited claim that this job's claim will replace; usually none.</summary>
     public CommandNumber Supersedes;
 
     public MonoMs QueuedAt;
@@ -23,10 +23,10 @@ internal struct PendingJob
     public DeliveryMode Mode;
     public bool InBacklog;
 
-    /// <summary>In its route's queue; else in the wheel.</summary>
+    /// <summary>Whether the job is in its route's queue. Otherwise it waits in the wheel.</summary>
     public bool IsQueued;
 
-    /// <summary>Its place in the queue.</summary>
+    /// <summary>The sort key in the queue; see <see cref="RouteQueue.RankOf"/>.</summary>
     public long Rank;
 
     internal int HashNext;

@@ -2,10 +2,9 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>
-/// The waiting jobs that a node knows of, each once by (group, key). Chunks of structs and chains of numbers: no object
-/// a job. References stay valid while others are added and removed.
-/// </summary>
+/// <summary>A hash table of the waiting jobs in memory, keyed by group and job key. Jobs are structs in chunks, linked
+/// by id, so no object is allocated per job. A reference to a job stays valid while others are added and
+/// removed.</summary>
 internal sealed class PendingJobs
 {
     public const int None = -1;
@@ -18,7 +17,7 @@ internal sealed class PendingJobs
 
     public int Count { get; private set; }
 
-    /// <summary>Ids are below; those without a group are free.</summary>
+    /// <summary>All ids are below this number. An id is free if its entry has no group.</summary>
     public int IdCount => _used;
 
     public ref PendingJob this[int id] => ref _chunks[id / ChunkSize][id % ChunkSize];
@@ -34,7 +33,7 @@ internal sealed class PendingJobs
         return id != None;
     }
 
-    /// <summary>Adds a job that is not there yet.</summary>
+    /// <summary>The job must not be in the table yet.</summary>
     public int Add(LedGroup group, in DueJob job, RouteQueue queue)
     {
         if (Count >= _buckets.Length)

@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>A job in its route's queue: the lowest rank goes first.</summary>
+/// <summary>A job in its route's queue. The lowest rank goes first.</summary>
 internal readonly record struct QueuedJob(long Rank, long Order, int Id) : IComparable<QueuedJob>
 {
     public int CompareTo(QueuedJob other)
@@ -12,9 +12,7 @@ internal readonly record struct QueuedJob(long Rank, long Order, int Id) : IComp
     }
 }
 
-/// <summary>
-/// The due jobs of one route on this node, over all groups, and what keeps them from being sent.
-/// </summary>
+/// <summary>The due jobs of one route across all groups on this node, and the route's send limits.</summary>
 internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOptions options)
 {
     public RouteKey Key { get; } = key;
@@ -42,7 +40,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         }
     }
 
-    /// <summary>What its recipient allows. Another revision of the route starts anew.</summary>
+    /// <summary>Each revision of the route starts with a new window.</summary>
     public SendWindow Window { get; private set; } = new(options);
 
     /// <summary>The revision that the window belongs to.</summary>
@@ -51,43 +49,41 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>Whether jobs that have just become due go first.</summary>
     public bool PrefersNew { get; private set; }
 
-    /// <summary>Claims of this route that hold a slot of the node.</summary>
+    /// <summary>The number of the route's claims that hold a slot of the node.</summary>
     public int ClaimCount { get; set; }
 
-    /// <summary>Those of them that hold it for long.</summary>
+    /// <summary>The number of these claims with <see cref="ClaimRecord.IsLong"/>.</summary>
     public int LongCount { get; set; }
 
-    /// <summary>Whether it holds claims for long, or has not answered yet.</summary>
+    /// <summary>Whether the route holds claims for a long time, or has had no response yet.</summary>
     public bool IsSlow { get; set; } = true;
 
-    /// <summary>Waiting jobs of this route in memory.</summary>
+    /// <summary>The number of the route's waiting jobs in memory.</summary>
     public int PendingCount { get; set; }
 
-    /// <summary>In the list of routes that have their turn.</summary>
+    /// <summary>Whether the route waits for a turn in its database's queue.</summary>
     public bool IsActive { get; set; }
 
-    /// <summary>Its place among the routes that have their turn.</summary>
+    /// <summary>Identifies the route's current entry in that queue. Entries with another number are stale.</summary>
     public long Turn { get; set; }
 
-    /// <summary>When a route that may not send is looked at again; null if it is not blocked.</summary>
+    /// <summary>When a blocked route is checked again; null if it is not blocked.</summary>
     public MonoMs? RetryAt { get; set; }
 
-    /// <summary>Since when nothing could be admitted; null if something could.</summary>
+    /// <summary>Since when the route has been unable to admit a job; null if it is able to.</summary>
     public MonoMs? BlockedSince { get; set; }
 
-    /// <summary>What kept its first job from being sent when it was last looked at.</summary>
+    /// <summary>Why the first job could not be sent at the last check.</summary>
     public LateReason WaitsFor { get; set; }
 
-    /// <summary>Why the last attempt failed that did.</summary>
+    /// <summary>The error of the last failed attempt.</summary>
     public AttemptError LastError { get; set; }
 
-    /// <summary>The status of its response; 0 if none came.</summary>
+    /// <summary>The HTTP status of the last failed attempt; 0 if there was no response.</summary>
     public ushort LastStatus { get; set; }
 
-    /// <summary>Finds what a group has filed here; null if nothing is known.</summary>
     public GroupBacklog? FindBacklog(LedGroup group) => Backlogs.Find(backlog => backlog.Group == group);
 
-    /// <summary>Takes over the settings of the route in force.</summary>
     public void Adopt(Routes.Route route)
     {
         if (route.Revision == Revision)
@@ -100,13 +96,11 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         PrefersNew = route.PrefersNew;
     }
 
-    /// <summary>In due order. If new jobs are preferred, the newest of those without an attempt goes first.</summary>
+    /// <summary>Due order. If new jobs are preferred, first attempts precede retries, newest first.</summary>
     public long RankOf(in PendingJob job) =>
         PrefersNew && job.AttemptCount == 0 ? -job.Due.Value : job.Due.Value;
 
-    /// <summary>
-    /// The due time of the oldest job that is filed and not read, of groups that may claim; null if none is.
-    /// </summary>
+    /// <summary>The due time of the oldest unread backlog job, among groups that may claim; or null.</summary>
     public UnixMs? OldestUnread()
     {
         UnixMs? oldest = null;

@@ -106,7 +106,7 @@ internal sealed class RouteQueues(TriggerContext context)
         ForgetSome();
     }
 
-    /// <summary>Removes the queues of deleted routes. Each change checks only a few queues, so its cost is
+    /// <summary>Removes the queues of deleted routes. Each call checks only a few queues, so its cost is
     /// constant.</summary>
     private void ForgetSome()
     {

@@ -2,10 +2,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>
-/// A place in due order: everything before it is known, everything from it on is on disk only. A scan moves it on, and
-/// whatever becomes known on disk below it moves it back, also while a scan is under way.
-/// </summary>
+/// <summary>A position in due order. Jobs before it have been read; jobs at or after it are only on disk. A scan moves
+/// it forward. A job that is left on disk before it moves it back, even during a scan.</summary>
 internal sealed class ScanCursor(DuePosition position)
 {
     private DuePosition? _lowered;
@@ -13,18 +11,16 @@ internal sealed class ScanCursor(DuePosition position)
 
     public DuePosition Position { get; private set; } = position;
 
-    /// <summary>The scan under way; 0 if none is.</summary>
+    /// <summary>The scan in progress; 0 if there is none.</summary>
     public long ScanId { get; private set; }
 
     public MonoMs ScanSince { get; private set; }
 
-    /// <summary>
-    /// Whether a place lies in the known part, or in what a scan is reading: that may have been read before the place
-    /// was written, so what is heard of it must be kept.
-    /// </summary>
+    /// <summary>Whether a position lies in the range that has been read or is being read. A running scan may have
+    /// passed the position before the job was written, so the caller must keep such a job in memory.</summary>
     public bool Covers(UnixMs due, JobKey key) => Compare(new DuePosition(due, key), _scanTo ?? Position) < 0;
 
-    /// <summary>Notes that a place must be read again.</summary>
+    /// <summary>Moves the cursor back, so that a position is read again.</summary>
     public void Lower(UnixMs due, JobKey key)
     {
         var place = new DuePosition(due, key);
@@ -40,17 +36,17 @@ internal sealed class ScanCursor(DuePosition position)
         _lowered = null;
     }
 
-    /// <summary>A scan was lost: it is made again from where it began.</summary>
+    /// <summary>Abandons a lost scan without advancing the cursor, so the next scan repeats it.</summary>
     public void GiveUpScan()
     {
         ScanId = 0;
         _scanTo = null;
     }
 
-    /// <summary>Whether something was lowered since the scan began.</summary>
+    /// <summary>Whether <see cref="Lower"/> was called since the scan began.</summary>
     public bool IsLowered => _lowered is not null;
 
-    /// <summary>A scan saw everything up to <paramref name="next"/>.</summary>
+    /// <summary>Ends a scan that has read everything before <paramref name="next"/>.</summary>
     public void EndScan(DuePosition next)
     {
         GiveUpScan();

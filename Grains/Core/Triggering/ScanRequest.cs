@@ -2,24 +2,19 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>What a scan reads.</summary>
+/// <summary>The range of rows that a scan reads.</summary>
 public enum ScanKind : byte
 {
-    /// <summary>Jobs by due time, outside of the backlogs.</summary>
+    /// <summary>The due index: jobs in due order, excluding the backlogs.</summary>
     Due = 1,
 
     /// <summary>The backlog of one route.</summary>
     Backlog = 2,
 }
 
-/// <summary>A read of a led group's applied state; answered by <see cref="TriggerEngine.OnScanned"/>.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Id">Names the request; never used twice by one engine.</param>
-/// <param name="Kind">What to read.</param>
-/// <param name="Route">The route of a backlog.</param>
-/// <param name="From">Where to begin.</param>
-/// <param name="ToExclusive">The due time to stop before; of due scans.</param>
-/// <param name="RowsMax">The most rows to look at.</param>
+/// <summary>A read of a led group's applied state. Its result goes to <see cref="TriggerEngine.OnScanned"/>.</summary>
+/// <remarks>An engine never reuses an <paramref name="Id"/>. <paramref name="Route"/> applies only to backlog scans,
+/// and <paramref name="ToExclusive"/> only to due scans.</remarks>
 public readonly record struct ScanRequest(
     GroupId Group,
     long Id,
@@ -29,9 +24,8 @@ public readonly record struct ScanRequest(
     UnixMs ToExclusive,
     int RowsMax)
 {
-    /// <summary>Reads what is asked. Runs wherever the group's state may be read.</summary>
-    /// <param name="reader">The group's applied state.</param>
-    /// <param name="jobs">Takes the jobs found.</param>
+    /// <summary>Runs the scan and adds the jobs that it finds to <paramref name="jobs"/>. It may run on any thread that
+    /// may read the group's state.</summary>
     public ScanAnswer Run(IJobReader reader, List<DueJob> jobs)
     {
         if (Kind == ScanKind.Due)
@@ -52,13 +46,10 @@ public readonly record struct ScanRequest(
     }
 }
 
-/// <summary>What a scan read.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Id">The request's.</param>
-/// <param name="AsOf">The applied index that it saw.</param>
-/// <param name="Jobs">The waiting jobs, in due order; only read during the call.</param>
-/// <param name="Next">Where to go on.</param>
-/// <param name="IsComplete">Whether nothing is left in the range.</param>
+/// <summary>The result of the scan with the same <paramref name="Id"/>, at the applied index
+/// <paramref name="AsOf"/>.</summary>
+/// <remarks><paramref name="Jobs"/> has the waiting jobs in due order, and is read only during the call. Unless the
+/// range is complete, the next scan continues at <paramref name="Next"/>.</remarks>
 public readonly record struct ScanAnswer(
     GroupId Group,
     long Id,
@@ -70,6 +61,6 @@ public readonly record struct ScanAnswer(
     /// <summary>See <see cref="IJobReader.NumbersAhead"/>.</summary>
     public long NumbersAhead { get; init; }
 
-    /// <summary>The rows that were read. Rows of claimed jobs count here, but are not in <see cref="Jobs"/>.</summary>
+    /// <summary>The number of rows read, including rows of claimed jobs, which are not in <see cref="Jobs"/>.</summary>
     public int RowCount { get; init; }
 }

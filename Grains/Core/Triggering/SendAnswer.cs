@@ -1,21 +1,20 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>Whether a connected attempt may be written.</summary>
+/// <summary>Whether a sender that has a connection may write its request.</summary>
 public enum SendDecision : byte
 {
     /// <summary>Write the request now, once.</summary>
     Write = 1,
 
-    /// <summary>Not yet: ask again at <see cref="SendAnswer.AskAgainAt"/>.</summary>
+    /// <summary>Do not write yet. Check again at <see cref="SendAnswer.AskAgainAt"/>.</summary>
     Wait = 2,
 
     /// <summary>Write nothing: the claim is over.</summary>
     No = 3,
 }
 
-/// <summary>The answer to a sender that has a connection and asks whether it may write.</summary>
-/// <param name="Decision">The decision.</param>
-/// <param name="AskAgainAt">When to ask again after <see cref="SendDecision.Wait"/>.</param>
+/// <summary>The result of the check before a write. <paramref name="AskAgainAt"/> is set only for
+/// <see cref="SendDecision.Wait"/>.</summary>
 public readonly record struct SendAnswer(SendDecision Decision, MonoMs AskAgainAt = default)
 {
     /// <summary>Write now.</summary>

@@ -3,19 +3,11 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>One attempt that may now be written to one socket, once.</summary>
-/// <param name="Group">The vnode's group.</param>
-/// <param name="Claim">The claim's number: the fencing number.</param>
-/// <param name="Key">The job.</param>
-/// <param name="Version">The job's version: part of the idempotency key.</param>
-/// <param name="Attempt">The attempt's number, from 1.</param>
-/// <param name="Mode">How often the job may be sent, as in force.</param>
-/// <param name="Route">The route at the revision of the claim: address, timeout, secrets.</param>
-/// <param name="TriggerTime">When the job was to be triggered.</param>
-/// <param name="Due">When this attempt was due.</param>
-/// <param name="Meta">The body.</param>
-/// <param name="Trace">The trace that asked for the job.</param>
-/// <param name="Salt">The version's random number: part of the idempotency key.</param>
+/// <summary>The request of one attempt. It may be written once, to one socket.</summary>
+/// <remarks><paramref name="Claim"/> is the fencing number. <paramref name="Version"/> and its random
+/// <paramref name="Salt"/> are parts of the idempotency key. <paramref name="Attempt"/> counts from 1.
+/// <paramref name="Mode"/> is the effective mode, and <paramref name="Route"/> has the revision of the claim.
+/// <paramref name="Trace"/> is the trace of the request that created the job.</remarks>
 public readonly record struct SendRequest(
     GroupId Group,
     CommandNumber Claim,

@@ -2,11 +2,9 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>
-/// How many attempts of one route a node may have open. The number grows while the recipient accepts jobs. When the
-/// recipient accepts nothing, the route is held: nothing is sent, then one probe at a time, until one is accepted.
-/// </summary>
-/// <param name="options">The limits.</param>
+/// <summary>Limits the open attempts of one route on this node. The limit grows while the recipient accepts jobs. If
+/// the recipient accepts nothing, the route is held: after a delay, it sends one probe at a time until one is
+/// accepted.</summary>
 internal sealed class SendWindow(TriggerOptions options)
 {
     private const int FastestPeriodMs = 10_000;
@@ -17,34 +15,32 @@ internal sealed class SendWindow(TriggerOptions options)
     private MonoMs _heldUntil;
     private MonoMs _acceptedAt;
 
-    /// <summary>Counts the holds: a probe of an earlier one says nothing about the end of this one.</summary>
+    /// <summary>The number of the current hold. A probe of an earlier hold cannot end it.</summary>
     private int _hold;
 
-    /// <summary>The hold whose probe is open; 0 if none is.</summary>
+    /// <summary>The hold whose probe is open; 0 if there is none.</summary>
     private int _probing;
 
-    /// <summary>How long the recipient asks to wait after each single job that it accepts, in ms; 0 if it does not.
-    /// </summary>
+    /// <summary>The delay that the recipient requests after each accepted job, in ms; 0 for none.</summary>
     private long _paceMs;
     private int _acceptedCount;
 
-    /// <summary>Jobs that the recipient refused since it accepted one.</summary>
+    /// <summary>The number of jobs that the recipient has refused since it last accepted one.</summary>
     private int _refusedProbes;
 
-    /// <summary>Set after one refusal: a single job may be the cause, so the next one is tried at once.</summary>
+    /// <summary>Set after a single refusal. The job may be the cause, so the next job is tried at once.</summary>
     private bool _isDoubt;
 
-    /// <summary>The fastest accepted requests of the present period and of the one before, in ms.</summary>
+    /// <summary>The shortest durations of accepted requests in the current and the previous period, in ms.</summary>
     private (int Now, int Before) _fastestMs = (int.MaxValue, int.MaxValue);
     private MonoMs _periodSince;
 
-    /// <summary>Whether the last accepted request was slow because the recipient had too many at once.</summary>
+    /// <summary>Whether the last accepted request was slow because the recipient was overloaded.</summary>
     private bool _isCrowded;
 
     /// <summary>When the newest accepted request was sent; the epoch if none was accepted.</summary>
     public UnixMs AcceptedSentAt { get; private set; }
 
-    /// <summary>Whether only probes are sent.</summary>
     public bool IsHeld { get; private set; }
 
     /// <summary>How many attempts may be open while the route is not held.</summary>
@@ -53,9 +49,7 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>How long until the next probe may be sent, in ms.</summary>
     public long HeldForMs(MonoMs now) => IsHeld ? Math.Max(0, _heldUntil - now) : 0;
 
-    /// <summary>Whether one more attempt may be made.</summary>
-    /// <param name="openCount">The open attempts of the route on this node.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Whether one more attempt may start, given the route's open attempts on this node.</summary>
     public bool HasRoom(int openCount, MonoMs now)
     {
         if (IsHeld)
@@ -71,27 +65,25 @@ internal sealed class SendWindow(TriggerOptions options)
         return openCount < _size;
     }
 
-    /// <summary>An attempt is made.</summary>
-    /// <returns>The number of the hold that it probes, 0 for none: report <see cref="EndProbe"/> when it is over,
-    /// whatever came of it.</returns>
+    /// <summary>Starts an attempt.</summary>
+    /// <returns>The number of the hold that it probes; 0 if it is not a probe. Pass this to <see cref="EndProbe"/> when
+    /// the attempt ends, whatever its outcome.</returns>
     public int Begin()
     {
         _probing = IsHeld ? _hold : 0;
         return _probing;
     }
 
-    /// <summary>A probe is over.</summary>
     public void EndProbe(int probe) => _probing = probe == _probing ? 0 : _probing;
 
-    /// <summary>Whether an attempt that has a connection may still be written. A probe may not if an answer to an
-    /// earlier request has asked for more time since.</summary>
+    /// <summary>Whether an attempt that has a connection may still be written. A probe may not be written if the
+    /// response to an earlier request has extended the hold in the meantime.</summary>
     public bool MayWrite(int probe, MonoMs now) => !IsHeld || _isDoubt || (probe == _hold && now >= _heldUntil);
 
-    /// <summary>Notes when an accepted request was sent.</summary>
     public void NoteAccepted(UnixMs sentAt) => AcceptedSentAt = sentAt > AcceptedSentAt ? sentAt : AcceptedSentAt;
 
-    /// <summary>Records the duration of an accepted request. If it is more than a quarter of the time limit,
-    /// and more than twice the fastest recent one, the recipient is overloaded: the window shrinks by one.</summary>
+    /// <summary>Records the duration of an accepted request. If it exceeds both a quarter of the timeout and twice the
+    /// shortest recent duration, the recipient is overloaded, and the window shrinks by one.</summary>
     public void NoteDuration(int durationMs, int timeoutMs, MonoMs now)
     {
         if (now - _periodSince >= FastestPeriodMs)
@@ -105,10 +97,9 @@ internal sealed class SendWindow(TriggerOptions options)
         _size = _isCrowded ? Math.Max(1, _size - 1) : _size;
     }
 
-    /// <summary>The recipient accepted a job.</summary>
-    /// <param name="probe">The hold that it probed: what was sent before a hold says nothing about its end.</param>
-    /// <param name="openCount">The open attempts, including this one and those that are about to begin.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Called when the recipient has accepted a job. A request from before a hold does not end it, unless
+    /// <see cref="_isDoubt"/> is set. <paramref name="openCount"/> includes this attempt and those that are about to
+    /// begin.</summary>
     public void OnAccepted(int probe, int openCount, MonoMs now)
     {
         _failedJobs.Clear();
@@ -132,12 +123,10 @@ internal sealed class SendWindow(TriggerOptions options)
         }
     }
 
-    /// <summary>One job was refused, or timed out. Enough different ones in a row hold the route.</summary>
-    /// <param name="job">The job.</param>
-    /// <param name="probe">The hold that it probed; 0 for none.</param>
-    /// <param name="hasResponse">Whether the recipient responded: the jobs may be at fault then. The next probes
-    /// follow soon, so that many bad jobs in a row do not keep the good ones behind them waiting for long.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Called when a job was refused or timed out. Enough different failed jobs in a row hold the
+    /// route.</summary>
+    /// <remarks>If the recipient responded, the jobs may be at fault. The next probes then follow quickly, so that a
+    /// run of bad jobs does not delay the good jobs after it for long.</remarks>
     public void OnFailed(JobKey job, int probe, bool hasResponse, MonoMs now)
     {
         var isQuick = hasResponse && ++_refusedProbes <= QuickProbesMax;
@@ -159,11 +148,9 @@ internal sealed class SendWindow(TriggerOptions options)
         }
     }
 
-    /// <summary>The recipient accepts nothing at the moment, or cannot be reached.</summary>
-    /// <param name="probe">The hold that the attempt probed; 0 for none.</param>
-    /// <param name="askedMs">How long the recipient asked to wait, in ms; 0 if it did not.</param>
-    /// <param name="isRepeated">Whether the same job was refused before, and others were accepted since.</param>
-    /// <param name="now">The present.</param>
+    /// <summary>Called when the recipient accepts nothing at the moment, or cannot be reached.</summary>
+    /// <remarks><paramref name="askedMs"/> is the delay that it requested; 0 for none. <paramref name="isRepeated"/>
+    /// means that it refused the same job before, and has accepted others since.</remarks>
     public void OnHeld(int probe, long askedMs, bool isRepeated, MonoMs now)
     {
         if (!IsHeld && (isRepeated || askedMs == 0))
@@ -181,16 +168,14 @@ internal sealed class SendWindow(TriggerOptions options)
         }
     }
 
-    /// <summary>
-    /// A recipient that accepted one job alone after each of its holds gets the next one after the same time. Now and
-    /// then more are tried.
-    /// </summary>
+    /// <summary>If the recipient accepted exactly one job between two holds, the route stays held and sends one job per
+    /// requested delay. After <see cref="TriggerOptions.PacedJobs"/> jobs, it tries to send more.</summary>
     private void EndHold(MonoMs now)
     {
         (_probing, _holdMs) = (0, 0);
         if (now < _heldUntil)
         {
-            // An answer to an earlier request asked for more time while the probe was under way.
+            // The response to an earlier request extended the hold while the probe was open.
             _hold++;
             return;
         }

@@ -26,7 +26,6 @@ internal sealed class TriggerContext(
     /// <summary>Whether another turn must follow at once.</summary>
     public bool HasNews { get; set; }
 
-    /// <summary>Returns a new number above 0. It identifies a scan or a proposal, or orders timers of equal
-    /// time.</summary>
+    /// <summary>Returns a new positive number, to identify a scan or a proposal, or to order equal timers.</summary>
     public long NextId() => ++_lastId;
 }

@@ -1,32 +1,32 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>What triggering did since the start.</summary>
+/// <summary>The totals of a trigger engine since its start.</summary>
 public sealed class TriggerCounters
 {
-    /// <summary>Jobs found due by a sweep that nothing else knew: an alarm, 0 in a right program.</summary>
+    /// <summary>Due jobs that only a sweep found. Any value above 0 indicates a bug.</summary>
     public long WheelMissed { get; internal set; }
 
-    /// <summary>Claims proposed.</summary>
+    /// <summary>Claims that were proposed, whether or not they were committed.</summary>
     public long ClaimsProposed { get; internal set; }
 
     /// <summary>Claims that had no effect when applied.</summary>
     public long ClaimsRefused { get; internal set; }
 
-    /// <summary>Attempts begun.</summary>
+    /// <summary>Attempts that were allowed to write their request.</summary>
     public long SendsBegun { get; internal set; }
 
-    /// <summary>Claims given back because a check before the write refused.</summary>
+    /// <summary>Claims that were released without a write, so that their jobs wait again.</summary>
     public long SendsReleased { get; internal set; }
 
-    /// <summary>Inherited claims taken over.</summary>
+    /// <summary>Open claims that were inherited from earlier leaders.</summary>
     public long ClaimsInherited { get; internal set; }
 
-    /// <summary>Jobs filed under their route.</summary>
+    /// <summary>Jobs that were proposed for a move to their route's backlog.</summary>
     public long JobsRefiled { get; internal set; }
 
-    /// <summary>Jobs ended because they were of no use any more.</summary>
+    /// <summary>Jobs whose expiry was proposed.</summary>
     public long JobsExpired { get; internal set; }
 
-    /// <summary>Times that the window in memory was halved.</summary>
+    /// <summary>How many times the window was halved because memory was full.</summary>
     public long WindowHalved { get; internal set; }
 }

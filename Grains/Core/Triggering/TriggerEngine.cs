@@ -33,12 +33,8 @@ public sealed class TriggerEngine
     private readonly Admission _admission;
     private MonoMs _nextDeadline;
 
-    /// <summary>Creates an engine that leads no group.</summary>
-    /// <param name="options">The limits.</param>
-    /// <param name="seed">For the jitter of retries and the spread of sweeps.</param>
-    /// <param name="routes">The node's routes.</param>
-    /// <param name="gate">The node's leases of the routes' limits.</param>
-    /// <param name="clock">The node's due clock.</param>
+    /// <summary>Creates an engine that leads no group. <paramref name="seed"/> determines the jitter of retries and
+    /// sweeps.</summary>
     public TriggerEngine(TriggerOptions options, ulong seed, RouteTable routes, RouteGate gate, DueClock clock)
     {
         // Each part calls only parts that are created before it.
@@ -52,8 +48,7 @@ public sealed class TriggerEngine
     /// <summary>Totals since the start.</summary>
     public TriggerCounters Counters => _context.Counters;
 
-    /// <summary>Whether the node is about to close. It then claims no more jobs, and finishes the open claims.
-    /// </summary>
+    /// <summary>Whether the node is shutting down. It then makes no new claims, and finishes the open ones.</summary>
     public bool IsStopping { get; set; }
 
     /// <inheritdoc cref="Outbox.Level"/>
@@ -76,7 +71,7 @@ public sealed class TriggerEngine
     /// twice.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;
 
-    /// <summary>When <see cref="Advance"/> must be called again, if no input arrives before.</summary>
+    /// <summary>When <see cref="Advance"/> must be called again, unless an input arrives earlier.</summary>
     public MonoMs NextDeadline => _context.HasNews ? _context.Now : _nextDeadline;
 
     /// <summary>The timers of claims in memory, including stale ones.</summary>
@@ -116,8 +111,7 @@ public sealed class TriggerEngine
         _nextDeadline = FindNextDeadline();
     }
 
-    /// <summary>Takes the effects of applied entries, in order: jobs begin to wait, are claimed, and are settled.
-    /// Effects of another term are ignored.</summary>
+    /// <summary>Handles the effects of applied entries, in order. Effects of another term are ignored.</summary>
     public void OnEffects(GroupId groupId, Term term, ReadOnlySpan<JobEffect> effects, MonoMs now)
     {
         NoteInput(now);
@@ -174,20 +168,17 @@ public sealed class TriggerEngine
     }
 
     /// <summary>Decides, right before the first byte, whether a prepared request may be written. After
-    /// <see cref="SendDecision.Write"/> the caller writes it once and reports <see cref="OnAttemptEnded"/>.</summary>
-    /// <param name="groupId">The claim's group.</param>
-    /// <param name="claim">The claim.</param>
-    /// <param name="isStillLeader">Whether Raft leads the group in <see cref="TermOf"/>, and a quorum has recently
-    /// confirmed that.</param>
-    /// <param name="now">The time, read after the caller's last wait.</param>
+    /// <see cref="SendDecision.Write"/>, the caller writes it once and calls <see cref="OnAttemptEnded"/>.</summary>
+    /// <remarks><paramref name="isStillLeader"/> means that this node is the Raft leader in <see cref="TermOf"/>, and
+    /// that a quorum has recently confirmed it. The caller must read <paramref name="now"/> after its last
+    /// wait.</remarks>
     public SendAnswer BeginSend(GroupId groupId, CommandNumber claim, bool isStillLeader, MonoMs now)
     {
         NoteInput(now);
         return FindReady(groupId, claim) is { } ready ? _claims.BeginSend(ready, isStillLeader) : SendAnswer.No;
     }
 
-    /// <summary>Takes the result of an attempt, and proposes its outcome. Ignores attempts that are already
-    /// over.</summary>
+    /// <summary>Proposes the outcome of an attempt. Ignores attempts that have already ended.</summary>
     public void OnAttemptEnded(GroupId groupId, CommandNumber claim, in AttemptResult result, MonoMs now)
     {
         NoteInput(now);
@@ -218,12 +209,12 @@ public sealed class TriggerEngine
         }
     }
 
-    /// <summary>Returns whether the answer to a scan is still wanted. The scan may have waited for too long, or the
-    /// leadership may have ended.</summary>
+    /// <summary>Returns whether a scan's result is still needed. The scan may have timed out, or the leadership may
+    /// have ended.</summary>
     public bool IsAwaited(in ScanRequest request) =>
         _groups.Find(request.Group) is { } group && _due.IsAwaited(group, request.Id);
 
-    /// <summary>Takes the answer to a scan, if it is still wanted.</summary>
+    /// <summary>Handles the result of a scan. Ignores results that are no longer needed.</summary>
     public void OnScanned(in ScanAnswer answer, MonoMs now)
     {
         NoteInput(now);
@@ -233,16 +224,16 @@ public sealed class TriggerEngine
         }
     }
 
-    /// <summary>Unblocks a route that has changed or got a larger lease. Without this call, that happens after
-    /// <see cref="TriggerOptions.BlockedRetryMs"/>.</summary>
+    /// <summary>Unblocks a route that has changed or received a larger lease. Without this call, the route is checked
+    /// again after <see cref="TriggerOptions.BlockedRetryMs"/>.</summary>
     public void OnRouteChanged(RouteKey route, MonoMs now)
     {
         NoteInput(now);
         _queues.OnRouteChanged(route);
     }
 
-    /// <summary>Begins to lead a group whose replica has applied the first entry of its term. The state is the one
-    /// after that entry; <see cref="OnEffects"/> gets all later changes.</summary>
+    /// <summary>Begins to lead a group whose replica has applied the first entry of its term. <paramref name="state"/>
+    /// is the state after that entry; <see cref="OnEffects"/> receives all later changes.</summary>
     public void OnLeading(
         GroupId groupId, Term term, LeadingState state, ReadOnlySpan<NodeId> voterNodes, MonoMs now)
     {
@@ -252,8 +243,7 @@ public sealed class TriggerEngine
         _due.OnLeading(group, state, now);
     }
 
-    /// <summary>Takes an earlier leader's report of attempts that are still open. This node does not repeat
-    /// them.</summary>
+    /// <summary>Handles an earlier leader's report of open attempts, so that this node does not repeat them.</summary>
     public void OnOpenElsewhere(GroupId groupId, ReadOnlySpan<CommandNumber> claims, MonoMs now)
     {
         NoteInput(now);
@@ -270,8 +260,7 @@ public sealed class TriggerEngine
         _groups.SetVoters(groupId, voterNodes);
     }
 
-    /// <summary>Stops sending a group's jobs. Open attempts continue, and their outcomes go to the new
-    /// leader.</summary>
+    /// <summary>Stops sending a group's jobs. Open attempts continue; their outcomes go to the new leader.</summary>
     public void OnLeadingEnded(GroupId groupId, MonoMs now)
     {
         NoteInput(now);

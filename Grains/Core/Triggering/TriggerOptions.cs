@@ -2,94 +2,91 @@ using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>Limits of a node's triggering. Plain values; the shell checks their ranges.</summary>
+/// <summary>The limits and intervals of a <see cref="TriggerEngine"/>. Their ranges are not checked here.</summary>
 public sealed record TriggerOptions
 {
-    /// <summary>
-    /// How far ahead jobs are kept in memory, in ms: at most 65,000. It shrinks when memory is used up.
-    /// </summary>
+    /// <summary>How far ahead jobs are kept in memory, in ms; at most 65,000. The window shrinks when memory is
+    /// full.</summary>
     public int WindowMs { get; init; } = 60_000;
 
-    /// <summary>The shortest window, in ms.</summary>
+    /// <summary>The size below which the window does not shrink, in ms.</summary>
     public int WindowMinMs { get; init; } = 1_000;
 
-    /// <summary>The most waiting jobs in memory; the rest is read later by cursor.</summary>
+    /// <summary>The maximum number of waiting jobs in memory. The others are read from disk later.</summary>
     public int ArmedMax { get; init; } = 200_000;
 
-    /// <summary>The most waiting jobs of one route in memory. The limit triples for jobs that are about to be due.
-    /// Its other jobs stay on disk until there is room.</summary>
+    /// <summary>The maximum number of one route's waiting jobs in memory; three times as many for jobs that are about
+    /// to be due. The route's other jobs stay on disk until there is room.</summary>
     public int RouteArmedMax { get; init; } = 3_072;
 
     /// <summary>Jobs beyond a route's share move to its backlog at this lateness, in ms.</summary>
     public int RefileOverflowAfterMs { get; init; } = 300_000;
 
-    /// <summary>The most due jobs in memory that wait for admission; above it, jobs move to backlogs.</summary>
+    /// <summary>The maximum number of jobs that wait for admission. Above it, jobs move to backlogs.</summary>
     public int QueuedMax { get; init; } = 16_384;
 
-    /// <summary>The most claims that are committed or proposed and not resolved: each may need a connection.</summary>
+    /// <summary>The maximum number of unsettled claims, including proposed ones. Each may need a connection.</summary>
     public int ClaimsMax { get; init; } = 4_096;
 
-    /// <summary>The most claims, and so connections, of one route.</summary>
+    /// <summary>The maximum number of claims, and so of connections, per route.</summary>
     public int ConnectionsPerRouteMax { get; init; } = 256;
 
-    /// <summary>The claims that a route may have before its recipient has accepted any job lately.</summary>
+    /// <summary>The claim limit of a route whose recipient has not accepted a job recently.</summary>
     public int ConnectionsAtStart { get; init; } = 10;
 
-    /// <summary>How long what a recipient could take counts as known, in ms, if it accepts nothing.</summary>
+    /// <summary>A route's claim limit falls back to <see cref="ConnectionsAtStart"/> after this time without an
+    /// accepted job, in ms.</summary>
     public int ProvenForMs { get; init; } = 120_000;
 
-    /// <summary>A claim that holds its connection for longer makes its route slow, in ms.</summary>
+    /// <summary>A route counts as slow if one of its claims holds a connection for longer than this, in ms.</summary>
     public int QuickMs { get; init; } = 1_000;
 
-    /// <summary>So many different jobs that fail in a row hold their route.</summary>
+    /// <summary>A route is held when this many different jobs fail in a row.</summary>
     public int FailuresToHold { get; init; } = 10;
 
-    /// <summary>How long a route is held the first time, in ms; it doubles with every probe that fails.</summary>
+    /// <summary>The length of a route's first hold, in ms. It doubles with each failed probe.</summary>
     public int HoldMinMs { get; init; } = 100;
 
-    /// <summary>The longest hold that no recipient asked for, in ms.</summary>
+    /// <summary>The longest hold, in ms, unless the recipient requests a longer one.</summary>
     public int HoldMaxMs { get; init; } = 5_000;
 
-    /// <summary>The longest hold of a route whose recipient responds and refuses job after job, in ms.</summary>
+    /// <summary>The longest hold of a route whose recipient responds but refuses every job, in ms.</summary>
     public int HoldRespondingMs { get; init; } = 200;
 
-    /// <summary>A recipient that accepts one job at a time gets more than one after so many.</summary>
+    /// <summary>If a recipient accepts only one job at a time, more are tried after this many jobs.</summary>
     public int PacedJobs { get; init; } = 16;
 
-    /// <summary>The most jobs that are taken up, and the most that are claimed, in one turn of the node's thread.
-    /// </summary>
+    /// <summary>The maximum number of jobs that one turn of the node's thread takes from the wheel. Admission starts no
+    /// further round in a turn that has made this many claims.</summary>
     public int TurnJobsMax { get; init; } = 4_000;
 
-    /// <summary>Scans wait for the next turn of the node's thread once this turn has read so many rows.</summary>
+    /// <summary>Once a turn of the node's thread has read this many rows, scans wait for the next turn.</summary>
     public int TurnRowsMax { get; init; } = 4_000;
 
-    /// <summary>How far ahead of its due time a job is claimed, in ms. The state machine refuses more.</summary>
+    /// <summary>How early a job may be claimed, in ms. The state machine refuses earlier claims.</summary>
     public int ClaimLeadMs { get; init; } = 32;
 
-    /// <summary>Jobs are taken up in steps of so many ms, and the outcomes of delivered jobs wait for the next step.
-    /// All nodes follow the due clock, so the claims and outcomes of one step share a few syncs.</summary>
+    /// <summary>The interval at which due jobs are queued, in ms. The outcomes of delivered jobs also wait for the next
+    /// step. All nodes follow the due clock, so the claims and outcomes of one step share a few syncs.</summary>
     public int ClaimStepMs { get; init; } = 16;
 
-    /// <summary>The most claims of one route in a turn, before the next route has its turn.</summary>
+    /// <summary>The maximum number of claims that a route makes before the next route has its turn.</summary>
     public int RouteQuantum { get; init; } = 64;
 
-    /// <summary>By when a claim must be written, in ms after it was proposed. Leases of limited routes count on it.
-    /// </summary>
+    /// <summary>A request must be written within this time after its claim was proposed, in ms. The leases of limited
+    /// routes rely on this.</summary>
     public int SendWithinMs { get; init; } = 1_000;
 
-    /// <summary>How long a claim may wait for its connection, in ms: more than the sender's limit. One that comes after
-    /// <see cref="SendWithinMs"/> is kept by the sender for the next claim.</summary>
+    /// <summary>How long a claim may wait for its connection, in ms; must exceed the sender's own limit. If the
+    /// connection opens after <see cref="SendWithinMs"/>, the sender keeps it for the next claim.</summary>
     public int ConnectWithinMs { get; init; } = 65_000;
 
-    /// <summary>
-    /// How long after its timeout an attempt without a report of the sender counts as timed out, in ms: half of it, and
-    /// the other half from when that was seen to be over: after a pause of the process, reports are still queued.
-    /// </summary>
+    /// <summary>How long to wait for the sender's report after an attempt's timeout, in ms. The attempt then counts as
+    /// timed out. The second half of the wait starts only when the engine notices that the first half is over, because
+    /// reports may still be queued after a pause of the process.</summary>
     public int AttemptGraceMs { get; init; } = 5_000;
 
-    /// <summary>
-    /// How long a new leader waits for the outcomes of inherited claims before it acts on them, in ms.
-    /// </summary>
+    /// <summary>How long a new leader waits for the outcomes of inherited claims, in ms.</summary>
     public int InheritGraceMs { get; init; } = 100;
 
     /// <summary>How long an inherited claim counts as open after its node reported it, in ms.</summary>
@@ -98,52 +95,53 @@ public sealed record TriggerOptions
     /// <summary>How long a refused proposal waits before it is made again, in ms.</summary>
     public int ProposeAgainMs { get; init; } = 20;
 
-    /// <summary>How often an outcome is handed to the group's new leader.</summary>
+    /// <summary>How many times an outcome is forwarded to the group's new leader.</summary>
     public int ForwardTries { get; init; } = 4;
 
-    /// <summary>How long between these tries, in ms.</summary>
+    /// <summary>The interval between the forwards of an outcome, in ms.</summary>
     public int ForwardEveryMs { get; init; } = 300;
 
-    /// <summary>How often a group's due jobs are swept, in ms; a lost wake-up ends after so long.</summary>
+    /// <summary>The interval between a group's sweeps, in ms. A sweep recovers jobs whose timers were lost.</summary>
     public int SweepMs { get; init; } = 1_000;
 
-    /// <summary>How often a group without any change is swept, in ms.</summary>
+    /// <summary>The interval between the sweeps of a group without changes, in ms.</summary>
     public int QuietSweepMs { get; init; } = 10_000;
 
-    /// <summary>The watermark stays so far behind the due clock, in ms.</summary>
+    /// <summary>The watermark stays at least this far behind the due clock, in ms.</summary>
     public int WatermarkLagMs { get; init; } = 5_000;
 
-    /// <summary>The most rows that one scan looks at.</summary>
+    /// <summary>The maximum number of rows that one scan reads.</summary>
     public int ScanRowsMax { get; init; } = 1_000;
 
-    /// <summary>A scan without an answer counts as lost after so long, in ms.</summary>
+    /// <summary>A scan counts as lost after this time without a result, in ms.</summary>
     public int ScanLostMs { get; init; } = 10_000;
 
-    /// <summary>The jobs of one route that stay in memory while the route cannot keep up.</summary>
+    /// <summary>The number of a route's jobs that stay in memory while the route cannot keep up.</summary>
     public int RouteQueueKeep { get; init; } = 1_024;
 
-    /// <summary>The rows that are read of one group's backlog of a route at once.</summary>
+    /// <summary>The number of rows that one scan reads from a backlog.</summary>
     public int BacklogRows { get; init; } = 128;
 
-    /// <summary>A route that admits nothing for so long has its due jobs filed under it, in ms.</summary>
+    /// <summary>A route's due jobs move to its backlog after it has been blocked for this time, in ms.</summary>
     public int RefileAfterMs { get; init; } = 1_000;
 
-    /// <summary>The most jobs that are filed in a turn.</summary>
+    /// <summary>The maximum number of jobs that one turn moves to backlogs or ends without an attempt.</summary>
     public int RefileBatch { get; init; } = 256;
 
-    /// <summary>A route that may not send is looked at again after so long, in ms, if nothing says so before.</summary>
+    /// <summary>A blocked route is checked again after this time, in ms, unless an event unblocks it earlier.</summary>
     public int BlockedRetryMs { get; init; } = 500;
 
-    /// <summary>A route without a free slot is looked at again after so long, in ms: one step of a rate.</summary>
+    /// <summary>How often admission checks whether the route table is confirmed again while jobs wait, in ms.</summary>
     public int SlotRetryMs { get; init; } = 10;
 
-    /// <summary>A route is gone when a table that was confirmed for so long does not hold it, in ms.</summary>
+    /// <summary>A job is given up if it has been queued for this time, in ms, and its route is missing from a confirmed
+    /// route table.</summary>
     public int RouteGoneMs { get; init; } = 2_500;
 
-    /// <summary>The floor of due rows moves at most so often, and by at least so much, in ms.</summary>
+    /// <summary>The minimum interval between moves of the due floor, and the minimum size of a move, in ms.</summary>
     public int FloorStepMs { get; init; } = 30_000;
 
-    /// <summary>The floors of finished jobs move so often, in ms.</summary>
+    /// <summary>The interval between moves of the floors of finished jobs, in ms.</summary>
     public int FinishedFloorEveryMs { get; init; } = 600_000;
 
     /// <summary>How long delivered, cancelled and expired jobs stay readable, in ms.</summary>

@@ -1,40 +1,35 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>Commands to propose in a led group, as the payload of one entry.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Id">Names the proposal in <see cref="TriggerEngine.OnProposalFailed"/>.</param>
-/// <param name="Payload">An encoded command batch; valid until the next advance.</param>
+/// <summary>An encoded command batch to propose in a led group as one entry. <paramref name="Id"/> identifies it in
+/// <see cref="TriggerEngine.OnProposalFailed"/>. The payload is valid until the next advance.</summary>
 public readonly record struct TriggerProposal(GroupId Group, long Id, ReadOnlyMemory<byte> Payload);
 
-/// <summary>A claim that is committed: prepare it by <see cref="TriggerEngine.TryPrepareSend"/>, connect, and ask
+/// <summary>A committed claim. Call <see cref="TriggerEngine.TryPrepareSend"/>, connect, and call
 /// <see cref="TriggerEngine.BeginSend"/> before the write.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Claim">The claim's number.</param>
-/// <param name="Due">When the attempt is due.</param>
-/// <param name="At">The same on this node's monotonic clock; the past means now.</param>
+/// <remarks><paramref name="At"/> is <paramref name="Due"/> on this node's monotonic clock. A time in the past means
+/// now.</remarks>
 public readonly record struct ReadySend(GroupId Group, CommandNumber Claim, UnixMs Due, MonoMs At);
 
-/// <summary>Outcomes for the present leader of a group, wherever it is: it proposes the payload as it stands.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Payload">An encoded command batch; valid until the next advance.</param>
+/// <summary>An encoded command batch with outcomes, which the group's current leader proposes unchanged. The payload is
+/// valid until the next advance.</summary>
 public readonly record struct ForwardedOutcome(GroupId Group, ReadOnlyMemory<byte> Payload);
 
-/// <summary>What one advance gives out: data only, lists reused.</summary>
+/// <summary>The output of one <see cref="TriggerEngine.Advance"/>. The lists are reused.</summary>
 public sealed class TriggerOutput
 {
     /// <summary>Commands to propose.</summary>
     public List<TriggerProposal> Proposals { get; } = [];
 
-    /// <summary>Reads wanted.</summary>
+    /// <summary>Scans to run.</summary>
     public List<ScanRequest> Scans { get; } = [];
 
     /// <summary>Attempts to make.</summary>
     public List<ReadySend> Sends { get; } = [];
 
-    /// <summary>Outcomes of claims whose group is led by another node now.</summary>
+    /// <summary>Outcomes of claims whose groups this node no longer leads.</summary>
     public List<ForwardedOutcome> Forwards { get; } = [];
 
-    /// <summary>Attempts that this node still makes for groups that it no longer leads.</summary>
+    /// <summary>Attempts that are still open here, in groups that this node no longer leads.</summary>
     public List<OpenAttempts> OpenHere { get; } = [];
 
     /// <summary>Empties every list.</summary>

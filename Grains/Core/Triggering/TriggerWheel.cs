@@ -2,16 +2,12 @@ using System.Numerics;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>
-/// Timers of one millisecond over the near window. It holds only numbers: the caller gives each timer an id of its own,
-/// small and reused. Arming and cancelling cost the same however many timers there are; advancing costs what is due,
-/// since empty milliseconds are skipped by bitmap.
-/// </summary>
+/// <summary>A timer wheel with a resolution of one millisecond. The caller identifies each timer by a small, reusable
+/// id. Arming and cancelling take constant time. A bitmap skips empty slots, so the cost of an advance depends only on
+/// the timers that expire.</summary>
 public sealed class TriggerWheel
 {
-    /// <summary>
-    /// The milliseconds ahead that have a slot each; later timers wait in the last and are put down again.
-    /// </summary>
+    /// <summary>The number of slots, one per ms. Later timers wait in the last slot and are then reinserted.</summary>
     public const int SlotCount = 65_536;
 
     private const int None = -1;
@@ -24,7 +20,7 @@ public sealed class TriggerWheel
     private Timer[] _timers = new Timer[1024];
     private UnixMs _now;
 
-    /// <summary>Makes an empty wheel that stands at <paramref name="now"/>.</summary>
+    /// <summary>Creates an empty wheel at the time <paramref name="now"/>.</summary>
     public TriggerWheel(UnixMs now)
     {
         (_now, Present) = (now, now);
@@ -33,19 +29,18 @@ public sealed class TriggerWheel
         Array.Fill(_timers, new Timer { Slot = NoSlot });
     }
 
-    /// <summary>The time up to which everything was given out.</summary>
+    /// <summary>The time up to which the slots have been drained.</summary>
     public UnixMs Now => _now;
 
-    /// <summary>The time of the last advance: ahead of <see cref="Now"/> while timers that are due are left. A wait
-    /// counts from here.</summary>
+    /// <summary>The time of the last advance, from which delays are counted. It is ahead of <see cref="Now"/> while
+    /// expired timers remain.</summary>
     public UnixMs Present { get; private set; }
 
     /// <summary>How many timers are armed.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Arms a timer, or moves it.</summary>
-    /// <param name="id">From 0; memory grows with the largest.</param>
-    /// <param name="at">When it is due; in the past means at the next advance.</param>
+    /// <summary>Arms or moves a timer. A time in the past expires at the next advance. Ids start at 0, and memory grows
+    /// with the largest id.</summary>
     public void Arm(int id, UnixMs at)
     {
         Cancel(id);
@@ -55,10 +50,8 @@ public sealed class TriggerWheel
         Count++;
     }
 
-    /// <summary>Arms a timer, or moves it, for a while from now. If the wheel moves to another time, the wait lasts as
-    /// long as before.</summary>
-    /// <param name="id">From 0; memory grows with the largest.</param>
-    /// <param name="delayMs">How long the wait is, in ms.</param>
+    /// <summary>Arms or moves a timer to expire <paramref name="delayMs"/> after <see cref="Present"/>.
+    /// <see cref="MoveTo"/> preserves the remaining delay.</summary>
     public void ArmAfter(int id, long delayMs)
     {
         Arm(id, Present + delayMs);
@@ -78,11 +71,9 @@ public sealed class TriggerWheel
     /// <summary>Whether a timer is armed.</summary>
     public bool IsArmed(int id) => (uint)id < (uint)_timers.Length && _timers[id].Slot != NoSlot;
 
-    /// <summary>Moves on and gives out the timers that are due, in order of their milliseconds.</summary>
-    /// <param name="now">The time now; an earlier one than before counts as that.</param>
-    /// <param name="due">Takes the ids.</param>
-    /// <param name="countMax">The most ids to give out; the rest is due at the next advance.</param>
-    /// <returns>Whether nothing is left that is due.</returns>
+    /// <summary>Adds the ids of expired timers to <paramref name="due"/> in time order, until it has
+    /// <paramref name="countMax"/> ids. A time before <see cref="Now"/> is treated as <see cref="Now"/>.</summary>
+    /// <returns>False if expired timers remain for the next advance.</returns>
     public bool Advance(UnixMs now, List<int> due, int countMax = int.MaxValue)
     {
         now = now > _now ? now : _now;
@@ -106,16 +97,14 @@ public sealed class TriggerWheel
         return true;
     }
 
-    /// <summary>When the next timer is due; false if none is armed.</summary>
+    /// <summary>Gets the time of the next occupied slot; false if no timer is armed.</summary>
     public bool TryGetNext(out UnixMs next)
     {
         next = _now;
         return Count > 0 && (_heads[OverdueSlot] != None || TryFindOccupied(_now, out next));
     }
 
-    /// <summary>
-    /// Moves to another time, also an earlier one, and keeps all timers. Costs as many steps as are armed.
-    /// </summary>
+    /// <summary>Moves the wheel forward or back, and keeps all timers. The cost is linear in the largest id.</summary>
     public void MoveTo(UnixMs now)
     {
         var armed = new List<int>(Count);
@@ -133,7 +122,7 @@ public sealed class TriggerWheel
         armed.ForEach(Insert);
     }
 
-    /// <returns>False if the slot was left with timers that are due.</returns>
+    /// <returns>False if expired timers remain in the slot.</returns>
     private bool Drain(int slot, List<int> due, int countMax)
     {
         var id = _heads[slot];
@@ -265,7 +254,7 @@ public sealed class TriggerWheel
         }
     }
 
-    /// <summary>Finds the first occupied slot behind a time: at most a turn of the wheel ahead.</summary>
+    /// <summary>Finds the first occupied slot after a time, at most one revolution ahead.</summary>
     private bool TryFindOccupied(UnixMs after, out UnixMs at)
     {
         var first = SlotOf(after + 1);
@@ -275,7 +264,7 @@ public sealed class TriggerWheel
         return slot >= 0;
     }
 
-    /// <summary>The first occupied slot at or behind <paramref name="slot"/>; -1 if none is.</summary>
+    /// <summary>The first occupied slot at or after <paramref name="slot"/>; -1 if there is none.</summary>
     private int FindFrom(int slot)
     {
         var word = _words[slot / 64] & (ulong.MaxValue << (slot % 64));

@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 /// <summary>Keeps the slots and the timers of claims.</summary>
 internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
 {
-    /// <summary>Fewer stale timers are not worth a pass over all timers.</summary>
+    /// <summary>Below this number, stale timers are not worth a pass over all timers.</summary>
     private const int StaleTimersMin = 256;
 
     private readonly PriorityQueue<ClaimRecord, (long At, long Order)> _claimTimers = new();
@@ -23,7 +23,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         queues.Shares.Take(claim.Queue!);
     }
 
-    /// <summary>Frees the claim's place in its route's limits, once the recipient is no longer busy with it.</summary>
+    /// <summary>Frees the claim's slot in its route's limits, unless its response is still arriving.</summary>
     public void FreeGate(ClaimRecord claim)
     {
         if (claim.Slots != ClaimSlots.NodeAndGate || claim.IsResponseOpen)
@@ -52,7 +52,6 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         queues.Unblock(claim.Queue);
     }
 
-    /// <summary>Ends a claim on this node.</summary>
     public void Settle(ClaimRecord claim)
     {
         FreeSlots(claim);
@@ -84,7 +83,6 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         _claimTimers.Enqueue(claim, (at.Value, context.NextId()));
     }
 
-    /// <summary>Returns the next claim whose timer has expired; null if there is none.</summary>
     public ClaimRecord? TakeExpired()
     {
         while (_claimTimers.TryPeek(out var claim, out var due)
@@ -108,7 +106,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
 
     private static bool IsStale(ClaimRecord claim, long timerAt) => claim.TimerAt.Value != timerAt;
 
-    /// <summary>A stale timer behind a valid one would keep its claim and the meta in memory for a minute.</summary>
+    /// <summary>A stale timer queued after a valid one would keep its claim and meta in memory for a minute.</summary>
     private void DropStaleTimers()
     {
         var valid = new List<(ClaimRecord, (long, long))>();

@@ -2,15 +2,15 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering.Claims;
 
-/// <summary>The attempts of groups that this node no longer leads. It reports them to the new leader while they are
-/// open, and then forwards their outcomes. So a change of leaders alone causes no second request and leaves no job
+/// <summary>Tracks the attempts of groups that this node no longer leads. It reports them to the new leader while they
+/// are open, and then forwards their outcomes. So a leader change alone causes no duplicate request and leaves no job
 /// unknown.</summary>
 internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
 {
     private const int TellSoonMs = 50;
     private const int TellEveryMs = 250;
 
-    /// <summary>For this long the new leader may be unknown, so reports are sent more often.</summary>
+    /// <summary>Reports are more frequent for this long, because the new leader may still be unknown.</summary>
     private const int TellSoonForMs = 1_000;
 
     private readonly Dictionary<(GroupId Group, CommandNumber Claim), ClaimRecord> _deposed = [];

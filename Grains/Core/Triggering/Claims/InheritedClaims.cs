@@ -100,7 +100,7 @@ internal sealed class InheritedClaims(
         Inherited = view,
     };
 
-    /// <summary>Continues a claim that this node made in an earlier term, if its attempt is open or its outcome
+    /// <summary>Resumes a claim that this node made in an earlier term, if its attempt is open or its outcome is
     /// known.</summary>
     private bool TryTakeBack(LedGroup group, in ClaimView view)
     {

@@ -4,8 +4,7 @@ using TimeMachine.Core.Triggering.Due;
 
 namespace TimeMachine.Core.Triggering.Claims;
 
-/// <summary>Takes each claim through its <see cref="ClaimStage"/>s, from its proposal until its outcome is
-/// applied.</summary>
+/// <summary>Moves each claim through its <see cref="ClaimStage"/>s, from its proposal until it is settled.</summary>
 internal sealed class OpenClaims
 {
     private readonly TriggerContext _context;
@@ -106,8 +105,8 @@ internal sealed class OpenClaims
         }
     }
 
-    /// <summary>If a job is cancelled or replaced while its claim is proposed, the refusal must not bring it
-    /// back.</summary>
+    /// <summary>If a job is cancelled or replaced while its claim is proposed, the refusal of that claim must not
+    /// restore the job.</summary>
     public static void OnDisarmed(LedGroup group, in JobEffect effect)
     {
         if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
@@ -209,7 +208,7 @@ internal sealed class OpenClaims
                 _outcomes.EndAttempt(claim, AttemptResult.NotConnected(Options.ConnectWithinMs));
                 break;
             case ClaimStage.Sending:
-                // If the process was paused, the sender's report is queued behind this timer. Ending the attempt now
+                // If the process was paused, the sender's report may be queued after this timer. Ending the attempt now
                 // would repeat a job that was delivered.
                 claim.Stage = ClaimStage.Overdue;
                 _table.SetTimer(claim, _context.Now + (Options.AttemptGraceMs / 2));

@@ -2,8 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering.Claims;
 
-/// <summary>Turns the result of an attempt into an outcome for the log, and adapts the route's send window to
-/// it.</summary>
+/// <summary>Turns the result of an attempt into an outcome for the log, and updates the route's send window.</summary>
 internal sealed class Outcomes(
     TriggerContext context, Outbox outbox, RouteQueues queues, ClaimTable table, DeposedClaims deposed)
 {
@@ -59,8 +58,7 @@ internal sealed class Outcomes(
         Resolve(claim, claim.OutcomeOf(OutcomeKind.Release));
     }
 
-    /// <summary>Proposes an outcome, or forwards it to the new leader. The claim keeps it until it is
-    /// applied.</summary>
+    /// <summary>Proposes an outcome or forwards it to the new leader. The claim keeps it until it is applied.</summary>
     public void Resolve(ClaimRecord claim, JobCommand outcome)
     {
         table.FreeGate(claim);
@@ -101,8 +99,7 @@ internal sealed class Outcomes(
         return isOfJob ? OutcomeKind.Retry : OutcomeKind.Postpone;
     }
 
-    /// <summary>A failed job waits for its own backoff. A job of a held route waits until the route's next
-    /// probe.</summary>
+    /// <summary>A failed job waits for its backoff. A job of a held route waits until the route's next probe.</summary>
     private long DelayMs(ClaimRecord claim, OutcomeKind kind, in AttemptResult result)
     {
         var askedMs = (int)Math.Clamp(result.RetryAfterMs, 0, Options.RetryAfterMaxMs);
@@ -156,8 +153,7 @@ internal sealed class Outcomes(
         return isRepeated && askedMs == 0;
     }
 
-    /// <summary>A complete response marks the route as quick, unless another of its attempts is taking a long
-    /// time.</summary>
+    /// <summary>A complete response marks the route as quick, unless one of its claims counts as long.</summary>
     private void NoteSpeed(ClaimRecord claim)
     {
         if (claim.Queue!.LongCount == 0)

@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 /// <summary>The last check before a request is written to its socket.</summary>
 /// <remarks>A committed claim is not enough. Connecting can take seconds, and the process may pause at any time.
 /// Meanwhile the job may have been stopped, the route changed, the clock set back, or another node elected. So the
-/// sender connects first and asks here afterwards.</remarks>
+/// sender connects first and runs this check afterwards.</remarks>
 internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcomes outcomes)
 {
     private const int WriteRetryMs = 4;
@@ -21,8 +21,8 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
 
         if (!isStillLeader || !context.Gate.IsConfirmed(context.Now))
         {
-            // The leadership or the routes are not confirmed at the moment. Releasing the claim now would only cause
-            // the next one, and add load to a log that is already slow.
+            // The leadership or the route table is not confirmed at the moment. Releasing the claim would only cause
+            // another claim, and add load to a log that is already slow.
             return AskAgain(LeaderRetryMs);
         }
 

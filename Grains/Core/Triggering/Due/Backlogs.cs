@@ -3,7 +3,7 @@ using TimeMachine.Core.Jobs;
 namespace TimeMachine.Core.Triggering.Due;
 
 /// <summary>Moves the due jobs of a blocked route from the due index to the route's backlog. Scans for other routes
-/// then do not read them, and the due floor can advance. They return in due order once the route can send.</summary>
+/// then skip them, and the due floor can advance. The jobs return in due order once the route can send.</summary>
 internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueues queues, WaitingJobs waiting)
 {
     private readonly Dictionary<long, (RouteQueue Queue, GroupBacklog Backlog)> _backlogScans = [];
@@ -27,7 +27,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         Add(queues.Of(job.Route), group, new DuePosition(job.Due, job.Key));
     }
 
-    /// <summary>Notes that a backlog has unread jobs from a position on.</summary>
+    /// <summary>Records that a backlog has unread jobs at or after a position.</summary>
     public void Add(RouteQueue queue, LedGroup group, DuePosition place)
     {
         var backlog = queue.FindBacklog(group);
@@ -76,7 +76,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         }
     }
 
-    /// <summary>Returns whether the route's next job is in a backlog. While the memory is full, queued jobs go
+    /// <summary>Returns whether the route's next job is in a backlog. If memory is full, queued jobs go
     /// first.</summary>
     public bool MustRead(RouteQueue queue)
     {
@@ -187,8 +187,8 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
             Options.BacklogRows));
     }
 
-    /// <summary>A pause may last long, so its jobs are spilled soon. A held or busy route will soon need its jobs, so
-    /// it keeps a queue of the usual length while there is memory.</summary>
+    /// <summary>A pause may last a long time, so a paused route keeps no jobs. A held or busy route will soon need its
+    /// jobs, so it keeps a queue of the usual length unless memory is short.</summary>
     private int CountToKeep(RouteQueue queue)
     {
         var isBlocked = context.Now - (queue.BlockedSince ?? context.Now) >= Options.RefileAfterMs;
@@ -197,7 +197,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
             return waiting.IsMemoryShort || queue.WaitsFor == LateReason.Paused ? 0 : Options.RouteQueueKeep;
         }
 
-        // An overflow holds the due floor back, and hides the new jobs behind it.
+        // An overflow keeps the due floor from advancing, and hides the newer jobs that follow it.
         if (queue.OverflowLateMs >= (queue.PrefersNew ? Options.RefileAfterMs : Options.RefileOverflowAfterMs))
         {
             return Options.RouteQueueKeep;
@@ -208,7 +208,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         return waiting.IsMemoryShort && isSlow ? Options.RouteQueueKeep : int.MaxValue;
     }
 
-    /// <summary>Jobs that expire stay in memory while there is room, so that they expire in time.</summary>
+    /// <summary>Jobs with an expiry stay in memory while there is room, so that they expire on time.</summary>
     private bool MaySpill(in PendingJob job) =>
         job.Supersedes == CommandNumber.None
         && (job.ExpiresAt == default || waiting.IsMemoryShort || job.Queue.OverflowLateMs > 0);

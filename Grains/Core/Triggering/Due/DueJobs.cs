@@ -94,8 +94,8 @@ internal sealed class DueJobs
         }
     }
 
-    /// <summary>Takes back the job of a failed claim. Unless it is certain that the job still waits, it is read from
-    /// disk again.</summary>
+    /// <summary>Restores the job of a failed claim. Unless it is certain that the job still waits, it is read from disk
+    /// again.</summary>
     public void Return(LedGroup group, in UnclaimedJob unclaimed)
     {
         var (job, inBacklog, isConfirmed) = unclaimed;
@@ -121,8 +121,7 @@ internal sealed class DueJobs
         _groups.HastenTimer(group, group.HeldUntil.Value);
     }
 
-    /// <summary>Runs the expired timers of groups: resumes claims, requests scans and advances the finished
-    /// floor.</summary>
+    /// <summary>Runs the groups' expired timers: resumes claims, requests scans, advances the finished floor.</summary>
     public void RunTimers()
     {
         var now = _context.Now;
@@ -143,7 +142,7 @@ internal sealed class DueJobs
     public bool IsAwaited(LedGroup group, long scanId) => group.Window.ScanId == scanId || group.Sweep.ScanId == scanId
         || Backlogs.IsAwaited(scanId) || _overflows.IsAwaited(scanId);
 
-    /// <summary>Takes the answer to a scan that <see cref="IsAwaited"/>.</summary>
+    /// <summary>The caller must check <see cref="IsAwaited"/> first.</summary>
     public void OnScanned(LedGroup group, in ScanAnswer answer)
     {
         if (group.Window.ScanId == answer.Id)

@@ -7,20 +7,20 @@ namespace TimeMachine.Core.Triggering.Due;
 internal sealed class DueSweep(
     TriggerContext context, LedGroups groups, Outbox outbox, WaitingJobs waiting, Overflows overflows)
 {
-    /// <summary>A pass through a herd or through many tombstones must not delay jobs. So after their first pages, the
-    /// passes of all groups together read one page in this time.</summary>
+    /// <summary>A pass over a burst of jobs or many tombstones must not delay other jobs. So after their first pages,
+    /// the passes of all groups together read one page per this interval.</summary>
     private const int SweepPageMs = 20;
 
     private TriggerOptions Options => context.Options;
 
-    /// <summary>A job below the watermark lowers it. A running pass must not raise it above that job again.</summary>
+    /// <summary>Lowers the watermark to a waiting job. A running pass must not raise it above that job again.</summary>
     public static void LowerWatermark(LedGroup group, UnixMs due)
     {
         group.Watermark = due < group.Watermark ? due : group.Watermark;
         group.Sweep.Lowered = due < (group.Sweep.Lowered ?? due + 1) ? due : group.Sweep.Lowered;
     }
 
-    /// <summary>Called when an entry was applied. A group that was quiet is swept every second again.</summary>
+    /// <summary>Called when an entry was applied. A quiet group returns to the normal sweep interval.</summary>
     public void OnChanged(LedGroup group)
     {
         group.Sweep.HasChanged = true;
@@ -35,8 +35,7 @@ internal sealed class DueSweep(
         groups.HastenTimer(group, group.Sweep.NextAt);
     }
 
-    /// <summary>Begins or continues a pass if that is due.</summary>
-    /// <returns>The time for the next call.</returns>
+    /// <summary>Begins or continues a pass if it is time, and returns the time for the next call.</summary>
     public MonoMs Run(LedGroup group)
     {
         var sweep = group.Sweep;
@@ -173,7 +172,7 @@ internal sealed class DueSweep(
         overflows.AddOrOverflow(group, job);
     }
 
-    /// <summary>Raises the alarm if a job was missing in memory although it was written before the last pass.</summary>
+    /// <summary>Counts a job as missed if it was not in memory although it was written before the last pass.</summary>
     private void CountMissed(LedGroup group, in DueJob job)
     {
         var sweep = group.Sweep;

@@ -10,7 +10,7 @@ internal sealed class DueWindow(TriggerContext context, Outbox outbox, WaitingJo
 
     private TriggerOptions Options => context.Options;
 
-    /// <summary>Takes a job into memory, unless it is already there or lies beyond the window.</summary>
+    /// <summary>Adds a job to memory, unless it is already in memory or lies beyond the window.</summary>
     public void Add(LedGroup group, in DueJob job)
     {
         if (!waiting.TrySupersede(group, job) || !group.Window.Covers(job.Due, job.Key))

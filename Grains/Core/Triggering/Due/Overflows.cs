@@ -2,14 +2,14 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering.Due;
 
-/// <summary>Each route has a share of the memory for waiting jobs. Its other jobs are its overflow: they stay in the
-/// due index, and the route reads them with its own cursors when it has room. So a million jobs of one route neither
-/// fill the memory nor keep the window from reaching the jobs behind them. Unlike a backlog, an overflow writes
-/// nothing.</summary>
+/// <summary>Limits each route to a share of the memory for waiting jobs. The route's other jobs are its overflow: they
+/// stay in the due index, and the route reads them with separate cursors when it has room. So a million jobs of one
+/// route neither fill the memory nor keep the window from reaching later jobs. Unlike a backlog, an overflow needs no
+/// writes.</summary>
 internal sealed class Overflows(TriggerContext context, Outbox outbox, RouteQueues queues, WaitingJobs waiting)
 {
-    /// <summary>A route may use two shares for jobs that are due within this time. It reads so far ahead, because
-    /// the herd of another route may be in the way.</summary>
+    /// <summary>A route may use two shares for jobs that are due within this time. It reads this far ahead because its
+    /// scan may first have to pass a burst of another route's jobs.</summary>
     private const int NearMs = 8_000;
 
     /// <summary>A route may use three shares for jobs that are due within this time.</summary>
@@ -30,12 +30,12 @@ internal sealed class Overflows(TriggerContext context, Outbox outbox, RouteQueu
 
     private TriggerOptions Options => context.Options;
 
-    /// <summary>Each overflow reads the rows of other routes too. A minimum share keeps overflows few.</summary>
+    /// <summary>An overflow scan also reads other routes' rows, so a minimum share keeps overflows rare.</summary>
     private int RouteShare => Math.Min(
         Options.RouteArmedMax,
         Math.Max(Options.RouteQueueKeep, (Options.ArmedMax - waiting.Count) / SharesOfFreeMemory));
 
-    /// <summary>Takes a job of the due index into memory, or adds it to its route's overflow.</summary>
+    /// <summary>Adds a job of the due index to memory, or to its route's overflow.</summary>
     public void AddOrOverflow(LedGroup group, in DueJob job)
     {
         var queue = queues.Of(job.Route);
@@ -130,7 +130,7 @@ internal sealed class Overflows(TriggerContext context, Outbox outbox, RouteQueu
             return RoomOf(queue, dueInMs) > 0;
         }
 
-        // Older jobs wait on disk. A job passes them only if its route prefers new jobs, and then has an extra share.
+        // Older jobs wait on disk. A job overtakes them only if its route prefers new jobs; it then has an extra share.
         return queue.PrefersNew && RoomOf(queue, 0) + OverflowRows + RouteShare > 0;
     }
 
@@ -167,7 +167,7 @@ internal sealed class Overflows(TriggerContext context, Outbox outbox, RouteQueu
         }
     }
 
-    /// <returns>The number of the route's scans that are under way.</returns>
+    /// <returns>The number of the route's scans in progress.</returns>
     private int FindReadable(RouteQueue queue, int aheadMs)
     {
         var scanCount = 0;

@@ -9,10 +9,10 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     /// <summary>Work that found the memory full is tried again after this time, in ms.</summary>
     public const int FullRetryMs = 50;
 
-    /// <summary>The clocks of different voters differ slightly. Only a larger step moves the wheel back.</summary>
+    /// <summary>The voters' clocks differ slightly, so only a step larger than this moves the wheel back.</summary>
     private const int StandBackMs = 50;
 
-    /// <summary>The time to wait for a command that removes a job, in ms. After it, the job is queued again.</summary>
+    /// <summary>How long to wait for a command that removes a job, in ms. The job is then queued again.</summary>
     private const int LeavingMs = 2_000;
 
     private readonly PendingJobs _pending = new();
@@ -21,12 +21,11 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
 
     public int Count => _pending.Count;
 
-    /// <summary>The number of jobs in the routes' queues.</summary>
     public int QueuedCount { get; private set; }
 
     public bool IsFull => Count >= Options.ArmedMax;
 
-    /// <summary>Whether so many due jobs wait that there is little room for those that are due soon.</summary>
+    /// <summary>Whether waiting jobs use so much memory that little is left for jobs that are due soon.</summary>
     public bool IsMemoryShort => QueuedCount > Options.QueuedMax || _pending.Count > Options.ArmedMax / 2;
 
     private TriggerOptions Options => context.Options;
@@ -54,14 +53,13 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         return _pending.TryFind(group, job.Key, out var id) && _pending[id].Version >= job.Version;
     }
 
-    /// <summary>Returns whether a job is in memory, but neither in the wheel nor in a queue. That indicates a
-    /// bug.</summary>
+    /// <summary>Returns whether a job is in memory but neither in the wheel nor in a queue, which is a bug.</summary>
     public bool IsOverlooked(LedGroup group, in DueJob job, out int id) =>
         _pending.TryFind(group, job.Key, out id) && _pending[id].Version == job.Version
         && !_pending[id].IsQueued && !_wheel.IsArmed(id);
 
-    /// <summary>Removes an older version of a job.</summary>
-    /// <returns>False if memory has the same job, or a newer version.</returns>
+    /// <summary>Removes a job's outdated entry from memory, if there is one.</summary>
+    /// <returns>False if the same job or a newer version is in memory.</returns>
     public bool TrySupersede(LedGroup group, in DueJob job)
     {
         if (!_pending.TryFind(group, job.Key, out var id))
@@ -90,7 +88,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         return id;
     }
 
-    /// <summary>Adds a job whose claim has failed. It pauses before the next claim, even if it is due.</summary>
+    /// <summary>Adds a job whose claim has failed. It waits before the next claim, even if it is due.</summary>
     public void AddAgain(LedGroup group, in DueJob job, bool inBacklog)
     {
         var id = Add(group, job, inBacklog);
@@ -141,7 +139,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     }
 
     /// <summary>Advances the wheel to the most advanced due clock, never to the wall clock.</summary>
-    /// <returns>The jobs whose timers have fired; valid until the next call.</returns>
+    /// <returns>The jobs whose timers have expired; valid until the next call.</returns>
     public List<int> TurnWheel()
     {
         _due.Clear();
@@ -171,8 +169,8 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
             : context.Now + ClockView.RetryMs;
     }
 
-    /// <summary>Handles a job's timer: the job enters its route's queue if its own group's clock allows that.</summary>
-    /// <returns>False if it is already queued. Then the timer was for its expiry.</returns>
+    /// <summary>Handles a job's timer: the job enters its route's queue if its group's clock allows that.</summary>
+    /// <returns>False if the job is already queued. The timer was then for its expiry.</returns>
     public bool TryAdvance(int id)
     {
         var waitMs = WaitMs(_pending[id]);
@@ -193,7 +191,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
 
     public void CheckExpiryLater(int id) => _wheel.ArmAfter(id, ClockView.RetryMs);
 
-    /// <summary>How long until the job may be claimed by its own group's clock, in ms; 0 if it may be now.</summary>
+    /// <summary>The time until the job may be claimed, by its group's clock, in ms; 0 for now.</summary>
     public long WaitMs(in PendingJob job)
     {
         if (!job.Group.Clock.IsValid)
@@ -213,7 +211,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         _wheel.ArmAfter(id, delayMs);
     }
 
-    /// <summary>Keeps a job out of its queue while a command that removes it is on its way through the log.</summary>
+    /// <summary>Keeps a job out of its queue while the command that removes it passes through the log.</summary>
     public void AwaitRemoval(int id) => Postpone(id, LeavingMs);
 
     /// <summary>Returns a claim step shortly before the due time. The jobs of one step share a log entry.</summary>
