@@ -22,7 +22,7 @@ internal sealed partial class PeerLinks
     private long _flushedAt;
 
     /// <summary>Returns whether to send a try over the link rather than the vnode's grain. Thread-safe.</summary>
-    public bool MayForward(in RouterSend send) => send.Request.Meta.Length <= MetaBytesMax
+    public bool MayForward(in RouterSend send) => send.Request.Content.Meta.Length <= MetaBytesMax
         && time.GetElapsedTime(Volatile.Read(ref _flushedAt)) <= StallMin
         && _peers.TryGetValue(send.Node, out var peer) && peer.Link is { HasRoom: true };
 

@@ -25,7 +25,7 @@ internal sealed class AttemptReport
     public ref readonly SendRequest Attempt => ref _attempt;
 
     /// <summary>The value of <c>traceparent</c>; empty for none.</summary>
-    public string TraceHeader => NodeTracing.HeaderOf(_span, _attempt.Trace);
+    public string TraceHeader => NodeTracing.HeaderOf(_span, _attempt.Content.Trace);
 
     /// <summary>The time left of the route's timeout, which starts when the write is allowed.</summary>
     public TimeSpan Left

@@ -30,8 +30,7 @@ public sealed partial class WebhookSender
             route,
             now,
             now,
-            body,
-            default,
+            new JobContent { Route = route.Key, Meta = body },
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
         var ended = new TaskCompletionSource<AttemptResult>(TaskCreationOptions.RunContinuationsAsynchronously);
         Send(attempt, new TestLink(ended));

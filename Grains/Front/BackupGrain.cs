@@ -223,7 +223,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemG
     private static async Task<RestoreReply> WriteJobsAsync(
         JobRouter router, IReadOnlyList<JobRequest> requests, int jobCount)
     {
-        var bytes = requests.Sum(static request => (long)request.Meta.Length);
+        var bytes = requests.Sum(static request => (long)request.Content.Meta.Length);
         if (requests is [var first, ..] && !router.MayBegin(first.Key.Database, requests.Count, bytes, out var afterMs))
         {
             return new RestoreReply { Error = Replies.Overloaded(afterMs) };

@@ -134,20 +134,21 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             Key = JobKey.Of(name.Database, name.Collection, id),
             TriggerTime = job.TriggerTimeMs is { } triggerMs ? new UnixMs(triggerMs) : null,
             DelayMs = job.DelayMs ?? 0,
-            Route = RouteKey.Of(name.Database, job.Route),
-            Mode = (DeliveryMode)job.Mode,
-            Meta = job.Meta,
-            Trace = TraceOf(options),
-            ExpireAfterMs = job.ExpireAfterMs ?? 0,
+            Content = ContentOf(job, options).AtLevel(service.Level),
             IfMatch = RequestIds.IfMatchOf(options),
         };
         var content = options?.IdempotencyKey is null ? 0 : (ulong)request.Fingerprint();
         return request with { RequestId = RequestIdOf(kind, id, options, item, content) };
     }
 
-    /// <summary>The vnode's leader may still run the previous version, which cannot read traces.</summary>
-    private TraceContext TraceOf(RequestOptions? options) => service.Level >= FeatureLevel.Traces
-        && TraceContext.TryParse(options?.TraceParent, out var trace) ? trace : default;
+    private JobContent ContentOf(JobSpec job, RequestOptions? options) => new()
+    {
+        Route = RouteKey.Of(name.Database, job.Route),
+        Mode = (DeliveryMode)job.Mode,
+        Meta = job.Meta,
+        Trace = TraceContext.TryParse(options?.TraceParent, out var trace) ? trace : default,
+        ExpireAfterMs = job.ExpireAfterMs ?? 0,
+    };
 
     private async Task<JobReply> ActAsync(
         JobRequestKind kind, string id, RequestOptions? options, JobMove? move = null)

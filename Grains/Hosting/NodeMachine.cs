@@ -149,7 +149,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     void ILoopOutlets.SendMessage(in NodeEnvelope message) => _outlets.SendMessage(message);
 
     void ILoopOutlets.BeginAttempt(in SendRequest attempt) =>
-        _outlets.BeginAttempt(attempt, new AttemptLink(this, attempt.Group, attempt.Claim, attempt.Meta.Length));
+        _outlets.BeginAttempt(
+            attempt, new AttemptLink(this, attempt.Group, attempt.Claim, attempt.Content.Meta.Length));
 
     void ILoopOutlets.Answer(in CallAnswer answer) => _outlets.Answer(answer);
 

@@ -96,7 +96,7 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
 
     private async Task<RouterAnswer> SendFarAsync(string node, RouterSend send)
     {
-        var writer = new ByteWriter(128 + send.Request.Meta.Length);
+        var writer = new ByteWriter(128 + send.Request.Content.Meta.Length);
         send.Request.Write(writer);
         var bytes = new Immutable<byte[]>(writer.Written.ToArray());
         var reply = await _grains.Vnode(send.Group.VNode, node).CallAsync(bytes).ConfigureAwait(false);

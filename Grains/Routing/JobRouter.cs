@@ -72,7 +72,7 @@ internal sealed partial class JobRouter : IDisposable
 
             if (!_intake.TryAdd(token, request, batch: 0, Now))
             {
-                return _refusals.RefuseAsync(request.Meta.Length);
+                return _refusals.RefuseAsync(request.Content.Meta.Length);
             }
 
             _requests.Add(token, new OpenRequest(answer, null, 0));

@@ -58,8 +58,7 @@ internal sealed class LabSender : IDisposable
                 new Route { Key = RouteKey.Of("shop", "hook"), WebhookUrl = url, TimeoutMs = LimitMs },
                 new UnixMs(1_800_000_000_000),
                 new UnixMs(1_800_000_000_000),
-                "{}"u8.ToArray(),
-                default,
+                new JobContent { Meta = "{}"u8.ToArray() },
                 Salt: 0),
             link);
         var result = await link.Ended.Task.WaitAsync(Patience, TestContext.Current.CancellationToken);

@@ -105,8 +105,11 @@ public sealed class JobClient(DiskNode node, int life, Action<Acknowledged> told
             Key = KeyOf(vnode, number),
             RequestId = RequestOf(token),
             DelayMs = isCancel ? 0 : 30L * 86_400_000,
-            Route = isCancel ? default : Route,
-            Meta = isCancel ? default : MetaOf(vnode, number),
+            Content = new JobContent
+            {
+                Route = isCancel ? default : Route,
+                Meta = isCancel ? default : MetaOf(vnode, number),
+            },
         };
         _open.Add(token, (isCancel, vnode, number));
         node.Core.Call(token, GroupId.Of(new VNodeId(vnode)), request, node.Now, node.Output);

@@ -43,10 +43,10 @@ public sealed class WrittenJobs
 
         // A cancel may have been applied without its acknowledgement being told.
         var isWhole = found.State == JobState.Scheduled && !isCancelled
-            && found.Meta.Span.SequenceEqual(JobClient.MetaOf(job.VNode, job.Number));
+            && found.Content.Meta.Span.SequenceEqual(JobClient.MetaOf(job.VNode, job.Number));
         return isWhole || found.State == JobState.Cancelled
             ? null
-            : $"job {job} is {found.State}, cancelled: {isCancelled}, with {found.Meta.Length} bytes";
+            : $"job {job} is {found.State}, cancelled: {isCancelled}, with {found.Content.Meta.Length} bytes";
     }
 
     /// <summary>Looks whether each vnode holds what its content hash says.</summary>

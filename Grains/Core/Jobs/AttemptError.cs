@@ -1,10 +1,9 @@
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Why an attempt failed. Numbers are stable and append-only; <see cref="AttemptErrorText"/> has the text of
-/// each. </summary>
+/// <summary>The causes of failed attempts. Numbers are stable and append-only.</summary>
 public enum AttemptError : byte
 {
-    /// <summary>It did not fail.</summary>
+    /// <summary>The attempt did not fail.</summary>
     None = 0,
 
     /// <summary>The recipient responded with another status than 2xx.</summary>
@@ -13,13 +12,13 @@ public enum AttemptError : byte
     /// <summary>The request was written, and no response came in time.</summary>
     Timeout = 2,
 
-    /// <summary>No connection, for a reason without a number of its own.</summary>
+    /// <summary>Connecting failed for a reason that is not listed here.</summary>
     Connect = 3,
 
     /// <summary>The connection broke after something was written.</summary>
     Broken = 4,
 
-    /// <summary>The leader that made it is gone.</summary>
+    /// <summary>The leader that made the attempt is gone.</summary>
     LeaderLost = 5,
 
     /// <summary>The route is gone.</summary>
@@ -31,10 +30,10 @@ public enum AttemptError : byte
     /// <summary>The recipient's machine refused the connection: no process listens on the port.</summary>
     ConnectRefused = 8,
 
-    /// <summary>No connection in time.</summary>
+    /// <summary>Connecting timed out.</summary>
     ConnectTimeout = 9,
 
-    /// <summary>There is no way to the recipient's network or machine.</summary>
+    /// <summary>The recipient's network or host is unreachable.</summary>
     ConnectUnreachable = 10,
 
     /// <summary>The recipient's certificate has expired or is not valid yet.</summary>

@@ -2,10 +2,10 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>The payload of one entry: 1 to 65,536 commands in at most 64 KiB, or a single one. Encoded once.</summary>
+/// <summary>The payload of one log entry: 1 to 65,536 commands in at most 64 KiB, or one larger command.</summary>
 public sealed class CommandBatch
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The version of the format.</summary>
     public const byte Version = 1;
 
     /// <summary>The most bytes of a batch with more than one command.</summary>
@@ -13,17 +13,17 @@ public sealed class CommandBatch
 
     private const int HeaderBytes = 5;
 
-    /// <summary>No command is shorter: kind, request flag, time, and a floor of two numbers.</summary>
+    /// <summary>The shortest command has a kind, flags, a time and two numbers.</summary>
     private const int CommandBytesMin = 5;
     private readonly ByteWriter _writer = new(1024);
 
     /// <summary>Makes an empty batch.</summary>
     public CommandBatch() => Clear();
 
-    /// <summary>The cluster's level.</summary>
+    /// <summary>The cluster's feature level, which no command may exceed.</summary>
     public FeatureLevel Level { get; set; }
 
-    /// <summary>How many commands it holds.</summary>
+    /// <summary>The number of commands.</summary>
     public int Count { get; private set; }
 
     /// <summary>The encoded batch; valid until the next change.</summary>
@@ -36,15 +36,13 @@ public sealed class CommandBatch
         }
     }
 
-    /// <summary>Adds a command.</summary>
-    /// <returns>False if the batch is full: propose it and begin anew.</returns>
-    /// <exception cref="InvariantViolationException">The cluster has not reached the level that the command needs.
-    /// </exception>
+    /// <summary>Adds a command; returns false if the batch is full.</summary>
+    /// <exception cref="InvariantViolationException">The command needs a higher level.</exception>
     public bool TryAdd(JobCommand command)
     {
         Invariant.Require(command.LevelNeeded <= Level);
         var before = _writer.Length;
-        JobCommandCodec.Write(_writer, command);
+        command.Write(_writer);
         if (Count > 0 && (_writer.Length > BytesMax || Count == CommandNumber.PositionsMax))
         {
             _writer.Truncate(before);
@@ -64,15 +62,12 @@ public sealed class CommandBatch
         Count = 0;
     }
 
-    /// <summary>Decodes a batch. Bodies are copied.</summary>
-    /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/> or
-    /// <see cref="ErrorCode.MalformedFormat"/>.</returns>
+    /// <summary>Like the other overload, but copies the payload first.</summary>
     public static ErrorCode TryDecode(ReadOnlySpan<byte> payload, out IReadOnlyList<JobCommand> commands) =>
         TryDecode((ReadOnlyMemory<byte>)payload.ToArray(), out commands);
 
-    /// <summary>Decodes a batch. Bodies are parts of the payload, not copies.</summary>
-    /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/> or
-    /// <see cref="ErrorCode.MalformedFormat"/>.</returns>
+    /// <summary>Decodes a batch. Metas are slices of the payload.</summary>
+    /// <returns>None, UnsupportedFormat or MalformedFormat.</returns>
     public static ErrorCode TryDecode(ReadOnlyMemory<byte> payload, out IReadOnlyList<JobCommand> commands)
     {
         commands = [];
@@ -96,7 +91,7 @@ public sealed class CommandBatch
         var decoded = new List<JobCommand>((int)Math.Min(count, (uint)payload.Length / CommandBytesMin));
         for (var i = 0; i < count; i++)
         {
-            if (JobCommandCodec.Read(payload, ref reader) is not { } command)
+            if (JobCommand.Read(payload, ref reader) is not { } command)
             {
                 return ErrorCode.MalformedFormat;
             }

@@ -2,8 +2,8 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Counts the jobs and bytes of each database of a vnode. The bytes of finished jobs go with the hour that
-/// their retention is counted from, so a count may be up to an hour late.</summary>
+/// <summary>Counts the jobs and bytes of each database in a vnode. Finished jobs are counted by the hour, so their
+/// bytes may stay for up to an hour after their retention.</summary>
 internal sealed class DatabaseCounts
 {
     private const int DatabasesMax = 1_000_000;
@@ -14,7 +14,7 @@ internal sealed class DatabaseCounts
 
     public DatabaseCounts() => _byName = _databases.GetAlternateLookup<ReadOnlySpan<byte>>();
 
-    /// <summary>Adds a job (sign 1), or takes it out again (sign -1, bytes negative).</summary>
+    /// <summary>Adds a job (sign 1), or removes it (sign -1, bytes negative).</summary>
     public void Add(JobKey key, JobRow row, int sign, long bytes)
     {
         var name = key.Bytes[..key.Bytes.IndexOf((byte)0)];
@@ -33,7 +33,6 @@ internal sealed class DatabaseCounts
         }
     }
 
-    /// <summary>Drops finished jobs below the floors.</summary>
     public void DropBelow(UnixMs doneFloor, UnixMs keptFloor)
     {
         foreach (var (name, counts) in _databases)
@@ -47,12 +46,9 @@ internal sealed class DatabaseCounts
         }
     }
 
-    /// <summary>Returns what a database has stored.</summary>
     public DatabaseUse Of(ReadOnlySpan<byte> name) =>
         _byName.TryGetValue(name, out var counts) ? counts.Use : default;
 
-    /// <summary>Adds up the databases of several vnodes.</summary>
-    /// <returns>How many databases were added.</returns>
     public int AddTo(Dictionary<byte[], DatabaseUse> sums)
     {
         foreach (var (name, counts) in _databases)

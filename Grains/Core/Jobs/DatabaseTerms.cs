@@ -2,12 +2,11 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>How the database of a job differs from others, as the proposing leader knew it. It is a part of the
-/// command, so that all replicas apply it alike.</summary>
-/// <param name="FinishedExtraMs">How much longer than usual a delivered, cancelled or expired job stays, in ms;
-/// negative for a shorter time.</param>
+/// <summary>The settings of a job's database. They are part of the command, so that all replicas use the
+/// same.</summary>
+/// <param name="FinishedExtraMs">The retention of delivered, cancelled and expired jobs minus the usual one.</param>
 /// <param name="DeadExtraMs">The same for dead and unknown jobs.</param>
-/// <param name="Refusal">Why the database takes no new job; none if it does.</param>
+/// <param name="Refusal">Why the database accepts no new job; none if it does.</param>
 public readonly record struct DatabaseTerms(long FinishedExtraMs, long DeadExtraMs, ErrorCode Refusal = ErrorCode.None)
 {
     internal void Write(ByteWriter writer)

@@ -1,8 +1,6 @@
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>What a database has stored.</summary>
-/// <param name="Jobs">Its unfinished jobs.</param>
-/// <param name="Bytes">The bytes of all its jobs, those included that ended and are still readable.</param>
+/// <summary>A database's unfinished jobs, and the bytes of all its jobs, including readable finished ones.</summary>
 public readonly record struct DatabaseUse(long Jobs, long Bytes)
 {
     /// <summary>Adds two uses.</summary>

@@ -2,11 +2,9 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>
-/// Remembers how early the due rows were that entries inserted of late: for any index, the earliest due time inserted
-/// after it. Bounded: when full, two neighbours become one that claims the later index and the earlier time, so that
-/// a floor may be held back for nothing, and never moves past an insert.
-/// </summary>
+/// <summary>Finds the earliest due time that was inserted after a given log index. When the list is full, the two
+/// oldest items merge into one with the later index and the earlier time. A floor may then be held back needlessly, but
+/// it never passes an insert.</summary>
 internal sealed class DueInserts
 {
     private const int EntriesMax = 64;
@@ -27,9 +25,7 @@ internal sealed class DueInserts
         }
     }
 
-    /// <summary>
-    /// Whether a row due before <paramref name="floor"/> was, or may have been, inserted after an index.
-    /// </summary>
+    /// <summary>Returns whether a row below the floor may have been inserted after the index.</summary>
     public bool HasInsertBelow(UnixMs floor, LogIndex asOf)
     {
         foreach (var (index, due) in _minima)

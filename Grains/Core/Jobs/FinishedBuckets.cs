@@ -2,11 +2,10 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>
-/// Counts, bytes and hashes of finished jobs by the minute they ended in, so that a floor drops whole minutes.
-/// </summary>
+/// <summary>Sums up finished jobs by the minute of their end, so that a floor drops whole minutes.</summary>
 internal sealed class FinishedBuckets
 {
+    public const long MinuteMs = 60_000;
     private const int MinutesMax = 1_000_000;
     private readonly SortedDictionary<long, (long Count, long Bytes, UInt128 Hash)> _minutes = [];
 
@@ -16,15 +15,15 @@ internal sealed class FinishedBuckets
 
     public UInt128 Hash { get; private set; }
 
-    /// <summary>Adds a job to its minute (sign 1), or takes it out again (sign -1, bytes negative).</summary>
-    public void Add(long minute, UInt128 hash, int sign, long bytes)
+    /// <summary>Adds a job to its minute. With all three numbers negated, it removes the job.</summary>
+    public void Add(UnixMs finishedAt, int count, long bytes, UInt128 hash)
     {
+        var minute = finishedAt.Value / MinuteMs;
         _minutes.TryGetValue(minute, out var bucket);
-        var signed = sign > 0 ? hash : UInt128.Zero - hash;
-        bucket = (bucket.Count + sign, bucket.Bytes + bytes, bucket.Hash + signed);
-        Count += sign;
+        bucket = (bucket.Count + count, bucket.Bytes + bytes, bucket.Hash + hash);
+        Count += count;
         Bytes += bytes;
-        Hash += signed;
+        Hash += hash;
         if (bucket.Count == 0)
         {
             _minutes.Remove(minute);
@@ -35,12 +34,12 @@ internal sealed class FinishedBuckets
         }
     }
 
-    public void DropBelow(long minute)
+    public void DropBelow(UnixMs floor)
     {
         var gone = new List<long>();
         foreach (var (at, bucket) in _minutes)
         {
-            if (at >= minute)
+            if (at >= floor.Value / MinuteMs)
             {
                 break;
             }

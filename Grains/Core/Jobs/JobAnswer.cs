@@ -1,52 +1,115 @@
+using TimeMachine.Core.Encoding;
+
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>The answer to one command or read.</summary>
-/// <param name="Code">Why it was refused; none if it was not.</param>
-/// <param name="Version">The job's version now.</param>
-/// <param name="State">The job's state now.</param>
-public readonly partial record struct JobAnswer(
-    ErrorCode Code, CommandNumber Version = default, JobState State = default)
+/// <summary>The answer to a command or a read, with the job's present version and state.</summary>
+public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = default, JobState State = default)
 {
-    /// <summary>Whether the request made something new.</summary>
+    private const byte FormatVersion = 1;
+
+    /// <summary>Whether the job did not exist before.</summary>
     public bool IsNew { get; init; }
 
-    /// <summary>The log index of what the request wrote.</summary>
+    /// <summary>The log index of the change.</summary>
     public LogIndex Offset { get; init; }
 
-    /// <summary>What a delete achieved.</summary>
+    /// <summary>The result of a cancel.</summary>
     public CancelResult Cancel { get; init; }
 
-    /// <summary>How many attempts were made, one under way included.</summary>
+    /// <summary>The number of attempts, including an open one.</summary>
     public int AttemptCount { get; init; }
 
-    /// <summary>When the job triggers.</summary>
+    /// <summary>The job's trigger time; for a request with a delay, the leader has computed it.</summary>
     public UnixMs TriggerTime { get; init; }
 
-    /// <summary>
-    /// Of a new version: the attempts of the one that it replaced. Their requests may have reached the recipient.
-    /// </summary>
+    /// <summary>For a new version: the attempts of the replaced one. They may have reached the recipient.</summary>
     public int EarlierAttempts { get; init; }
 
-    /// <summary>Of a create that was refused because of the job that is there: when that was created.</summary>
+    /// <summary>For a create that is refused because the job exists: when that job was created.</summary>
     public UnixMs CreatedAt { get; init; }
 
-    /// <summary>
-    /// Of such a create: whether the job that is there was asked for with the same fields; null of all others.
-    /// </summary>
+    /// <summary>For such a create: whether the existing job has the same fingerprint. Otherwise null.</summary>
     public bool? HasSameContent { get; init; }
 
-    /// <summary>Of a route's fence: its unfinished jobs.</summary>
+    /// <summary>For a fence: the number of the route's unfinished jobs.</summary>
     public long UnfinishedCount { get; init; }
 
-    /// <summary>Of a restore: how many jobs were written. The others existed.</summary>
+    /// <summary>For a restore: the number of jobs that were written.</summary>
     public int RestoredCount { get; init; }
 
-    /// <summary>Of a read: the job.</summary>
+    /// <summary>For a read: the job.</summary>
     public JobView? View { get; init; }
 
-    /// <summary>Of a list: the page. It travels beside the answer, not in its binary form.</summary>
+    /// <summary>For a list: the page. It is not part of the answer's binary form.</summary>
     public JobListPage? Page { get; init; }
 
-    /// <summary>Whether the request was not refused.</summary>
+    /// <summary>Whether <see cref="Code"/> is none.</summary>
     public bool IsOk => Code == ErrorCode.None;
+
+    /// <summary>Writes the binary form.</summary>
+    public void Write(ByteWriter writer)
+    {
+        writer.U8(FormatVersion);
+        writer.VarInt((int)Code);
+        WriteKept(writer);
+        writer.VarI64(CreatedAt.Value);
+        writer.Bool(HasSameContent is not null);
+        writer.Bool(HasSameContent is true);
+        writer.VarI64(UnfinishedCount);
+        writer.VarInt(RestoredCount);
+        writer.Bool(View is not null);
+        View?.Write(writer);
+    }
+
+    /// <summary>Reads the binary form. A meta in it is a slice of <paramref name="bytes"/>.</summary>
+    /// <returns>None, UnsupportedFormat or MalformedFormat.</returns>
+    public static ErrorCode TryRead(ReadOnlyMemory<byte> bytes, out JobAnswer answer)
+    {
+        answer = default;
+        var reader = new ByteReader(bytes.Span);
+        var version = reader.U8();
+        if (!reader.Failed && version != FormatVersion)
+        {
+            return ErrorCode.UnsupportedFormat;
+        }
+
+        var code = (ErrorCode)reader.VarInt(ushort.MaxValue);
+        var read = ReadKept(ref reader) with { Code = code, CreatedAt = reader.Time() };
+        var (isCompared, isSame) = (reader.Bool(), reader.Bool());
+        read = read with { HasSameContent = isCompared ? isSame : null, UnfinishedCount = reader.VarI64() };
+        read = read with { RestoredCount = reader.VarInt() };
+        read = read with { View = reader.Bool() ? JobView.Read(bytes, ref reader) : null };
+        if (!reader.AtEnd)
+        {
+            return ErrorCode.MalformedFormat;
+        }
+
+        answer = read;
+        return ErrorCode.None;
+    }
+
+    /// <summary>Writes the fields that a job remembers of a successful answer.</summary>
+    internal void WriteKept(ByteWriter writer)
+    {
+        writer.VarI64(Version.Value);
+        writer.U8((byte)State);
+        writer.Bool(IsNew);
+        writer.VarI64(Offset.Value);
+        writer.U8((byte)Cancel);
+        writer.VarInt(AttemptCount);
+        writer.VarI64(TriggerTime.Value);
+        writer.VarInt(EarlierAttempts);
+    }
+
+    internal static JobAnswer ReadKept(ref ByteReader reader) => new()
+    {
+        Version = reader.Number(),
+        State = (JobState)reader.Closed(0, (byte)JobState.Expired),
+        IsNew = reader.Bool(),
+        Offset = new LogIndex(reader.VarI64()),
+        Cancel = (CancelResult)reader.Closed(0, (byte)CancelResult.Erased),
+        AttemptCount = reader.VarInt(),
+        TriggerTime = reader.Time(),
+        EarlierAttempts = reader.VarInt(),
+    };
 }

@@ -1,219 +1,143 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Commands;
+
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>What a command does. Numbers are stable and append-only.</summary>
+/// <summary>The number of a command in the log. Numbers are stable and append-only.</summary>
 public enum JobCommandKind : byte
 {
-    /// <summary>See <see cref="JobRequestKind.Create"/>.</summary>
+    /// <summary>See <see cref="CreateJob"/>.</summary>
     Create = 1,
 
-    /// <summary>See <see cref="JobRequestKind.Upsert"/>.</summary>
+    /// <summary>See <see cref="UpsertJob"/>.</summary>
     Upsert = 2,
 
-    /// <summary>See <see cref="JobRequestKind.Cancel"/>.</summary>
+    /// <summary>See <see cref="CancelJob"/>.</summary>
     Cancel = 3,
 
-    /// <summary>See <see cref="JobRequestKind.RunNow"/>.</summary>
+    /// <summary>See <see cref="RunJobNow"/>.</summary>
     RunNow = 4,
 
-    /// <summary>See <see cref="JobRequestKind.Redrive"/>.</summary>
+    /// <summary>See <see cref="RedriveJob"/>.</summary>
     Redrive = 5,
 
-    /// <summary>Commits an attempt before it is made.</summary>
+    /// <summary>See <see cref="ClaimJob"/>.</summary>
     Claim = 6,
 
-    /// <summary>Resolves an attempt.</summary>
+    /// <summary>See <see cref="RecordOutcome"/>.</summary>
     Outcome = 7,
 
-    /// <summary>Ends a job that is of no use any more.</summary>
+    /// <summary>See <see cref="ExpireJob"/>.</summary>
     Expire = 8,
 
-    /// <summary>Ends a job whose route is gone.</summary>
+    /// <summary>See <see cref="EndJobWithoutRoute"/>.</summary>
     RouteGone = 9,
 
-    /// <summary>Files a job under its route, or back under its due time.</summary>
+    /// <summary>See <see cref="RefileJob"/>.</summary>
     Refile = 10,
 
-    /// <summary>Moves the floor of the due rows.</summary>
+    /// <summary>See <see cref="Commands.AdvanceDueFloor"/>.</summary>
     AdvanceDueFloor = 11,
 
-    /// <summary>Moves the floors of the finished jobs.</summary>
+    /// <summary>See <see cref="Commands.AdvanceFinishedFloor"/>.</summary>
     AdvanceFinishedFloor = 12,
 
-    /// <summary>Refuses creates for an older revision of a route, and counts its unfinished jobs.</summary>
+    /// <summary>See <see cref="Commands.FenceRoute"/>.</summary>
     FenceRoute = 13,
 
-    /// <summary>See <see cref="JobRequestKind.Move"/>.</summary>
+    /// <summary>See <see cref="MoveJob"/>.</summary>
     Move = 14,
 
-    /// <summary>See <see cref="JobRequestKind.Restore"/>.</summary>
+    /// <summary>See <see cref="RestoreJobs"/>.</summary>
     Restore = 15,
 }
 
-/// <summary>
-/// One command, decoded. All kinds share the class; a kind uses the fields that its builder sets. Everything that apply
-/// needs is inside: time, ids and random draws are put in by the proposer.
-/// </summary>
-public sealed record JobCommand
+/// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
+/// effect. The proposer puts in the time, ids and random numbers, so that all replicas apply it alike.</summary>
+/// <remarks>Format: docs/formats/command.md.</remarks>
+public abstract record JobCommand
 {
-    /// <summary>How the job's database differs from others.</summary>
-    public DatabaseTerms Terms { get; init; }
+    private const byte RequestFlag = 1;
+    private const byte TermsFlag = 2;
 
-    /// <summary>What it does.</summary>
-    public required JobCommandKind Kind { get; init; }
-
-    /// <summary>The lowest level at which it may be written.</summary>
-    public FeatureLevel LevelNeeded => Trace.IsNone ? LevelOf(Kind) : FeatureLevel.Traces;
-
-    /// <summary>The request that it stands for; none for the leader's own.</summary>
-    public RequestId RequestId { get; init; }
+    /// <summary>Identifies the type in the log.</summary>
+    public abstract JobCommandKind Kind { get; }
 
     /// <summary>The proposer's due clock.</summary>
     public UnixMs Time { get; init; }
 
-    /// <summary>The job; empty for floors and fences.</summary>
-    public JobKey Key { get; init; }
+    /// <summary>Identifies a client's request and its repeats; none for a leader's own commands.</summary>
+    public RequestId RequestId { get; init; }
 
-    /// <summary>The version meant.</summary>
-    public CommandNumber Version { get; init; }
+    /// <summary>The retention and limits of the job's database, as the proposer knew them.</summary>
+    public DatabaseTerms Terms { get; init; }
 
-    /// <summary>What may write a new version: the random part of its idempotency key.</summary>
-    public ulong Salt { get; init; }
+    /// <summary>The lowest feature level at which the command may be written.</summary>
+    /// <exception cref="InvariantViolationException">A new kind does not override it.</exception>
+    public virtual FeatureLevel LevelNeeded => Kind <= JobCommandKind.Restore
+        ? FeatureLevel.First
+        : throw new InvariantViolationException($"{Kind} has no level.");
 
-    /// <summary>Create, upsert, move: when to trigger.</summary>
-    public UnixMs TriggerTime { get; init; }
-
-    /// <summary>Create, upsert, claim, fence: the route.</summary>
-    public RouteKey Route { get; init; }
-
-    /// <summary>
-    /// Create, upsert, run now, move: the revision known at the leader. Claim: the one in force. Fence: the one fenced.
-    /// </summary>
-    public CommandNumber RouteRevision { get; init; }
-
-    /// <summary>Fence: every node that may accept work has a newer table than this one, or gets one first.</summary>
-    public CommandNumber RouteFloor { get; init; }
-
-    /// <summary>Claim: the revision at which the route was created.</summary>
-    public CommandNumber RouteCreated { get; init; }
-
-    /// <summary>Create, upsert: as asked. Claim: as in force.</summary>
-    public DeliveryMode Mode { get; init; }
-
-    /// <summary>Create, upsert: the body. Restore: the jobs.</summary>
-    public ReadOnlyMemory<byte> Meta { get; init; }
-
-    /// <summary>Create, upsert: the trace that asked.</summary>
-    public TraceContext Trace { get; init; }
-
-    /// <summary>Create, upsert: how long it is of use, in ms; 0 for ever.</summary>
-    public long ExpireAfterMs { get; init; }
-
-    /// <summary>Create, upsert: the hash of the fields as sent.</summary>
-    public UInt128 Fingerprint { get; init; }
-
-    /// <summary>All requests but create: the version that must be there; -1 for none; null for any.</summary>
-    public CommandNumber? IfMatch { get; init; }
-
-    /// <summary>Claim: the attempt's number.</summary>
-    public int Attempt { get; init; }
-
-    /// <summary>Claim: the time that an attempt may take, in ms.</summary>
-    public int TimeoutMs { get; init; }
-
-    /// <summary>Claim: how many failed attempts end the job.</summary>
-    public int AttemptsMax { get; init; }
-
-    /// <summary>Claim: how long after its first attempt the job is still tried again, in ms.</summary>
-    public long RetryForMs { get; init; }
-
-    /// <summary>Claim: the due time of the attempt. Retry: of the next.</summary>
-    public UnixMs Due { get; init; }
-
-    /// <summary>Claim: by when it must be sent.</summary>
-    public UnixMs SendBy { get; init; }
-
-    /// <summary>Claim: the inherited claim that it takes the place of. Outcome: the claim that it resolves.</summary>
-    public CommandNumber Claim { get; init; }
-
-    /// <summary>Outcome: what became of the attempt.</summary>
-    public OutcomeKind Outcome { get; init; }
-
-    /// <summary>Outcome: when the attempt was sent.</summary>
-    public UnixMs At { get; init; }
-
-    /// <summary>Outcome: the status; 0 if none came.</summary>
-    public ushort HttpStatus { get; init; }
-
-    /// <summary>Outcome: why it failed.</summary>
-    public AttemptError Error { get; init; }
-
-    /// <summary>Outcome: from the sending to the outcome, in ms.</summary>
-    public int DurationMs { get; init; }
-
-    /// <summary>
-    /// Outcome: whether provably nothing was written. Refile: whether to the backlog. Fence: whether forced.
-    /// </summary>
-    public bool Flag { get; init; }
-
-    /// <summary>Floors: the new floor of due rows, or of delivered, cancelled and expired jobs.</summary>
-    public UnixMs Floor { get; init; }
-
-    /// <summary>Finished floors: the new floor of dead and unknown jobs.</summary>
-    public UnixMs DeadFloor { get; init; }
-
-    /// <summary>Due floor: the applied index that its scan saw.</summary>
-    public LogIndex AsOf { get; init; }
-
-    /// <summary>Makes the command of a client's request.</summary>
-    /// <param name="request">The request; not a Get.</param>
-    /// <param name="time">The proposer's due clock.</param>
-    /// <param name="salt">A random number that no other command gets.</param>
-    public static JobCommand From(JobRequest request, UnixMs time, ulong salt) => new()
+    /// <summary>Sets the common fields of a decoded command.</summary>
+    internal CommandHead Head
     {
-        Kind = KindOf(request.Kind),
-        RequestId = request.RequestId,
-        Time = time,
-        Key = request.Key,
-        Salt = salt,
-        TriggerTime = request.TriggerTime ?? (time + request.DelayMs),
-        Route = request.Route,
-        RouteRevision = request.RouteRevision,
-        Mode = request.Mode,
-        Meta = request.Meta,
-        Trace = request.Trace,
-        ExpireAfterMs = request.ExpireAfterMs,
-        Fingerprint = request.Kind is JobRequestKind.Create or JobRequestKind.Upsert ? request.Fingerprint() : default,
-        IfMatch = request.IfMatch,
-    };
-
-    /// <summary>The level at which a kind is written.</summary>
-    private static FeatureLevel LevelOf(JobCommandKind kind)
-    {
-        Invariant.Require(kind is >= JobCommandKind.Create and <= JobCommandKind.Restore);
-        return FeatureLevel.First;
+        init => (RequestId, Terms, Time) = value;
     }
 
-    private static JobCommandKind KindOf(JobRequestKind kind)
+    /// <summary>Reads a command; null if it is malformed. A meta is a slice of the payload.</summary>
+    internal static JobCommand? Read(ReadOnlyMemory<byte> payload, ref ByteReader reader)
     {
-        switch (kind)
+        var kind = (JobCommandKind)reader.U8();
+        var flags = reader.Closed(0, RequestFlag | TermsFlag);
+        var head = new CommandHead(
+            (flags & RequestFlag) != 0 ? new RequestId(reader.U128()) : RequestId.None,
+            (flags & TermsFlag) != 0 ? DatabaseTerms.Read(ref reader) : default,
+            reader.Time());
+        JobCommand? command = kind switch
         {
-            case JobRequestKind.Create:
-                return JobCommandKind.Create;
-            case JobRequestKind.Upsert:
-                return JobCommandKind.Upsert;
-            case JobRequestKind.Cancel:
-                return JobCommandKind.Cancel;
-            case JobRequestKind.RunNow:
-                return JobCommandKind.RunNow;
-            case JobRequestKind.Redrive:
-                return JobCommandKind.Redrive;
-            case JobRequestKind.Move:
-                return JobCommandKind.Move;
-            case JobRequestKind.Restore:
-                return JobCommandKind.Restore;
-            default:
-                Invariant.Fail("a read is no command");
-                return default;
-        }
+            JobCommandKind.Create => WriteJob.Read<CreateJob>(head, payload, ref reader),
+            JobCommandKind.Upsert => WriteJob.Read<UpsertJob>(head, payload, ref reader),
+            JobCommandKind.Cancel => CancelJob.Read(head, ref reader),
+            JobCommandKind.RunNow => RescheduleJob.Read<RunJobNow>(head, ref reader),
+            JobCommandKind.Redrive => RedriveJob.Read(head, ref reader),
+            JobCommandKind.Claim => ClaimJob.Read(head, ref reader),
+            JobCommandKind.Outcome => RecordOutcome.Read(head, ref reader),
+            JobCommandKind.Expire => EndJob.Read<ExpireJob>(head, ref reader),
+            JobCommandKind.RouteGone => EndJob.Read<EndJobWithoutRoute>(head, ref reader),
+            JobCommandKind.Refile => RefileJob.Read(head, ref reader),
+            JobCommandKind.AdvanceDueFloor => AdvanceDueFloor.Read(head, ref reader),
+            JobCommandKind.AdvanceFinishedFloor => AdvanceFinishedFloor.Read(head, ref reader),
+            JobCommandKind.FenceRoute => FenceRoute.Read(head, ref reader),
+            JobCommandKind.Move => RescheduleJob.Read<MoveJob>(head, ref reader),
+            JobCommandKind.Restore => RestoreJobs.Read(head, payload, ref reader),
+            _ => null,
+        };
+        return reader.Failed ? null : command;
     }
+
+    internal void Write(ByteWriter writer)
+    {
+        var (hasRequest, hasTerms) = (RequestId != RequestId.None, Terms != default);
+        writer.U8((byte)Kind);
+        writer.U8((byte)((hasRequest ? RequestFlag : 0) | (hasTerms ? TermsFlag : 0)));
+        if (hasRequest)
+        {
+            writer.U128(RequestId.Value);
+        }
+
+        if (hasTerms)
+        {
+            Terms.Write(writer);
+        }
+
+        writer.VarI64(Time.Value);
+        WriteFields(writer);
+    }
+
+    /// <summary>Changes the state, and emits the effects for the leader.</summary>
+    internal abstract JobAnswer Apply(ApplyContext vnode);
+
+    private protected abstract void WriteFields(ByteWriter writer);
 }
+
+internal readonly record struct CommandHead(RequestId RequestId, DatabaseTerms Terms, UnixMs Time);

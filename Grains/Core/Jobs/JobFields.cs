@@ -2,12 +2,15 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Reads and writes the fields that the forms of jobs, commands and answers share.</summary>
+/// <summary>Reads and writes the fields that the formats of jobs, commands and answers share.</summary>
 internal static class JobFields
 {
-    public static JobKey Key(this ref ByteReader reader)
+    private const int AttemptsMax = 1_024;
+
+    public static JobKey Key(this ref ByteReader reader, bool mayBeEmpty = false)
     {
-        if (!JobKey.TryDecode(reader.Bytes(JobKey.BytesMax), out var key))
+        var bytes = reader.Bytes(JobKey.BytesMax);
+        if (!JobKey.TryDecode(bytes, out var key) && !(mayBeEmpty && bytes.IsEmpty))
         {
             reader.Fail();
         }
@@ -15,21 +18,27 @@ internal static class JobFields
         return key;
     }
 
-    public static RouteKey Route(this ref ByteReader reader)
+    public static RouteKey Route(this ref ByteReader reader, bool mayBeEmpty = false)
     {
-        if (!RouteKey.TryDecode(reader.Bytes(RouteKey.BytesMax), out var key))
+        var bytes = reader.Bytes(RouteKey.BytesMax);
+        if (!RouteKey.TryDecode(bytes, out var key) && !(mayBeEmpty && bytes.IsEmpty))
         {
             reader.Fail();
         }
 
         return key;
     }
+
+    public static UnixMs Time(this ref ByteReader reader) => new(reader.VarI64());
+
+    public static JobState State(this ref ByteReader reader) =>
+        (JobState)reader.Closed((byte)JobState.Scheduled, (byte)JobState.Expired);
 
     public static CommandNumber Number(this ref ByteReader reader) => new(reader.VarI64());
 
     public static CommandNumber? OptionalNumber(this ref ByteReader reader) => reader.Bool() ? reader.Number() : null;
 
-    /// <summary>Reads a byte of a closed set; outside of it fails.</summary>
+    /// <summary>Reads a byte, and fails if it is outside the range.</summary>
     public static byte Closed(this ref ByteReader reader, byte first, byte last)
     {
         var value = reader.U8();
@@ -41,19 +50,28 @@ internal static class JobFields
         return value;
     }
 
-    /// <summary>Reads a length and that many bytes as a part of the memory that the reader is over.</summary>
+    /// <summary>Reads a length and that many bytes, as a slice of the memory that the reader reads.</summary>
     public static ReadOnlyMemory<byte> Slice(this ref ByteReader reader, ReadOnlyMemory<byte> whole, int bytesMax)
     {
         var length = reader.Bytes(bytesMax).Length;
         return whole.Slice(reader.Position - length, length);
     }
 
-    public static AttemptRecord Attempt(this ref ByteReader reader) => new(
-        reader.VarInt(),
-        new UnixMs(reader.VarI64()),
-        reader.U16(),
-        (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
-        reader.VarInt());
+    public static IReadOnlyList<AttemptRecord> Attempts(this ref ByteReader reader)
+    {
+        List<AttemptRecord>? attempts = null;
+        for (var count = reader.VarInt(AttemptsMax); count > 0 && !reader.Failed; count--)
+        {
+            (attempts ??= []).Add(new AttemptRecord(
+                reader.VarInt(),
+                reader.Time(),
+                reader.U16(),
+                (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
+                reader.VarInt()));
+        }
+
+        return attempts ?? (IReadOnlyList<AttemptRecord>)[];
+    }
 
     public static void Optional(this ByteWriter writer, CommandNumber? number)
     {
@@ -64,12 +82,17 @@ internal static class JobFields
         }
     }
 
-    public static void Attempt(this ByteWriter writer, in AttemptRecord attempt)
+    public static void Attempts(this ByteWriter writer, IReadOnlyList<AttemptRecord> attempts)
     {
-        writer.VarInt(attempt.Number);
-        writer.VarI64(attempt.At.Value);
-        writer.U16(attempt.HttpStatus);
-        writer.U8((byte)attempt.Error);
-        writer.VarInt(attempt.DurationMs);
+        writer.VarInt(attempts.Count);
+        for (var i = 0; i < attempts.Count; i++)
+        {
+            var attempt = attempts[i];
+            writer.VarInt(attempt.Number);
+            writer.VarI64(attempt.At.Value);
+            writer.U16(attempt.HttpStatus);
+            writer.U8((byte)attempt.Error);
+            writer.VarInt(attempt.DurationMs);
+        }
     }
 }

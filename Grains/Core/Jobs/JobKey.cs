@@ -2,9 +2,7 @@ using System.IO.Hashing;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>
-/// The name of a job: database, collection and id as UTF-8, parted by zero bytes; ordered by its bytes.
-/// </summary>
+/// <summary>A job's database, collection and id in UTF-8, separated by zero bytes. Keys sort by their bytes.</summary>
 public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
 {
     /// <summary>The most bytes of one part: 256 code points.</summary>
@@ -25,10 +23,10 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     /// <summary>The encoded key.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes;
 
-    /// <summary>XxHash3 of the encoded key: the same on every node and for ever.</summary>
+    /// <summary>XxHash3 of the bytes. It decides the vnode, so it must never change.</summary>
     internal ulong Hash => _hash;
 
-    /// <summary>Whether this is no key.</summary>
+    /// <summary>Whether this is the default value.</summary>
     public bool IsEmpty => _bytes is null;
 
     /// <summary>The database's name.</summary>
@@ -40,9 +38,8 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     /// <summary>The job's id.</summary>
     public string Id => Part(2);
 
-    /// <summary>Makes a key.</summary>
-    /// <exception cref="InvariantViolationException">A part is empty, too long, or holds a zero byte: the edge
-    /// checks.</exception>
+    /// <summary>Makes a key of validated names.</summary>
+    /// <exception cref="InvariantViolationException">A part is empty, too long, or has a zero byte.</exception>
     public static JobKey Of(string database, string collection, string id)
     {
         var text = string.Concat(database, "\0", collection) + "\0" + id;
@@ -67,7 +64,7 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
         return true;
     }
 
-    /// <summary>The smallest key above another: for scans only, it names no job.</summary>
+    /// <summary>Returns the smallest key after another. It is only a position for scans, and names no job.</summary>
     public static JobKey After(JobKey key) => new([.. key.Bytes, 0]);
 
     /// <inheritdoc/>

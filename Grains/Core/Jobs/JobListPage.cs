@@ -2,12 +2,11 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>What a vnode has of a list.</summary>
-/// <param name="Jobs">The jobs, in the order of their ids.</param>
-/// <param name="Next">The job that the next page begins behind; empty if the vnode has no more.</param>
+/// <summary>One vnode's part of a list, in the order of ids. The next page begins after <c>Next</c>, which is empty at
+/// the end.</summary>
 public sealed record JobListPage(IReadOnlyList<JobView> Jobs, JobKey Next)
 {
-    /// <summary>The version written today.</summary>
+    /// <summary>The version of the format.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>Writes the binary form; see docs/formats/job-list.md.</summary>
@@ -22,9 +21,8 @@ public sealed record JobListPage(IReadOnlyList<JobView> Jobs, JobKey Next)
         }
     }
 
-    /// <summary>Reads the binary form. Bodies in it are parts of the bytes given, not copies.</summary>
-    /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/> or
-    /// <see cref="ErrorCode.MalformedFormat"/>.</returns>
+    /// <summary>Reads the binary form. Metas are slices of <paramref name="bytes"/>.</summary>
+    /// <returns>None, UnsupportedFormat or MalformedFormat.</returns>
     public static ErrorCode TryRead(ReadOnlyMemory<byte> bytes, out JobListPage? page)
     {
         page = null;
@@ -34,12 +32,7 @@ public sealed record JobListPage(IReadOnlyList<JobView> Jobs, JobKey Next)
             return reader.Failed ? ErrorCode.MalformedFormat : ErrorCode.UnsupportedFormat;
         }
 
-        var nextBytes = reader.Bytes(JobKey.BytesMax);
-        if (!JobKey.TryDecode(nextBytes, out var next) && nextBytes.Length > 0)
-        {
-            reader.Fail();
-        }
-
+        var next = reader.Key(mayBeEmpty: true);
         var jobs = new List<JobView>();
         for (var count = reader.VarInt(JobListRequest.RowsMaxMax); count > 0 && !reader.Failed; count--)
         {

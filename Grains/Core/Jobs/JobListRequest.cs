@@ -2,26 +2,25 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Which jobs of a collection a vnode is to list, in the order of their ids.</summary>
+/// <summary>Asks a vnode for a page of a collection's jobs, in the order of their ids.</summary>
 public sealed record JobListRequest
 {
-    /// <summary>The most rows that one read looks at: it takes a moment of the node's own thread.</summary>
+    /// <summary>The limit of <see cref="RowsMax"/>, because a read occupies the node's thread.</summary>
     public const int RowsMaxMax = 1_024;
 
-    /// <summary>The version written today.</summary>
+    /// <summary>The version of the format.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>The database's name; of a backup, empty for all databases.</summary>
+    /// <summary>The database's name. In a backup, empty means all.</summary>
     public required string Database { get; init; }
 
-    /// <summary>The collection's name; of a backup, empty for all collections.</summary>
+    /// <summary>The collection's name. In a backup, empty means all.</summary>
     public required string Collection { get; init; }
 
-    /// <summary>Whether it is for a backup: each job comes with its <see cref="JobView.Row"/> and without its other
-    /// fields.</summary>
+    /// <summary>Whether each job comes as its <see cref="JobView.Row"/>, without most other fields.</summary>
     public bool IsBackup { get; init; }
 
-    /// <summary>The job to begin behind; empty for the first page.</summary>
+    /// <summary>The page begins after this job; empty for the first page.</summary>
     public JobKey After { get; init; }
 
     /// <summary>Only jobs in this state; null for any.</summary>
@@ -33,7 +32,7 @@ public sealed record JobListRequest
     /// <summary>Only jobs that trigger at this time or later.</summary>
     public UnixMs From { get; init; } = new(long.MinValue);
 
-    /// <summary>Only jobs that trigger before.</summary>
+    /// <summary>Only jobs that trigger before this time.</summary>
     public UnixMs ToExclusive { get; init; } = new(long.MaxValue);
 
     /// <summary>The most rows to look at: 1 to <see cref="RowsMaxMax"/>.</summary>
@@ -42,14 +41,14 @@ public sealed record JobListRequest
     /// <summary>The most jobs to return, at least 1.</summary>
     public int JobsMax { get; init; } = 256;
 
-    /// <summary>The page ends behind the job with which its bodies reach so many bytes.</summary>
+    /// <summary>The page ends with the job at which its metas and rows reach this size.</summary>
     public int BytesMax { get; init; } = 1024 * 1024;
 
-    /// <summary>Whether a job is wanted.</summary>
+    /// <summary>Returns whether a job passes the filters.</summary>
     public bool Wants(JobView job)
     {
         var isState = State is null || job.State == State;
-        var isRoute = Route.IsEmpty || job.Route == Route;
+        var isRoute = Route.IsEmpty || job.Content.Route == Route;
         return isState && isRoute && job.TriggerTime >= From && job.TriggerTime < ToExclusive;
     }
 
@@ -71,8 +70,7 @@ public sealed record JobListRequest
     }
 
     /// <summary>Reads the binary form.</summary>
-    /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/> or
-    /// <see cref="ErrorCode.MalformedFormat"/>.</returns>
+    /// <returns>None, UnsupportedFormat or MalformedFormat.</returns>
     public static ErrorCode TryRead(ReadOnlySpan<byte> bytes, out JobListRequest? request)
     {
         request = null;
@@ -86,11 +84,11 @@ public sealed record JobListRequest
         {
             Database = Name(ref reader),
             Collection = Name(ref reader),
-            After = OptionalKey(ref reader),
+            After = reader.Key(mayBeEmpty: true),
             State = StateOf(reader.Closed(0, (byte)JobState.Expired)),
-            Route = OptionalRoute(ref reader),
-            From = new UnixMs(reader.VarI64()),
-            ToExclusive = new UnixMs(reader.VarI64()),
+            Route = reader.Route(mayBeEmpty: true),
+            From = reader.Time(),
+            ToExclusive = reader.Time(),
             RowsMax = reader.VarInt(RowsMaxMax),
             JobsMax = reader.VarInt(),
             BytesMax = reader.VarInt(),
@@ -110,26 +108,4 @@ public sealed record JobListRequest
 
     private static string Name(ref ByteReader reader) =>
         System.Text.Encoding.UTF8.GetString(reader.Bytes(JobKey.PartBytesMax));
-
-    private static JobKey OptionalKey(ref ByteReader reader)
-    {
-        var bytes = reader.Bytes(JobKey.BytesMax);
-        if (!JobKey.TryDecode(bytes, out var key) && bytes.Length > 0)
-        {
-            reader.Fail();
-        }
-
-        return key;
-    }
-
-    private static RouteKey OptionalRoute(ref ByteReader reader)
-    {
-        var bytes = reader.Bytes(RouteKey.BytesMax);
-        if (!RouteKey.TryDecode(bytes, out var key) && bytes.Length > 0)
-        {
-            reader.Fail();
-        }
-
-        return key;
-    }
 }

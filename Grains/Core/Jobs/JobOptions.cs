@@ -3,66 +3,56 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>Limits of a vnode's applied state. All replicas of a cluster must share them.</summary>
 public sealed record JobOptions
 {
-    /// <summary>The highest level of the commands that this node reads. The only setting that may differ.</summary>
+    /// <summary>The highest feature level that this node reads. Only this option may differ between nodes.</summary>
     public FeatureLevel LevelMax { get; init; } = FeatureLevel.Newest;
 
     /// <summary>The most unfinished jobs of a vnode; more creates are refused with VNodeFull.</summary>
     public long LiveJobsMax { get; init; } = 20_000_000;
 
-    /// <summary>
-    /// The most jobs, finished ones above the floors included; more creates are refused with VNodeFull.
-    /// </summary>
+    /// <summary>The most jobs, including readable finished ones; more creates are refused with VNodeFull.</summary>
     public long RowsMax { get; init; } = 40_000_000;
 
-    /// <summary>The most bytes of those jobs' rows, not compressed; more creates are refused with VNodeFull.</summary>
+    /// <summary>The most uncompressed bytes of those jobs' rows; more creates are refused with VNodeFull.</summary>
     public long BytesMax { get; init; } = 64L * 1024 * 1024 * 1024;
 
-    /// <summary>
-    /// The maximum number of routes with unfinished jobs, and of deleted routes that are remembered. More are refused
-    /// with VNodeFull. It exceeds the routes of a cluster, so that no database can reach it.
-    /// </summary>
+    /// <summary>The most routes with unfinished jobs, and the most remembered deleted routes; more are refused with
+    /// VNodeFull. It exceeds a cluster's routes, so no database can reach it.</summary>
     public int RoutesMax { get; init; } = 1_000_000;
 
-    /// <summary>
-    /// The most open claims; more are refused with Overloaded. Twice what one node holds at a time, since a new leader
-    /// inherits the old one's.
-    /// </summary>
+    /// <summary>The most open claims; more are refused with Overloaded. It is twice a node's limit, because a new
+    /// leader inherits the claims of the old one.</summary>
     public int ClaimsMax { get; init; } = 8_192;
 
-    /// <summary>The attempts that a job's history keeps, the newest: 1 to 1,024.</summary>
+    /// <summary>The number of newest attempts in a job's history: 1 to 1,024.</summary>
     public int AttemptsKept { get; init; } = 16;
 
-    /// <summary>
-    /// The requests with a name of their clients that a job can remember, 8 to 1,024; more changes with one are refused
-    /// with TooManyRequests.
-    /// </summary>
+    /// <summary>The most idempotency keys that a job remembers, 8 to 1,024; more are refused with
+    /// TooManyRequests.</summary>
     public int RequestsMax { get; init; } = 64;
 
-    /// <summary>So many more are kept of cancels: a job that was changed often can still be stopped.</summary>
+    /// <summary>Cancels may exceed that limit by this number, so a job that was changed often can be stopped.</summary>
     public const int CancelsReserve = 8;
 
-    /// <summary>The requests without a name that a job remembers, 1 to 512; then it forgets the oldest.</summary>
+    /// <summary>The most requests without a key that a job remembers, 1 to 512. It then forgets the oldest.</summary>
     public int DrawnMax { get; init; } = 64;
 
-    /// <summary>How long such a request is remembered, in ms of the log clock: longer than routers repeat it.</summary>
+    /// <summary>How long it remembers them, in ms of the log clock. Routers must stop repeating sooner.</summary>
     public long DrawnAgeMs { get; init; } = 10_000;
 
-    /// <summary>
-    /// How long a job knows that it has forgotten such requests, in ms of the log clock: longer than a network can hold
-    /// a repeat back.
-    /// </summary>
+    /// <summary>How long a job keeps the mark of forgotten requests, in ms of the log clock. It must exceed the longest
+    /// delay of a network.</summary>
     public long MarkAgeMs { get; init; } = 3_600_000;
 
-    /// <summary>A named request is kept at least so long, in ms of the log clock.</summary>
+    /// <summary>The minimum time for which an idempotency key is kept, in ms of the log clock.</summary>
     public long RequestAgeMs { get; init; } = 60_000;
 
-    /// <summary>A named request is kept until so many newer ones exist.</summary>
+    /// <summary>An idempotency key is also kept until this many newer ones exist.</summary>
     public int RequestsNewerMin { get; init; } = 4;
 
-    /// <summary>How far ahead of its due time a job may be claimed, in ms of the claim's own time.</summary>
+    /// <summary>The longest time from a claim's command to its job's due time, in ms.</summary>
     public int ClaimLeadMs { get; init; } = 32;
 
-    /// <summary>Names the first setting that is out of its range; null if all are fine.</summary>
+    /// <summary>Describes the first option that is out of range; null if all are valid.</summary>
     public string? Check() => this switch
     {
         { LiveJobsMax: < 1 } => "LiveJobsMax must be positive.",

@@ -2,27 +2,22 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>
-/// Where an unfinished job's row stands: in due order, or in the due order of its route's backlog. What is due together
-/// lies together, so that triggering reads rows in a sweep and never one by one.
-/// </summary>
-/// <param name="Due">When its next attempt is due.</param>
-/// <param name="Backlog">The route whose backlog it is in; empty if it is in none.</param>
+/// <summary>The position of an unfinished job's row: in the due index, or in the backlog of a route. Jobs that are due
+/// together are stored together, so triggering reads them in one sweep.</summary>
 internal readonly record struct JobPlace(UnixMs Due, RouteKey Backlog)
 {
-    /// <summary>Stands where a row has its state, and is none.</summary>
+    /// <summary>Takes the place of the state, and so marks a pointer to a row.</summary>
     private const byte Elsewhere = 0;
 
     public static JobPlace Of(JobRow row) => new(row.Due, row.InBacklog ? row.Route : default);
 
-    /// <summary>Writes the row's key.</summary>
-    /// <returns>What was written; valid until the writer's next change.</returns>
+    /// <summary>Returns the row's key, which is valid until the writer's next change.</summary>
     public ReadOnlySpan<byte> WriteKey(ByteWriter writer, JobKey job)
     {
         writer.Clear();
         if (Backlog.IsEmpty)
         {
-            writer.U8(RowKeys.DueSpace);
+            writer.U8(RowSpace.Due);
         }
         else
         {
@@ -34,7 +29,7 @@ internal readonly record struct JobPlace(UnixMs Due, RouteKey Backlog)
         return writer.Written;
     }
 
-    /// <summary>Writes what the jobs space holds in place of the row.</summary>
+    /// <summary>Writes the pointer that is stored under the job's id.</summary>
     public void Write(ByteWriter writer)
     {
         writer.U8(JobRow.FormatVersion);
@@ -42,8 +37,7 @@ internal readonly record struct JobPlace(UnixMs Due, RouteKey Backlog)
         WriteFields(writer);
     }
 
-    /// <summary>Reads a value of the jobs space.</summary>
-    /// <returns>False if it is no place: a finished job's row, or malformed.</returns>
+    /// <summary>Reads the value under a job's id; returns false if it is no pointer.</summary>
     public static bool TryRead(ReadOnlySpan<byte> value, out JobPlace place)
     {
         place = default;

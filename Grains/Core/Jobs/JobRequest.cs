@@ -1,98 +1,172 @@
 using System.IO.Hashing;
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>What a client asks of one job. Numbers are stable and append-only.</summary>
+/// <summary>The operations on one job. Numbers are stable and append-only.</summary>
 public enum JobRequestKind : byte
 {
-    /// <summary>POST: create, or nothing if the same is there.</summary>
+    /// <summary>See <see cref="CreateJob"/>.</summary>
     Create = 1,
 
-    /// <summary>PUT: create or replace.</summary>
+    /// <summary>See <see cref="UpsertJob"/>.</summary>
     Upsert = 2,
 
-    /// <summary>DELETE: cancel or stop.</summary>
+    /// <summary>See <see cref="CancelJob"/>.</summary>
     Cancel = 3,
 
-    /// <summary>GET.</summary>
+    /// <summary>Reads the job. It needs no command.</summary>
     Get = 4,
 
-    /// <summary>Trigger now.</summary>
+    /// <summary>See <see cref="RunJobNow"/>.</summary>
     RunNow = 5,
 
-    /// <summary>Send a dead or unknown job again.</summary>
+    /// <summary>See <see cref="RedriveJob"/>.</summary>
     Redrive = 6,
 
-    /// <summary>Change the trigger time alone.</summary>
+    /// <summary>See <see cref="MoveJob"/>.</summary>
     Move = 7,
 
-    /// <summary>Write jobs of a backup: the body is a <see cref="RestoreBlock"/>.</summary>
+    /// <summary>See <see cref="RestoreJobs"/>. The content's meta is the block of jobs.</summary>
     Restore = 8,
 }
 
-/// <summary>One request for one job, as validated at the edge.</summary>
-public sealed partial record JobRequest
+/// <summary>A validated request on its way to the leader of its job's vnode.</summary>
+/// <remarks>Format: docs/formats/command.md.</remarks>
+public sealed record JobRequest
 {
-    /// <summary>The most bytes of a body that the binary forms carry: 1 MiB. The edge's own limit is lower.</summary>
-    public const int MetaBytesMax = 1024 * 1024;
+    private const byte FormatVersion = 1;
 
-    /// <summary>What is asked.</summary>
+    /// <summary>The operation.</summary>
     public required JobRequestKind Kind { get; init; }
 
-    /// <summary>The job.</summary>
+    /// <summary>The job; it decides the vnode.</summary>
     public required JobKey Key { get; init; }
 
     /// <summary>The same for every repeat of this request.</summary>
     public RequestId RequestId { get; init; }
 
-    /// <summary>When to trigger; null if <see cref="DelayMs"/> says it.</summary>
+    /// <summary>The trigger time; null to use <see cref="DelayMs"/>.</summary>
     public UnixMs? TriggerTime { get; init; }
 
-    /// <summary>How long after the proposal to trigger, in ms.</summary>
+    /// <summary>The time from the leader's proposal to the trigger time, in ms.</summary>
     public long DelayMs { get; init; }
 
-    /// <summary>Where to deliver.</summary>
-    public RouteKey Route { get; init; }
+    /// <summary>The data of a create, an upsert or a restore.</summary>
+    public JobContent Content { get; init; } = JobContent.None;
 
-    /// <summary>The revision of the route that the first hop knew.</summary>
+    /// <summary>The revision of the route table. The leader sets it before it makes the command.</summary>
     public CommandNumber RouteRevision { get; init; }
 
-    /// <summary>How often it may be sent.</summary>
-    public DeliveryMode Mode { get; init; }
-
-    /// <summary>What to deliver, byte for byte.</summary>
-    public ReadOnlyMemory<byte> Meta { get; init; }
-
-    /// <summary>The trace that its deliveries go on with; no part of <see cref="Fingerprint"/>.</summary>
-    public TraceContext Trace { get; init; }
-
-    /// <summary>The lowest level at which it may be sent to another node.</summary>
-    public FeatureLevel LevelNeeded => Trace.IsNone ? LevelOf(Kind) : FeatureLevel.Traces;
-
-    /// <summary>How long after its trigger time the job is of use, in ms; 0 for ever.</summary>
-    public long ExpireAfterMs { get; init; }
-
-    /// <summary>The version that must be there; -1 for none; null for any.</summary>
+    /// <inheritdoc cref="ClientCommand.IfMatch"/>
     public CommandNumber? IfMatch { get; init; }
 
-    /// <summary>A hash of the fields as sent: two creates with the same are the same.</summary>
+    /// <summary>The lowest feature level at which the request may be sent to another node.</summary>
+    /// <exception cref="InvariantViolationException">The kind has no level.</exception>
+    public FeatureLevel LevelNeeded => Kind is >= JobRequestKind.Create and <= JobRequestKind.Restore
+        ? Content.LevelNeeded
+        : throw new InvariantViolationException($"{Kind} has no level.");
+
+    /// <summary>Returns a hash of the fields as the client sent them. Two creates with the same hash are equal.
+    /// </summary>
     public UInt128 Fingerprint()
     {
-        var writer = new ByteWriter(64 + Meta.Length);
-        writer.Bool(TriggerTime is not null);
-        writer.VarI64(TriggerTime?.Value ?? DelayMs);
-        writer.Bytes(Route.Bytes);
-        writer.U8((byte)Mode);
-        writer.VarI64(ExpireAfterMs);
-        writer.Raw(Meta.Span);
+        var writer = new ByteWriter(64 + Content.Meta.Length);
+        WriteTime(writer);
+        Content.WriteForFingerprint(writer);
         return XxHash128.HashToUInt128(writer.Written);
     }
 
-    /// <summary>The level at which a kind is sent.</summary>
-    private static FeatureLevel LevelOf(JobRequestKind kind)
+    /// <summary>Makes the command for the log.</summary>
+    /// <param name="time">The proposer's due clock.</param>
+    /// <param name="salt">A random number that no other command gets.</param>
+    /// <exception cref="InvariantViolationException">The request is a read.</exception>
+    public JobCommand ToCommand(UnixMs time, ulong salt)
     {
-        Invariant.Require(kind is >= JobRequestKind.Create and <= JobRequestKind.Restore);
-        return FeatureLevel.First;
+        var head = new CommandHead(RequestId, default, time);
+        return Kind switch
+        {
+            JobRequestKind.Create => ToWrite<CreateJob>(head, salt),
+            JobRequestKind.Upsert => ToWrite<UpsertJob>(head, salt),
+            JobRequestKind.Cancel => new CancelJob { Head = head, Key = Key, IfMatch = IfMatch },
+            JobRequestKind.RunNow => ToReschedule<RunJobNow>(head, salt),
+            JobRequestKind.Redrive => new RedriveJob { Head = head, Key = Key, IfMatch = IfMatch },
+            JobRequestKind.Move => ToReschedule<MoveJob>(head, salt),
+            JobRequestKind.Restore => new RestoreJobs
+            { Head = head, Key = Key, Salt = salt, RouteRevision = RouteRevision, Block = Content.Meta },
+            _ => throw new InvariantViolationException($"{Kind} has no command."),
+        };
     }
+
+    /// <summary>Writes the binary form.</summary>
+    public void Write(ByteWriter writer)
+    {
+        writer.U8(FormatVersion);
+        writer.U8((byte)Kind);
+        writer.Bytes(Key.Bytes);
+        writer.U128(RequestId.Value);
+        WriteTime(writer);
+        Content.Write(writer, RouteRevision);
+        writer.Optional(IfMatch);
+    }
+
+    /// <summary>Reads the binary form. The meta is a slice of <paramref name="bytes"/>.</summary>
+    /// <returns>None, UnsupportedFormat or MalformedFormat.</returns>
+    public static ErrorCode TryRead(ReadOnlyMemory<byte> bytes, out JobRequest? request)
+    {
+        request = null;
+        var reader = new ByteReader(bytes.Span);
+        if (reader.U8() != FormatVersion)
+        {
+            return reader.Failed ? ErrorCode.MalformedFormat : ErrorCode.UnsupportedFormat;
+        }
+
+        var kind = (JobRequestKind)reader.Closed((byte)JobRequestKind.Create, (byte)JobRequestKind.Restore);
+        var (key, requestId) = (reader.Key(), new RequestId(reader.U128()));
+        var (isTriggerTime, time) = (reader.Bool(), reader.VarI64());
+        var read = new JobRequest
+        {
+            Kind = kind,
+            Key = key,
+            RequestId = requestId,
+            TriggerTime = isTriggerTime ? new UnixMs(time) : null,
+            DelayMs = isTriggerTime ? 0 : time,
+            Content = JobContent.Read(bytes, ref reader, out var routeRevision),
+            RouteRevision = routeRevision,
+            IfMatch = reader.OptionalNumber(),
+        };
+        request = reader.AtEnd ? read : null;
+        return request is null ? ErrorCode.MalformedFormat : ErrorCode.None;
+    }
+
+    private void WriteTime(ByteWriter writer)
+    {
+        writer.Bool(TriggerTime is not null);
+        writer.VarI64(TriggerTime?.Value ?? DelayMs);
+    }
+
+    private T ToWrite<T>(in CommandHead head, ulong salt)
+        where T : WriteJob, new() => new()
+        {
+            Head = head,
+            Key = Key,
+            Salt = salt,
+            TriggerTime = TriggerTime ?? (head.Time + DelayMs),
+            Content = Content,
+            RouteRevision = RouteRevision,
+            Fingerprint = Fingerprint(),
+            IfMatch = IfMatch,
+        };
+
+    private T ToReschedule<T>(in CommandHead head, ulong salt)
+        where T : RescheduleJob, new() => new()
+        {
+            Head = head,
+            Key = Key,
+            Salt = salt,
+            TriggerTime = TriggerTime ?? (head.Time + DelayMs),
+            RouteRevision = RouteRevision,
+            IfMatch = IfMatch,
+        };
 }

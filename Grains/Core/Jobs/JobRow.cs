@@ -2,23 +2,24 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>
-/// One job as its row holds it: whole while it is unfinished, dead or unknown, else a stub without its body.
-/// </summary>
+/// <summary>A stored job. Once it can no longer be sent, it loses its meta and its history.</summary>
+/// <remarks>Format: docs/formats/keyspace.md.</remarks>
 internal sealed record JobRow
 {
     public const byte FormatVersion = 1;
-    private const int AttemptsMax = 1_024;
 
-    /// <summary>More attempts than a job can have in its life. They can be counted on without an overflow.</summary>
+    /// <summary>The largest time and span, in ms: beyond the year 140,000, and far from an overflow of sums.</summary>
+    public const long TimeMsMax = 1L << 52;
+
+    /// <summary>More attempts than a job can have, and far from an overflow.</summary>
     private const int AttemptCountMax = 1 << 30;
 
     public JobState State { get; init; }
 
     public CommandNumber Version { get; init; }
 
-    /// <summary>The random part of the version's idempotency key: no other version has it, in no other cluster, and not
-    /// after a restored backup either.</summary>
+    /// <summary>The random part of the <c>webhook-id</c>. It keeps ids apart between clusters and after a restore.
+    /// </summary>
     public ulong Salt { get; init; }
 
     public UnixMs TriggerTime { get; init; }
@@ -27,31 +28,22 @@ internal sealed record JobRow
 
     public UnixMs CreatedAt { get; init; }
 
-    /// <summary>When its first attempt was claimed, since which it grows too old to be tried again. 0 for a job that
-    /// waits for its first attempt, or for one that a client asked for.</summary>
+    /// <summary>When the first attempt was claimed; the time for retries counts from there. It is 0 before that
+    /// attempt, and again after a client has asked for another one.</summary>
     public UnixMs TriedSince { get; init; }
 
-    public RouteKey Route { get; init; }
+    public required JobContent Content { get; init; }
 
-    /// <summary>The route's revision known when the job was accepted: an older life of the route is not this job's.
-    /// </summary>
+    /// <summary>The revision of the route table when the job was accepted. A route that is created later under the same
+    /// name is a different route.</summary>
     public CommandNumber RouteRevision { get; init; }
-
-    public DeliveryMode Mode { get; init; }
-
-    public long ExpireAfterMs { get; init; }
 
     public UInt128 Fingerprint { get; init; }
 
-    public ReadOnlyMemory<byte> Meta { get; init; }
-
-    /// <summary>The trace that asked for it.</summary>
-    public TraceContext Trace { get; init; }
-
-    /// <summary>Attempts that are recorded; an open claim is one more.</summary>
+    /// <summary>The number of attempts, without an open claim.</summary>
     public int AttemptCount { get; init; }
 
-    /// <summary>Attempts that count against the route's attempts_max.</summary>
+    /// <summary>The attempts that count against the route's <c>attempts_max</c>.</summary>
     public int FailedCount { get; init; }
 
     public bool InBacklog { get; init; }
@@ -62,39 +54,49 @@ internal sealed record JobRow
 
     public long LatenessMs { get; init; }
 
-    /// <summary>The claim that finished it. Of an unknown job: its late outcome is still welcome.</summary>
+    /// <summary>The last claim with an outcome. An unknown job still accepts this claim's late outcome.</summary>
     public CommandNumber LastClaim { get; init; }
 
     public IReadOnlyList<AttemptRecord> Attempts { get; init; } = [];
 
     public RequestMemory Requests { get; init; } = RequestMemory.Empty;
 
-    /// <summary>Whether it waits for an attempt, or one is under way.</summary>
+    public RouteKey Route => Content.Route;
+
     public bool IsUnfinished => IsLive(State);
 
-    /// <summary>Whether the body is kept for a redrive.</summary>
+    /// <summary>Whether the job is finished, but keeps its meta for a redrive.</summary>
     public bool KeepsBody => IsKept(State);
+
+    /// <summary>Whether the state machine could have written this row. The rows of a backup may be forged.</summary>
+    public bool IsPlausible => State != JobState.Claimed && !InBacklog && Version.Value > 0 && LastClaim.Value >= 0
+        && IsTime(TriggerTime) && IsTime(Due) && IsTime(CreatedAt) && IsTime(TriedSince) && IsTime(FinishedAt)
+        && Content.ExpireAfterMs is >= 0 and <= TimeMsMax && (!IsUnfinished || FinishedAt == default)
+        && !Route.IsEmpty && AttemptCount <= AttemptCountMax && FailedCount <= AttemptCountMax;
+
+    public UnixMs ExpiresAt => Content.ExpireAfterMs == 0 ? default : TriggerTime + Content.ExpireAfterMs;
 
     public static bool IsLive(JobState state) => state is JobState.Scheduled or JobState.Retrying;
 
     public static bool IsKept(JobState state) => state is JobState.Dead or JobState.Unknown;
 
-    /// <summary>Whether what became of its attempts is kept.</summary>
     public static bool KeepsAttempts(JobState state) => IsLive(state) || IsKept(state);
 
-    /// <summary>Whether its times and its state are such as the state machine writes. A row of a backup may have been
-    /// changed.</summary>
-    public bool IsPlausible => State != JobState.Claimed && !InBacklog && Version.Value > 0 && LastClaim.Value >= 0
-        && IsTime(TriggerTime) && IsTime(Due) && IsTime(CreatedAt) && IsTime(TriedSince) && IsTime(FinishedAt)
-        && ExpireAfterMs is >= 0 and <= JobStateMachine.TimeMsMax && (!IsUnfinished || FinishedAt == default)
-        && !Route.IsEmpty && AttemptCount <= AttemptCountMax && FailedCount <= AttemptCountMax;
+    public static bool IsTriggerTime(UnixMs time) => time.Value > 0 && IsTime(time);
 
-    public UnixMs ExpiresAt => ExpireAfterMs == 0 ? default : TriggerTime + ExpireAfterMs;
-
-    /// <summary>Returns <see cref="TriedSince"/>, or the time of this claim if it is the first.</summary>
     public UnixMs TriedSinceOr(UnixMs claimedAt) => TriedSince == default ? claimedAt : TriedSince;
 
-    private static bool IsTime(UnixMs time) => time.Value is >= 0 and <= JobStateMachine.TimeMsMax;
+    public UnixMs NotBeforeTrigger(UnixMs due) => due > TriggerTime ? due : TriggerTime;
+
+    /// <summary>Returns the row of a finished job. Only one that can be redriven keeps its meta and history.</summary>
+    public JobRow EndedAs(JobState state, UnixMs finishedAt = default) => this with
+    {
+        State = state,
+        FinishedAt = finishedAt,
+        InBacklog = false,
+        Content = IsKept(state) ? Content : Content.WithoutBody(),
+        Attempts = IsKept(state) ? Attempts : [],
+    };
 
     public void Write(ByteWriter writer)
     {
@@ -109,21 +111,21 @@ internal sealed record JobRow
         writer.VarI64(TriedSince.Value);
         writer.Bytes(Route.Bytes);
         writer.VarI64(RouteRevision.Value);
-        Trace.Write(writer, Mode);
-        writer.VarI64(ExpireAfterMs);
+        Content.WriteOptions(writer);
+        writer.VarI64(Content.ExpireAfterMs);
         writer.U128(Fingerprint);
-        writer.Bytes(Meta.Span);
+        writer.Bytes(Content.Meta.Span);
         writer.VarInt(AttemptCount);
         writer.VarInt(FailedCount);
         writer.Bool(InBacklog);
         writer.U16(LastStatus);
         writer.VarI64(LatenessMs);
         writer.VarI64(LastClaim.Value);
-        WriteLists(writer);
+        writer.Attempts(Attempts);
+        Requests.Write(writer);
     }
 
-    /// <summary>
-    /// Decodes a row; null if it is malformed or of a newer version. The body is a part of the value, not a copy.
+    /// <summary>Decodes a row; null if it is malformed or of a newer version. The meta is a slice of the value.
     /// </summary>
     public static JobRow? Decode(ReadOnlyMemory<byte> value)
     {
@@ -135,69 +137,48 @@ internal sealed record JobRow
 
         var row = new JobRow
         {
-            State = (JobState)reader.Closed((byte)JobState.Scheduled, (byte)JobState.Expired),
-            FinishedAt = new UnixMs(reader.VarI64()),
-            Version = new CommandNumber(reader.VarI64()),
+            State = reader.State(),
+            FinishedAt = reader.Time(),
+            Version = reader.Number(),
             Salt = reader.U64(),
-            TriggerTime = new UnixMs(reader.VarI64()),
-            Due = new UnixMs(reader.VarI64()),
-            CreatedAt = new UnixMs(reader.VarI64()),
-            TriedSince = new UnixMs(reader.VarI64()),
-            Route = reader.Route(),
-            RouteRevision = new CommandNumber(reader.VarI64()),
-            Mode = TraceContext.ReadMode(ref reader, out var trace),
-            Trace = trace,
-            ExpireAfterMs = reader.VarI64(),
-            Fingerprint = reader.U128(),
-            Meta = reader.Slice(value, JobCommandCodec.MetaBytesMax),
+            TriggerTime = reader.Time(),
+            Due = reader.Time(),
+            CreatedAt = reader.Time(),
+            TriedSince = reader.Time(),
+            Content = ReadContent(value, ref reader, out var routeRevision, out var fingerprint),
+            RouteRevision = routeRevision,
+            Fingerprint = fingerprint,
             AttemptCount = reader.VarInt(),
             FailedCount = reader.VarInt(),
             InBacklog = reader.Bool(),
             LastStatus = reader.U16(),
             LatenessMs = reader.VarI64(),
-            LastClaim = new CommandNumber(reader.VarI64()),
-            Attempts = ReadAttempts(ref reader),
+            LastClaim = reader.Number(),
+            Attempts = reader.Attempts(),
             Requests = RequestMemory.Read(ref reader),
         };
         return reader.AtEnd ? row : null;
     }
 
-    /// <summary>Reads only what decides whether the row's retention is over.</summary>
+    /// <summary>Reads only the fields that decide whether the row's retention is over.</summary>
     /// <returns>False if the row is malformed or of a newer version.</returns>
     public static bool TryReadEnd(ReadOnlySpan<byte> value, out JobState state, out UnixMs finishedAt)
     {
         var reader = new ByteReader(value);
         var version = reader.U8();
-        state = (JobState)reader.Closed((byte)JobState.Scheduled, (byte)JobState.Expired);
-        finishedAt = new UnixMs(reader.VarI64());
+        (state, finishedAt) = (reader.State(), reader.Time());
         return version == FormatVersion && !reader.Failed;
     }
 
-    private void WriteLists(ByteWriter writer)
+    private static JobContent ReadContent(
+        ReadOnlyMemory<byte> value, ref ByteReader reader, out CommandNumber routeRevision, out UInt128 fingerprint)
     {
-        writer.VarInt(Attempts.Count);
-        foreach (var attempt in Attempts)
-        {
-            writer.Attempt(attempt);
-        }
-
-        Requests.Write(writer);
+        var route = reader.Route();
+        routeRevision = reader.Number();
+        var (options, expireAfterMs) = (JobContent.ReadOptions(ref reader), reader.VarI64());
+        fingerprint = reader.U128();
+        return JobContent.Of(route, options, reader.Slice(value, JobContent.MetaBytesMax), expireAfterMs);
     }
 
-    private static IReadOnlyList<AttemptRecord> ReadAttempts(ref ByteReader reader)
-    {
-        var count = reader.VarInt(AttemptsMax);
-        if (count == 0)
-        {
-            return Array.Empty<AttemptRecord>();
-        }
-
-        var attempts = new List<AttemptRecord>();
-        for (; count > 0 && !reader.Failed; count--)
-        {
-            attempts.Add(reader.Attempt());
-        }
-
-        return attempts;
-    }
+    private static bool IsTime(UnixMs time) => time.Value is >= 0 and <= TimeMsMax;
 }

@@ -1,92 +1,88 @@
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Where a job is in its life. Numbers are stable and append-only.</summary>
+/// <summary>The stages of a job's life. Numbers are stable and append-only.</summary>
 public enum JobState : byte
 {
-    /// <summary>Waits for its trigger time; never attempted.</summary>
+    /// <summary>The job waits for its first attempt.</summary>
     Scheduled = 1,
 
-    /// <summary>An attempt is committed and not yet resolved.</summary>
+    /// <summary>An attempt is committed, and has no outcome yet.</summary>
     Claimed = 2,
 
-    /// <summary>Waits for its next attempt.</summary>
+    /// <summary>The job waits for another attempt.</summary>
     Retrying = 3,
 
-    /// <summary>The recipient took it.</summary>
+    /// <summary>The recipient accepted the job.</summary>
     Delivered = 4,
 
-    /// <summary>Given up; the body is kept for redrive.</summary>
+    /// <summary>The job was given up. Its meta is kept for a redrive.</summary>
     Dead = 5,
 
-    /// <summary>At most once: sent, and the outcome is not known; the body is kept for redrive.</summary>
+    /// <summary>An at-most-once job may or may not have arrived. Its meta is kept for a redrive.</summary>
     Unknown = 6,
 
-    /// <summary>Deleted before it was delivered.</summary>
+    /// <summary>A client deleted the job before it was delivered.</summary>
     Cancelled = 7,
 
-    /// <summary>Its time to be of use was over before it could be sent.</summary>
+    /// <summary>The job expired before it could be sent.</summary>
     Expired = 8,
 }
 
 /// <summary>How often a job may be sent. Numbers are stable and append-only.</summary>
 public enum DeliveryMode : byte
 {
-    /// <summary>As the route says.</summary>
+    /// <summary>The route's mode applies.</summary>
     RouteDefault = 0,
 
-    /// <summary>Again, until the recipient takes it or the attempts are used up.</summary>
+    /// <summary>The job is repeated until the recipient accepts it, or it reaches its limits.</summary>
     AtLeastOnce = 1,
 
-    /// <summary>Never a second time once a byte may have been written.</summary>
+    /// <summary>The job is not repeated once a byte may have been written.</summary>
     AtMostOnce = 2,
 }
 
-/// <summary>What a delete achieved. Numbers are stable and append-only.</summary>
+/// <summary>The results of a cancel. Numbers are stable and append-only.</summary>
 public enum CancelResult : byte
 {
-    /// <summary>It was no delete, or it was refused.</summary>
+    /// <summary>The request was no cancel, or it was refused.</summary>
     None = 0,
 
-    /// <summary>The version was never attempted: nothing of it is ever sent.</summary>
+    /// <summary>The version had no attempt, and is never sent.</summary>
     Won = 1,
 
-    /// <summary>It was attempted: no further attempt is made, one under way may still arrive.</summary>
+    /// <summary>No further attempt is made. An earlier or open one may have arrived.</summary>
     Stopped = 2,
 
-    /// <summary>It was dead or unknown already: its body is gone, and it can no longer be sent again.</summary>
+    /// <summary>The job was already dead or unknown. Its meta is gone, so it cannot be redriven.</summary>
     Erased = 3,
 }
 
-/// <summary>What became of an attempt. Numbers are stable and append-only.</summary>
+/// <summary>The ways in which a claim ends. Numbers are stable and append-only.</summary>
 public enum OutcomeKind : byte
 {
-    /// <summary>The recipient took it.</summary>
+    /// <summary>The recipient accepted the job.</summary>
     Complete = 1,
 
-    /// <summary>It failed and is to be tried again.</summary>
+    /// <summary>The attempt failed, and is repeated.</summary>
     Retry = 2,
 
-    /// <summary>It failed for good.</summary>
+    /// <summary>The attempt failed permanently.</summary>
     Dead = 3,
 
-    /// <summary>At most once: sent, and nobody knows what became of it.</summary>
+    /// <summary>An at-most-once request was written, and got no response.</summary>
     Unknown = 4,
 
-    /// <summary>Nothing was sent: all is as before the claim.</summary>
+    /// <summary>Nothing was sent, so the job is as it was before the claim.</summary>
     Release = 5,
 
-    /// <summary>The claim of a stopped job whose leader is gone: it is over.</summary>
+    /// <summary>Ends an inherited claim whose job was cancelled.</summary>
     Abandon = 6,
 
     /// <summary>The recipient accepts nothing at the moment: the job is tried again, and no failure counts.</summary>
     Postpone = 7,
 }
 
-/// <summary>One attempt as the history keeps it.</summary>
-/// <param name="Number">1 for the first.</param>
-/// <param name="At">When it was sent, or its claim made.</param>
-/// <param name="HttpStatus">The status; 0 if none came.</param>
-/// <param name="Error">Why it failed.</param>
-/// <param name="DurationMs">From the sending to the outcome.</param>
+/// <summary>An attempt in a job's history. Numbers begin at 1. <c>At</c> is the time of the request, or else of the
+/// claim. The status is 0 if there was no response.</summary>
 public readonly record struct AttemptRecord(
     int Number, UnixMs At, ushort HttpStatus, AttemptError Error, int DurationMs);

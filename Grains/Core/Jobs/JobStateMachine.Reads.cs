@@ -1,92 +1,56 @@
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <content>Reads.</content>
 public sealed partial class JobStateMachine
 {
-    /// <inheritdoc/>
-    public IReadOnlyList<ClaimView> OpenClaims
+    /// <summary>The open claims, in the order of their numbers.</summary>
+    public IReadOnlyList<ClaimView> OpenClaims => Jobs.SortedClaims().ConvertAll(claim =>
     {
-        get
-        {
-            var views = new List<ClaimView>();
-            foreach (var claim in SortedClaims())
-            {
-                var row = Find(claim.Key);
-                Invariant.Require(row is not null);
-                views.Add(new ClaimView(
-                    claim.Key,
-                    claim.Version,
-                    claim.Number,
-                    claim.Attempt,
-                    row.Route,
-                    claim.Mode,
-                    row.Due,
-                    claim.IsStopped)
-                { FailedCount = row.FailedCount, ExpiresAt = row.ExpiresAt });
-            }
+        var row = Jobs.Find(claim.Key);
+        Invariant.Require(row is not null);
+        return new ClaimView(
+            claim.Key, claim.Version, claim.Number, claim.Attempt, row.Route, claim.Mode, row.Due, claim.IsStopped)
+        { FailedCount = row.FailedCount, ExpiresAt = row.ExpiresAt };
+    });
 
-            return views;
-        }
-    }
+    /// <summary>The routes that have a backlog, sorted.</summary>
+    public IReadOnlyList<RouteKey> RoutesWithBacklog => Jobs.RoutesWithBacklog();
 
-    /// <inheritdoc/>
-    public IReadOnlyList<RouteKey> RoutesWithBacklog
-    {
-        get
-        {
-            var routes = new List<RouteKey>();
-            foreach (var (route, counts) in _routes)
-            {
-                if (counts.InBacklog > 0)
-                {
-                    routes.Add(route);
-                }
-            }
+    /// <summary>Returns the number of a route's unfinished jobs, claimed ones included.</summary>
+    public long UnfinishedByRoute(RouteKey route) => Jobs.UnfinishedByRoute(route);
 
-            routes.Sort();
-            return routes;
-        }
-    }
+    /// <summary>Returns the jobs and bytes of a database, by its name in UTF-8.</summary>
+    public DatabaseUse UseOf(ReadOnlySpan<byte> database) => Jobs.Databases.Of(database);
 
-    /// <inheritdoc/>
-    public long UnfinishedByRoute(RouteKey route) => _routes.GetValueOrDefault(route).Unfinished;
+    /// <summary>Adds the jobs and bytes of each database to the sums, and returns the number of databases.</summary>
+    public int AddUses(Dictionary<byte[], DatabaseUse> sums) => Jobs.Databases.AddTo(sums);
 
     /// <summary>Reads a job; null if there is none, or its retention is over.</summary>
-    public JobView? Get(JobKey key)
+    public JobView? Get(JobKey key) => Jobs.Find(key) is not { } row ? null : new JobView
     {
-        if (Find(key) is not { } row)
-        {
-            return null;
-        }
+        Key = key,
+        State = Jobs.StateOf(key, row),
+        Version = row.Version,
+        TriggerTime = row.TriggerTime,
+        Due = row.Due,
+        CreatedAt = row.CreatedAt,
 
-        _claims.TryGetValue(key, out var claim);
-        return new JobView
-        {
-            Key = key,
-            State = StateOf(key, row),
-            Version = row.Version,
-            TriggerTime = row.TriggerTime,
-            Due = row.Due,
-            CreatedAt = row.CreatedAt,
-            Route = row.Route,
-            Mode = row.Mode,
-            ExpireAfterMs = row.ExpireAfterMs,
-            Meta = row.Meta,
-            AttemptCount = AttemptsOf(key, row),
-            Attempts = row.Attempts,
-            LastStatus = row.LastStatus,
-            LatenessMs = row.LatenessMs,
-            IsStopped = claim?.IsStopped ?? false,
-        };
-    }
+        // Clients are not shown the trace, and an older node could not read it in a view.
+        Content = row.Content with { Trace = default },
+        AttemptCount = Jobs.AttemptsOf(key, row),
+        Attempts = row.Attempts,
+        LastStatus = row.LastStatus,
+        LatenessMs = row.LatenessMs,
+        IsStopped = Jobs.ClaimOf(key) is { IsStopped: true },
+    };
 
     /// <summary>Reads a page of a collection's jobs, in the order of their ids.</summary>
     public JobListPage List(JobListRequest request)
     {
         var prefix = RowKeys.CollectionPrefix(request.Database, request.Collection);
-        byte[] from = request.After.IsEmpty ? prefix : [RowKeys.JobSpace, .. JobKey.After(request.After).Bytes];
+        byte[] from = request.After.IsEmpty ? prefix : [RowSpace.Jobs, .. JobKey.After(request.After).Bytes];
         var rows = new List<StoredRow>();
         _store.Scan(from, RowKeys.After(prefix), request.RowsMax, rows);
         var jobs = new List<JobView>();
@@ -94,14 +58,14 @@ public sealed partial class JobStateMachine
         foreach (var stored in rows)
         {
             var key = KeyOf(stored);
-            var found = request.IsBackup ? GetStored(key) : Get(key);
+            var found = request.IsBackup ? GetForBackup(key) : Get(key);
             if (found is not { } job || !request.Wants(job))
             {
                 continue;
             }
 
             jobs.Add(job);
-            bytes += job.Meta.Length + job.Row.Length;
+            bytes += job.Content.Meta.Length + job.Row.Length;
             if (jobs.Count >= request.JobsMax || bytes >= request.BytesMax)
             {
                 return new JobListPage(jobs, key);
@@ -111,30 +75,26 @@ public sealed partial class JobStateMachine
         return new JobListPage(jobs, rows.Count < request.RowsMax ? default : KeyOf(rows[^1]));
     }
 
-    /// <summary>Reads a job for a backup.</summary>
-    private JobView? GetStored(JobKey key)
+    private JobView? GetForBackup(JobKey key)
     {
-        if (Find(key) is not { } row)
+        if (Jobs.Find(key) is not { } row)
         {
             return null;
         }
 
-        // Only the claim knows that the job was deleted meanwhile.
-        var isStopped = _claims.TryGetValue(key, out var claim) && claim.IsStopped;
-        row = isStopped
-            ? row with { State = JobState.Cancelled, InBacklog = false, Meta = default, Trace = default, Attempts = [] }
-            : row;
-        _rowWriter.Clear();
-        row.Write(_rowWriter);
+        // A cancel during an attempt is recorded only in the claim, which a backup does not contain.
+        var isStopped = Jobs.ClaimOf(key) is { IsStopped: true };
+        var writer = new ByteWriter(256 + row.Content.Meta.Length);
+        (isStopped ? row.EndedAs(JobState.Cancelled) : row).Write(writer);
         return new JobView
         {
             Key = key,
-            State = isStopped ? row.State : StateOf(key, row),
+            State = isStopped ? JobState.Cancelled : Jobs.StateOf(key, row),
             Version = row.Version,
             TriggerTime = row.TriggerTime,
             Due = row.Due,
-            Route = row.Route,
-            Row = _rowWriter.Written.ToArray(),
+            Content = new JobContent { Route = row.Route },
+            Row = writer.WrittenMemory,
         };
     }
 
@@ -145,7 +105,13 @@ public sealed partial class JobStateMachine
         return key;
     }
 
-    /// <inheritdoc/>
+    /// <summary>Finds the unclaimed jobs of the due index, in due order.</summary>
+    /// <param name="from">The first position to read.</param>
+    /// <param name="toExclusive">The due time at which to stop.</param>
+    /// <param name="rowsMax">The maximum number of rows to read.</param>
+    /// <param name="into">Receives the jobs.</param>
+    /// <param name="rowCount">The number of rows read, including tombstones and claimed jobs.</param>
+    /// <returns>The position at which to continue. Its time is <paramref name="toExclusive"/> at the end.</returns>
     public DuePosition ScanDue(DuePosition from, UnixMs toExclusive, int rowsMax, List<DueJob> into, out int rowCount)
     {
         var rows = new List<StoredRow>();
@@ -157,10 +123,10 @@ public sealed partial class JobStateMachine
             AddWaiting(stored, 1, into);
         }
 
-        return rows.Count < rowsMax ? new DuePosition(toExclusive, default) : Behind(rows[^1], 1);
+        return rows.Count < rowsMax ? new DuePosition(toExclusive, default) : After(rows[^1], 1);
     }
 
-    /// <inheritdoc/>
+    /// <summary>Like <see cref="ScanDue"/>, for a route's backlog. Returns null at the end.</summary>
     public DuePosition? ScanBacklog(RouteKey route, DuePosition from, int rowsMax, List<DueJob> into, out int rowCount)
     {
         var prefix = RowKeys.BacklogPrefix(route);
@@ -175,10 +141,9 @@ public sealed partial class JobStateMachine
             AddWaiting(stored, prefix.Length, into);
         }
 
-        return rows.Count < rowsMax ? null : Behind(rows[^1], prefix.Length);
+        return rows.Count < rowsMax ? null : After(rows[^1], prefix.Length);
     }
 
-    /// <summary>A row in due order is a job that waits, unless it is claimed.</summary>
     private void AddWaiting(in StoredRow stored, int prefixBytes, List<DueJob> into)
     {
         if (stored.IsDeleted)
@@ -187,14 +152,15 @@ public sealed partial class JobStateMachine
         }
 
         var key = RowKeys.ReadPosition(stored.Key.Span, prefixBytes).Key;
-        if (!_claims.ContainsKey(key))
+        if (!Jobs.IsClaimed(key))
         {
-            var row = Decoded(stored.Value);
-            into.Add(new DueJob(key, row.Version, row.Due, row.Route, row.Mode, row.ExpiresAt, row.AttemptCount));
+            var row = JobTable.Decode(stored.Value);
+            var mode = row.Content.Mode;
+            into.Add(new DueJob(key, row.Version, row.Due, row.Route, mode, row.ExpiresAt, row.AttemptCount));
         }
     }
 
-    private static DuePosition Behind(StoredRow row, int prefixBytes)
+    private static DuePosition After(StoredRow row, int prefixBytes)
     {
         var last = RowKeys.ReadPosition(row.Key.Span, prefixBytes);
         return last with { Key = JobKey.After(last.Key) };

@@ -1,39 +1,58 @@
+using System.IO.Hashing;
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>
-/// The state machine of a vnode: applies commands to job rows, due rows and claims. Deterministic: same entries, same
-/// rows, answers and effects on every replica. It alone writes jobs.
-/// </summary>
-public sealed partial class JobStateMachine : IStateMachine, IJobReader
+/// <summary>The state machine of a vnode. It applies each <see cref="JobCommand"/> of the log, and serves reads. The
+/// same entries give the same rows, answers and effects on every replica.</summary>
+public sealed partial class JobStateMachine : IStateMachine
 {
+    private const byte MetaVersion = 3;
     private readonly IRowStore _store;
-    private readonly JobOptions _options;
-    private ApplyOutput _output = new();
-    private CommandNumber _number;
-    private UnixMs _time;
-    private LogClock _clock;
+    private readonly ApplyContext _vnode;
 
-    private JobStateMachine(IRowStore store, JobOptions options)
-    {
-        _store = store;
-        _options = options;
-    }
-
-    /// <inheritdoc cref="IStateMachine.Applied"/>
-    public LogIndex Applied { get; private set; }
+    private JobStateMachine(IRowStore store, JobOptions options) =>
+        (_store, _vnode) = (store, new ApplyContext(store, options));
 
     /// <inheritdoc/>
-    public UnixMs DueFloor { get; private set; }
+    public LogIndex Applied => _vnode.Applied;
 
-    /// <summary>The log index that the newest numbers contain: the applied index, or a higher one after a restore.
+    /// <inheritdoc/>
+    public UInt128 ContentHash => Jobs.Hash + HashOfFloors();
+
+    /// <summary>The distance from an entry's index to the index in its command numbers: 0, unless jobs were restored.
     /// </summary>
+    public long NumbersAhead => _vnode.NumbersAhead;
+
+    /// <summary>The log index in the newest command numbers.</summary>
     public LogIndex Numbered => Applied + NumbersAhead;
 
-    /// <summary>Opens the state over the rows of a store: new, or as of a checkpoint or snapshot.</summary>
-    /// <exception cref="InvariantViolationException">The meta row is malformed: the store is damaged.</exception>
+    /// <summary>No waiting job in the due index is due before this time.</summary>
+    public UnixMs DueFloor => _vnode.DueFloor;
+
+    /// <summary>The floors of finished jobs. A merge may drop the rows below them.</summary>
+    public PurgeFilter PurgeFilter => Jobs.Floors;
+
+    /// <summary>The number of unfinished jobs.</summary>
+    public long LiveCount => Jobs.LiveCount;
+
+    /// <summary>The number of finished jobs that are still readable.</summary>
+    public long FinishedCount => Jobs.FinishedCount;
+
+    /// <summary>The size of the keys and rows of all those jobs.</summary>
+    public long RowBytes => Jobs.RowBytes;
+
+    /// <inheritdoc cref="RouteFences.Floor"/>
+    public CommandNumber RouteFloor => Fences.Floor;
+
+    internal RouteFences Fences => _vnode.Fences;
+
+    private JobTable Jobs => _vnode.Jobs;
+
+    /// <summary>Opens the state in a store that is empty, or holds a checkpoint or snapshot.</summary>
+    /// <exception cref="InvariantViolationException">The meta row is malformed.</exception>
     public static JobStateMachine Load(IRowStore store, JobOptions options)
     {
         var machine = new JobStateMachine(store, options);
@@ -49,7 +68,7 @@ public sealed partial class JobStateMachine : IStateMachine, IJobReader
     public void Apply(LogIndex index, Term term, EntryKind kind, ReadOnlyMemory<byte> payload, ApplyOutput output)
     {
         Invariant.Require(index == Applied + 1);
-        Applied = index;
+        (_vnode.Applied, _vnode.Output) = (index, output);
         if (kind != EntryKind.Commands)
         {
             return;
@@ -57,83 +76,110 @@ public sealed partial class JobStateMachine : IStateMachine, IJobReader
 
         var error = CommandBatch.TryDecode(payload, out var commands);
         Invariant.Require(error == ErrorCode.None);
-        _output = output;
         for (var position = 0; position < commands.Count; position++)
         {
-            Invariant.Require(commands[position].LevelNeeded <= _options.LevelMax);
-            _number = CommandNumber.At(index + NumbersAhead, position);
-            output.Answers.Add(new CommandAnswer(position, ApplyOne(commands[position])));
+            Invariant.Require(commands[position].LevelNeeded <= _vnode.Options.LevelMax);
+            output.Answers.Add(new CommandAnswer(position, _vnode.Apply(commands[position], position)));
         }
     }
 
     /// <inheritdoc/>
-    public void WriteCheckpoint() => _store.Put(RowKeys.Meta, EncodeMeta());
-
-    private JobAnswer ApplyOne(JobCommand command)
+    public void WriteCheckpoint()
     {
-        _time = command.Time;
-        _clock = _clock.After(_time);
-        _terms = command.Terms;
-        switch (command.Kind)
-        {
-            case JobCommandKind.Create:
-                return Create(command);
-            case JobCommandKind.Upsert:
-                return Upsert(command);
-            case JobCommandKind.Cancel:
-                return Cancel(command);
-            case JobCommandKind.RunNow:
-                return RunNow(command);
-            case JobCommandKind.Move:
-                return Move(command);
-            case JobCommandKind.Redrive:
-                return Redrive(command);
-            case JobCommandKind.Claim:
-                return Claim(command);
-            case JobCommandKind.Outcome:
-                return Resolve(command);
-            case JobCommandKind.Expire:
-                return Expire(command);
-            case JobCommandKind.RouteGone:
-                return EndForRoute(command);
-            case JobCommandKind.Refile:
-                return Refile(command);
-            case JobCommandKind.AdvanceDueFloor:
-                return AdvanceDueFloor(command);
-            case JobCommandKind.AdvanceFinishedFloor:
-                return AdvanceFinishedFloor(command);
-            case JobCommandKind.FenceRoute:
-                return FenceRoute(command);
-            case JobCommandKind.Restore:
-                return Restore(command);
-            default:
-                Invariant.Fail("unknown command kind");
-                return default;
-        }
+        var writer = new ByteWriter(1024);
+        writer.U8(MetaVersion);
+        writer.I64(Applied.Value);
+        writer.I64(NumbersAhead);
+        writer.I64(_vnode.Clock.Now.Value);
+        writer.I64(_vnode.Clock.Last.Value);
+        writer.I64(DueFloor.Value);
+        Jobs.WriteTotals(writer);
+        _vnode.Inserts.Write(writer);
+        Jobs.WriteRoutes(writer);
+        Fences.Write(writer);
+        Jobs.WriteClaims(writer);
+        Jobs.Databases.Write(writer);
+        _store.Put(RowKeys.Meta, writer.Written);
     }
 
-    private void Emit(in JobEffect effect) => _output.Effects.Add(effect);
-
-    private void EmitArmed(JobKey key, JobRow row) => Emit(new JobEffect
+    /// <summary>Computes <see cref="ContentHash"/> from all rows, and checks that ids and due rows agree.</summary>
+    public UInt128 RecomputeContentHash()
     {
-        Kind = JobEffectKind.Armed,
-        Key = key,
-        Version = row.Version,
-        Due = row.Due,
-        Route = row.Route,
-        Mode = row.Mode,
-        ExpiresAt = row.ExpiresAt,
-        InBacklog = row.InBacklog,
-        AttemptCount = row.AttemptCount,
-        TriggerTime = row.TriggerTime,
-    });
+        var (sum, waitingCount) = (HashOfFloors(), 0L);
+        foreach (var stored in AllRows(RowSpace.Jobs))
+        {
+            var key = KeyOf(stored);
+            var isWaiting = JobPlace.TryRead(stored.Value.Span, out var place);
+            var value = isWaiting ? Jobs.ValueAt(place, key) : stored.Value;
+            var row = JobTable.Decode(value);
+            Invariant.Require(!isWaiting || (row.IsUnfinished && JobPlace.Of(row) == place));
+            waitingCount += isWaiting ? 1 : 0;
+            sum += Jobs.IsGone(row) ? 0 : JobTable.HashOf(key, value.Span);
+        }
 
-    private void EmitDisarmed(JobKey key, JobRow row) => Emit(new JobEffect
+        // A row that stayed behind at a job's old place would be triggered.
+        Invariant.Require(CountRows(RowSpace.Due) + CountRows(RowSpace.Backlog) == waitingCount);
+        var writer = new ByteWriter();
+        Jobs.SortedClaims().ForEach(claim => sum += claim.Hash(writer));
+        return sum;
+    }
+
+    private void ReadMeta(ReadOnlySpan<byte> meta)
     {
-        Kind = JobEffectKind.Disarmed,
-        Key = key,
-        Version = row.Version,
-        Due = row.Due,
-        Route = row.Route,
-    });
+        var reader = new ByteReader(meta);
+        Invariant.Require(reader.U8() == MetaVersion);
+        _vnode.Applied = new LogIndex(reader.I64());
+        _vnode.NumbersAhead = reader.I64();
+        _vnode.Clock = new LogClock(new MonoMs(reader.I64()), new UnixMs(reader.I64()));
+        _vnode.DueFloor = new UnixMs(reader.I64());
+        Jobs.ReadTotals(ref reader);
+        _vnode.Inserts.Read(ref reader);
+        Jobs.ReadRoutes(ref reader);
+        Fences.Read(ref reader);
+        Jobs.ReadClaims(ref reader);
+        Jobs.Databases.Read(ref reader);
+        Invariant.Require(reader.AtEnd);
+    }
+
+    private UInt128 HashOfFloors()
+    {
+        var writer = new ByteWriter();
+        writer.I64(NumbersAhead);
+        writer.I64(DueFloor.Value);
+        writer.I64(Jobs.Floors.FinishedFloor.Value);
+        writer.I64(Jobs.Floors.DeadFloor.Value);
+        _vnode.Inserts.Write(writer);
+        Fences.Write(writer);
+        return XxHash128.HashToUInt128(writer.Written);
+    }
+
+    private long CountRows(byte space)
+    {
+        var count = 0L;
+        foreach (var _ in AllRows(space))
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    private IEnumerable<StoredRow> AllRows(byte space)
+    {
+        const int Step = 256;
+        var rows = new List<StoredRow>();
+        byte[] from = [space];
+        do
+        {
+            rows.Clear();
+            _store.Scan(from, [(byte)(space + 1)], Step, rows);
+            foreach (var stored in rows.FindAll(static row => !row.IsDeleted))
+            {
+                yield return stored;
+            }
+
+            from = rows.Count > 0 ? [.. rows[^1].Key.Span, 0] : from;
+        }
+        while (rows.Count == Step);
+    }
 }

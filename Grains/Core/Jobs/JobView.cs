@@ -1,56 +1,91 @@
+using TimeMachine.Core.Encoding;
+
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>A job as a reader sees it.</summary>
-public sealed partial record JobView
+/// <summary>The result of reading a job.</summary>
+public sealed record JobView
 {
-    /// <summary>The job.</summary>
+    /// <summary>The longest row: a meta, and as much again for attempts and remembered requests.</summary>
+    private const int RowBytesMax = 2 * JobContent.MetaBytesMax;
+
+    /// <summary>The job's name.</summary>
     public required JobKey Key { get; init; }
 
-    /// <summary>Its state; an open claim shows as claimed.</summary>
+    /// <summary>Claimed while the job has an open claim; otherwise the state of its row.</summary>
     public required JobState State { get; init; }
 
-    /// <summary>The command number of what wrote it.</summary>
+    /// <summary>The number of the command that wrote this version.</summary>
     public required CommandNumber Version { get; init; }
 
-    /// <summary>When it triggers.</summary>
+    /// <summary>The time that the client chose.</summary>
     public UnixMs TriggerTime { get; init; }
 
-    /// <summary>When its next attempt is due.</summary>
+    /// <summary>When the next attempt is due.</summary>
     public UnixMs Due { get; init; }
 
-    /// <summary>When it was created.</summary>
+    /// <summary>The time of the create or upsert.</summary>
     public UnixMs CreatedAt { get; init; }
 
-    /// <summary>Where it goes.</summary>
-    public RouteKey Route { get; init; }
+    /// <summary>The job's data. The meta is empty once the job can no longer be sent.</summary>
+    public required JobContent Content { get; init; }
 
-    /// <summary>How often it may be sent.</summary>
-    public DeliveryMode Mode { get; init; }
-
-    /// <summary>How long after its trigger time it is of use, in ms; 0 for ever.</summary>
-    public long ExpireAfterMs { get; init; }
-
-    /// <summary>What it delivers; empty once the body is dropped.</summary>
-    public ReadOnlyMemory<byte> Meta { get; init; }
-
-    /// <summary>How many attempts were made, one under way included.</summary>
+    /// <summary>The number of attempts, including an open one.</summary>
     public int AttemptCount { get; init; }
 
-    /// <summary>The attempts that the history keeps; of unfinished, dead and unknown jobs.</summary>
+    /// <summary>The newest attempts of an unfinished, dead or unknown job.</summary>
     public IReadOnlyList<AttemptRecord> Attempts { get; init; } = [];
 
-    /// <summary>The status of the last attempt; 0 if none came.</summary>
+    /// <summary>The status of the last response; 0 if there was none.</summary>
     public ushort LastStatus { get; init; }
 
-    /// <summary>
-    /// How late the last attempt was sent, in ms behind its due time (behind the creation if that was later); 0 if none
-    /// was.
-    /// </summary>
+    /// <summary>The lateness of the last attempt, in ms. It counts from the job's creation if that was later than the
+    /// due time.</summary>
     public long LatenessMs { get; init; }
 
-    /// <summary>Whether it was deleted while claimed.</summary>
+    /// <summary>Whether the job was cancelled during its open attempt.</summary>
     public bool IsStopped { get; init; }
 
-    /// <summary>Of a backup: the job as its vnode stores it; else empty.</summary>
+    /// <summary>For a backup, the job's encoded row; otherwise empty.</summary>
     public ReadOnlyMemory<byte> Row { get; init; }
+
+    internal void Write(ByteWriter writer)
+    {
+        writer.Bytes(Key.Bytes);
+        writer.U8((byte)State);
+        writer.VarI64(Version.Value);
+        writer.VarI64(TriggerTime.Value);
+        writer.VarI64(Due.Value);
+        writer.VarI64(CreatedAt.Value);
+        writer.Bytes(Content.Route.Bytes);
+        Content.WriteOptions(writer);
+        writer.VarI64(Content.ExpireAfterMs);
+        writer.Bytes(Content.Meta.Span);
+        writer.VarInt(AttemptCount);
+        writer.U16(LastStatus);
+        writer.VarI64(LatenessMs);
+        writer.Bool(IsStopped);
+        writer.Bytes(Row.Span);
+        writer.Attempts(Attempts);
+    }
+
+    internal static JobView Read(ReadOnlyMemory<byte> bytes, ref ByteReader reader) => new()
+    {
+        Key = reader.Key(),
+        State = reader.State(),
+        Version = reader.Number(),
+        TriggerTime = reader.Time(),
+        Due = reader.Time(),
+        CreatedAt = reader.Time(),
+        Content = JobContent.Of(
+            reader.Route(),
+            JobContent.ReadOptions(ref reader),
+            expireAfterMs: reader.VarI64(),
+            meta: reader.Slice(bytes, JobContent.MetaBytesMax)),
+        AttemptCount = reader.VarInt(),
+        LastStatus = reader.U16(),
+        LatenessMs = reader.VarI64(),
+        IsStopped = reader.Bool(),
+        Row = reader.Slice(bytes, RowBytesMax),
+        Attempts = reader.Attempts(),
+    };
 }

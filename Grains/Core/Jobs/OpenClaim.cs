@@ -3,7 +3,7 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>An attempt that is committed and not resolved: part of the applied state, kept in memory.</summary>
+/// <summary>A committed attempt without an outcome. It is part of the replicated state, and kept in memory.</summary>
 internal sealed record OpenClaim
 {
     public required JobKey Key { get; init; }
@@ -22,20 +22,19 @@ internal sealed record OpenClaim
 
     public required int AttemptsMax { get; init; }
 
-    /// <summary>A failure from then on ends the job.</summary>
+    /// <summary>A failure at or after this time ends the job.</summary>
     public required UnixMs GiveUpAt { get; init; }
 
     public required UnixMs At { get; init; }
 
     public required UnixMs SendBy { get; init; }
 
-    /// <summary>Where the job's row stands; it does not move while the claim is open.</summary>
+    /// <summary>The position of the job's row. The row does not move while the claim is open.</summary>
     public required JobPlace Place { get; init; }
 
     public bool IsStopped { get; init; }
 
-    /// <summary>Its part of the content hash.</summary>
-    /// <param name="writer">Is used for the bytes.</param>
+    /// <summary>Returns its part of the content hash. The writer serves as a buffer.</summary>
     public UInt128 Hash(ByteWriter writer)
     {
         writer.Clear();
@@ -60,24 +59,20 @@ internal sealed record OpenClaim
         writer.Bool(IsStopped);
     }
 
-    public static OpenClaim? Read(ref ByteReader reader)
+    public static OpenClaim Read(ref ByteReader reader) => new()
     {
-        var claim = new OpenClaim
-        {
-            Key = reader.Key(),
-            Version = reader.Number(),
-            Number = reader.Number(),
-            Attempt = reader.VarInt(),
-            Mode = (DeliveryMode)reader.Closed(0, (byte)DeliveryMode.AtMostOnce),
-            RouteRevision = reader.Number(),
-            TimeoutMs = reader.VarInt(),
-            AttemptsMax = reader.VarInt(),
-            GiveUpAt = new UnixMs(reader.VarI64()),
-            At = new UnixMs(reader.VarI64()),
-            SendBy = new UnixMs(reader.VarI64()),
-            Place = JobPlace.ReadFields(ref reader),
-            IsStopped = reader.Bool(),
-        };
-        return !reader.Failed ? claim : null;
-    }
+        Key = reader.Key(),
+        Version = reader.Number(),
+        Number = reader.Number(),
+        Attempt = reader.VarInt(),
+        Mode = (DeliveryMode)reader.Closed(0, (byte)DeliveryMode.AtMostOnce),
+        RouteRevision = reader.Number(),
+        TimeoutMs = reader.VarInt(),
+        AttemptsMax = reader.VarInt(),
+        GiveUpAt = reader.Time(),
+        At = reader.Time(),
+        SendBy = reader.Time(),
+        Place = JobPlace.ReadFields(ref reader),
+        IsStopped = reader.Bool(),
+    };
 }

@@ -2,36 +2,26 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>A request that changed a job, with the answer that a repeat of it gets. Times are those of the
-/// <see cref="Replication.LogClock"/>.</summary>
+/// <summary>A request that changed a job, and the answer for its repeats. The time is the log clock's.</summary>
 internal readonly record struct RememberedRequest(RequestId Id, MonoMs Time, JobAnswer Answer);
 
-/// <summary>
-/// Requests of one process that a job has forgotten: whatever comes from it up to this number may be a repeat.
-/// </summary>
-/// <param name="Process">The process that drew the ids.</param>
-/// <param name="Sequence">The highest number that is forgotten.</param>
-/// <param name="Time">When that request was applied.</param>
+/// <summary>A high-water mark: any request of this process up to this sequence number may be a repeat.</summary>
 internal readonly record struct ForgottenRequests(ulong Process, ulong Sequence, MonoMs Time);
 
-/// <summary>
-/// The requests that a job remembers, so that a repeat is answered and not done twice. Those that a client named are
-/// kept for a minute at least. Those that a node drew an id for are kept while its router may repeat them; the oldest
-/// go first, so that a job can be changed as often as one likes. Of those a high-water mark stays behind: a repeat
-/// that comes even later is recognised, and refused as unknown.
-/// </summary>
+/// <summary>The requests that a job remembers, so that a repeat gets the first answer and has no effect.</summary>
+/// <remarks>Requests with a client's idempotency key stay for at least a minute. Requests with an id that a node drew
+/// stay while its router may repeat them. The oldest of these are dropped first, so a job can be changed any number of
+/// times. They leave a high-water mark, so that a later repeat is refused as unknown.</remarks>
 internal sealed class RequestMemory
 {
-    /// <summary>The most requests that a stored form may hold.</summary>
     private const int StoredMax = 2_048;
 
-    /// <summary>The most processes that a job keeps a mark of; the oldest mark goes first.</summary>
+    /// <summary>The most processes with a mark. The oldest mark is dropped first.</summary>
     private const int MarksMax = 64;
 
     private RequestMemory(RememberedRequest[] requests, ForgottenRequests[] forgotten) =>
         (Requests, Forgotten) = (requests, forgotten);
 
-    /// <summary>Remembers nothing.</summary>
     public static RequestMemory Empty { get; } = new([], []);
 
     /// <summary>The requests, oldest first.</summary>
@@ -39,9 +29,8 @@ internal sealed class RequestMemory
 
     private ForgottenRequests[] Forgotten { get; }
 
-    /// <summary>What is known of a request.</summary>
-    /// <returns>Its first answer; a refusal if its key came with another content, or if it may have been answered and
-    /// forgotten; null if it is new.</returns>
+    /// <summary>Returns the first answer to a request, or null if the request is new. Returns a refusal if its key came
+    /// with other content, or if it may have been answered and forgotten.</summary>
     public JobAnswer? AnswerTo(RequestId id)
     {
         foreach (var request in Requests)
@@ -60,7 +49,7 @@ internal sealed class RequestMemory
         return id.IsDrawn && MayBeForgotten(id) ? new JobAnswer(ErrorCode.OutcomeUnknown) : null;
     }
 
-    /// <summary>Whether it holds as many named requests as it may.</summary>
+    /// <summary>Returns whether it holds the maximum number of requests with a client's key.</summary>
     public bool IsFull(MonoMs now, JobOptions options, int reserve)
     {
         var (named, kept) = (0, 0);
@@ -75,7 +64,7 @@ internal sealed class RequestMemory
         return kept >= options.RequestsMax + reserve;
     }
 
-    /// <summary>The memory with one request more, and without those that are old.</summary>
+    /// <summary>Adds a request, and drops old ones.</summary>
     public RequestMemory With(RequestId id, MonoMs now, JobAnswer answer, JobOptions options) =>
         this == Empty && id != RequestId.None
             ? new RequestMemory([new RememberedRequest(id, now, answer)], [])
@@ -111,7 +100,7 @@ internal sealed class RequestMemory
         return new RequestMemory([.. kept], [.. marks]);
     }
 
-    /// <summary>The same memory in another vnode, whose clock shows another time: everything counts as new.</summary>
+    /// <summary>Converts the memory for a vnode with another log clock. All requests count as new.</summary>
     public RequestMemory At(MonoMs now, JobOptions options)
     {
         var countMax = options.RequestsMax + JobOptions.CancelsReserve + options.DrawnMax;
@@ -180,7 +169,8 @@ internal sealed class RequestMemory
         return false;
     }
 
-    /// <summary>A named request goes only when it is old and enough newer ones exist; a drawn one at either.</summary>
+    /// <summary>A client's key is dropped if it is old and enough newer ones exist. For a drawn id, either is
+    /// enough.</summary>
     private static bool IsKept(in RememberedRequest request, int newer, MonoMs now, JobOptions options)
     {
         var ageMs = now - request.Time;

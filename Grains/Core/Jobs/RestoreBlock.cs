@@ -2,13 +2,11 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Jobs of a backup on their way into one vnode. Form: docs/formats/backup.md.</summary>
+/// <summary>Jobs of a backup that belong to one vnode. Format: docs/formats/backup.md.</summary>
 internal sealed record RestoreBlock
 {
-    /// <summary>The version written today.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>The most jobs of a block.</summary>
     public const int JobsMax = 4_096;
 
     /// <summary>The log index from which the vnode counts new versions, if its own is lower.</summary>
@@ -17,10 +15,8 @@ internal sealed record RestoreBlock
     /// <summary>Whether jobs that were cancelled come back.</summary>
     public bool ReplacesCancelled { get; init; }
 
-    /// <summary>The jobs.</summary>
     public IReadOnlyList<(JobKey Key, JobRow Row)> Jobs { get; init; } = [];
 
-    /// <summary>Writes the binary form.</summary>
     public byte[] Encode()
     {
         Invariant.Require(Jobs.Count <= JobsMax);
@@ -41,8 +37,7 @@ internal sealed record RestoreBlock
         return writer.Written.ToArray();
     }
 
-    /// <summary>Reads the binary form.</summary>
-    /// <returns>False if it is malformed, of another version, or has a job that no vnode could have stored.</returns>
+    /// <summary>Returns false if the block is malformed, of another version, or has an implausible job.</summary>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, out RestoreBlock block)
     {
         var reader = new ByteReader(bytes.Span);

@@ -2,7 +2,7 @@ using System.IO.Hashing;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>The name of a route: database and id as UTF-8, parted by a zero byte; ordered by its bytes.</summary>
+/// <summary>A route's database and id in UTF-8, separated by a zero byte. Keys sort by their bytes.</summary>
 public readonly struct RouteKey : IEquatable<RouteKey>, IComparable<RouteKey>
 {
     /// <summary>The most bytes of a key.</summary>
@@ -20,7 +20,7 @@ public readonly struct RouteKey : IEquatable<RouteKey>, IComparable<RouteKey>
     /// <summary>The encoded key.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes;
 
-    /// <summary>Whether this is no key.</summary>
+    /// <summary>Whether this is the default value.</summary>
     public bool IsEmpty => _bytes is null;
 
     /// <summary>The database's name.</summary>
@@ -29,9 +29,8 @@ public readonly struct RouteKey : IEquatable<RouteKey>, IComparable<RouteKey>
     /// <summary>The route's id.</summary>
     public string Id => System.Text.Encoding.UTF8.GetString(Bytes[(Bytes.IndexOf((byte)0) + 1)..]);
 
-    /// <summary>Makes a key.</summary>
-    /// <exception cref="InvariantViolationException">A part is empty, too long, or holds a zero byte: the edge
-    /// checks.</exception>
+    /// <summary>Makes a key of validated names.</summary>
+    /// <exception cref="InvariantViolationException">A part is empty, too long, or has a zero byte.</exception>
     public static RouteKey Of(string database, string id)
     {
         var isValid = TryDecode(System.Text.Encoding.UTF8.GetBytes(string.Concat(database, "\0", id)), out var key);

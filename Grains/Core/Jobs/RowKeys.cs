@@ -3,26 +3,17 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>
-/// The keys of a vnode's rows: one byte that names the space, then fields whose bytes order like their values.
-/// Form: docs/formats/keyspace.md.
-/// </summary>
+/// <summary>Makes the keys of rows: a <see cref="RowSpace"/>, then fields whose bytes sort like their values.</summary>
 internal static class RowKeys
 {
-    public const byte MetaSpace = RowSpace.Meta;
-    public const byte JobSpace = RowSpace.Jobs;
-    public const byte DueSpace = RowSpace.Due;
-    public const byte BacklogSpace = RowSpace.Backlog;
+    /// <summary>The row in which a checkpoint saves the state that is kept in memory.</summary>
+    public static readonly byte[] Meta = [RowSpace.Meta, (byte)'m'];
 
-    /// <summary>The row of what the state machine keeps in memory.</summary>
-    public static readonly byte[] Meta = [MetaSpace, (byte)'m'];
-
-    /// <summary>Writes the key of a job's row in the jobs space.</summary>
-    /// <returns>What was written; valid until the writer's next change.</returns>
+    /// <summary>Returns the key for a job's id, which is valid until the writer's next change.</summary>
     public static ReadOnlySpan<byte> WriteJob(ByteWriter writer, JobKey key)
     {
         writer.Clear();
-        writer.U8(JobSpace);
+        writer.U8(RowSpace.Jobs);
         writer.Raw(key.Bytes);
         return writer.Written;
     }
@@ -32,13 +23,13 @@ internal static class RowKeys
 
     public static void WriteBacklogPrefix(ByteWriter writer, RouteKey route)
     {
-        writer.U8(BacklogSpace);
+        writer.U8(RowSpace.Backlog);
         BinaryPrimitives.WriteUInt16BigEndian(writer.Reserve(2), (ushort)route.Bytes.Length);
         writer.Raw(route.Bytes);
     }
 
     public static byte[] DueFrom(DuePosition position) =>
-        [DueSpace, .. Ordered(position.Due), .. position.Key.Bytes];
+        [RowSpace.Due, .. Ordered(position.Due), .. position.Key.Bytes];
 
     public static byte[] BacklogPrefix(RouteKey route)
     {
@@ -47,16 +38,14 @@ internal static class RowKeys
         return writer.Written.ToArray();
     }
 
-    /// <summary>What the keys of a collection's jobs begin with in the jobs space.</summary>
-    /// <param name="database">The database; empty for all of them.</param>
-    /// <param name="collection">The collection; empty for all of them.</param>
+    /// <summary>Returns the prefix of a collection's ids. An empty name stands for all.</summary>
     public static byte[] CollectionPrefix(string database, string collection) =>
-        [JobSpace, .. Part(database), .. Part(collection)];
+        [RowSpace.Jobs, .. Part(database), .. Part(collection)];
 
     private static byte[] Part(string name) =>
         name.Length == 0 ? [] : [.. System.Text.Encoding.UTF8.GetBytes(name), 0];
 
-    /// <summary>The first key above all that begin with a prefix.</summary>
+    /// <summary>Returns the first key after all keys with a prefix.</summary>
     public static byte[] After(byte[] prefix)
     {
         var after = (byte[])prefix.Clone();
@@ -72,11 +61,9 @@ internal static class RowKeys
         return after;
     }
 
-    /// <summary>Reads the due time behind a prefix of the given length.</summary>
     public static UnixMs ReadDue(ReadOnlySpan<byte> key, int prefixBytes) =>
         new((long)(BinaryPrimitives.ReadUInt64BigEndian(key[prefixBytes..]) ^ (1UL << 63)));
 
-    /// <summary>Reads due time and job behind a prefix of the given length.</summary>
     public static DuePosition ReadPosition(ReadOnlySpan<byte> key, int prefixBytes)
     {
         var isKey = JobKey.TryDecode(key[(prefixBytes + 8)..], out var job);

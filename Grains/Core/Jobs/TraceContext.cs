@@ -4,32 +4,25 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>
-/// Where a request stands in a distributed trace: kept with a job from its create to its deliveries. Source: W3C Trace
-/// Context, level 1, header <c>traceparent</c>.
-/// </summary>
+/// <summary>The position of a job's create in a distributed trace. Source: W3C Trace Context, level 1.</summary>
 /// <param name="TraceId">The trace; 0 if there is none.</param>
-/// <param name="ParentId">The span that asked; not 0 in a trace.</param>
+/// <param name="ParentId">The caller's span; not 0 in a trace.</param>
 /// <param name="Flags">Bit 0: the caller records the trace.</param>
 public readonly record struct TraceContext(UInt128 TraceId, ulong ParentId, byte Flags)
 {
-    /// <summary>The length of the form of version 00, in characters.</summary>
+    /// <summary>The length of a <c>traceparent</c> of version 00, in characters.</summary>
     public const int TextLength = 55;
-    private const int TraceMark = 0x80;
     private const int ParentAt = 36;
     private const int FlagsAt = 53;
     private const int TraceAt = 3;
     private const string Forbidden = "ff";
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdef");
 
-    /// <summary>Whether there is none.</summary>
+    /// <summary>Whether the job has no trace.</summary>
     public bool IsNone => TraceId == 0;
 
-    /// <summary>Reads a <c>traceparent</c>. As the source asks, one that is not understood is as good as none, and of a
-    /// newer version the known part is read.</summary>
-    /// <param name="text">The header's value.</param>
-    /// <param name="context">What it says.</param>
-    /// <returns>Whether it is one.</returns>
+    /// <summary>Parses a <c>traceparent</c>. As the standard requires, it reads the known part of a newer version, and
+    /// an invalid value counts as none.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out TraceContext context)
     {
         context = default;
@@ -54,12 +47,12 @@ public readonly record struct TraceContext(UInt128 TraceId, ulong ParentId, byte
             return false;
         }
 
-        // What later versions say by the other flags is not ours to repeat.
+        // Unknown flags must not be passed on.
         context = new TraceContext(trace, (ulong)parent, (byte)((byte)flags & 1));
         return true;
     }
 
-    /// <summary>The header's value; of none, the empty text.</summary>
+    /// <summary>Returns the header's value; empty without a trace.</summary>
     public override string ToString()
     {
         if (IsNone)
@@ -74,35 +67,27 @@ public readonly record struct TraceContext(UInt128 TraceId, ulong ParentId, byte
         return $"00-{Hex(bytes[..16])}-{Hex(bytes[16..24])}-{Hex(bytes[24..])}";
     }
 
-    /// <summary>Writes the mode of a job, with <see cref="TraceMark"/> if a trace follows.</summary>
-    internal void Write(ByteWriter writer, DeliveryMode mode)
+    internal void Write(ByteWriter writer)
     {
-        writer.U8((byte)((byte)mode | (IsNone ? 0 : TraceMark)));
-        if (!IsNone)
-        {
-            writer.U128(TraceId);
-            writer.U64(ParentId);
-            writer.U8(Flags);
-        }
+        writer.U128(TraceId);
+        writer.U64(ParentId);
+        writer.U8(Flags);
     }
 
-    /// <summary>Reads the mode of a job, and the trace if one follows.</summary>
-    internal static DeliveryMode ReadMode(ref ByteReader reader, out TraceContext trace)
+    internal static TraceContext Read(ref ByteReader reader)
     {
-        var mark = reader.U8();
-        trace = (mark & TraceMark) == 0 ? default : new TraceContext(reader.U128(), reader.U64(), reader.U8());
-        var mode = (byte)(mark & ~TraceMark);
-        if (mode > (byte)DeliveryMode.AtMostOnce || ((mark & TraceMark) != 0 && trace.IsNone))
+        var trace = new TraceContext(reader.U128(), reader.U64(), reader.U8());
+        if (trace.IsNone)
         {
             reader.Fail();
         }
 
-        return (DeliveryMode)mode;
+        return trace;
     }
 
     private static string Hex(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(bytes);
 
-    /// <summary>Digits and lower case alone: the source allows no other form.</summary>
+    /// <summary>The standard allows only digits and lower-case letters.</summary>
     private static bool TryHex(ReadOnlySpan<char> text, out UInt128 value)
     {
         Span<byte> bytes = stackalloc byte[16];

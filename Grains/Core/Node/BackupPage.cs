@@ -17,7 +17,7 @@ public sealed record BackupPage
 
     /// <summary>The longest job row that fits into a log entry and into a message between nodes. The API allows a meta
     /// of about a quarter of this size.</summary>
-    private const int RowBytesMax = JobRequest.MetaBytesMax - (16 * 1024);
+    private const int RowBytesMax = JobContent.MetaBytesMax - (16 * 1024);
 
     /// <summary>The type of the page's records.</summary>
     public required BackupKind Kind { get; init; }

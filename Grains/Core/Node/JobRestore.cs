@@ -112,12 +112,11 @@ public sealed record JobRestore
     {
         Kind = JobRequestKind.Restore,
         Key = key,
-        Meta = new RestoreBlock
+        Content = new JobContent
         {
-            NumbersFrom = NumbersFrom,
-            ReplacesCancelled = ReplacesCancelled,
-            Jobs = jobs,
-        }.Encode(),
+            Meta = new RestoreBlock { NumbersFrom = NumbersFrom, ReplacesCancelled = ReplacesCancelled, Jobs = jobs }
+                .Encode(),
+        },
     };
 
     private JobRow Prepare(in StoredJob job)
@@ -131,7 +130,7 @@ public sealed record JobRestore
 
         if (row.Due < ExpireBefore)
         {
-            return row with { State = JobState.Expired, Meta = default, Trace = default, Attempts = [] };
+            return row.EndedAs(JobState.Expired);
         }
 
         var attempts = new List<AttemptRecord>(row.Attempts);
@@ -148,5 +147,7 @@ public sealed record JobRestore
     }
 
     private DeliveryMode ModeOf(JobRow row) =>
-        row.Mode == DeliveryMode.RouteDefault && Routes.TryGet(row.Route, out var route) ? route.Mode : row.Mode;
+        row.Content.Mode == DeliveryMode.RouteDefault && Routes.TryGet(row.Route, out var route)
+            ? route.Mode
+            : row.Content.Mode;
 }

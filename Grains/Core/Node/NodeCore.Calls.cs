@@ -31,7 +31,7 @@ public sealed partial class NodeCore
             return;
         }
 
-        if (request.Meta.Length > JobRequest.MetaBytesMax)
+        if (request.Content.Meta.Length > JobContent.MetaBytesMax)
         {
             output.Answers.Add(new CallAnswer(token, new JobAnswer(ErrorCode.InvalidRequest), default));
             return;
@@ -44,7 +44,7 @@ public sealed partial class NodeCore
             return;
         }
 
-        if (isNewWork && RefusalFor(group, request.Route) != ErrorCode.None)
+        if (isNewWork && RefusalFor(group, request.Content.Route) != ErrorCode.None)
         {
             AwaitRoute(token, group, request, now, output);
             return;
@@ -63,9 +63,8 @@ public sealed partial class NodeCore
         }
 
         _callCount++;
-        var trace = Engine.Level >= FeatureLevel.Traces ? request.Trace : default;
-        var asked = request with { RouteRevision = Routes.Revision, Trace = trace };
-        var command = JobCommand.From(asked, time, _salts.Next());
+        var asked = request with { RouteRevision = Routes.Revision, Content = request.Content.AtLevel(Engine.Level) };
+        var command = asked.ToCommand(time, _salts.Next());
         AddCommand(_replicas[group], command, token, now, output);
     }
 

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Node;
@@ -44,12 +45,12 @@ public sealed partial class NodeCore
     /// only when it is applied, because an existing job may still be changed.</summary>
     private JobCommand WithTerms(JobCommand command, MonoMs now)
     {
-        if (command.Kind is not (JobCommandKind.Create or JobCommandKind.Upsert))
+        if (command is not WriteJob write)
         {
             return Trigger.WithRetention(command);
         }
 
-        var refusal = _usage.Admit(command.Key.Database, command.Key.Bytes.Length + command.Meta.Length, now);
+        var refusal = _usage.Admit(write.Key.Database, write.Key.Bytes.Length + write.Content.Meta.Length, now);
         return refusal == ErrorCode.None ? command : command with { Terms = new DatabaseTerms(0, 0, refusal) };
     }
 

@@ -82,7 +82,7 @@ public sealed partial class NodeCore
             foreach (var job in page.Jobs)
             {
                 _jobs.Add(job);
-                bytes += job.Meta.Length + job.Row.Length;
+                bytes += job.Content.Meta.Length + job.Row.Length;
             }
 
             Rest = Rest with

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
@@ -137,10 +138,10 @@ public sealed partial class NodeCore
     }
 
     /// <summary>Sends the request to every node. Each node fences only the vnodes that it leads.</summary>
-    private void AskForFences(OpenDeletion open, JobCommand fence, MonoMs now, NodeOutput output)
+    private void AskForFences(OpenDeletion open, FenceRoute fence, MonoMs now, NodeOutput output)
     {
         var asked = new RouteFence(
-            fence.Route, fence.RouteRevision, fence.Flag, UnfinishedCount: 0, _vnodesToFence.ToArray())
+            fence.Route, fence.RouteRevision, fence.IsForced, UnfinishedCount: 0, _vnodesToFence.ToArray())
         {
             Floor = _granter!.RouteFloor(now),
         };
@@ -180,14 +181,13 @@ public sealed partial class NodeCore
                 continue;
             }
 
-            var command = new JobCommand
+            var command = new FenceRoute
             {
-                Kind = JobCommandKind.FenceRoute,
                 Time = time,
                 Route = fence.Route,
                 RouteRevision = fence.Revision,
                 RouteFloor = fence.Floor,
-                Flag = fence.IsForced,
+                IsForced = fence.IsForced,
             };
             _deletionCalls.Add(++_nextDeletionToken, call);
             AddCommand(replica, command, _nextDeletionToken, now, output);

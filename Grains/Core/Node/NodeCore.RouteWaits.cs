@@ -42,12 +42,12 @@ public sealed partial class NodeCore
         var isMeant = request.Kind == JobRequestKind.Redrive
             ? job.State is JobState.Dead or JobState.Unknown
             : job.State is JobState.Scheduled or JobState.Retrying;
-        if (!isMeant || job.View is not { Route: var route } || RefusalFor(group, route) == ErrorCode.None)
+        if (!isMeant || job.View is not { Content.Route: var route } || RefusalFor(group, route) == ErrorCode.None)
         {
             return true;
         }
 
-        AwaitRoute(token, group, request with { Route = route }, now, output);
+        AwaitRoute(token, group, request with { Content = new JobContent { Route = route } }, now, output);
         return false;
     }
 
@@ -94,7 +94,7 @@ public sealed partial class NodeCore
 
     private bool TryEndWait(in WaitingCall call, MonoMs now, NodeOutput output)
     {
-        var refusal = RefusalFor(call.Group, call.Request.Route);
+        var refusal = RefusalFor(call.Group, call.Request.Content.Route);
         if (refusal == ErrorCode.None)
         {
             _callCount--;

@@ -149,7 +149,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         return (_standing.IsStanding(queued.Database, waitMs, queued.Since) && !lane.Window.HasRoom)
             || waitMs > options.SingleWaitMsMax
             || WaitingCount >= options.WaitingMax
-            || _estimate.Bytes + queued.Request.Meta.Length > options.WaitingBytesMax;
+            || _estimate.Bytes + queued.Request.Content.Meta.Length > options.WaitingBytesMax;
     }
 
     private void GivePlaceBack(ulong token, MonoMs now)

@@ -13,5 +13,5 @@ public readonly record struct QueuedRequest(
     public string Database { get; } = Request.Key.Database;
 
     /// <summary>The request's weight: 1, plus 1 for each full 4 KiB of meta.</summary>
-    public int Cost => 1 + (Request.Meta.Length / BytesPerCost);
+    public int Cost => 1 + (Request.Content.Meta.Length / BytesPerCost);
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.SystemGroup;
@@ -154,13 +155,12 @@ public sealed class RouteDeletion
                 continue;
             }
 
-            var fence = new JobCommand
+            var fence = new FenceRoute
             {
-                Kind = JobCommandKind.FenceRoute,
                 Time = time,
                 Route = _mark.Key,
                 RouteRevision = _mark.Revision,
-                Flag = _mark.IsDeleteForced,
+                IsForced = _mark.IsDeleteForced,
             };
             steps.Add(new RouteDeletionStep(RouteDeletionStepKind.Fence)
             {

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.SystemGroup;
 
@@ -22,7 +23,7 @@ public readonly record struct RouteDeletionStep(RouteDeletionStepKind Kind)
     public VNodeId VNode { get; init; }
 
     /// <summary>Fence: the command for it.</summary>
-    public JobCommand? Command { get; init; }
+    public FenceRoute? Command { get; init; }
 
     /// <summary>Propose: the command.</summary>
     public SystemCommand? SystemCommand { get; init; }

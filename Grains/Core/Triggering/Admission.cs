@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.Triggering.Claims;
 using TimeMachine.Core.Triggering.Due;
@@ -247,13 +248,8 @@ internal sealed class Admission(
         }
 
         context.Counters.JobsExpired += kind == JobCommandKind.Expire ? 1 : 0;
-        outbox.Post(job.Group, new JobCommand
-        {
-            Kind = kind,
-            Time = job.Group.Clock.Now,
-            Key = job.Key,
-            Version = job.Version,
-        });
+        EndJob end = kind == JobCommandKind.Expire ? new ExpireJob() : new EndJobWithoutRoute();
+        outbox.Post(job.Group, end with { Time = job.Group.Clock.Now, Key = job.Key, Version = job.Version });
         due.Waiting.AwaitRemoval(id);
         return true;
     }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.Triggering;
@@ -100,9 +101,7 @@ internal sealed class ClaimRecord
     /// <summary>The random part of the version's idempotency key.</summary>
     public ulong Salt { get; set; }
 
-    public ReadOnlyMemory<byte> Meta { get; set; }
-
-    public TraceContext Trace { get; set; }
+    public JobContent Content { get; set; } = JobContent.None;
 
     public int FailedCount { get; set; }
 
@@ -127,7 +126,7 @@ internal sealed class ClaimRecord
     public bool HoldsSlot => Slots != ClaimSlots.None;
 
     /// <summary>The outcome to apply; null until it is known.</summary>
-    public JobCommand? Outcome { get; set; }
+    public RecordOutcome? Outcome { get; set; }
 
     /// <summary>The previous claim of the same job, which may already be settled.</summary>
     public ClaimRecord? Older { get; set; }
@@ -136,11 +135,10 @@ internal sealed class ClaimRecord
     public int ListIndex { get; set; }
 
     public SendRequest ToRequest() =>
-        new(Group.Id, Number, Key, Version, Attempt, Mode, Route!, TriggerTime, Due, Meta, Trace, Salt);
+        new(Group.Id, Number, Key, Version, Attempt, Mode, Route!, TriggerTime, Due, Content, Salt);
 
-    public JobCommand OutcomeOf(OutcomeKind kind) => new()
+    public RecordOutcome OutcomeOf(OutcomeKind kind) => new()
     {
-        Kind = JobCommandKind.Outcome,
         Time = Group.Clock.Now,
         Key = Key,
         Version = Version,

@@ -15,6 +15,6 @@ public sealed record LeadingState(
     IReadOnlyList<RouteKey> RoutesWithBacklog)
 {
     /// <summary>Copies the values from the applied state.</summary>
-    public static LeadingState Of(IJobReader reader) => new(
+    public static LeadingState Of(JobStateMachine reader) => new(
         reader.Applied, reader.DueFloor, [.. reader.OpenClaims], [.. reader.RoutesWithBacklog]);
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Triggering;
 
@@ -36,7 +37,7 @@ internal sealed class Outbox(TriggerContext context)
         }
 
         group.Outbox.Add((command, claim));
-        var isDelivered = command is { Kind: JobCommandKind.Outcome, Outcome: OutcomeKind.Complete };
+        var isDelivered = command is RecordOutcome { Outcome: OutcomeKind.Complete };
         var at = isDelivered ? NextStep(group) : context.Now;
         ProposeAt = MonoMs.Min(ProposeAt ?? at, at);
     }
@@ -81,13 +82,12 @@ internal sealed class Outbox(TriggerContext context)
     public JobCommand WithRetention(JobCommand command)
     {
         var databases = context.Routes.Databases;
-        var mayEnd = command.Kind is not (JobCommandKind.Create or JobCommandKind.Upsert or JobCommandKind.Refile);
-        if (!mayEnd || !databases.HasRetention || command.Key.IsEmpty)
+        if (!databases.HasRetention || command is not KeyedCommand { NeedsRetention: true, Key: var key })
         {
             return command;
         }
 
-        var (finishedMs, deadMs) = databases.RetentionOf(command.Key.Database);
+        var (finishedMs, deadMs) = databases.RetentionOf(key.Database);
         var terms = new DatabaseTerms(
             finishedMs is { } finished ? finished - Options.FinishedRetentionMs : 0,
             deadMs is { } dead ? dead - Options.DeadRetentionMs : 0);

@@ -26,7 +26,7 @@ public readonly record struct ScanRequest(
 {
     /// <summary>Runs the scan and adds the jobs that it finds to <paramref name="jobs"/>. It may run on any thread that
     /// may read the group's state.</summary>
-    public ScanAnswer Run(IJobReader reader, List<DueJob> jobs)
+    public ScanAnswer Run(JobStateMachine reader, List<DueJob> jobs)
     {
         if (Kind == ScanKind.Due)
         {
@@ -58,7 +58,7 @@ public readonly record struct ScanAnswer(
     DuePosition Next,
     bool IsComplete)
 {
-    /// <summary>See <see cref="IJobReader.NumbersAhead"/>.</summary>
+    /// <summary>See <see cref="JobStateMachine.NumbersAhead"/>.</summary>
     public long NumbersAhead { get; init; }
 
     /// <summary>The number of rows read, including rows of claimed jobs, which are not in <see cref="Jobs"/>.</summary>

@@ -6,8 +6,7 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>The request of one attempt. It may be written once, to one socket.</summary>
 /// <remarks><paramref name="Claim"/> is the fencing number. <paramref name="Version"/> and its random
 /// <paramref name="Salt"/> are parts of the idempotency key. <paramref name="Attempt"/> counts from 1.
-/// <paramref name="Mode"/> is the effective mode, and <paramref name="Route"/> has the revision of the claim.
-/// <paramref name="Trace"/> is the trace of the request that created the job.</remarks>
+/// <paramref name="Mode"/> is the effective mode, and <paramref name="Route"/> has the revision of the claim.</remarks>
 public readonly record struct SendRequest(
     GroupId Group,
     CommandNumber Claim,
@@ -18,6 +17,5 @@ public readonly record struct SendRequest(
     Route Route,
     UnixMs TriggerTime,
     UnixMs Due,
-    ReadOnlyMemory<byte> Meta,
-    TraceContext Trace,
+    JobContent Content,
     ulong Salt);

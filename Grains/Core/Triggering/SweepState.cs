@@ -29,7 +29,7 @@ internal sealed class SweepState
     /// <summary>The previous pass's <see cref="AsOf"/>. Jobs written up to this index must be known by now.</summary>
     public LogIndex KnownThrough { get; set; }
 
-    /// <summary>See <see cref="Jobs.IJobReader.NumbersAhead"/>.</summary>
+    /// <summary>See <see cref="Jobs.JobStateMachine.NumbersAhead"/>.</summary>
     public long NumbersAhead { get; set; }
 
     /// <summary>Whether a job was deliberately dropped from memory since the last pass began. Jobs that the sweep finds

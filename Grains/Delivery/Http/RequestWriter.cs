@@ -11,7 +11,7 @@ internal sealed class RequestWriter(string cluster, TimeProvider time)
     /// <summary><paramref name="trace"/> is the value of <c>traceparent</c>; empty for none.</summary>
     public RequestBuffer Write(in SendRequest attempt, RouteTarget target, string trace)
     {
-        var request = new RequestBuffer(target.Head.Length + HeadBytes + attempt.Meta.Length);
+        var request = new RequestBuffer(target.Head.Length + HeadBytes + attempt.Content.Meta.Length);
         var id = IdOf(attempt);
         var seconds = time.GetUtcNow().ToUnixTimeSeconds();
         request.Add(target.Head.Span);
@@ -20,7 +20,7 @@ internal sealed class RequestWriter(string cluster, TimeProvider time)
         if (target.Route.Secrets.Count > 0)
         {
             request.AddHeader("webhook-signature: "u8, WebhookSignature.Of(
-                target.Route.Secrets, id, seconds, attempt.Meta.Span));
+                target.Route.Secrets, id, seconds, attempt.Content.Meta.Span));
         }
 
         if (trace.Length > 0)
@@ -33,9 +33,9 @@ internal sealed class RequestWriter(string cluster, TimeProvider time)
         request.AddHeader("Time-Machine-Attempt: "u8, attempt.Attempt);
         request.AddHeader("Time-Machine-Trigger-Time: "u8, attempt.TriggerTime.Value);
         request.AddHeader("Time-Machine-Fence: "u8, attempt.Claim.Value);
-        request.AddHeader("Content-Length: "u8, attempt.Meta.Length);
+        request.AddHeader("Content-Length: "u8, attempt.Content.Meta.Length);
         request.Add("\r\n"u8);
-        request.Add(attempt.Meta.Span);
+        request.Add(attempt.Content.Meta.Span);
         return request;
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Unicode;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Benchmarks.Storage;
 
@@ -38,7 +39,7 @@ internal sealed class JobSource(ulong seed)
         return _batch.Payload.ToArray();
     }
 
-    private JobCommand Create(UnixMs time, UnixMs due)
+    private CreateJob Create(UnixMs time, UnixMs due)
     {
         var (order, customer, amount) = (_draw.Next(), _draw.Next(), _draw.Between(100, 99_999));
         Utf8.TryWrite(
@@ -49,16 +50,14 @@ internal sealed class JobSource(ulong seed)
         Utf8.TryWrite(_key, CultureInfo.InvariantCulture, $"shop\0orders\0{_draw.Next():x16}", out var keyLength);
         var isKey = JobKey.TryDecode(_key.AsSpan(0, keyLength), out var key);
         Invariant.Require(isKey);
-        return new JobCommand
+        return new CreateJob
         {
-            Kind = JobCommandKind.Create,
             RequestId = new RequestId(new UInt128(_draw.Next(), _draw.Next())),
             Time = time,
             Key = key,
             TriggerTime = due,
-            Route = Route,
+            Content = new JobContent { Route = Route, Meta = _meta.AsMemory(0, length) },
             RouteRevision = new CommandNumber(1),
-            Meta = _meta.AsMemory(0, length),
             Fingerprint = _draw.Next(),
         };
     }

@@ -88,8 +88,7 @@ internal static class LogBenchmark
             Key = JobKey.Of("shop", "orders", id.ToString()),
             RequestId = new RequestId(new UInt128(BitConverter.ToUInt64(id.ToByteArray()), (ulong)vnode)),
             DelayMs = 86_400_000,
-            Route = JobSource.Route,
-            Meta = new byte[MetaBytes],
+            Content = new JobContent { Route = JobSource.Route, Meta = new byte[MetaBytes] },
         };
         var group = new GroupId(vnode);
         return cluster.CallAsync(group, node => node.CallAsync(group, request));

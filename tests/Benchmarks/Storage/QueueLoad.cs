@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Benchmarks.Storage;
 
@@ -53,9 +54,8 @@ internal sealed class QueueLoad(JobTree tree, JobSource source, UnixMs start, lo
     private void Claim(UnixMs now)
     {
         _claims.Clear();
-        Batches(i => new JobCommand
+        Batches(i => new ClaimJob
         {
-            Kind = JobCommandKind.Claim,
             Time = now,
             Key = _due[i].Key,
             Version = _due[i].Version,
@@ -71,9 +71,8 @@ internal sealed class QueueLoad(JobTree tree, JobSource source, UnixMs start, lo
         }, claimed: true);
     }
 
-    private void Complete(UnixMs now) => Batches(i => new JobCommand
+    private void Complete(UnixMs now) => Batches(i => new RecordOutcome
     {
-        Kind = JobCommandKind.Outcome,
         Time = now,
         Key = _due[i].Key,
         Version = _due[i].Version,

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Node;
 using TimeMachine.Storage.JobStore;
 
@@ -93,9 +94,8 @@ internal sealed class UpkeepBenchmark
     private void MoveFloors()
     {
         var batch = new CommandBatch();
-        batch.TryAdd(new JobCommand
+        batch.TryAdd(new AdvanceFinishedFloor
         {
-            Kind = JobCommandKind.AdvanceFinishedFloor,
             Time = _load.Now,
             Floor = _load.Now - _retentionMs,
             DeadFloor = _load.Now - _retentionMs,

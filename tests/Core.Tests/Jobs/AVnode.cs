@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
@@ -79,46 +80,40 @@ internal sealed class AVnode
         Store.Purge((key, value) => filter.IsBelowFloor(key.Span, value.Span));
     }
 
-    public JobCommand CreateOf(
-        string id, long delayMs = 0, string meta = "m", RouteKey? route = null) => JobCommand.From(
-        new JobRequest
+    public CreateJob CreateOf(string id, long delayMs = 0, string meta = "m", RouteKey? route = null) =>
+        (CreateJob)CommandOf(JobRequestKind.Create, id, delayMs, meta, route);
+
+    public UpsertJob UpsertOf(string id, long delayMs = 0, CommandNumber? ifMatch = null) =>
+        (UpsertJob)CommandOf(JobRequestKind.Upsert, id, delayMs) with { IfMatch = ifMatch };
+
+    public ClientCommand AskOf(JobCommandKind kind, string id, long delayMs = 0) =>
+        CommandOf(Enum.Parse<JobRequestKind>(kind.ToString()), id, delayMs);
+
+    private ClientCommand CommandOf(
+        JobRequestKind kind, string id, long delayMs, string meta = "m", RouteKey? route = null)
+    {
+        var request = new JobRequest
         {
-            Kind = JobRequestKind.Create,
+            Kind = kind,
             Key = Key(id),
             RequestId = NewRequest(),
             TriggerTime = Now + delayMs,
-            Route = route ?? Route,
-            Meta = System.Text.Encoding.UTF8.GetBytes(meta),
-        },
-        Now,
-        salt: ++_salts);
-
-    public JobCommand UpsertOf(string id, long delayMs = 0, CommandNumber? ifMatch = null) =>
-        CreateOf(id, delayMs) with { Kind = JobCommandKind.Upsert, IfMatch = ifMatch };
-
-    public JobCommand AskOf(JobCommandKind kind, string id) =>
-        new()
-        {
-            Kind = kind,
-            RequestId = NewRequest(),
-            Time = Now,
-            Key = Key(id),
-            TriggerTime = Now,
-            Salt = ++_salts,
+            Content = new JobContent { Route = route ?? Route, Meta = System.Text.Encoding.UTF8.GetBytes(meta) },
         };
+        return (ClientCommand)request.ToCommand(Now, salt: ++_salts);
+    }
 
-    public JobCommand ClaimOf(
+    public ClaimJob ClaimOf(
         string id, DeliveryMode mode = DeliveryMode.AtLeastOnce, CommandNumber supersedes = default)
     {
         var view = Get(id);
-        return new JobCommand
+        return new ClaimJob
         {
-            Kind = JobCommandKind.Claim,
             Time = Now,
             Key = Key(id),
             Version = view?.Version ?? default,
             Attempt = (view?.AttemptCount ?? 0) + 1,
-            Route = view?.Route ?? Route,
+            Route = view?.Content.Route ?? Route,
             RouteRevision = new CommandNumber(7),
             Mode = mode,
             TimeoutMs = 10_000,
@@ -126,25 +121,25 @@ internal sealed class AVnode
             RetryForMs = 3_600_000,
             Due = view?.Due ?? Now,
             SendBy = Now + 1_000,
-            Claim = supersedes,
+            Supersedes = supersedes,
         };
     }
 
-    public JobCommand OutcomeOf(string id, CommandNumber claim, OutcomeKind outcome, bool wroteNothing = false) => new()
-    {
-        Kind = JobCommandKind.Outcome,
-        Time = Now,
-        Key = Key(id),
-        Version = Get(id)?.Version ?? default,
-        Claim = claim,
-        Outcome = outcome,
-        At = Now,
-        HttpStatus = outcome == OutcomeKind.Complete ? (ushort)200 : (ushort)500,
-        Error = outcome == OutcomeKind.Complete ? AttemptError.None : AttemptError.Status,
-        DurationMs = 12,
-        Due = Now + 5_000,
-        Flag = wroteNothing,
-    };
+    public RecordOutcome OutcomeOf(
+        string id, CommandNumber claim, OutcomeKind outcome, bool wroteNothing = false) => new()
+        {
+            Time = Now,
+            Key = Key(id),
+            Version = Get(id)?.Version ?? default,
+            Claim = claim,
+            Outcome = outcome,
+            At = Now,
+            HttpStatus = outcome == OutcomeKind.Complete ? (ushort)200 : (ushort)500,
+            Error = outcome == OutcomeKind.Complete ? AttemptError.None : AttemptError.Status,
+            DurationMs = 12,
+            Due = Now + 5_000,
+            WroteNothing = wroteNothing,
+        };
 
     public CommandNumber Create(string id, long delayMs = 0)
     {
@@ -163,20 +158,23 @@ internal sealed class AVnode
 
     public JobAnswer Ask(JobCommandKind kind, string id) => Apply(AskOf(kind, id));
 
-    public JobAnswer OnVersion(JobCommandKind kind, string id, bool flag = false) => Apply(new JobCommand
+    public JobAnswer OnVersion(JobCommandKind kind, string id, bool flag = false)
     {
-        Kind = kind,
-        Time = Now,
-        Key = Key(id),
-        Version = Get(id)?.Version ?? default,
-        Flag = flag,
-    });
+        VersionCommand command = kind switch
+        {
+            JobCommandKind.Expire => new ExpireJob(),
+            JobCommandKind.RouteGone => new EndJobWithoutRoute(),
+            JobCommandKind.Refile => new RefileJob { ToBacklog = flag },
+            _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+        };
+        return Apply(command with { Time = Now, Key = Key(id), Version = Get(id)?.Version ?? default });
+    }
 
-    public JobAnswer AdvanceDueFloor(UnixMs floor, LogIndex asOf) => Apply(new JobCommand
-    { Kind = JobCommandKind.AdvanceDueFloor, Time = Now, Floor = floor, AsOf = asOf });
+    public JobAnswer AdvanceDueFloor(UnixMs floor, LogIndex asOf) => Apply(new AdvanceDueFloor
+    { Time = Now, Floor = floor, AsOf = asOf });
 
-    public JobAnswer AdvanceFinishedFloor(UnixMs floor, UnixMs deadFloor) => Apply(new JobCommand
-    { Kind = JobCommandKind.AdvanceFinishedFloor, Time = Now, Floor = floor, DeadFloor = deadFloor });
+    public JobAnswer AdvanceFinishedFloor(UnixMs floor, UnixMs deadFloor) => Apply(new AdvanceFinishedFloor
+    { Time = Now, Floor = floor, DeadFloor = deadFloor });
 
     public List<string> Due(UnixMs? before = null)
     {

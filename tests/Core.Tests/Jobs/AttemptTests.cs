@@ -15,9 +15,8 @@ public sealed class AttemptTests
 
         var claimed = Assert.Single(_vnode.Effects);
         Assert.Equal((JobEffectKind.Claimed, version, claim), (claimed.Kind, claimed.Version, claimed.Claim));
-        Assert.Equal((1, 10_000, 3, _vnode.Now + 1_000),
-            (claimed.Attempt, claimed.TimeoutMs, claimed.AttemptsMax, claimed.SendBy));
-        Assert.Equal("m"u8.ToArray(), claimed.Meta.ToArray());
+        Assert.Equal(1, claimed.Attempt);
+        Assert.Equal("m"u8.ToArray(), claimed.Content!.Meta.ToArray());
         Assert.Equal((JobState.Claimed, 1), (_vnode.Get("a")!.State, _vnode.Get("a")!.AttemptCount));
         Assert.Empty(_vnode.Due());
     }
@@ -66,7 +65,7 @@ public sealed class AttemptTests
     [InlineData(DeliveryMode.RouteDefault, DeliveryMode.RouteDefault)]
     public void A_claim_in_another_mode_than_the_job_says_is_refused(DeliveryMode job, DeliveryMode claim)
     {
-        _vnode.Apply(_vnode.CreateOf("a") with { Mode = job });
+        _vnode.Apply(_vnode.CreateOf("a").With(mode: job));
 
         Assert.Equal(ErrorCode.InvalidRequest, _vnode.Apply(_vnode.ClaimOf("a", claim)).Code);
     }
@@ -83,7 +82,7 @@ public sealed class AttemptTests
         var view = _vnode.Get("a")!;
         Assert.Equal((JobState.Delivered, 1, (ushort)200, 30L),
             (view.State, view.AttemptCount, view.LastStatus, view.LatenessMs));
-        Assert.True(view.Meta.IsEmpty && view.Attempts.Count == 0);
+        Assert.True(view.Content.Meta.IsEmpty && view.Attempts.Count == 0);
         var settled = Assert.Single(_vnode.Effects);
         Assert.Equal((JobEffectKind.Settled, claim, JobState.Delivered), (settled.Kind, settled.Claim, settled.State));
     }
@@ -126,7 +125,7 @@ public sealed class AttemptTests
 
         var view = _vnode.Get("a")!;
         Assert.Equal((JobState.Dead, 3, 3), (view.State, view.AttemptCount, view.Attempts.Count));
-        Assert.False(view.Meta.IsEmpty);
+        Assert.False(view.Content.Meta.IsEmpty);
     }
 
     [Fact]
@@ -334,7 +333,7 @@ public sealed class AttemptTests
     [Fact]
     public void A_job_expires_by_the_time_of_the_command_only()
     {
-        _vnode.Apply(_vnode.CreateOf("a") with { ExpireAfterMs = 100 });
+        _vnode.Apply(_vnode.CreateOf("a").With(expireAfterMs: 100));
         _vnode.Now += 101;
         _vnode.Create("b");
         _vnode.Now += -1;
@@ -351,7 +350,7 @@ public sealed class AttemptTests
     [Fact]
     public void A_claimed_job_neither_expires_nor_ends_for_its_route()
     {
-        _vnode.Apply(_vnode.CreateOf("a") with { ExpireAfterMs = 100 });
+        _vnode.Apply(_vnode.CreateOf("a").With(expireAfterMs: 100));
         _vnode.Claim("a");
         _vnode.Now += 1_000;
 

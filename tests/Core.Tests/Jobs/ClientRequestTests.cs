@@ -45,10 +45,15 @@ public sealed class ClientRequestTests
     public void A_delay_is_the_same_delay_later()
     {
         var request = new JobRequest
-        { Kind = JobRequestKind.Create, Key = AVnode.Key("a"), DelayMs = 500, Route = AVnode.Route };
-        _vnode.Apply(JobCommand.From(request, _vnode.Now, salt: 1));
+        {
+            Kind = JobRequestKind.Create,
+            Key = AVnode.Key("a"),
+            DelayMs = 500,
+            Content = new JobContent { Route = AVnode.Route },
+        };
+        _vnode.Apply(request.ToCommand(_vnode.Now, salt: 1));
 
-        var answer = _vnode.Apply(JobCommand.From(request, _vnode.Now + 70, salt: 1));
+        var answer = _vnode.Apply(request.ToCommand(_vnode.Now + 70, salt: 1));
 
         Assert.True(answer.IsOk);
         Assert.Equal(_vnode.Now + 500, _vnode.Get("a")!.Due);
@@ -62,8 +67,8 @@ public sealed class ClientRequestTests
     [InlineData(1, long.MaxValue)]
     public void Times_out_of_range_are_refused(long triggerTime, long expireAfterMs)
     {
-        var command = _vnode.CreateOf("a") with
-        { TriggerTime = new UnixMs(triggerTime), ExpireAfterMs = expireAfterMs };
+        var command = _vnode.CreateOf("a").With(expireAfterMs: expireAfterMs) with
+        { TriggerTime = new UnixMs(triggerTime) };
 
         Assert.Equal(ErrorCode.InvalidRequest, _vnode.Apply(command).Code);
         Assert.Null(_vnode.Get("a"));
@@ -205,7 +210,7 @@ public sealed class ClientRequestTests
         var answer = _vnode.Ask(JobCommandKind.Redrive, "a");
 
         Assert.Equal((ErrorCode.None, version), (answer.Code, answer.Version));
-        Assert.Equal("m"u8.ToArray(), _vnode.Get("a")!.Meta.ToArray());
+        Assert.Equal("m"u8.ToArray(), _vnode.Get("a")!.Content.Meta.ToArray());
         _vnode.Claim("a");
         var claimed = Assert.Single(_vnode.Effects);
         Assert.Equal((2, 0), (claimed.Attempt, claimed.FailedCount));

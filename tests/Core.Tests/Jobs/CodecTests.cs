@@ -1,5 +1,6 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Tests.Jobs;
@@ -18,6 +19,7 @@ public sealed class CodecTests
             Assert.True(batch.TryAdd(command));
         }
 
+        Assert.Equal(Enum.GetValues<JobCommandKind>(), Samples().Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }
 
@@ -31,9 +33,7 @@ public sealed class CodecTests
 
             Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(batch.Payload, out var commands));
 
-            var read = Assert.Single(commands);
-            Assert.Equal(command.Meta.ToArray(), read.Meta.ToArray());
-            Assert.Equal(command with { Meta = default }, read with { Meta = default });
+            Assert.Equal(Split(command), Split(Assert.Single(commands)));
         }
     }
 
@@ -51,7 +51,7 @@ public sealed class CodecTests
     public void A_batch_is_full_at_its_bytes_but_one_command_always_fits()
     {
         var batch = new CommandBatch();
-        var large = Samples()[0] with { Meta = new byte[200_000] };
+        var large = Written(new CreateJob()) with { Content = new() { Route = Route, Meta = new byte[200_000] } };
 
         Assert.True(batch.TryAdd(large));
         Assert.False(batch.TryAdd(Samples()[3]));
@@ -115,11 +115,14 @@ public sealed class CodecTests
             Key = Key,
             RequestId = new RequestId(77),
             DelayMs = 1_500,
-            Route = Route,
+            Content = new JobContent
+            {
+                Route = Route,
+                Mode = DeliveryMode.AtMostOnce,
+                Meta = new byte[] { 1, 2 },
+                ExpireAfterMs = 60_000,
+            },
             RouteRevision = new CommandNumber(9),
-            Mode = DeliveryMode.AtMostOnce,
-            Meta = new byte[] { 1, 2 },
-            ExpireAfterMs = 60_000,
             IfMatch = new CommandNumber(-1),
         };
         var writer = new ByteWriter();
@@ -127,8 +130,9 @@ public sealed class CodecTests
 
         Assert.Equal(ErrorCode.None, JobRequest.TryRead(writer.WrittenMemory, out var read));
 
-        Assert.Equal(request with { Meta = default }, read! with { Meta = default });
-        Assert.Equal([1, 2], read!.Meta.ToArray());
+        Assert.Equal(request with { Content = read!.Content }, read);
+        Assert.Equal(request.Content.WithoutBody(), read.Content.WithoutBody());
+        Assert.Equal([1, 2], read.Content.Meta.ToArray());
         Assert.Equal(CodecGolden.Request, Convert.ToHexString(writer.Written));
     }
 
@@ -139,7 +143,7 @@ public sealed class CodecTests
         new JobRequest { Kind = JobRequestKind.Get, Key = Key }.Write(writer);
 
         Assert.Equal(ErrorCode.None, JobRequest.TryRead(writer.WrittenMemory, out var read));
-        Assert.True(read!.Route.IsEmpty);
+        Assert.True(read!.Content.Route.IsEmpty);
     }
 
     [Fact]
@@ -163,10 +167,10 @@ public sealed class CodecTests
 
         Assert.Equal(answer with { View = null }, read with { View = null });
         Assert.Equal(answer.View!.Attempts, read.View!.Attempts);
-        Assert.Equal("m"u8.ToArray(), read.View.Meta.ToArray());
+        Assert.Equal("m"u8.ToArray(), read.View.Content.Meta.ToArray());
         Assert.Equal(
-            answer.View with { Attempts = [], Meta = default },
-            read.View with { Attempts = [], Meta = default, Row = default });
+            answer.View with { Attempts = [], Content = answer.View.Content.WithoutBody() },
+            read.View with { Attempts = [], Content = read.View.Content.WithoutBody(), Row = default });
         Assert.Equal(CodecGolden.Answer, Convert.ToHexString(writer.Written));
     }
 
@@ -259,80 +263,78 @@ public sealed class CodecTests
         return bytes;
     }
 
-    private static JobCommand Of(JobCommandKind kind) =>
-        new() { Kind = kind, Time = new UnixMs(1_000), Key = Key };
+    private static T At<T>(T command)
+        where T : JobCommand => command with { Time = new UnixMs(1_000) };
 
-    private static JobCommand Asked(JobCommandKind kind) => Of(kind) with { RequestId = new RequestId(5) };
+    private static T Asked<T>(T command)
+        where T : KeyedCommand => At(command) with { Key = Key, RequestId = new RequestId(5) };
 
-    private static JobCommand AWrite() => Asked(JobCommandKind.Create) with
+    private static T OfVersion<T>(T command)
+        where T : VersionCommand => At(command) with { Key = Key, Version = new CommandNumber(65_536) };
+
+    private static T Written<T>(T command)
+        where T : WriteJob => Asked(command) with
+        {
+            TriggerTime = new UnixMs(2_000),
+            RouteRevision = new CommandNumber(8),
+            Content = new JobContent
+            {
+                Route = Route,
+                Mode = DeliveryMode.AtLeastOnce,
+                Meta = new byte[] { 0xAB, 0xCD },
+                ExpireAfterMs = 60_000,
+            },
+            Fingerprint = 3,
+            Salt = 0x0123_4567_89AB_CDEF,
+        };
+
+    /// <summary>Separates a command's bytes from its other fields, because slices compare by reference.</summary>
+    private static (JobCommand Fields, string Bytes) Split(JobCommand command) => command switch
     {
-        TriggerTime = new UnixMs(2_000),
-        Route = Route,
-        RouteRevision = new CommandNumber(8),
-        Mode = DeliveryMode.AtLeastOnce,
-        Meta = new byte[] { 0xAB, 0xCD },
-        ExpireAfterMs = 60_000,
-        Fingerprint = 3,
-        Salt = 0x0123_4567_89AB_CDEF,
+        WriteJob write =>
+            (write with { Content = write.Content.WithoutBody() }, Convert.ToHexString(write.Content.Meta.Span)),
+        RestoreJobs restore => (restore with { Block = default }, Convert.ToHexString(restore.Block.Span)),
+        _ => (command, ""),
     };
 
-    private static List<JobCommand> Samples()
-    {
-        return
-        [
-            AWrite(),
-            AWrite() with { Kind = JobCommandKind.Upsert, IfMatch = new CommandNumber(-1) },
-            Asked(JobCommandKind.Cancel) with { IfMatch = new CommandNumber(65_536) },
-            Asked(JobCommandKind.RunNow) with { TriggerTime = new UnixMs(1_000), Salt = 7 },
-            Asked(JobCommandKind.Redrive),
-            Of(JobCommandKind.Claim) with
-            {
-                Version = new CommandNumber(65_536),
-                Attempt = 2,
-                Route = Route,
-                RouteRevision = new CommandNumber(8),
-                Mode = DeliveryMode.AtMostOnce,
-                TimeoutMs = 10_000,
-                AttemptsMax = 3,
-                RetryForMs = 3_600_000,
-                Due = new UnixMs(2_000),
-                SendBy = new UnixMs(3_000),
-                Claim = new CommandNumber(131_072),
-            },
-            Of(JobCommandKind.Outcome) with
-            {
-                Version = new CommandNumber(65_536),
-                Claim = new CommandNumber(131_072),
-                Outcome = OutcomeKind.Retry,
-                At = new UnixMs(2_001),
-                HttpStatus = 503,
-                Error = AttemptError.Status,
-                DurationMs = 12,
-                Due = new UnixMs(5_000),
-                Flag = true,
-            },
-            Of(JobCommandKind.Expire) with { Version = new CommandNumber(65_536) },
-            Of(JobCommandKind.RouteGone) with { Version = new CommandNumber(65_536) },
-            Of(JobCommandKind.Refile) with { Version = new CommandNumber(65_536), Flag = true },
-            Of(JobCommandKind.AdvanceDueFloor) with { Key = default, Floor = new UnixMs(9), AsOf = new LogIndex(7) },
-            Of(JobCommandKind.AdvanceFinishedFloor) with
-                { Key = default, Floor = new UnixMs(60_000), DeadFloor = new UnixMs(120_000) },
-            Of(JobCommandKind.FenceRoute) with
-            {
-                Key = default,
-                Route = Route,
-                RouteRevision = new CommandNumber(8),
-                RouteFloor = new CommandNumber(7),
-                Flag = true,
-            },
-            Asked(JobCommandKind.Move) with
-            {
-                TriggerTime = new UnixMs(2_000),
-                Salt = 7,
-                RouteRevision = new CommandNumber(8),
-                IfMatch = new CommandNumber(65_536),
-            },
-            Asked(JobCommandKind.Restore) with { Salt = 7, Meta = new byte[] { 1, 2 } },
-        ];
-    }
+    private static List<JobCommand> Samples() =>
+    [
+        Written(new CreateJob()),
+        Written(new UpsertJob { IfMatch = new CommandNumber(-1) }),
+        Asked(new CancelJob { IfMatch = new CommandNumber(65_536) }),
+        Asked(new RunJobNow { TriggerTime = new UnixMs(1_000), Salt = 7 }),
+        Asked(new RedriveJob()),
+        OfVersion(new ClaimJob
+        {
+            Attempt = 2,
+            Route = Route,
+            RouteRevision = new CommandNumber(8),
+            Mode = DeliveryMode.AtMostOnce,
+            TimeoutMs = 10_000,
+            AttemptsMax = 3,
+            RetryForMs = 3_600_000,
+            Due = new UnixMs(2_000),
+            SendBy = new UnixMs(3_000),
+            Supersedes = new CommandNumber(131_072),
+        }),
+        OfVersion(new RecordOutcome
+        {
+            Claim = new CommandNumber(131_072),
+            Outcome = OutcomeKind.Retry,
+            At = new UnixMs(2_001),
+            HttpStatus = 503,
+            Error = AttemptError.Status,
+            DurationMs = 12,
+            Due = new UnixMs(5_000),
+            WroteNothing = true,
+        }),
+        OfVersion(new ExpireJob()),
+        OfVersion(new EndJobWithoutRoute()),
+        OfVersion(new RefileJob { ToBacklog = true }),
+        At(new AdvanceDueFloor { Floor = new UnixMs(9), AsOf = new LogIndex(7) }),
+        At(new AdvanceFinishedFloor { Floor = new UnixMs(60_000), DeadFloor = new UnixMs(120_000) }),
+        At(new FenceRoute { Route = Route, RouteRevision = new(8), RouteFloor = new(7), IsForced = true }),
+        Asked(new MoveJob { TriggerTime = new UnixMs(2_000), Salt = 7, RouteRevision = new(8), IfMatch = new(65_536) }),
+        Asked(new RestoreJobs { Salt = 7, Block = new byte[] { 1, 2 } }),
+    ];
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Tests.Jobs;
@@ -32,9 +33,8 @@ public sealed class FloorTests
     [Fact]
     public void A_late_insert_in_the_same_entry_counts()
     {
-        var floor = new JobCommand
+        var floor = new AdvanceDueFloor
         {
-            Kind = JobCommandKind.AdvanceDueFloor,
             Time = _vnode.Now,
             Floor = _vnode.Now + 9,
             AsOf = new LogIndex(0),
@@ -152,11 +152,11 @@ public sealed class FloorTests
     {
         _vnode.AdvanceFinishedFloor(_vnode.Now + 3_600_000, default);
 
-        var floor = _vnode.Machine.FinishedFloor;
+        var floor = _vnode.Machine.PurgeFilter.FinishedFloor;
         Assert.Equal(0, floor.Value % 60_000);
         Assert.True(floor <= _vnode.Now);
         _vnode.AdvanceFinishedFloor(default, default);
-        Assert.Equal(floor, _vnode.Machine.FinishedFloor);
+        Assert.Equal(floor, _vnode.Machine.PurgeFilter.FinishedFloor);
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class FloorTests
 
         // No floor ever drops a backlog row, so none may stay behind.
         var rows = new List<StoredRow>();
-        _vnode.Store.Scan([RowKeys.BacklogSpace], [RowKeys.BacklogSpace + 1], 10, rows);
+        _vnode.Store.Scan([RowSpace.Backlog], [RowSpace.Backlog + 1], 10, rows);
         Assert.Single(rows);
     }
 

@@ -28,8 +28,7 @@ public sealed class JobListTests
                 State = JobState.Dead,
                 Version = new CommandNumber(65_536),
                 TriggerTime = new UnixMs(6),
-                Route = RouteKey.Of("shop", "hook"),
-                Meta = "{}"u8.ToArray(),
+                Content = new JobContent { Route = RouteKey.Of("shop", "hook"), Meta = "{}"u8.ToArray() },
             },
         ],
         JobKey.Of("shop", "orders", "c"));
@@ -51,7 +50,7 @@ public sealed class JobListTests
         Assert.Equal(ErrorCode.None, error);
         Assert.Equal(Page.Next, read!.Next);
         Assert.Equal(Page.Jobs[0].Key, Assert.Single(read.Jobs).Key);
-        Assert.Equal("{}"u8.ToArray(), read.Jobs[0].Meta.ToArray());
+        Assert.Equal("{}"u8.ToArray(), read.Jobs[0].Content.Meta.ToArray());
     }
 
     [Fact]

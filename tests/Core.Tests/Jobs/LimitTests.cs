@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Tests.Jobs;
 
@@ -100,7 +101,7 @@ public sealed class LimitTests
 
         vnode.Restart();
 
-        Assert.InRange(vnode.Machine.FenceCount, 1, 8);
+        Assert.InRange(vnode.Machine.Fences.Count, 1, 8);
         var deleted = RouteKey.Of("shop", "r10");
         var create = vnode.CreateOf("d", route: deleted);
         Assert.Equal(ErrorCode.ProposalLost, vnode.Apply(create with { RouteRevision = new(10) }).Code);
@@ -126,13 +127,13 @@ public sealed class LimitTests
         Assert.StartsWith("RequestsNewerMin", new JobOptions { RequestsMax = 8, RequestsNewerMin = 8 }.Check());
     }
 
-    private static JobAnswer Fence(AVnode vnode, RouteKey route, long revision, long floor = 0) => vnode.Apply(new()
-    {
-        Kind = JobCommandKind.FenceRoute,
-        Time = vnode.Now,
-        Route = route,
-        RouteRevision = new(revision),
-        RouteFloor = new(floor),
-        Flag = true,
-    });
+    private static JobAnswer Fence(AVnode vnode, RouteKey route, long revision, long floor = 0) =>
+        vnode.Apply(new FenceRoute
+        {
+            Time = vnode.Now,
+            Route = route,
+            RouteRevision = new(revision),
+            RouteFloor = new(floor),
+            IsForced = true,
+        });
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
@@ -36,7 +37,7 @@ public sealed partial class ModelTests
     private readonly VnodeModel _model = new(Options);
     private readonly HashSet<(JobKey Key, CommandNumber Version, UnixMs Due)> _armed = [];
     private readonly List<JobCommand> _recent = [];
-    private readonly List<JobCommand> _claims = [];
+    private readonly List<(JobKey Key, CommandNumber Version, CommandNumber Number)> _claims = [];
     private readonly ApplyOutput _output = new();
     private readonly SortedSet<string> _reached = new(StringComparer.Ordinal);
     private MemoryRowStore _store = new();
@@ -132,7 +133,7 @@ public sealed partial class ModelTests
 
         // A claim that finds its job's route deleted is refused, and ends the job.
         if (_output.Answers.TrueForAll(answer => !answer.Answer.IsOk)
-            && !commands.Exists(command => command.Kind == JobCommandKind.Claim && command.RouteCreated.Value > 0))
+            && !commands.Exists(command => command is ClaimJob { RouteCreated.Value: > 0 }))
         {
             Assert.Equal(hash, _machine.ContentHash);
         }
@@ -155,9 +156,9 @@ public sealed partial class ModelTests
         _recent.Add(command);
         _reached.Add($"{command.Kind} {answer.Code} {(answer.IsOk ? answer.State : default)}");
         _reached.Add($"Any {answer.Code}");
-        if (command.Kind == JobCommandKind.Claim && answer.IsOk)
+        if (command is ClaimJob claim && answer.IsOk)
         {
-            _claims.Add(command with { Claim = number });
+            _claims.Add((claim.Key, claim.Version, number));
         }
     }
 
@@ -233,7 +234,7 @@ public sealed partial class ModelTests
         Assert.Equal((job.Due, job.Created), (view.Due, view.CreatedAt));
         Assert.Equal((job.ShownAttempts, job.Status), (view.AttemptCount, view.LastStatus));
         Assert.Equal(job.Attempts.TakeLast(Options.AttemptsKept), view.Attempts);
-        Assert.Equal(job.Meta, view.Meta.ToArray());
+        Assert.Equal(job.Meta, view.Content.Meta.ToArray());
         Assert.Equal(job.Claim?.IsStopped ?? false, view.IsStopped);
     }
 

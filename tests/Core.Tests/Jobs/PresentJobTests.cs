@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Tests.Jobs;
 
@@ -29,7 +30,7 @@ public sealed class PresentJobTests
     public void A_create_over_a_finished_job_is_refused_and_says_what_is_there(JobState state)
     {
         var created = _vnode.Now;
-        var first = _vnode.CreateOf("a") with { ExpireAfterMs = 60_000, Fingerprint = 5 };
+        var first = _vnode.CreateOf("a").With(expireAfterMs: 60_000) with { Fingerprint = 5 };
         var version = _vnode.Apply(first).Version;
         End("a", state);
         _vnode.Now += 100;
@@ -51,11 +52,11 @@ public sealed class PresentJobTests
         _vnode.Create("stopped");
         _vnode.Claim("stopped");
         _vnode.Ask(JobCommandKind.Cancel, "stopped");
-        _vnode.Apply(_vnode.CreateOf("late") with { ExpireAfterMs = 1_000, Fingerprint = 5 });
+        _vnode.Apply(_vnode.CreateOf("late").With(expireAfterMs: 1_000) with { Fingerprint = 5 });
         _vnode.Now += 1_001;
 
         var stopped = _vnode.Apply(_vnode.CreateOf("stopped") with { TriggerTime = _vnode.Now - 1_001 });
-        var late = _vnode.Apply(_vnode.CreateOf("late") with { ExpireAfterMs = 1_000, Fingerprint = 5 });
+        var late = _vnode.Apply(_vnode.CreateOf("late").With(expireAfterMs: 1_000) with { Fingerprint = 5 });
 
         Assert.Equal((ErrorCode.JobExists, JobState.Claimed), (stopped.Code, stopped.State));
         Assert.Equal((ErrorCode.JobExists, JobState.Expired, true), (late.Code, late.State, late.HasSameContent));
@@ -130,7 +131,7 @@ public sealed class PresentJobTests
     [Fact]
     public void Run_now_never_promises_an_attempt_of_a_job_that_is_too_late()
     {
-        _vnode.Apply(_vnode.CreateOf("a") with { ExpireAfterMs = 1_000 });
+        _vnode.Apply(_vnode.CreateOf("a").With(expireAfterMs: 1_000));
         _vnode.Resolve("a", _vnode.Claim("a"), OutcomeKind.Retry);
         _vnode.Now += 1_001;
 
@@ -142,7 +143,7 @@ public sealed class PresentJobTests
     [Fact]
     public void A_move_changes_the_trigger_time_and_nothing_else()
     {
-        _vnode.Apply(_vnode.CreateOf("a", delayMs: 1_000) with { ExpireAfterMs = 500, Mode = DeliveryMode.AtMostOnce });
+        _vnode.Apply(_vnode.CreateOf("a", delayMs: 1_000).With(expireAfterMs: 500, mode: DeliveryMode.AtMostOnce));
         var before = _vnode.Get("a")!;
 
         var moved = _vnode.Apply(Moved("a", 60_000));
@@ -156,10 +157,10 @@ public sealed class PresentJobTests
                 Version = moved.Version,
                 TriggerTime = moved.TriggerTime,
                 Due = moved.TriggerTime,
-                Meta = after.Meta,
+                Content = before.Content with { Meta = after.Content.Meta },
             },
             after);
-        Assert.Equal(before.Meta.ToArray(), after.Meta.ToArray());
+        Assert.Equal(before.Content.Meta.ToArray(), after.Content.Meta.ToArray());
         Assert.Equal(ErrorCode.VersionMismatch, _vnode.Apply(Moved("a", 1, before.Version)).Code);
     }
 
@@ -182,14 +183,14 @@ public sealed class PresentJobTests
     {
         _vnode.Create("a");
         End("a", state);
-        Assert.False(_vnode.Get("a")!.Meta.IsEmpty);
+        Assert.False(_vnode.Get("a")!.Content.Meta.IsEmpty);
 
         var erased = _vnode.Ask(JobCommandKind.Cancel, "a");
         _vnode.Restart();
 
         Assert.Equal((ErrorCode.None, CancelResult.Erased, 1), (erased.Code, erased.Cancel, erased.AttemptCount));
         var job = _vnode.Get("a")!;
-        Assert.Equal((JobState.Cancelled, true, 0), (job.State, job.Meta.IsEmpty, job.Attempts.Count));
+        Assert.Equal((JobState.Cancelled, true, 0), (job.State, job.Content.Meta.IsEmpty, job.Attempts.Count));
         Assert.Equal(ErrorCode.NotRedrivable, _vnode.Ask(JobCommandKind.Redrive, "a").Code);
         Assert.Equal(ErrorCode.Finished, _vnode.Ask(JobCommandKind.Cancel, "a").Code);
     }
@@ -225,8 +226,8 @@ public sealed class PresentJobTests
         return Assert.Single(_vnode.Effects, effect => effect.Kind == JobEffectKind.Claimed).Salt;
     }
 
-    private JobCommand Moved(string id, long delayMs, CommandNumber? ifMatch = null) =>
-        _vnode.AskOf(JobCommandKind.Move, id) with { TriggerTime = _vnode.Now + delayMs, IfMatch = ifMatch };
+    private ClientCommand Moved(string id, long delayMs, CommandNumber? ifMatch = null) =>
+        _vnode.AskOf(JobCommandKind.Move, id, delayMs) with { IfMatch = ifMatch };
 
     private void End(string id, JobState state)
     {

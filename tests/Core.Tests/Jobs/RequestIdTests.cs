@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Tests.Jobs;
 
@@ -114,7 +115,7 @@ public sealed class RequestIdTests
         for (var i = 1UL; i <= 6_000; i++)
         {
             _vnode.Now += 100;
-            var moved = Drawn(JobCommandKind.Move, i) with { TriggerTime = _vnode.Now + 60_000 };
+            var moved = Drawn(JobCommandKind.Move, i, delayMs: 60_000);
             Assert.True(_vnode.Apply(moved).IsOk);
             Assert.Equal(_vnode.Last, _vnode.Apply(moved).Version);
         }
@@ -196,7 +197,7 @@ public sealed class RequestIdTests
         var version = _vnode.Apply(create).Version;
         var hash = _vnode.Machine.ContentHash;
 
-        var answer = _vnode.Apply(create with { Kind = kind, RequestId = RequestId.Of(key: 7, content: 2) });
+        var answer = _vnode.Apply(_vnode.AskOf(kind, "a") with { RequestId = RequestId.Of(key: 7, content: 2) });
 
         Assert.Equal((ErrorCode.KeyReused, version), (answer.Code, answer.Version));
         Assert.Equal(hash, _vnode.Machine.ContentHash);
@@ -216,6 +217,6 @@ public sealed class RequestIdTests
         Assert.Equal(JobState.Scheduled, _vnode.StateOf("a"));
     }
 
-    private JobCommand Drawn(JobCommandKind kind, ulong sequence) =>
-        _vnode.AskOf(kind, "a") with { RequestId = RequestId.Drawn(process: 99, sequence) };
+    private ClientCommand Drawn(JobCommandKind kind, ulong sequence, long delayMs = 0) =>
+        _vnode.AskOf(kind, "a", delayMs) with { RequestId = RequestId.Drawn(process: 99, sequence) };
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
@@ -60,9 +61,9 @@ public sealed class RowReadsTests
     public void A_job_that_moves_or_ends_leaves_no_row_behind()
     {
         Apply(Create("a"));
-        Apply(Create("a") with { Kind = JobCommandKind.Upsert, TriggerTime = new UnixMs(1_500_000) });
+        Apply(new UpsertJob { Key = Key("a"), TriggerTime = new UnixMs(1_500_000), Content = Create("a").Content });
         Apply(Create("b"));
-        Apply(new JobCommand { Kind = JobCommandKind.Cancel, Time = new UnixMs(1_000), Key = Key("b") });
+        Apply(new CancelJob { Time = new UnixMs(1_000), Key = Key("b") });
 
         var due = new List<DueJob>();
         _machine.ScanDue(default, new UnixMs(2_000_000), 10, due, out _);
@@ -73,20 +74,17 @@ public sealed class RowReadsTests
 
     private static JobKey Key(string id) => JobKey.Of("db", "jobs", id);
 
-    private static JobCommand Create(string id) => new()
+    private static CreateJob Create(string id) => new()
     {
-        Kind = JobCommandKind.Create,
         Time = new UnixMs(1_000),
         Key = Key(id),
         TriggerTime = new UnixMs(1_000_000),
-        Route = RouteKey.Of("db", "hook"),
+        Content = new JobContent { Route = RouteKey.Of("db", "hook"), Meta = "m"u8.ToArray() },
         RouteRevision = new CommandNumber(1),
-        Meta = "m"u8.ToArray(),
     };
 
-    private static JobCommand Claim(DueJob job) => new()
+    private static ClaimJob Claim(DueJob job) => new()
     {
-        Kind = JobCommandKind.Claim,
         Time = new UnixMs(1_000_000),
         Key = job.Key,
         Version = job.Version,
@@ -100,9 +98,8 @@ public sealed class RowReadsTests
         RetryForMs = 3_600_000,
     };
 
-    private static JobCommand Complete(DueJob job, CommandNumber claim) => new()
+    private static RecordOutcome Complete(DueJob job, CommandNumber claim) => new()
     {
-        Kind = JobCommandKind.Outcome,
         Time = new UnixMs(1_000_010),
         Key = job.Key,
         Version = job.Version,

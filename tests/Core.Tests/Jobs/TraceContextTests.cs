@@ -1,5 +1,6 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Tests.Jobs;
 
@@ -53,15 +54,15 @@ public sealed class TraceContextTests
     }
 
     [Fact]
-    public void It_goes_with_the_request_and_is_no_part_of_sameness()
+    public void It_goes_with_the_request_and_is_no_part_of_the_fingerprint()
     {
         Assert.True(TraceContext.TryParse(Asked, out var asked));
         var plain = RequestWith(default);
         var traced = RequestWith(asked);
         Assert.Equal(plain.Fingerprint(), traced.Fingerprint());
-        Assert.Equal(asked, JobCommand.From(Through(traced), new UnixMs(5), salt: 1).Trace);
+        Assert.Equal(asked, ((WriteJob)Through(traced).ToCommand(new UnixMs(5), salt: 1)).Content.Trace);
         Assert.Equal(Bytes(plain).Length + 25, Bytes(traced).Length);
-        Assert.Equal(plain.Mode, Through(traced).Mode);
+        Assert.Equal(plain.Content.Mode, Through(traced).Content.Mode);
     }
 
     /// <summary>Behind the mode, whose number has 128 added.</summary>
@@ -93,11 +94,11 @@ public sealed class TraceContextTests
     public void A_trace_stays_with_its_job_as_long_as_the_body()
     {
         var trace = new TraceContext(7, 8, 1);
-        _vnode.Apply(_vnode.CreateOf("a") with { Trace = trace });
+        _vnode.Apply(_vnode.CreateOf("a").With(trace: trace));
         _vnode.Restart();
 
         var claim = _vnode.Claim("a");
-        Assert.Equal(trace, Assert.Single(_vnode.Effects).Trace);
+        Assert.Equal(trace, Assert.Single(_vnode.Effects).Content!.Trace);
 
         var plain = new AVnode();
         plain.Create("a");
@@ -113,10 +114,13 @@ public sealed class TraceContextTests
         Key = Key,
         RequestId = new RequestId(7),
         DelayMs = 9,
-        Route = RouteKey.Of("shop", "hook"),
-        Mode = DeliveryMode.AtMostOnce,
-        Meta = new byte[3],
-        Trace = trace,
+        Content = new JobContent
+        {
+            Route = RouteKey.Of("shop", "hook"),
+            Mode = DeliveryMode.AtMostOnce,
+            Meta = new byte[3],
+            Trace = trace,
+        },
     };
 
     private static byte[] Bytes(JobRequest request)

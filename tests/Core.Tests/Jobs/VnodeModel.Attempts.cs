@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Tests.Jobs;
 
@@ -12,7 +13,7 @@ internal sealed partial class VnodeModel
         return waiting.Count == 0 ? null : waiting.Min();
     }
 
-    private JobAnswer Claim(JobCommand command, ModelJob? job)
+    private JobAnswer Claim(ClaimJob command, ModelJob? job)
     {
         if (job is not { IsLive: true } || job.Version != command.Version)
         {
@@ -33,7 +34,7 @@ internal sealed partial class VnodeModel
 
         if (job.Claim is { } old)
         {
-            if (old.Number != command.Claim || old.Mode == DeliveryMode.AtMostOnce)
+            if (old.Number != command.Supersedes || old.Mode == DeliveryMode.AtMostOnce)
             {
                 return No(ErrorCode.TooLate);
             }
@@ -43,7 +44,7 @@ internal sealed partial class VnodeModel
                 return No(ErrorCode.Finished);
             }
         }
-        else if (command.Claim != CommandNumber.None)
+        else if (command.Supersedes != CommandNumber.None)
         {
             return No(ErrorCode.TooLate);
         }
@@ -73,7 +74,7 @@ internal sealed partial class VnodeModel
         { Offset = _number.Index, AttemptCount = job.ShownAttempts };
     }
 
-    private static long GiveUpAt(JobCommand command, ModelJob job) =>
+    private static long GiveUpAt(ClaimJob command, ModelJob job) =>
         command.RetryForMs + (job.Tried == default ? command.Time.Value : job.Tried.Value);
 
     private static void RecordLost(ModelJob job)
@@ -86,7 +87,7 @@ internal sealed partial class VnodeModel
         }
     }
 
-    private JobAnswer Outcome(JobCommand command, ModelJob? job)
+    private JobAnswer Outcome(RecordOutcome command, ModelJob? job)
     {
         if (job is null || job.Version != command.Version)
         {
@@ -130,12 +131,12 @@ internal sealed partial class VnodeModel
         return new JobAnswer(ErrorCode.None, job.Version, job.State) { Offset = _number.Index };
     }
 
-    private JobAnswer Resolve(JobCommand command, ModelJob job, ModelClaim claim)
+    private JobAnswer Resolve(RecordOutcome command, ModelJob job, ModelClaim claim)
     {
         var attempt = AttemptOf(command, job.AttemptCount + 1);
         job.Attempts.RemoveAll(known => known.Number == attempt.Number);
         job.Attempts.Add(attempt);
-        job.AttemptCount += command.Flag ? 0 : 1;
+        job.AttemptCount += command.WroteNothing ? 0 : 1;
         job.Status = command.HttpStatus;
         job.Tried = job.Tried == default ? claim.At : job.Tried;
         if (command.Outcome == OutcomeKind.Complete)
@@ -143,7 +144,7 @@ internal sealed partial class VnodeModel
             return Ended(job, JobState.Delivered);
         }
 
-        job.Failed += command.Flag || command.Outcome == OutcomeKind.Postpone ? 0 : 1;
+        job.Failed += command.WroteNothing || command.Outcome == OutcomeKind.Postpone ? 0 : 1;
         if (claim.IsStopped)
         {
             return Ended(job, JobState.Cancelled);
@@ -154,7 +155,7 @@ internal sealed partial class VnodeModel
             return Ended(job, JobState.Dead);
         }
 
-        if (claim.Mode == DeliveryMode.AtMostOnce && !command.Flag)
+        if (claim.Mode == DeliveryMode.AtMostOnce && !command.WroteNothing)
         {
             job.UnknownClaim = claim.Number;
             return Ended(job, JobState.Unknown);
@@ -171,13 +172,13 @@ internal sealed partial class VnodeModel
         return new JobAnswer(ErrorCode.None, job.Version, job.State) { Offset = _number.Index };
     }
 
-    private JobAnswer Expire(JobCommand command, ModelJob? job)
+    private JobAnswer Expire(ExpireJob command, ModelJob? job)
     {
         var isDue = job is { IsWaiting: true } && job.Version == command.Version && IsExpired(job);
         return isDue ? Ended(job!, JobState.Expired) : No(ErrorCode.VersionMismatch);
     }
 
-    private JobAnswer RouteGone(JobCommand command, ModelJob? job)
+    private JobAnswer RouteGone(EndJobWithoutRoute command, ModelJob? job)
     {
         if (job is not { IsWaiting: true } || job.Version != command.Version)
         {
@@ -188,23 +189,23 @@ internal sealed partial class VnodeModel
         return Ended(job, JobState.Dead);
     }
 
-    private JobAnswer Refile(JobCommand command, ModelJob? job)
+    private JobAnswer Refile(RefileJob command, ModelJob? job)
     {
-        if (job is not { IsWaiting: true } || job.Version != command.Version || job.InBacklog == command.Flag)
+        if (job is not { IsWaiting: true } || job.Version != command.Version || job.InBacklog == command.ToBacklog)
         {
             return No(ErrorCode.VersionMismatch);
         }
 
-        if (!command.Flag)
+        if (!command.ToBacklog)
         {
             Insert(job);
         }
 
-        job.InBacklog = command.Flag;
+        job.InBacklog = command.ToBacklog;
         return new JobAnswer(ErrorCode.None, job.Version, job.State) { Offset = _number.Index };
     }
 
-    private JobAnswer MoveDueFloor(JobCommand command)
+    private JobAnswer MoveDueFloor(AdvanceDueFloor command)
     {
         var isLate = _inserts.Exists(insert => insert.Index > command.AsOf && insert.Due < command.Floor);
         if (isLate || command.Floor <= DueFloor)
@@ -216,7 +217,7 @@ internal sealed partial class VnodeModel
         return new JobAnswer(ErrorCode.None) { Offset = _number.Index };
     }
 
-    private JobAnswer MoveFinishedFloors(JobCommand command)
+    private JobAnswer MoveFinishedFloors(AdvanceFinishedFloor command)
     {
         FinishedFloor = Later(FinishedFloor, command.Floor);
         DeadFloor = Later(DeadFloor, command.DeadFloor);
@@ -239,7 +240,7 @@ internal sealed partial class VnodeModel
         return new UnixMs(Math.Max(old.Value, minute));
     }
 
-    private JobAnswer Fence(JobCommand command)
+    private JobAnswer Fence(FenceRoute command)
     {
         _fences[command.Route] = new CommandNumber(Math.Max(
             command.RouteRevision.Value, _fences.GetValueOrDefault(command.Route).Value));
@@ -283,6 +284,6 @@ internal sealed partial class VnodeModel
 
     private bool IsExpired(ModelJob job) => job.ExpiresAt > 0 && _time.Value > job.ExpiresAt;
 
-    private static AttemptRecord AttemptOf(JobCommand command, int number) =>
+    private static AttemptRecord AttemptOf(RecordOutcome command, int number) =>
         new(number, command.At, command.HttpStatus, command.Error, command.DurationMs);
 }

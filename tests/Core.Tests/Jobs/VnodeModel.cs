@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Tests.Jobs;
 
@@ -34,18 +35,17 @@ internal sealed partial class VnodeModel(JobOptions options)
             _lastTime = _time;
         }
 
-        switch (command.Kind)
+        return command switch
         {
-            case JobCommandKind.AdvanceDueFloor:
-                return MoveDueFloor(command);
-            case JobCommandKind.AdvanceFinishedFloor:
-                return MoveFinishedFloors(command);
-            case JobCommandKind.FenceRoute:
-                return Fence(command);
-            default:
-                break;
-        }
+            AdvanceDueFloor floor => MoveDueFloor(floor),
+            AdvanceFinishedFloor floors => MoveFinishedFloors(floors),
+            FenceRoute fence => Fence(fence),
+            _ => ApplyKeyed((KeyedCommand)command),
+        };
+    }
 
+    private JobAnswer ApplyKeyed(KeyedCommand command)
+    {
         Jobs.TryGetValue(command.Key, out var job);
         var repeated = job?.Requests.FindLast(request => request.Id == command.RequestId);
         if (repeated is { } known && known.Id != RequestId.None)
@@ -67,29 +67,28 @@ internal sealed partial class VnodeModel(JobOptions options)
             return No(ErrorCode.OutcomeUnknown);
         }
 
-        var isChange = command.Kind is JobCommandKind.Cancel or JobCommandKind.RunNow or JobCommandKind.Redrive
-            or JobCommandKind.Move;
-        var isOther = isChange && job is not null && command.IfMatch is { } match && match != job.Version;
+        var isOther = command is ClientCommand { IfMatch: { } match } and not WriteJob
+            && job is not null && match != job.Version;
         return isOther ? No(ErrorCode.VersionMismatch) : ApplyToJob(command, job);
     }
 
-    private JobAnswer ApplyToJob(JobCommand command, ModelJob? job) => command.Kind switch
+    private JobAnswer ApplyToJob(KeyedCommand command, ModelJob? job) => command switch
     {
-        JobCommandKind.Create => Create(command, job),
-        JobCommandKind.Upsert => Upsert(command, job),
-        JobCommandKind.Cancel => Cancel(command, job),
-        JobCommandKind.RunNow => RunNow(command, job),
-        JobCommandKind.Redrive => Redrive(command, job),
-        JobCommandKind.Move => Move(command, job),
-        JobCommandKind.Claim => Claim(command, job),
-        JobCommandKind.Outcome => Outcome(command, job),
-        JobCommandKind.Expire => Expire(command, job),
-        JobCommandKind.RouteGone => RouteGone(command, job),
-        JobCommandKind.Refile => Refile(command, job),
+        CreateJob create => Create(create, job),
+        UpsertJob upsert => Upsert(upsert, job),
+        CancelJob cancel => Cancel(cancel, job),
+        RunJobNow run => RunNow(run, job),
+        RedriveJob redrive => Redrive(redrive, job),
+        MoveJob move => Move(move, job),
+        ClaimJob claim => Claim(claim, job),
+        RecordOutcome outcome => Outcome(outcome, job),
+        ExpireJob expire => Expire(expire, job),
+        EndJobWithoutRoute end => RouteGone(end, job),
+        RefileJob refile => Refile(refile, job),
         _ => throw new InvalidOperationException($"{command.Kind}"),
     };
 
-    private JobAnswer Create(JobCommand command, ModelJob? job)
+    private JobAnswer Create(CreateJob command, ModelJob? job)
     {
         if (job is null)
         {
@@ -102,7 +101,7 @@ internal sealed partial class VnodeModel(JobOptions options)
             return No(ErrorCode.JobExists);
         }
 
-        if (IsFenced(job.Route, command))
+        if (IsFenced(job.Route, command.RouteRevision))
         {
             return No(ErrorCode.RouteDeleted);
         }
@@ -116,10 +115,10 @@ internal sealed partial class VnodeModel(JobOptions options)
         };
     }
 
-    private bool IsFenced(RouteKey route, JobCommand command) =>
-        _fences.TryGetValue(route, out var fence) && command.RouteRevision <= fence;
+    private bool IsFenced(RouteKey route, CommandNumber revision) =>
+        _fences.TryGetValue(route, out var fence) && revision <= fence;
 
-    private JobAnswer Upsert(JobCommand command, ModelJob? job)
+    private JobAnswer Upsert(UpsertJob command, ModelJob? job)
     {
         if (command.IfMatch is { } match && (match.Value == -1 ? job is not null : job?.Version != match))
         {
@@ -134,12 +133,12 @@ internal sealed partial class VnodeModel(JobOptions options)
         return IsCrowded(command, job) ? No(ErrorCode.TooManyRequests) : Write(command, job);
     }
 
-    private static bool IsTooLate(JobCommand command, ModelJob? job) =>
+    private static bool IsTooLate(ClientCommand command, ModelJob? job) =>
         job is { Claim: not null } || (job is { State: JobState.Retrying } && command.IfMatch is null);
 
-    private JobAnswer Write(JobCommand command, ModelJob? old)
+    private JobAnswer Write(WriteJob command, ModelJob? old)
     {
-        if (IsFenced(command.Route, command))
+        if (IsFenced(command.Content.Route, command.RouteRevision))
         {
             return No(ErrorCode.RouteDeleted);
         }
@@ -156,13 +155,13 @@ internal sealed partial class VnodeModel(JobOptions options)
             Trigger = command.TriggerTime,
             Due = command.TriggerTime,
             Created = _time,
-            ExpireAfterMs = command.ExpireAfterMs,
-            ExpiresAt = command.ExpireAfterMs == 0 ? 0 : command.TriggerTime.Value + command.ExpireAfterMs,
-            Route = command.Route,
+            ExpireAfterMs = command.Content.ExpireAfterMs,
+            ExpiresAt = command.Content.ExpireAfterMs is > 0 and var afterMs ? command.TriggerTime.Value + afterMs : 0,
+            Route = command.Content.Route,
             RouteRevision = command.RouteRevision,
-            Mode = command.Mode,
+            Mode = command.Content.Mode,
             Fingerprint = command.Fingerprint,
-            Meta = command.Meta.ToArray(),
+            Meta = command.Content.Meta.ToArray(),
             Requests = old?.Requests ?? [],
             Forgotten = old?.Forgotten ?? [],
         };
@@ -177,7 +176,7 @@ internal sealed partial class VnodeModel(JobOptions options)
         });
     }
 
-    private JobAnswer Cancel(JobCommand command, ModelJob? job)
+    private JobAnswer Cancel(CancelJob command, ModelJob? job)
     {
         if (job is null)
         {
@@ -214,7 +213,7 @@ internal sealed partial class VnodeModel(JobOptions options)
         });
     }
 
-    private JobAnswer RunNow(JobCommand command, ModelJob? job)
+    private JobAnswer RunNow(RunJobNow command, ModelJob? job)
     {
         if (job is null)
         {
@@ -236,7 +235,7 @@ internal sealed partial class VnodeModel(JobOptions options)
             return No(ErrorCode.TooManyRequests);
         }
 
-        if (IsFenced(job.Route, command))
+        if (IsFenced(job.Route, command.RouteRevision))
         {
             return No(ErrorCode.RouteDeleted);
         }
@@ -244,7 +243,7 @@ internal sealed partial class VnodeModel(JobOptions options)
         return job.State == JobState.Retrying ? Hasten(command, job) : SetTime(command, job);
     }
 
-    private JobAnswer Hasten(JobCommand command, ModelJob job)
+    private JobAnswer Hasten(RunJobNow command, ModelJob job)
     {
         if (IsExpired(job))
         {
@@ -259,7 +258,7 @@ internal sealed partial class VnodeModel(JobOptions options)
         { Offset = _number.Index, AttemptCount = job.AttemptCount, TriggerTime = job.Trigger });
     }
 
-    private JobAnswer Move(JobCommand command, ModelJob? job)
+    private JobAnswer Move(MoveJob command, ModelJob? job)
     {
         if (job is null)
         {
@@ -281,10 +280,10 @@ internal sealed partial class VnodeModel(JobOptions options)
             return No(ErrorCode.TooManyRequests);
         }
 
-        return IsFenced(job.Route, command) ? No(ErrorCode.RouteDeleted) : SetTime(command, job);
+        return IsFenced(job.Route, command.RouteRevision) ? No(ErrorCode.RouteDeleted) : SetTime(command, job);
     }
 
-    private JobAnswer SetTime(JobCommand command, ModelJob job)
+    private JobAnswer SetTime(RescheduleJob command, ModelJob job)
     {
         var answer = new JobAnswer(ErrorCode.None, _number, JobState.Scheduled)
         { Offset = _number.Index, TriggerTime = command.TriggerTime, EarlierAttempts = job.AttemptCount };
@@ -300,7 +299,7 @@ internal sealed partial class VnodeModel(JobOptions options)
         return Keep(job, command, answer);
     }
 
-    private JobAnswer Redrive(JobCommand command, ModelJob? job)
+    private JobAnswer Redrive(RedriveJob command, ModelJob? job)
     {
         if (job is null)
         {

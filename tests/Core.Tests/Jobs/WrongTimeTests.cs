@@ -12,8 +12,8 @@ public sealed class WrongTimeTests
     public void A_job_with_an_expiry_is_claimed_and_expires_by_the_right_time()
     {
         AtAWrongTime(DayMs, () => _vnode.Create("x"));
-        _vnode.Apply(_vnode.CreateOf("a") with { ExpireAfterMs = 600_000 });
-        _vnode.Apply(_vnode.CreateOf("b") with { ExpireAfterMs = 600_000 });
+        _vnode.Apply(_vnode.CreateOf("a").With(expireAfterMs: 600_000));
+        _vnode.Apply(_vnode.CreateOf("b").With(expireAfterMs: 600_000));
 
         Assert.Equal(_vnode.Now, _vnode.Get("a")!.CreatedAt);
         Assert.Equal(ErrorCode.VersionMismatch, _vnode.OnVersion(JobCommandKind.Expire, "a").Code);

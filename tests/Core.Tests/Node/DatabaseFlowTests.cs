@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
 
@@ -73,7 +74,7 @@ public sealed class DatabaseFlowTests
         const long hourMs = 3_600_000;
         Set(new Database { Name = "shop", FinishedRetentionMs = hourMs, DeadRetentionMs = 10 * 24 * hourMs });
         var trigger = _world.Nodes[0].Core.Trigger;
-        var command = new JobCommand { Kind = JobCommandKind.Cancel, Key = JobKey.Of("shop", "carts", "a") };
+        var command = new CancelJob { Key = JobKey.Of("shop", "carts", "a") };
 
         Assert.Equal(new DatabaseTerms(-23 * hourMs, 3 * 24 * hourMs), trigger.WithRetention(command).Terms);
         Assert.Equal(default, trigger.WithRetention(command with { Key = JobKey.Of("other", "c", "a") }).Terms);

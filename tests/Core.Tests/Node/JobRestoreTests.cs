@@ -31,7 +31,7 @@ public sealed class JobRestoreTests
         Restore();
 
         Assert.Equal(WithoutLists(_old), WithoutLists(_new));
-        Assert.Equal(_old.Get("a")!.Meta.ToArray(), _new.Get("a")!.Meta.ToArray());
+        Assert.Equal(_old.Get("a")!.Content.Meta.ToArray(), _new.Get("a")!.Content.Meta.ToArray());
         Assert.Equal(["a"], _new.Due());
         var moved = _new.Ask(JobCommandKind.Move, "a");
         Assert.True(moved.IsOk && moved.Version > _old.Last, moved.ToString());
@@ -106,13 +106,13 @@ public sealed class JobRestoreTests
             Mode = ofRoute,
             Revision = new CommandNumber(1),
         });
-        _old.Apply(_old.CreateOf("a", 1_000) with { Mode = ofJob });
+        _old.Apply(_old.CreateOf("a", 1_000).With(mode: ofJob));
         _new.Now += 2_000;
 
         Restore();
 
         Assert.Equal(JobState.Unknown, _new.StateOf("a"));
-        Assert.Equal("m"u8.ToArray(), _new.Get("a")!.Meta.ToArray());
+        Assert.Equal("m"u8.ToArray(), _new.Get("a")!.Content.Meta.ToArray());
         Assert.Empty(_new.Due());
     }
 
@@ -154,7 +154,7 @@ public sealed class JobRestoreTests
     [Fact]
     public void An_overdue_job_that_may_be_sent_once_is_unknown_in_a_vnode_that_has_forgotten_older_jobs()
     {
-        _old.Apply(_old.CreateOf("a", 1_000) with { Mode = DeliveryMode.AtMostOnce });
+        _old.Apply(_old.CreateOf("a", 1_000).With(mode: DeliveryMode.AtMostOnce));
         _new.Now += 2_000_000;
         _new.AdvanceFinishedFloor(_new.Now, _new.Now);
 
@@ -248,7 +248,7 @@ public sealed class JobRestoreTests
 
         var requests = (PlanOf(_old) with { VNodeCount = 5 }).RequestsFor(PageOf(_old));
 
-        Assert.All(requests, request => Assert.InRange(request.Meta.Length, 1, 64 * 1024));
+        Assert.All(requests, request => Assert.InRange(request.Content.Meta.Length, 1, 64 * 1024));
         Assert.InRange(requests.Count, 6, 30);
         Assert.Equal(300, ApplyAll(requests).Sum(answer => answer.RestoredCount));
     }
@@ -266,16 +266,18 @@ public sealed class JobRestoreTests
         }
 
         var request = PlanOf(_old).RequestsFor(PageOf(_old))[0];
-        for (var length = 0; length < request.Meta.Length; length++)
+        for (var length = 0; length < request.Content.Meta.Length; length++)
         {
-            var answer = Assert.Single(ApplyAll([request with { Meta = request.Meta[..length] }]));
+            var cut = request with { Content = new JobContent { Meta = request.Content.Meta[..length] } };
+            var answer = Assert.Single(ApplyAll([cut]));
             Assert.Equal(ErrorCode.InvalidRequest, answer.Code);
         }
 
         Assert.Null(_new.Get("a"));
     }
 
-    private static JobView WithoutLists(AVnode vnode) => vnode.Get("a")! with { Meta = default, Attempts = [] };
+    private static JobView WithoutLists(AVnode vnode) =>
+        vnode.Get("a")! with { Content = vnode.Get("a")!.Content.WithoutBody(), Attempts = [] };
 
     private void Fill(int count)
     {
@@ -312,5 +314,5 @@ public sealed class JobRestoreTests
         ApplyAll((plan ?? PlanOf(_old)).RequestsFor(PageOf(_old))).Sum(answer => answer.RestoredCount);
 
     private List<JobAnswer> ApplyAll(IReadOnlyList<JobRequest> requests) =>
-        [.. requests.Select(request => _new.Apply(JobCommand.From(request, _new.Now, salt: 1_000)))];
+        [.. requests.Select(request => _new.Apply(request.ToCommand(_new.Now, salt: 1_000)))];
 }

@@ -15,21 +15,31 @@ public sealed partial class LevelGateTests
     private const string Written = """
         JobCommandKind: Create Upsert Cancel RunNow Redrive Claim Outcome Expire RouteGone Refile
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore
-        JobCommand: Terms Kind RequestId Time Key Version Salt TriggerTime Route RouteRevision RouteFloor
-          RouteCreated Mode Meta Trace=1 ExpireAfterMs Fingerprint IfMatch Attempt TimeoutMs AttemptsMax
-          RetryForMs Due SendBy Claim Outcome At HttpStatus Error DurationMs Flag Floor DeadFloor AsOf
+        JobCommand: Time RequestId Terms
+        KeyedCommand: Key
+        ClientCommand: IfMatch
+        VersionCommand: Version
+        WriteJob: Salt TriggerTime Content RouteRevision Fingerprint
+        RescheduleJob: Salt TriggerTime RouteRevision
+        ClaimJob: Attempt Route RouteRevision RouteCreated Mode TimeoutMs AttemptsMax RetryForMs Due SendBy Supersedes
+        RecordOutcome: Claim Outcome At HttpStatus Error DurationMs Due WroteNothing
+        RefileJob: ToBacklog
+        AdvanceDueFloor: Floor AsOf
+        AdvanceFinishedFloor: Floor DeadFloor
+        FenceRoute: Route RouteRevision IsForced RouteFloor
+        RestoreJobs: Salt RouteRevision Block
+        JobContent: Route Mode Meta Trace=1 ExpireAfterMs
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         JobRequestKind: Create Upsert Cancel Get RunNow Redrive Move Restore
-        JobRequest: Kind Key RequestId TriggerTime DelayMs Route RouteRevision Mode Meta Trace=1 ExpireAfterMs
-          IfMatch
+        JobRequest: Kind Key RequestId TriggerTime DelayMs Content RouteRevision IfMatch
         JobListRequest: Database Collection IsBackup After State Route From ToExclusive RowsMax JobsMax BytesMax
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
           HasSameContent UnfinishedCount RestoredCount View Page
-        JobView: Key State Version TriggerTime Due CreatedAt Route Mode ExpireAfterMs Meta AttemptCount
+        JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
           Attempts LastStatus LatenessMs IsStopped Row
-        JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Route RouteRevision Mode ExpireAfterMs
-          Fingerprint Meta Trace AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
+        JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision
+          Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
           Place IsStopped
@@ -83,7 +93,8 @@ public sealed partial class LevelGateTests
 
     private static readonly Type[] WrittenTypes =
     [
-        typeof(JobCommandKind), typeof(JobCommand), typeof(TraceContext), typeof(DatabaseTerms),
+        .. typeof(JobCommand).Assembly.GetTypes().Where(static type => type.IsAssignableTo(typeof(JobCommand))),
+        typeof(JobCommandKind), typeof(JobContent), typeof(TraceContext), typeof(DatabaseTerms),
         typeof(JobRequestKind), typeof(JobRequest), typeof(JobListRequest), typeof(JobAnswer), typeof(JobView),
         typeof(JobRow), typeof(OpenClaim), typeof(JobState), typeof(DeliveryMode), typeof(OutcomeKind),
         typeof(AttemptError), typeof(CancelResult), typeof(SystemCommandKind), typeof(SystemCommand),

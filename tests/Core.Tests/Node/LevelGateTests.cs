@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
@@ -15,9 +16,7 @@ public sealed partial class LevelGateTests
     private static readonly Dictionary<string, FeatureLevel> Gates = new()
     {
         ["NodeMessageKind.OpenAttempts"] = NodeMessage.LevelOf(NodeMessageKind.OpenAttempts),
-        ["JobRequest.Trace"] =
-            new JobRequest { Kind = JobRequestKind.Create, Key = default, Trace = ATrace }.LevelNeeded,
-        ["JobCommand.Trace"] = new JobCommand { Kind = JobCommandKind.Create, Trace = ATrace }.LevelNeeded,
+        ["JobContent.Trace"] = new JobContent { Trace = ATrace }.LevelNeeded,
         ["SystemCommandKind.CreateKey"] = new SystemCommand { Kind = SystemCommandKind.CreateKey }.LevelNeeded,
         ["SystemCommandKind.DeleteKey"] = new SystemCommand { Kind = SystemCommandKind.DeleteKey }.LevelNeeded,
         // No other kind writes the field.
@@ -52,14 +51,20 @@ public sealed partial class LevelGateTests
     [Fact]
     public void A_kind_without_a_level_cannot_be_written()
     {
-        foreach (var kind in Enum.GetValues<JobCommandKind>())
-        {
-            Assert.True(new JobCommand { Kind = kind }.LevelNeeded <= FeatureLevel.Newest);
-        }
-
-        var next = (JobCommandKind)(Enum.GetValues<JobCommandKind>().Length + 1);
         var batch = new CommandBatch { Level = FeatureLevel.Newest };
-        Assert.Throws<InvariantViolationException>(() => batch.TryAdd(new JobCommand { Kind = next }));
+
+        Assert.Throws<InvariantViolationException>(() => batch.TryAdd(new NextCommand()));
+    }
+
+    [Fact]
+    public void Requests_and_commands_need_the_level_of_their_content()
+    {
+        var content = new JobContent { Trace = ATrace };
+        var request = new JobRequest { Kind = JobRequestKind.Create, Key = default, Content = content };
+
+        Assert.Equal(FeatureLevel.Traces, request.LevelNeeded);
+        Assert.Equal(FeatureLevel.Traces, request.ToCommand(default, salt: 0).LevelNeeded);
+        Assert.Equal(FeatureLevel.First, request.Content.AtLevel(FeatureLevel.First).LevelNeeded);
     }
 
     private static Dictionary<string, FeatureLevel> Listed()
@@ -84,7 +89,16 @@ public sealed partial class LevelGateTests
 
     private static IEnumerable<string> PartsOf(Type type) => type.IsEnum
         ? Enum.GetNames(type).Select(name => $"{type.Name}.{name}")
-        : type.GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
+        : type.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
             .Where(static property => property.CanWrite)
             .Select(property => $"{type.Name}.{property.Name}");
+
+    private sealed record NextCommand : JobCommand
+    {
+        public override JobCommandKind Kind => Enum.GetValues<JobCommandKind>().Max() + 1;
+
+        internal override JobAnswer Apply(ApplyContext vnode) => vnode.Done();
+
+        private protected override void WriteFields(ByteWriter writer) => writer.U8(0);
+    }
 }

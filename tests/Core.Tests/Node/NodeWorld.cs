@@ -100,7 +100,7 @@ internal sealed class NodeWorld
             Key = JobKey.Of("shop", "carts", id),
             RequestId = new RequestId(++_token),
             DelayMs = delayMs,
-            Route = Mail,
+            Content = new JobContent { Route = Mail },
         };
         node.Core.Call(_token, VNode(vnode), request, Now, node.Output);
         return _token;

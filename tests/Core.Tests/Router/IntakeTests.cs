@@ -52,7 +52,7 @@ public sealed class IntakeTests
     public void Large_requests_take_the_place_of_many_small_ones_and_the_turns_too()
     {
         var intake = Intake(window: 100);
-        var large = Request("evil") with { Meta = new byte[200 * 1024] };
+        var large = Request("evil") with { Content = new() { Meta = new byte[200 * 1024] } };
         for (var i = 0; i < 10; i++)
         {
             Assert.True(intake.TryAdd(++_token, large, 1, _now));

@@ -43,7 +43,7 @@ public sealed class RouteDeletionTests
     public void Force_deletes_a_route_with_unfinished_jobs()
     {
         var flow = new Flow(isForced: true);
-        Assert.All(flow.Advance(), step => Assert.True(step.Command!.Flag));
+        Assert.All(flow.Advance(), step => Assert.True(step.Command!.IsForced));
         flow.Fence(2, 0, 1);
 
         Assert.Equal(SystemCommandKind.FinishRouteDelete, flow.Advance().Single().SystemCommand!.Kind);

@@ -24,7 +24,7 @@ public sealed class AdmissionTests
         };
         for (var i = 0; i < 400; i++)
         {
-            rig.Create("j" + i, 1_000, change: job => job with { Mode = mode });
+            rig.Create("j" + i, 1_000, change: job => job.With(mode: mode));
         }
 
         rig.RunTo(60_000);
@@ -142,7 +142,7 @@ public sealed class AdmissionTests
         rig.PutRoute("r", static route => route with { IsPaused = true });
         for (var i = 0; i < 50; i++)
         {
-            rig.Create("j" + i, 1_000, change: static job => job with { ExpireAfterMs = 3_000 });
+            rig.Create("j" + i, 1_000, change: static job => job.With(expireAfterMs: 3_000));
         }
 
         rig.RunTo(3_900);

@@ -91,7 +91,7 @@ public sealed class CommonStepTests
         rig.RunTo(2_100);
         for (var i = 0; i < 100; i++)
         {
-            rig.Create($"{i}", triggerAt: 3_000, change: request => request with { ExpireAfterMs = 600_000 });
+            rig.Create($"{i}", triggerAt: 3_000, change: request => request.With(expireAfterMs: 600_000));
         }
 
         rig.RunTo(4_000);

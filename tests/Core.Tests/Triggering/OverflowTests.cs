@@ -84,7 +84,7 @@ public sealed class OverflowTests
     {
         for (var number = 0; number < count; number++)
         {
-            _rig.Create(route + number, dueOf(number), route, job => job with { ExpireAfterMs = expireAfterMs });
+            _rig.Create(route + number, dueOf(number), route, job => job.With(expireAfterMs: expireAfterMs));
         }
     }
 

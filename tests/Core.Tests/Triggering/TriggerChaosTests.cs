@@ -105,7 +105,7 @@ public sealed class TriggerChaosTests
         }
 
         private void Put(string id, long due, string route, DeliveryMode mode) =>
-            _rig.Create(id, due, route, job => job with { Mode = mode });
+            _rig.Create(id, due, route, job => job.With(mode: mode));
 
         private (long TakesMs, AttemptResult Result)? Receive(SendRequest send)
         {
@@ -166,7 +166,7 @@ public sealed class TriggerChaosTests
                 var isOver = over.Contains(view.State);
                 Assert.True(isOver);
                 Assert.True(isTaken || view.State != JobState.Delivered);
-                if (view.Mode == DeliveryMode.AtMostOnce)
+                if (view.Content.Mode == DeliveryMode.AtMostOnce)
                 {
                     Assert.True(_wrote.GetValueOrDefault(view.Version) <= 1);
                 }

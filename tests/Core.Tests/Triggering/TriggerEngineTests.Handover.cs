@@ -14,7 +14,7 @@ public sealed partial class TriggerEngineTests
         var rig = ARig();
         rig.PutRoute("r", route => route with { TimeoutMs = 60_000 });
         rig.Recipient = _ => (20_000, AttemptResult.Done(200, 20_000));
-        rig.Create("a", 1_000, change: job => job with { Mode = mode });
+        rig.Create("a", 1_000, change: job => job.With(mode: mode));
         rig.At(2_000, () => rig.Elect(1));
         rig.At(9_000, () => rig.Elect(2));
 

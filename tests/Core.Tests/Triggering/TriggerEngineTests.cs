@@ -132,7 +132,7 @@ public sealed partial class TriggerEngineTests
         rig.Recipient = _ => rig.Arrivals.Count == 1
             ? (1, new AttemptResult(verdict, AttemptError.Status, 1) { WroteNothing = wroteNothing })
             : (1, AttemptResult.Done(200, 1));
-        rig.Create("a", 1_000, change: job => job with { Mode = DeliveryMode.AtMostOnce });
+        rig.Create("a", 1_000, change: job => job.With(mode: DeliveryMode.AtMostOnce));
 
         rig.RunTo(3_000);
 
@@ -145,7 +145,7 @@ public sealed partial class TriggerEngineTests
     {
         var rig = ARig();
         rig.PutRoute("r", route => route with { IsPaused = true });
-        rig.Create("a", 1_000, change: job => job with { ExpireAfterMs = 500 });
+        rig.Create("a", 1_000, change: job => job.With(expireAfterMs: 500));
         rig.At(2_000, () => rig.PutRoute("r"));
 
         rig.RunTo(3_000);
@@ -308,7 +308,7 @@ public sealed partial class TriggerEngineTests
     {
         var rig = ARig();
         rig.Recipient = _ => null;
-        rig.Create("a", 2_000, change: job => job with { Mode = DeliveryMode.AtMostOnce });
+        rig.Create("a", 2_000, change: job => job.With(mode: DeliveryMode.AtMostOnce));
         rig.At(2_010, () => rig.Elect(1, isOldToldAtOnce: false));
 
         rig.RunTo(4_000);
@@ -340,8 +340,8 @@ public sealed partial class TriggerEngineTests
     {
         var rig = ARig();
         rig.Recipient = _ => (60, AttemptResult.Done(200, 60));
-        rig.Create("sent", 2_000, change: job => job with { Mode = DeliveryMode.AtMostOnce });
-        rig.Create("claimed", 2_045, change: job => job with { Mode = DeliveryMode.AtMostOnce });
+        rig.Create("sent", 2_000, change: job => job.With(mode: DeliveryMode.AtMostOnce));
+        rig.Create("claimed", 2_045, change: job => job.With(mode: DeliveryMode.AtMostOnce));
         rig.At(2_038, () => rig.Elect(1));
 
         rig.RunTo(4_000);

@@ -140,7 +140,7 @@ internal sealed class TriggerRig
             Kind = JobRequestKind.Upsert,
             Key = Key(id),
             TriggerTime = new UnixMs(BaseMs + triggerAt),
-            Route = RouteOf(route),
+            Content = new JobContent { Route = RouteOf(route) },
             RouteRevision = new CommandNumber(1_000_000),
         };
         return Do(change is null ? request : change(request));
@@ -151,7 +151,7 @@ internal sealed class TriggerRig
     public JobAnswer Do(JobRequest request)
     {
         var batch = new CommandBatch();
-        batch.TryAdd(JobCommand.From(request, new UnixMs(BaseMs + Now), salt: 1));
+        batch.TryAdd(request.ToCommand(new UnixMs(BaseMs + Now), salt: 1));
         Apply(batch.Payload.ToArray());
         return _applied.Answers[0].Answer;
     }

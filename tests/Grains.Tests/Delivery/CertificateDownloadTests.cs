@@ -94,7 +94,6 @@ public sealed class CertificateDownloadTests : IDisposable
         new Route { Key = RouteKey.Of("shop", "hook"), WebhookUrl = url, TimeoutMs = 60_000 },
         new UnixMs(1_800_000_000_000),
         new UnixMs(1_800_000_000_000),
-        "{}"u8.ToArray(),
-        default,
+        new JobContent { Meta = "{}"u8.ToArray() },
         Salt: 0);
 }

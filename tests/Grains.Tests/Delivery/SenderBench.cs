@@ -74,8 +74,7 @@ internal sealed class SenderBench : IDisposable, ILogger<WebhookSender>
         route,
         new UnixMs(1_800_000_000_000),
         new UnixMs(1_800_000_000_000),
-        Encoding.UTF8.GetBytes(body),
-        default,
+        new JobContent { Meta = Encoding.UTF8.GetBytes(body) },
         Salt: 0);
 
     public IDisposable? BeginScope<TState>(TState state)

@@ -248,8 +248,7 @@ public sealed class WebhookSenderTests : IDisposable
             Seal.Seal(target),
             new UnixMs(1_800_000_000_000),
             new UnixMs(1_800_000_000_000),
-            Encoding.UTF8.GetBytes(body),
-            asked,
+            new JobContent { Meta = Encoding.UTF8.GetBytes(body), Trace = asked },
             Salt: 0x1F);
         (sender ?? _sender).Send(attempt, link);
         return link.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken);

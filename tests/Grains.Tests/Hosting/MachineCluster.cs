@@ -177,9 +177,7 @@ internal sealed class MachineCluster : IDisposable
             Key = JobKey.Of("shop", "orders", id),
             RequestId = new RequestId(++_token),
             DelayMs = delayMs,
-            Route = Route,
-            Meta = new byte[metaBytes],
-            Trace = trace,
+            Content = new JobContent { Route = Route, Meta = new byte[metaBytes], Trace = trace },
         });
         Assert.Equal(ErrorCode.None, answer.Code);
         return answer;

@@ -65,8 +65,7 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
             Key = Key,
             RequestId = new RequestId(++_request),
             DelayMs = 10,
-            Route = route,
-            Meta = "{}"u8.ToArray(),
+            Content = new JobContent { Route = route, Meta = "{}"u8.ToArray() },
         }));
 
         var sent = await _sent.Task.WaitAsync(Patience, TestContext.Current.CancellationToken);

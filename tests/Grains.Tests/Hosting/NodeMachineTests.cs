@@ -42,8 +42,8 @@ public sealed class NodeMachineTests : IDisposable
 
         Assert.Single(node.Attempts);
         Assert.Equal(created.Version, attempt.Version);
-        Assert.Equal(100, attempt.Meta.Length);
-        Assert.Equal(trace, attempt.Trace);
+        Assert.Equal(100, attempt.Content.Meta.Length);
+        Assert.Equal(trace, attempt.Content.Trace);
         Assert.Equal(1, attempt.Attempt);
     }
 

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Checkers;
@@ -43,10 +44,10 @@ public sealed class JobModelTests
     {
         var version = Apply(Create("a"));
         var first = Apply(ClaimOf("a", version, attempt: 1));
-        var second = Apply(ClaimOf("a", version, attempt: 2) with { Claim = first });
+        var second = Apply(ClaimOf("a", version, attempt: 2) with { Supersedes = first });
         Apply(OutcomeOf("a", version, second, OutcomeKind.Release));
 
-        Apply(Ask(JobCommandKind.Cancel, "a"));
+        Apply(Ask<CancelJob>("a"));
 
         Assert.Equal(CancelResult.Stopped, _output.Answers[0].Answer.Cancel);
         Assert.False(_observer.Violations.Has("job-model"));
@@ -58,12 +59,12 @@ public sealed class JobModelTests
         return draws.Below(13) switch
         {
             0 => Create(id) with { Fingerprint = (UInt128)(1 + (2 * draws.Below(3))) },
-            1 => Create(id) with { Kind = JobCommandKind.Upsert, IfMatch = DrawMatch(ref draws, id) },
-            2 => Ask(JobCommandKind.Cancel, id),
-            3 => Ask(JobCommandKind.RunNow, id),
-            4 => Ask(JobCommandKind.Redrive, id),
+            1 => Write<UpsertJob>(id) with { IfMatch = DrawMatch(ref draws, id) },
+            2 => Ask<CancelJob>(id),
+            3 => Ask<RunJobNow>(id) with { TriggerTime = new UnixMs(_nowMs) },
+            4 => Ask<RedriveJob>(id),
             5 or 6 or 7 => DrawClaim(ref draws, id),
-            8 => Ask(JobCommandKind.Move, id) with { IfMatch = DrawMatch(ref draws, id) },
+            8 => Ask<MoveJob>(id) with { TriggerTime = new UnixMs(_nowMs), IfMatch = DrawMatch(ref draws, id) },
             _ => DrawOutcome(ref draws, id),
         };
     }
@@ -71,7 +72,7 @@ public sealed class JobModelTests
     private CommandNumber? DrawMatch(ref SplitMix64 draws, string id) =>
         draws.Chance(1, 2) ? _machine.Get(Key(id))?.Version : null;
 
-    private JobCommand DrawClaim(ref SplitMix64 draws, string id)
+    private ClaimJob DrawClaim(ref SplitMix64 draws, string id)
     {
         var known = _observer.Jobs.Keys.GetValueOrDefault($"sim/jobs/{id}");
         var row = known?.Row ?? default;
@@ -79,17 +80,17 @@ public sealed class JobModelTests
         var isInherited = row.Status == JobStatus.Claimed;
         return ClaimOf(id, row.Version, attempts + 1) with
         {
-            Claim = isInherited && draws.Chance(2, 3) ? row.Claim : default,
+            Supersedes = isInherited && draws.Chance(2, 3) ? row.Claim : default,
             Mode = draws.Chance(1, 4) ? DeliveryMode.AtMostOnce : DeliveryMode.AtLeastOnce,
         };
     }
 
-    private JobCommand DrawOutcome(ref SplitMix64 draws, string id)
+    private RecordOutcome DrawOutcome(ref SplitMix64 draws, string id)
     {
         var of = _claims.FindLast(claim => claim.Id == id);
         var old = draws.Chance(1, 6) ? _claims.Find(claim => claim.Id == id) : of;
         var kind = (OutcomeKind)draws.Between(1, 7);
-        return OutcomeOf(id, old.Version, old.Number, kind) with { Flag = draws.Chance(1, 3) };
+        return OutcomeOf(id, old.Version, old.Number, kind) with { WroteNothing = draws.Chance(1, 3) };
     }
 
     private CommandNumber Apply(JobCommand command)
@@ -102,37 +103,30 @@ public sealed class JobModelTests
         _machine.Apply(index, new Term(_index), EntryKind.Commands, payload, _output);
         _observer.Jobs.EntryApplied(_group, index, new Term(_index), payload, _output);
         var number = CommandNumber.At(index, 0);
-        if (command.Kind == JobCommandKind.Claim && _output.Answers[0].Answer.IsOk)
+        if (command is ClaimJob claim && _output.Answers[0].Answer.IsOk)
         {
-            _claims.Add(new ClaimCopy(command.Key.Id, command.Version, number));
+            _claims.Add(new ClaimCopy(claim.Key.Id, claim.Version, number));
         }
 
         return number;
     }
 
-    private JobCommand Create(string id) => new()
-    {
-        Kind = JobCommandKind.Create,
-        RequestId = new RequestId(++_request),
-        Time = new UnixMs(_nowMs),
-        Key = Key(id),
-        TriggerTime = new UnixMs(_nowMs),
-        Route = RouteKey.Of("sim", "good"),
-        Fingerprint = 5,
-    };
+    private CreateJob Create(string id) => Write<CreateJob>(id);
 
-    private JobCommand Ask(JobCommandKind kind, string id) => new()
-    {
-        Kind = kind,
-        RequestId = new RequestId(++_request),
-        Time = new UnixMs(_nowMs),
-        TriggerTime = new UnixMs(_nowMs),
-        Key = Key(id),
-    };
+    private T Write<T>(string id)
+        where T : WriteJob, new() => Ask<T>(id) with
+        {
+            TriggerTime = new UnixMs(_nowMs),
+            Content = new JobContent { Route = RouteKey.Of("sim", "good") },
+            Fingerprint = 5,
+        };
 
-    private JobCommand ClaimOf(string id, CommandNumber version, int attempt) => new()
+    private T Ask<T>(string id)
+        where T : ClientCommand, new() =>
+        new() { RequestId = new RequestId(++_request), Time = new UnixMs(_nowMs), Key = Key(id) };
+
+    private ClaimJob ClaimOf(string id, CommandNumber version, int attempt) => new()
     {
-        Kind = JobCommandKind.Claim,
         Time = new UnixMs(_nowMs),
         Key = Key(id),
         Version = version,
@@ -145,9 +139,8 @@ public sealed class JobModelTests
         SendBy = new UnixMs(_nowMs + 1_000),
     };
 
-    private JobCommand OutcomeOf(string id, CommandNumber version, CommandNumber claim, OutcomeKind kind) => new()
+    private RecordOutcome OutcomeOf(string id, CommandNumber version, CommandNumber claim, OutcomeKind kind) => new()
     {
-        Kind = JobCommandKind.Outcome,
         Time = new UnixMs(_nowMs),
         Key = Key(id),
         Version = version,

@@ -24,7 +24,7 @@ internal static class LevelMutants
             Also = ("NodeMessage.cs", "Invariant.Require(LevelOf(Kind) <= Level);", ""),
         },
         new("traces-written-for-old-nodes", "NodeCore.Calls.cs",
-            "Engine.Level >= FeatureLevel.Traces ? request.Trace : default;", "request.Trace;")
+            "request.Content.AtLevel(Engine.Level)", "request.Content")
         {
             Also = ("CommandBatch.cs", "Invariant.Require(command.LevelNeeded <= Level);", ""),
         },

@@ -3,7 +3,7 @@ namespace TimeMachine.Simulation.Mutants;
 /// <summary>Deliberate bugs towards recipients that are slow, silent, throttling or away for a while.</summary>
 internal static class RecipientMutants
 {
-    private const string Attempts = "JobStateMachine.Attempts.cs";
+    private const string Attempts = "RecordOutcome.cs";
     private const string Table = "ClaimTable.cs";
     private const string Outcomes = "Outcomes.cs";
     private const string Sends = "SendCheck.cs";
@@ -12,16 +12,16 @@ internal static class RecipientMutants
     public static IReadOnlyList<Mutant> All { get; } =
     [
         new("unwritten-attempts-fail", Attempts,
-            "is not (OutcomeKind.Complete or OutcomeKind.Postpone) && !command.Flag;", "is not OutcomeKind.Complete;",
+            "is not (OutcomeKind.Complete or OutcomeKind.Postpone) && !WroteNothing;", "is not OutcomeKind.Complete;",
             "A recipient that is away for a while makes jobs dead that it never saw."),
         new("unwritten-attempts-are-numbered", Attempts,
-            "var attemptCount = command.Flag ? row.AttemptCount : claim.Attempt;", "var attemptCount = claim.Attempt;",
+            "var attemptCount = WroteNothing ? row.AttemptCount : claim.Attempt;", "var attemptCount = claim.Attempt;",
             "A job that nobody has seen cannot be cancelled with certainty."),
         new("given-up-while-held", Attempts,
             "is not (OutcomeKind.Complete or OutcomeKind.Postpone)", "is not OutcomeKind.Complete"),
-        new("age-counts-from-the-epoch", Attempts,
-            "GiveUpAt = row.TriedSinceOr(command.Time) + command.RetryForMs,",
-            "GiveUpAt = new UnixMs(command.RetryForMs),",
+        new("age-counts-from-the-epoch", "ClaimJob.cs",
+            "GiveUpAt = row.TriedSinceOr(Time) + RetryForMs,",
+            "GiveUpAt = new UnixMs(RetryForMs),",
             "The first failure ends the job."),
         new("throttling-counts-as-failure", Outcomes, "return isRepeated && askedMs == 0;", "return true;",
             "A recipient that accepts one job at a time makes the others dead.")

@@ -72,7 +72,7 @@ internal static class TriggerMutants
             "WaitAgain(claim, isStillWaiting: effect.Code == ErrorCode.Overloaded);", "",
             "Vnodes take few claims at a time, so that some are refused.")
         {
-            Also = ("JobStateMachine.Attempts.cs", "_claims.Count < _options.ClaimsMax;", "_claims.Count < 2;"),
+            Also = ("ClaimJob.cs", "ClaimCount < vnode.Options.ClaimsMax;", "ClaimCount < 2;"),
         },
         new("armed-effect-lost", Due, "_window.Add(group, job);", "_ = job;",
             "Only the sweep finds what was created inside the window.")

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
@@ -138,7 +139,7 @@ public sealed partial class SimNode
         {
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
-                && commands.Any(static command => !command.Trace.IsNone))
+                && commands.Any(static command => command is WriteJob { Content.Trace.IsNone: false }))
             {
                 _run.World.Violate("unknown-kind", $"node {Id} gets a trace in group {raft.Group} at {entry.Index}");
             }

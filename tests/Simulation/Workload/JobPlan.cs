@@ -58,11 +58,14 @@ public sealed record JobPlan
         RequestId = request,
         TriggerTime = TriggerMs is { } at ? new UnixMs(at) : null,
         DelayMs = DelayMs ?? 0,
-        Route = Route.Length == 0 ? default : RouteKey.Of(Database, Route),
-        Mode = (DeliveryMode)Mode,
-        Meta = Tag == 0 ? default : BitConverter.GetBytes(Tag),
-        Trace = HasTrace(request) ? new TraceContext(request.Value, ParentId: 1, Flags: 0) : default,
-        ExpireAfterMs = ExpireAfterMs,
+        Content = new JobContent
+        {
+            Route = Route.Length == 0 ? default : RouteKey.Of(Database, Route),
+            Mode = (DeliveryMode)Mode,
+            Meta = Tag == 0 ? default : BitConverter.GetBytes(Tag),
+            Trace = HasTrace(request) ? new TraceContext(request.Value, ParentId: 1, Flags: 0) : default,
+            ExpireAfterMs = ExpireAfterMs,
+        },
         IfMatch = IfMatch == default ? null : IfMatch,
     };
 }

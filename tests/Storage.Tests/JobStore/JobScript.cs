@@ -1,5 +1,6 @@
 using System.Text;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Storage.Tests.JobStore;
 
@@ -40,26 +41,23 @@ internal static class JobScript
         if (kind < 6 || !versions.TryGetValue(id, out var version))
         {
             versions[id] = number;
-            return new JobCommand
+            return new UpsertJob
             {
-                Kind = JobCommandKind.Upsert,
                 RequestId = new RequestId(draw.Next()),
                 Time = now,
                 Key = key,
                 TriggerTime = now + draw.Between(0, 60_000),
-                Route = Route,
+                Content = new JobContent { Route = Route, Meta = Encoding.UTF8.GetBytes($"{{\"n\":{draw.Next()}}}") },
                 RouteRevision = new CommandNumber(1),
-                Meta = Encoding.UTF8.GetBytes($"{{\"n\":{draw.Next()}}}"),
             };
         }
 
-        var command = new JobCommand { Kind = JobCommandKind.Cancel, Time = now, Key = key };
         return kind switch
         {
-            6 => command with { RequestId = new RequestId(draw.Next()) },
-            7 => command with
+            6 => new CancelJob { Time = now, Key = key, RequestId = new RequestId(draw.Next()) },
+            7 => new ClaimJob
             {
-                Kind = JobCommandKind.Claim,
+                Key = key,
                 Time = now + 120_000,
                 Version = version,
                 Attempt = 1,
@@ -70,13 +68,8 @@ internal static class JobScript
                 AttemptsMax = 5,
                 RetryForMs = 3_600_000,
             },
-            8 => command with
-            {
-                Kind = JobCommandKind.AdvanceFinishedFloor,
-                Floor = now - 60_000,
-                DeadFloor = now - 90_000,
-            },
-            _ => command with { Kind = JobCommandKind.RunNow, RequestId = new RequestId(draw.Next()) },
+            8 => new AdvanceFinishedFloor { Time = now, Floor = now - 60_000, DeadFloor = now - 90_000 },
+            _ => new RunJobNow { Time = now, Key = key, RequestId = new RequestId(draw.Next()) },
         };
     }
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Triggering.Claims;
 
@@ -35,7 +36,7 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
     public ClaimRecord? Find(GroupId group, CommandNumber number) =>
         _deposed.TryGetValue((group, number), out var claim) ? claim : null;
 
-    public void ForwardOutcome(ClaimRecord claim, JobCommand outcome)
+    public void ForwardOutcome(ClaimRecord claim, RecordOutcome outcome)
     {
         _deposed.Remove((claim.Group.Id, claim.Number));
         _forwards.Add(new Forward(claim.Group.Id, outcome, context.Now, Options.ForwardTries));
@@ -43,7 +44,7 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
 
     /// <summary>Called when this node leads the group again. Returns the claim if its attempt is open, or its outcome
     /// if that is known.</summary>
-    public (ClaimRecord? Open, JobCommand? Outcome) TakeBack(GroupId group, CommandNumber number)
+    public (ClaimRecord? Open, RecordOutcome? Outcome) TakeBack(GroupId group, CommandNumber number)
     {
         _deposed.Remove((group, number), out var open);
         return (open, _forwards.Find(forward => forward.Group == group && forward.Outcome.Claim == number)?.Outcome);
@@ -120,5 +121,5 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
         return next;
     }
 
-    private sealed record Forward(GroupId Group, JobCommand Outcome, MonoMs NextAt, int TriesLeft);
+    private sealed record Forward(GroupId Group, RecordOutcome Outcome, MonoMs NextAt, int TriesLeft);
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.Triggering.Due;
 
@@ -227,9 +228,8 @@ internal sealed class OpenClaims
         }
     }
 
-    private JobCommand CommandOf(ClaimRecord claim, UnixMs time) => new()
+    private ClaimJob CommandOf(ClaimRecord claim, UnixMs time) => new()
     {
-        Kind = JobCommandKind.Claim,
         Time = time,
         Key = claim.Key,
         Version = claim.Version,
@@ -243,7 +243,7 @@ internal sealed class OpenClaims
         RetryForMs = claim.Route.RetryForMs,
         Due = claim.Due,
         SendBy = time + Options.SendWithinMs,
-        Claim = claim.Supersedes,
+        Supersedes = claim.Supersedes,
     };
 
     /// <summary>Passes a committed claim to the sender.</summary>
@@ -260,8 +260,7 @@ internal sealed class OpenClaims
         claim.Salt = effect.Salt;
         claim.FailedCount = effect.FailedCount;
         claim.TriedAt = effect.TriedAt;
-        claim.Meta = effect.Meta;
-        claim.Trace = effect.Trace;
+        claim.Content = effect.Content!;
         claim.Group.ClaimsByNumber.Add(claim.Number, claim);
         _table.SetTimer(claim, _context.Now + Options.ConnectWithinMs);
         var waitMs = Math.Max(0, claim.Due - claim.Group.Clock.Now);

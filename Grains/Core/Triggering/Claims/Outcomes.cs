@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Triggering.Claims;
 
@@ -35,7 +36,7 @@ internal sealed class Outcomes(
             HttpStatus = result.HttpStatus,
             Error = result.Error,
             DurationMs = Math.Max(0, result.DurationMs),
-            Flag = result.WroteNothing,
+            WroteNothing = result.WroteNothing,
             Due = kind is OutcomeKind.Retry or OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default,
         };
         Resolve(claim, outcome);
@@ -59,7 +60,7 @@ internal sealed class Outcomes(
     }
 
     /// <summary>Proposes an outcome or forwards it to the new leader. The claim keeps it until it is applied.</summary>
-    public void Resolve(ClaimRecord claim, JobCommand outcome)
+    public void Resolve(ClaimRecord claim, RecordOutcome outcome)
     {
         table.FreeGate(claim);
         claim.Outcome = outcome;

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Triggering.Due;
 
@@ -225,13 +226,12 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         }
 
         context.Counters.JobsRefiled++;
-        outbox.Post(job.Group, new JobCommand
+        outbox.Post(job.Group, new RefileJob
         {
-            Kind = JobCommandKind.Refile,
             Time = job.Group.Clock.Now,
             Key = job.Key,
             Version = job.Version,
-            Flag = true,
+            ToBacklog = true,
         });
         waiting.AwaitRemoval(id);
     }

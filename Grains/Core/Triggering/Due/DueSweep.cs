@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Triggering.Due;
 
@@ -109,9 +110,8 @@ internal sealed class DueSweep(
         }
 
         group.NextFinishedFloorAt = context.Now + Options.FinishedFloorEveryMs;
-        outbox.Post(group, new JobCommand
+        outbox.Post(group, new AdvanceFinishedFloor
         {
-            Kind = JobCommandKind.AdvanceFinishedFloor,
             Time = group.Clock.Now,
             Floor = group.Clock.Now - Options.FinishedRetentionMs,
             DeadFloor = group.Clock.Now - Options.DeadRetentionMs,
@@ -221,9 +221,8 @@ internal sealed class DueSweep(
         group.HasDoneSinceFloor = false;
         group.NextFloorAt = context.Now + Options.FloorStepMs;
         group.FloorProposed = floor;
-        outbox.Post(group, new JobCommand
+        outbox.Post(group, new AdvanceDueFloor
         {
-            Kind = JobCommandKind.AdvanceDueFloor,
             Time = group.Clock.Now,
             Floor = floor,
             AsOf = asOf,

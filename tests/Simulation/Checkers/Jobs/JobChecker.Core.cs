@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
@@ -74,9 +75,9 @@ public sealed partial class JobChecker
     {
         for (var i = 0; i < commands.Count; i++)
         {
-            if (commands[i].Kind == JobCommandKind.AdvanceDueFloor && output.Answers[i].Answer.IsOk)
+            if (commands[i] is AdvanceDueFloor advance && output.Answers[i].Answer.IsOk)
             {
-                CheckDueFloor(group, commands[i].Floor.Value);
+                CheckDueFloor(group, advance.Floor.Value);
             }
         }
     }
@@ -101,35 +102,33 @@ public sealed partial class JobChecker
             AgeOf(group, command.Time.Value);
         }
 
-        switch (command.Kind)
+        switch (command)
         {
-            case JobCommandKind.Create or JobCommandKind.Upsert or JobCommandKind.Cancel
-                or JobCommandKind.RunNow or JobCommandKind.Redrive or JobCommandKind.Move:
-                CheckFence(group, command, answer);
-                ClientCommitted(ClientFactOf(group, number, command, answer));
+            case ClientCommand asked:
+                CheckFence(group, asked, answer);
+                ClientCommitted(ClientFactOf(group, number, asked, answer));
                 break;
-            case JobCommandKind.Claim:
-                ClaimCommitted(ClaimFactOf(group, number, term, command) with
+            case ClaimJob claim:
+                ClaimCommitted(ClaimFactOf(group, number, term, claim) with
                 {
                     TookEffect = answer.IsOk,
                     EndsForRoute = answer.Code == ErrorCode.RouteDeleted,
                 });
                 break;
-            case JobCommandKind.Outcome:
-                OutcomeCommitted(OutcomeFactOf(group, number, command, answer));
+            case RecordOutcome outcome:
+                OutcomeCommitted(OutcomeFactOf(group, number, outcome, answer));
                 break;
-            case JobCommandKind.Expire or JobCommandKind.RouteGone:
-                var kind = command.Kind == JobCommandKind.Expire ? JobActionKind.Expire : JobActionKind.RouteGone;
-                SystemCommitted(new SystemFact(
-                    group, number, command.Key.ToString(), command.Version, kind, answer.IsOk));
+            case EndJob end:
+                var kind = end is ExpireJob ? JobActionKind.Expire : JobActionKind.RouteGone;
+                SystemCommitted(new SystemFact(group, number, end.Key.ToString(), end.Version, kind, answer.IsOk));
                 break;
-            case JobCommandKind.Refile:
-                _reach.Hit(Reach.RefiledToBacklog, answer.IsOk && command.Flag ? 1 : 0);
+            case RefileJob refile:
+                _reach.Hit(Reach.RefiledToBacklog, answer.IsOk && refile.ToBacklog ? 1 : 0);
                 break;
-            case JobCommandKind.FenceRoute:
-                RouteFenced(group, command.Route.ToString(), command.RouteRevision, answer.UnfinishedCount);
+            case FenceRoute fence:
+                RouteFenced(group, fence.Route.ToString(), fence.RouteRevision, answer.UnfinishedCount);
                 break;
-            case JobCommandKind.AdvanceDueFloor or JobCommandKind.AdvanceFinishedFloor:
+            case AdvanceDueFloor or AdvanceFinishedFloor:
                 // Floors hide only what is long over, later than a run lasts.
                 break;
             default:
@@ -138,36 +137,41 @@ public sealed partial class JobChecker
     }
 
     private static ClientFact ClientFactOf(
-        GroupId group, CommandNumber number, JobCommand command, in JobAnswer answer) => new()
+        GroupId group, CommandNumber number, ClientCommand command, in JobAnswer answer)
+    {
+        var (write, move) = (command as WriteJob, command as RescheduleJob);
+        var content = write?.Content ?? JobContent.None;
+        return new ClientFact
         {
             Group = group,
             Number = number,
             Request = command.RequestId,
             Key = command.Key.ToString(),
-            Kind = command.Kind switch
+            Kind = command switch
             {
-                JobCommandKind.Create => JobActionKind.Create,
-                JobCommandKind.Upsert => JobActionKind.Upsert,
-                JobCommandKind.Cancel => JobActionKind.Cancel,
-                JobCommandKind.RunNow => JobActionKind.RunNow,
-                JobCommandKind.Redrive => JobActionKind.Redrive,
-                JobCommandKind.Move => JobActionKind.Move,
-                _ => throw new InvariantViolationException($"{command.Kind} is no client's command"),
+                CreateJob => JobActionKind.Create,
+                UpsertJob => JobActionKind.Upsert,
+                CancelJob => JobActionKind.Cancel,
+                RunJobNow => JobActionKind.RunNow,
+                RedriveJob => JobActionKind.Redrive,
+                MoveJob => JobActionKind.Move,
+                _ => throw new InvariantViolationException($"unknown command {command.Kind}"),
             },
             Answer = FactOf(answer),
             TimeMs = command.Time.Value,
-            Fingerprint = FingerprintOf(command.Fingerprint),
+            Fingerprint = FingerprintOf(write?.Fingerprint ?? 0),
             IfMatch = command.IfMatch ?? default,
-            TriggerMs = command.TriggerTime.Value,
-            Route = command.Route.ToString(),
-            RouteRevision = command.RouteRevision,
-            ExpireAfterMs = command.ExpireAfterMs,
+            TriggerMs = (write?.TriggerTime ?? move?.TriggerTime ?? default).Value,
+            Route = content.Route.ToString(),
+            RouteRevision = write?.RouteRevision ?? move?.RouteRevision ?? default,
+            ExpireAfterMs = content.ExpireAfterMs,
         };
+    }
 
     /// <summary>A request's fingerprint as the checkers keep it: never 0.</summary>
     public static ulong FingerprintOf(UInt128 fingerprint) => (ulong)fingerprint | 1;
 
-    private static ClaimFact ClaimFactOf(GroupId group, CommandNumber number, Term term, JobCommand command) => new()
+    private static ClaimFact ClaimFactOf(GroupId group, CommandNumber number, Term term, ClaimJob command) => new()
     {
         Group = group,
         Number = number,
@@ -182,12 +186,12 @@ public sealed partial class JobChecker
         DueMs = command.Due.Value,
         TimeMs = command.Time.Value,
         SendByMs = command.SendBy.Value,
-        Supersedes = command.Claim,
+        Supersedes = command.Supersedes,
         AttemptsMax = command.AttemptsMax,
     };
 
     private static OutcomeFact OutcomeFactOf(
-        GroupId group, CommandNumber number, JobCommand command, in JobAnswer answer) => new()
+        GroupId group, CommandNumber number, RecordOutcome command, in JobAnswer answer) => new()
         {
             Group = group,
             Number = number,
@@ -199,7 +203,7 @@ public sealed partial class JobChecker
             Result = (JobStatus)(byte)answer.State,
             EndMs = command.At.Value + command.DurationMs,
             NextDueMs = command.Due.Value,
-            WroteNothing = command.Flag,
+            WroteNothing = command.WroteNothing,
             IsRouteGone = command.Error == AttemptError.RouteDeleted,
         };
 }

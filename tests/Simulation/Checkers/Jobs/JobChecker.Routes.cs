@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
 
@@ -38,10 +39,10 @@ public sealed partial class JobChecker
         _fences[(group, route)] = revision > known ? revision : known;
     }
 
-    private void CheckFence(GroupId group, JobCommand command, in JobAnswer answer)
+    private void CheckFence(GroupId group, ClientCommand asked, in JobAnswer answer)
     {
-        var isWrite = command.Kind is JobCommandKind.Create or JobCommandKind.Upsert;
-        if (!isWrite || command.RouteRevision > _fences.GetValueOrDefault((group, command.Route.ToString())))
+        if (asked is not WriteJob command
+            || command.RouteRevision > _fences.GetValueOrDefault((group, command.Content.Route.ToString())))
         {
             return;
         }
@@ -51,7 +52,7 @@ public sealed partial class JobChecker
         _reach.Hit(Reach.CreateFenced, answer.Code == ErrorCode.RouteDeleted ? 1 : 0);
         if (isWritten)
         {
-            _violations.Add("fence", $"{command.Key} was written for {command.Route} by revision "
+            _violations.Add("fence", $"{command.Key} was written for {command.Content.Route} by revision "
                 + $"{command.RouteRevision}, which is fenced");
         }
     }

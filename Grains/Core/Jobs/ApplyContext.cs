@@ -1,0 +1,108 @@
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs;
+
+/// <summary>A vnode's state as a command sees it, and the steps that several commands share.</summary>
+internal sealed class ApplyContext(IRowStore store, JobOptions options)
+{
+    private DatabaseTerms _terms;
+
+    public JobOptions Options => options;
+
+    public JobTable Jobs { get; } = new(store, options);
+
+    public RouteFences Fences { get; } = new();
+
+    public DueInserts Inserts { get; } = new();
+
+    public UnixMs DueFloor { get; set; }
+
+    public LogIndex Applied { get; set; }
+
+    public long NumbersAhead { get; set; }
+
+    public LogClock Clock { get; set; }
+
+    public ApplyOutput Output { get; set; } = new();
+
+    /// <summary>The number of the command that is being applied.</summary>
+    public CommandNumber Number { get; private set; }
+
+    /// <summary>That command's time. It may fall: with a time that only rises, one wrong clock would expire or hold
+    /// back all later jobs.</summary>
+    public UnixMs Time { get; private set; }
+
+    public JobAnswer Apply(JobCommand command, int position)
+    {
+        Number = CommandNumber.At(Applied + NumbersAhead, position);
+        Time = command.Time;
+        (Clock, _terms) = (Clock.After(Time), command.Terms);
+        return command.Apply(this);
+    }
+
+    public void RaiseNumbers(LogIndex from)
+    {
+        NumbersAhead = Math.Max(NumbersAhead, from - Applied);
+        Number = CommandNumber.At(Applied + NumbersAhead, Number.Position);
+    }
+
+    public bool IsExpired(JobRow row) => row.Content.ExpireAfterMs > 0 && Time > row.ExpiresAt;
+
+    /// <summary>Writes a job that waits for an attempt into the due index.</summary>
+    public void Wait(JobKey key, JobRow? old, JobRow next)
+    {
+        next = next.InBacklog ? next with { InBacklog = false } : next;
+        NoteDue(next.Due);
+        Jobs.Put(key, old, next);
+        EmitArmed(key, next);
+    }
+
+    /// <summary>Notes a row in the due index, and lowers the floor if the row is below it.</summary>
+    public void NoteDue(UnixMs due)
+    {
+        DueFloor = due < DueFloor ? due : DueFloor;
+        Inserts.Add(Applied, due);
+    }
+
+    public void Finish(JobKey key, JobRow old, JobRow row, JobState state)
+    {
+        var keepsBody = JobRow.IsKept(state);
+        Jobs.Put(key, old, row.EndedAs(state, RetainedFrom(keepsBody)));
+        if (keepsBody)
+        {
+            var last = row.Attempts.Count > 0 ? row.Attempts[^1] : default;
+            Output.Undelivered.Add(new UndeliveredJob(row.Route, state, last.Error, last.HttpStatus));
+        }
+    }
+
+    /// <summary>Returns the time from which a job's retention counts. It is never below the floor.</summary>
+    public UnixMs RetainedFrom(bool keepsBody)
+    {
+        var floor = keepsBody ? Jobs.Floors.DeadFloor : Jobs.Floors.FinishedFloor;
+        var from = Time + (keepsBody ? _terms.DeadExtraMs : _terms.FinishedExtraMs);
+        return from > floor ? from : floor;
+    }
+
+    /// <summary>Cuts a history to the attempts that a job keeps.</summary>
+    public List<AttemptRecord> Newest(List<AttemptRecord> attempts)
+    {
+        attempts.RemoveRange(0, Math.Max(0, attempts.Count - options.AttemptsKept));
+        return attempts;
+    }
+
+    public void Emit(in JobEffect effect) => Output.Effects.Add(effect);
+
+    public void EmitArmed(JobKey key, JobRow row) => Emit(JobEffect.Of(JobEffectKind.Armed, key, row));
+
+    public void EmitDisarmed(JobKey key, JobRow row) =>
+        Emit(new JobEffect(JobEffectKind.Disarmed, key, row.Version, row.Route) { Due = row.Due });
+
+    public JobAnswer Done() => new(ErrorCode.None) { Offset = Number.Index };
+
+    public JobAnswer Changed(JobRow row, JobState state) =>
+        new(ErrorCode.None, row.Version, state) { Offset = Number.Index };
+
+    public JobAnswer Refused(ErrorCode code, JobKey key, JobRow? row) => row is null
+        ? new JobAnswer(code)
+        : new JobAnswer(code, row.Version, Jobs.StateOf(key, row)) { AttemptCount = Jobs.AttemptsOf(key, row) };
+}

@@ -1,0 +1,64 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>Cancels a job. The answer has a <see cref="CancelResult"/>.</summary>
+public sealed record CancelJob : ClientCommand
+{
+    /// <inheritdoc/>
+    public override JobCommandKind Kind => JobCommandKind.Cancel;
+
+    internal static CancelJob Read(in CommandHead head, ref ByteReader reader) =>
+        new() { Head = head, Key = reader.Key(), IfMatch = reader.OptionalNumber() };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        writer.Bytes(Key.Bytes);
+        writer.Optional(IfMatch);
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        if (!TryFind(vnode, out var row, out var answer))
+        {
+            return answer;
+        }
+
+        if (!row.IsUnfinished && !row.KeepsBody)
+        {
+            return vnode.Refused(ErrorCode.Finished, Key, row);
+        }
+
+        return CheckMemory(vnode, row, JobOptions.CancelsReserve)
+            ?? (vnode.Jobs.ClaimOf(Key) is { } claim ? StopClaimed(vnode, row, claim) : CancelUnclaimed(vnode, row));
+    }
+
+    private JobAnswer CancelUnclaimed(ApplyContext vnode, JobRow row)
+    {
+        var result = row.KeepsBody ? CancelResult.Erased
+            : row.State == JobState.Scheduled ? CancelResult.Won
+            : CancelResult.Stopped;
+        var answer = SameVersion(vnode, row, JobState.Cancelled) with { Cancel = result };
+        if (row.IsUnfinished)
+        {
+            vnode.EmitDisarmed(Key, row);
+        }
+
+        vnode.Finish(Key, row, row with { Requests = Remember(vnode, row, answer) }, JobState.Cancelled);
+        return answer;
+    }
+
+    /// <summary>The request may already be on its way, so the job ends only with the claim's outcome.</summary>
+    private JobAnswer StopClaimed(ApplyContext vnode, JobRow row, OpenClaim claim)
+    {
+        var answer = SameVersion(vnode, row, JobState.Claimed) with
+        {
+            Cancel = CancelResult.Stopped,
+            AttemptCount = claim.Attempt,
+        };
+        vnode.Jobs.PutClaim(claim with { IsStopped = true });
+        vnode.Jobs.Put(Key, row, row with { Requests = Remember(vnode, row, answer) });
+        vnode.Emit(new JobEffect(JobEffectKind.Stopped, Key, row.Version, row.Route) { Claim = claim.Number });
+        return answer;
+    }
+}

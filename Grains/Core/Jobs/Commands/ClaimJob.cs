@@ -1,0 +1,210 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>Commits an attempt before it is made. The command's number becomes the claim's fencing number.</summary>
+public sealed record ClaimJob : VersionCommand
+{
+    /// <inheritdoc/>
+    public override JobCommandKind Kind => JobCommandKind.Claim;
+
+    /// <summary>The attempt's number, from 1.</summary>
+    public int Attempt { get; init; }
+
+    /// <summary>The job's route.</summary>
+    public RouteKey Route { get; init; }
+
+    /// <summary>The revision of the route that the attempt uses.</summary>
+    public CommandNumber RouteRevision { get; init; }
+
+    /// <summary>The revision at which the route was created. Older jobs belong to a deleted route of this name.
+    /// </summary>
+    public CommandNumber RouteCreated { get; init; }
+
+    /// <summary>The mode in force: the job's, or else the route's.</summary>
+    public DeliveryMode Mode { get; init; }
+
+    /// <summary>The time limit of the attempt, in ms.</summary>
+    public int TimeoutMs { get; init; }
+
+    /// <summary>The number of failed attempts that ends the job.</summary>
+    public int AttemptsMax { get; init; }
+
+    /// <summary>The time from the job's first attempt after which a failure ends it, in ms.</summary>
+    public long RetryForMs { get; init; }
+
+    /// <summary>When the attempt is due. The job's row is looked for there first.</summary>
+    public UnixMs Due { get; init; }
+
+    /// <summary>The request must not be written after this time.</summary>
+    public UnixMs SendBy { get; init; }
+
+    /// <summary>The inherited claim that this one replaces; none for an unclaimed job.</summary>
+    public CommandNumber Supersedes { get; init; }
+
+    internal static ClaimJob Read(in CommandHead head, ref ByteReader reader) => new()
+    {
+        Head = head,
+        Key = reader.Key(),
+        Version = reader.Number(),
+        Attempt = reader.VarInt(),
+        Route = reader.Route(),
+        RouteRevision = reader.Number(),
+        RouteCreated = reader.Number(),
+        Mode = (DeliveryMode)reader.Closed(0, (byte)DeliveryMode.AtMostOnce),
+        TimeoutMs = reader.VarInt(),
+        AttemptsMax = reader.VarInt(),
+        RetryForMs = reader.VarI64(),
+        Due = reader.Time(),
+        SendBy = reader.Time(),
+        Supersedes = reader.Number(),
+    };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        writer.Bytes(Key.Bytes);
+        writer.VarI64(Version.Value);
+        writer.VarInt(Attempt);
+        writer.Bytes(Route.Bytes);
+        writer.VarI64(RouteRevision.Value);
+        writer.VarI64(RouteCreated.Value);
+        writer.U8((byte)Mode);
+        writer.VarInt(TimeoutMs);
+        writer.VarInt(AttemptsMax);
+        writer.VarI64(RetryForMs);
+        writer.VarI64(Due.Value);
+        writer.VarI64(SendBy.Value);
+        writer.VarI64(Supersedes.Value);
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        var row = vnode.Jobs.FindDue(Key, Due);
+        var code = Check(vnode, row);
+        if (code != ErrorCode.None || row is null)
+        {
+            return Refuse(vnode, row, code);
+        }
+
+        row = DropInherited(vnode, row);
+        vnode.Jobs.PutClaim(new OpenClaim
+        {
+            Key = Key,
+            Version = row.Version,
+            Number = vnode.Number,
+            Attempt = row.AttemptCount + 1,
+            Mode = Mode,
+            RouteRevision = RouteRevision,
+            TimeoutMs = TimeoutMs,
+            AttemptsMax = AttemptsMax,
+            GiveUpAt = row.TriedSinceOr(Time) + RetryForMs,
+            At = Time,
+            SendBy = SendBy,
+            Place = JobPlace.Of(row),
+        });
+        vnode.Emit(JobEffect.Of(JobEffectKind.Claimed, Key, row) with
+        {
+            Mode = Mode,
+            Claim = vnode.Number,
+            Attempt = row.AttemptCount + 1,
+            FailedCount = row.FailedCount,
+            TriedAt = row.Attempts.Count == 0 ? default : row.Attempts[^1].At + row.Attempts[^1].DurationMs,
+            Salt = row.Salt,
+            Content = row.Content,
+        });
+        return vnode.Changed(row, JobState.Claimed) with { AttemptCount = row.AttemptCount + 1 };
+    }
+
+    private ErrorCode Check(ApplyContext vnode, JobRow? row)
+    {
+        if (row is null || !row.IsUnfinished || row.Version != Version)
+        {
+            return ErrorCode.VersionMismatch;
+        }
+
+        var isModeOfJob = Mode != DeliveryMode.RouteDefault
+            && (row.Content.Mode == DeliveryMode.RouteDefault || row.Content.Mode == Mode);
+        if (!isModeOfJob || Time < row.Due - vnode.Options.ClaimLeadMs)
+        {
+            return ErrorCode.InvalidRequest;
+        }
+
+        if (vnode.IsExpired(row))
+        {
+            return ErrorCode.Finished;
+        }
+
+        if (vnode.Jobs.ClaimOf(Key) is not { } open)
+        {
+            // The claim to supersede has got an outcome meanwhile, and the job a new due time.
+            if (Supersedes != CommandNumber.None)
+            {
+                return ErrorCode.TooLate;
+            }
+
+            var isRoom = vnode.Jobs.ClaimCount < vnode.Options.ClaimsMax;
+            return isRoom ? CheckRouteAndAttempt(row, row.AttemptCount) : ErrorCode.Overloaded;
+        }
+
+        if (open.Number != Supersedes || open.Mode != DeliveryMode.AtLeastOnce)
+        {
+            return ErrorCode.TooLate;
+        }
+
+        return open.IsStopped ? ErrorCode.Finished : CheckRouteAndAttempt(row, open.Attempt);
+    }
+
+    private ErrorCode CheckRouteAndAttempt(JobRow row, int attemptCount) =>
+        row.RouteRevision < RouteCreated ? ErrorCode.RouteDeleted
+        : Attempt == attemptCount + 1 ? ErrorCode.None
+        : ErrorCode.VersionMismatch;
+
+    private JobAnswer Refuse(ApplyContext vnode, JobRow? row, ErrorCode code)
+    {
+        if (code == ErrorCode.RouteDeleted)
+        {
+            var wasClaimed = vnode.Jobs.IsClaimed(Key);
+            row = DropInherited(vnode, row!);
+            if (wasClaimed)
+            {
+                EmitSettled(vnode, Supersedes, row, JobState.Dead);
+            }
+
+            EndForRoute(vnode, row);
+        }
+        else if (IsWaiting(vnode, row))
+        {
+            // This effect precedes the refusal, so that the proposer can queue the job again without a scan.
+            vnode.EmitArmed(Key, row);
+        }
+
+        vnode.Emit(new JobEffect(JobEffectKind.ClaimRefused, Key, Version, Route)
+        {
+            Claim = vnode.Number,
+            Code = code,
+        });
+        return new JobAnswer(code);
+    }
+
+    /// <summary>Ends an earlier leader's claim, if there is one. Its attempt is recorded, but not as a failure.
+    /// </summary>
+    private JobRow DropInherited(ApplyContext vnode, JobRow row)
+    {
+        if (vnode.Jobs.ClaimOf(Key) is not { } inherited)
+        {
+            return row;
+        }
+
+        vnode.Jobs.DropClaim(Key);
+        var lost = new AttemptRecord(inherited.Attempt, inherited.At, 0, AttemptError.LeaderLost, 0);
+        var next = row with
+        {
+            State = JobState.Retrying,
+            TriedSince = row.TriedSinceOr(inherited.At),
+            AttemptCount = lost.Number,
+            Attempts = vnode.Newest([.. row.Attempts, lost]),
+        };
+        vnode.Jobs.Put(Key, row, next);
+        return next;
+    }
+}

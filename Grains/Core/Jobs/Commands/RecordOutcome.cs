@@ -1,0 +1,189 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>Settles a claim. The job is then finished, or waits for its next attempt.</summary>
+public sealed record RecordOutcome : VersionCommand
+{
+    /// <inheritdoc/>
+    public override JobCommandKind Kind => JobCommandKind.Outcome;
+
+    /// <summary>The claim's number. The outcome of an older claim is ignored.</summary>
+    public CommandNumber Claim { get; init; }
+
+    /// <summary>How the attempt ended.</summary>
+    public OutcomeKind Outcome { get; init; }
+
+    /// <summary>When the request was sent.</summary>
+    public UnixMs At { get; init; }
+
+    /// <summary>The response's status; 0 if there was none.</summary>
+    public ushort HttpStatus { get; init; }
+
+    /// <summary>Why the attempt failed.</summary>
+    public AttemptError Error { get; init; }
+
+    /// <summary>The time from the request to the outcome, in ms.</summary>
+    public int DurationMs { get; init; }
+
+    /// <summary>When the next attempt is due, if there is one.</summary>
+    public UnixMs Due { get; init; }
+
+    /// <summary>Whether it is certain that no byte was written. Then the attempt does not count.</summary>
+    public bool WroteNothing { get; init; }
+
+    internal static RecordOutcome Read(in CommandHead head, ref ByteReader reader) => new()
+    {
+        Head = head,
+        Key = reader.Key(),
+        Version = reader.Number(),
+        Claim = reader.Number(),
+        Outcome = (OutcomeKind)reader.Closed((byte)OutcomeKind.Complete, (byte)OutcomeKind.Postpone),
+        At = reader.Time(),
+        HttpStatus = reader.U16(),
+        Error = (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
+        DurationMs = reader.VarInt(),
+        Due = reader.Time(),
+        WroteNothing = reader.Bool(),
+    };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        writer.Bytes(Key.Bytes);
+        writer.VarI64(Version.Value);
+        writer.VarI64(Claim.Value);
+        writer.U8((byte)Outcome);
+        writer.VarI64(At.Value);
+        writer.U16(HttpStatus);
+        writer.U8((byte)Error);
+        writer.VarInt(DurationMs);
+        writer.VarI64(Due.Value);
+        writer.Bool(WroteNothing);
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        var row = vnode.Jobs.Find(Key);
+        if (row is null || row.Version != Version)
+        {
+            return Ignore(vnode, row);
+        }
+
+        if (vnode.Jobs.ClaimOf(Key) is not { } claim || claim.Number != Claim)
+        {
+            return IsLate(row) ? Settled(vnode, row, ApplyLate(vnode, row)) : Ignore(vnode, row);
+        }
+
+        if (Outcome == OutcomeKind.Abandon && !claim.IsStopped)
+        {
+            return vnode.Refused(ErrorCode.InvalidRequest, Key, row);
+        }
+
+        vnode.Jobs.DropClaim(Key);
+        var state = Outcome == OutcomeKind.Release ? Release(vnode, row, claim) : EndAttempt(vnode, row, claim);
+        return Settled(vnode, row, state);
+    }
+
+    /// <summary>Nothing was sent, so the job is as it was before the claim.</summary>
+    private JobState Release(ApplyContext vnode, JobRow row, OpenClaim claim)
+    {
+        if (claim.IsStopped)
+        {
+            vnode.Finish(Key, row, row, JobState.Cancelled);
+            return JobState.Cancelled;
+        }
+
+        if (!row.InBacklog)
+        {
+            // The due floor may have passed the claimed job.
+            vnode.NoteDue(row.Due);
+        }
+
+        vnode.EmitArmed(Key, row);
+        return row.State;
+    }
+
+    private JobState EndAttempt(ApplyContext vnode, JobRow row, OpenClaim claim)
+    {
+        var isFailure = Outcome is not (OutcomeKind.Complete or OutcomeKind.Postpone) && !WroteNothing;
+        var failedCount = row.FailedCount + (isFailure ? 1 : 0);
+        var attemptCount = WroteNothing ? row.AttemptCount : claim.Attempt;
+        var state = NextState(claim, failedCount);
+        state = state == JobState.Retrying && attemptCount == 0 ? JobState.Scheduled : state;
+        var next = row with
+        {
+            AttemptCount = attemptCount,
+            TriedSince = row.TriedSinceOr(claim.At),
+            Attempts = JobRow.KeepsAttempts(state) ? vnode.Newest(HistoryWith(row, claim.Attempt)) : [],
+            FailedCount = failedCount,
+            LastStatus = HttpStatus,
+            LatenessMs = LatenessMs(row),
+            LastClaim = claim.Number,
+        };
+        if (JobRow.IsLive(state))
+        {
+            vnode.Wait(Key, row, next with { State = state, Due = Due > row.Due ? Due : row.Due });
+        }
+        else
+        {
+            vnode.Finish(Key, row, next, state);
+        }
+
+        return state;
+    }
+
+    private JobState NextState(OpenClaim claim, int failedCount) => Outcome switch
+    {
+        OutcomeKind.Complete => JobState.Delivered,
+        _ when claim.IsStopped => JobState.Cancelled,
+        OutcomeKind.Dead => JobState.Dead,
+        _ when claim.Mode == DeliveryMode.AtMostOnce && !WroteNothing => JobState.Unknown,
+        _ when failedCount >= claim.AttemptsMax || Time >= claim.GiveUpAt => JobState.Dead,
+        _ => JobState.Retrying,
+    };
+
+    /// <summary>Tries that wrote nothing reuse their number, so the history shows only the last of them.</summary>
+    private List<AttemptRecord> HistoryWith(JobRow row, int number)
+    {
+        var attempts = new List<AttemptRecord>(row.Attempts);
+        attempts.RemoveAll(attempt => attempt.Number == number);
+        attempts.Add(RecordOf(number));
+        return attempts;
+    }
+
+    /// <summary>Returns whether this is the real outcome of an attempt that was recorded as unknown.</summary>
+    private bool IsLate(JobRow row) =>
+        row.State == JobState.Unknown && row.LastClaim == Claim && Outcome is OutcomeKind.Complete or OutcomeKind.Dead;
+
+    private JobState ApplyLate(ApplyContext vnode, JobRow row)
+    {
+        // A deleted route leaves a record with the next attempt's number, so a number can occur twice.
+        var attempts = new List<AttemptRecord>(row.Attempts);
+        if (attempts.FindLastIndex(attempt => attempt.Number == row.AttemptCount) is >= 0 and var last)
+        {
+            attempts[last] = RecordOf(row.AttemptCount);
+        }
+
+        var state = Outcome == OutcomeKind.Complete ? JobState.Delivered : JobState.Dead;
+        var next = row with { LastStatus = HttpStatus, LatenessMs = LatenessMs(row), Attempts = attempts };
+        vnode.Finish(Key, row, next, state);
+        return state;
+    }
+
+    private JobAnswer Settled(ApplyContext vnode, JobRow row, JobState state)
+    {
+        EmitSettled(vnode, Claim, row, state);
+        return vnode.Changed(row, state);
+    }
+
+    private JobAnswer Ignore(ApplyContext vnode, JobRow? row)
+    {
+        var state = row is null ? default : vnode.Jobs.StateOf(Key, row);
+        EmitSettled(vnode, Claim, row, state);
+        return new JobAnswer(ErrorCode.TooLate, row?.Version ?? default, state);
+    }
+
+    private AttemptRecord RecordOf(int number) => new(number, At, HttpStatus, Error, DurationMs);
+
+    private long LatenessMs(JobRow row) => Math.Max(0, At - (row.Due > row.CreatedAt ? row.Due : row.CreatedAt));
+}

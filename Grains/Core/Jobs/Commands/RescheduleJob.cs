@@ -1,0 +1,62 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>The part that a move and a run-now share: a new trigger time for the same content.</summary>
+public abstract record RescheduleJob : ClientCommand
+{
+    /// <inheritdoc cref="WriteJob.Salt"/>
+    public ulong Salt { get; init; }
+
+    /// <summary>The new trigger time of a move. A run-now uses <see cref="JobCommand.Time"/> instead.</summary>
+    public UnixMs TriggerTime { get; init; }
+
+    /// <summary>The revision of the leader's route table.</summary>
+    public CommandNumber RouteRevision { get; init; }
+
+    internal static T Read<T>(in CommandHead head, ref ByteReader reader)
+        where T : RescheduleJob, new() => new()
+        {
+            Head = head,
+            Key = reader.Key(),
+            Salt = reader.U64(),
+            TriggerTime = reader.Time(),
+            RouteRevision = reader.Number(),
+            IfMatch = reader.OptionalNumber(),
+        };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        writer.Bytes(Key.Bytes);
+        writer.U64(Salt);
+        writer.VarI64(TriggerTime.Value);
+        writer.VarI64(RouteRevision.Value);
+        writer.Optional(IfMatch);
+    }
+
+    private protected JobAnswer WriteVersion(ApplyContext vnode, JobRow row, UnixMs triggerTime)
+    {
+        var answer = NewVersion(vnode, row, triggerTime);
+        vnode.EmitDisarmed(Key, row);
+        vnode.Wait(Key, row, row with
+        {
+            State = JobState.Scheduled,
+            Version = vnode.Number,
+            Salt = Salt,
+            TriggerTime = triggerTime,
+            Due = triggerTime,
+            TriedSince = default,
+            RouteRevision = NewestRevision(row),
+            AttemptCount = 0,
+            FailedCount = 0,
+            Attempts = [],
+            LastStatus = 0,
+            LatenessMs = 0,
+            Requests = Remember(vnode, row, answer),
+        });
+        return answer;
+    }
+
+    private protected CommandNumber NewestRevision(JobRow row) =>
+        row.RouteRevision > RouteRevision ? row.RouteRevision : RouteRevision;
+}

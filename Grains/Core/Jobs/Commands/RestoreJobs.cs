@@ -1,0 +1,95 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>Writes the jobs of a backup that do not exist here. They keep their versions, and all later versions are
+/// higher, so a client never sees a version fall. A repeat changes nothing.</summary>
+public sealed record RestoreJobs : KeyedCommand
+{
+    /// <inheritdoc/>
+    public override JobCommandKind Kind => JobCommandKind.Restore;
+
+    /// <summary>The salts of jobs that get a new version are counted from this number.</summary>
+    public ulong Salt { get; init; }
+
+    /// <summary>The revision of the leader's route table.</summary>
+    public CommandNumber RouteRevision { get; init; }
+
+    /// <summary>An encoded <see cref="RestoreBlock"/>. A malformed one is refused when it is applied.</summary>
+    public ReadOnlyMemory<byte> Block { get; init; }
+
+    internal static RestoreJobs Read(in CommandHead head, ReadOnlyMemory<byte> payload, ref ByteReader reader) => new()
+    {
+        Head = head,
+        Key = reader.Key(),
+        Salt = reader.U64(),
+        RouteRevision = reader.Number(),
+        Block = reader.Slice(payload, JobContent.MetaBytesMax),
+    };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        writer.Bytes(Key.Bytes);
+        writer.U64(Salt);
+        writer.VarI64(RouteRevision.Value);
+        writer.Bytes(Block.Span);
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        if (!RestoreBlock.TryRead(Block, out var block))
+        {
+            return new JobAnswer(ErrorCode.InvalidRequest);
+        }
+
+        vnode.RaiseNumbers(block.NumbersFrom);
+        var count = 0;
+        for (var i = 0; i < block.Jobs.Count; i++)
+        {
+            var (key, row) = block.Jobs[i];
+            var old = vnode.Jobs.Find(key);
+            if (row.Version >= vnode.Number || row.LastClaim >= vnode.Number)
+            {
+                return new JobAnswer(ErrorCode.InvalidRequest) { RestoredCount = count };
+            }
+
+            // A job that the restore itself ends has no finish time yet.
+            var isOver = row.FinishedAt != default && vnode.Jobs.IsGone(row);
+            var isWanted = old is null
+                || (block.ReplacesCancelled && old.State == JobState.Cancelled && row.IsUnfinished);
+            if (isOver || !isWanted)
+            {
+                continue;
+            }
+
+            if (row.IsUnfinished && vnode.Fences.Check(row.Route, RouteRevision) is { } refused)
+            {
+                return refused with { RestoredCount = count };
+            }
+
+            if (vnode.Jobs.IsFull(key, row.Content, old))
+            {
+                return new JobAnswer(ErrorCode.VNodeFull) { RestoredCount = count };
+            }
+
+            Store(vnode, key, old, old is null ? row : row with { Version = vnode.Number, Salt = Salt + (ulong)i });
+            count++;
+        }
+
+        return vnode.Done() with { RestoredCount = count };
+    }
+
+    private static void Store(ApplyContext vnode, JobKey key, JobRow? old, JobRow row)
+    {
+        var next = row with { Requests = row.Requests.At(vnode.Clock.Now, vnode.Options) };
+        if (next.IsUnfinished)
+        {
+            vnode.Wait(key, old, next);
+            return;
+        }
+
+        var retainedFrom = vnode.RetainedFrom(next.KeepsBody);
+        var isKnown = next.FinishedAt != default && next.FinishedAt < retainedFrom;
+        vnode.Jobs.Put(key, old, isKnown ? next : next with { FinishedAt = retainedFrom });
+    }
+}

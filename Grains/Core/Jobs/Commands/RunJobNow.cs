@@ -1,0 +1,51 @@
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>Makes a job due now. A job that was never sent gets a new version. A job that was sent keeps its version,
+/// so that the recipient recognizes the repeat.</summary>
+public sealed record RunJobNow : RescheduleJob
+{
+    /// <inheritdoc/>
+    public override JobCommandKind Kind => JobCommandKind.RunNow;
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        if (!TryFind(vnode, out var row, out var answer))
+        {
+            return answer;
+        }
+
+        if (!row.IsUnfinished)
+        {
+            var code = row.State == JobState.Delivered ? ErrorCode.MetaDeleted : ErrorCode.Finished;
+            return vnode.Refused(code, Key, row);
+        }
+
+        if (vnode.Jobs.IsClaimed(Key))
+        {
+            return vnode.Refused(ErrorCode.TooLate, Key, row);
+        }
+
+        return CheckMemory(vnode, row)
+            ?? vnode.Fences.Check(row.Route, RouteRevision)
+            ?? (row.State == JobState.Retrying ? RetryNow(vnode, row) : WriteVersion(vnode, row, Time));
+    }
+
+    private JobAnswer RetryNow(ApplyContext vnode, JobRow row)
+    {
+        if (vnode.IsExpired(row))
+        {
+            return vnode.Refused(ErrorCode.Finished, Key, row) with { State = JobState.Expired };
+        }
+
+        var answer = SameVersion(vnode, row, JobState.Retrying);
+        vnode.EmitDisarmed(Key, row);
+        vnode.Wait(Key, row, row with
+        {
+            Due = row.NotBeforeTrigger(Time < row.Due ? Time : row.Due),
+            TriedSince = default,
+            RouteRevision = NewestRevision(row),
+            Requests = Remember(vnode, row, answer),
+        });
+        return answer;
+    }
+}

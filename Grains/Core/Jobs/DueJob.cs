@@ -1,0 +1,32 @@
+namespace TimeMachine.Core.Jobs;
+
+/// <summary>A waiting job that a scan has found. <c>ExpiresAt</c> is 0 for never.</summary>
+public readonly record struct DueJob(
+    JobKey Key,
+    CommandNumber Version,
+    UnixMs Due,
+    RouteKey Route,
+    DeliveryMode Mode,
+    UnixMs ExpiresAt,
+    int AttemptCount);
+
+/// <summary>A position in a vnode's due order. An empty key comes before all jobs of its millisecond.</summary>
+public readonly record struct DuePosition(UnixMs Due, JobKey Key);
+
+/// <summary>An open claim, with the mode in force. <c>IsStopped</c> means that its job was cancelled.</summary>
+public readonly record struct ClaimView(
+    JobKey Key,
+    CommandNumber Version,
+    CommandNumber Number,
+    int Attempt,
+    RouteKey Route,
+    DeliveryMode Mode,
+    UnixMs Due,
+    bool IsStopped)
+{
+    /// <summary>The number of earlier attempts that failed.</summary>
+    public int FailedCount { get; init; }
+
+    /// <summary>When the job expires; 0 for never.</summary>
+    public UnixMs ExpiresAt { get; init; }
+}

@@ -1,0 +1,97 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs;
+
+/// <summary>The data that a client gives a job. Request, command, row, view and attempt pass it on as a whole.
+/// </summary>
+public sealed record JobContent
+{
+    /// <summary>The largest meta that the binary formats accept: 1 MiB. The limit for clients is lower.</summary>
+    public const int MetaBytesMax = 1024 * 1024;
+
+    private const int TraceFlag = 0x80;
+
+    /// <summary>The content of requests that write no job.</summary>
+    public static JobContent None { get; } = new();
+
+    /// <summary>The route that delivers the job.</summary>
+    public RouteKey Route { get; init; }
+
+    /// <summary>The mode that the client chose. A claim has the mode in force.</summary>
+    public DeliveryMode Mode { get; init; }
+
+    /// <summary>The body of the webhook, byte for byte.</summary>
+    public ReadOnlyMemory<byte> Meta { get; init; }
+
+    /// <summary>The trace that the job's attempts continue. It is not part of the fingerprint.</summary>
+    public TraceContext Trace { get; init; }
+
+    /// <summary>The time from the trigger time until the job expires, in ms; 0 for never.</summary>
+    public long ExpireAfterMs { get; init; }
+
+    /// <summary>The lowest feature level at which other nodes can read this content.</summary>
+    public FeatureLevel LevelNeeded => Trace.IsNone ? FeatureLevel.First : FeatureLevel.Traces;
+
+    /// <summary>Returns the content without the fields that a cluster at this level cannot read.</summary>
+    public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded ? this : this with { Trace = default };
+
+    /// <summary>Returns the part that remains when a job can no longer be sent.</summary>
+    public JobContent WithoutBody() => this with { Meta = default, Trace = default };
+
+    /// <summary>Writes the fields that make two creates the same.</summary>
+    internal void WriteForFingerprint(ByteWriter writer)
+    {
+        writer.Bytes(Route.Bytes);
+        writer.U8((byte)Mode);
+        writer.VarI64(ExpireAfterMs);
+        writer.Raw(Meta.Span);
+    }
+
+    /// <summary>Writes the form of requests and commands.</summary>
+    internal void Write(ByteWriter writer, CommandNumber routeRevision)
+    {
+        Invariant.Require(Meta.Length <= MetaBytesMax);
+        writer.Bytes(Route.Bytes);
+        writer.VarI64(routeRevision.Value);
+        WriteOptions(writer);
+        writer.Bytes(Meta.Span);
+        writer.VarI64(ExpireAfterMs);
+    }
+
+    /// <summary>Reads the form of requests and commands. The route may be empty. The meta is a slice of
+    /// <paramref name="bytes"/>.</summary>
+    internal static JobContent Read(ReadOnlyMemory<byte> bytes, ref ByteReader reader, out CommandNumber routeRevision)
+    {
+        var route = reader.Route(mayBeEmpty: true);
+        routeRevision = reader.Number();
+        return Of(route, ReadOptions(ref reader), reader.Slice(bytes, MetaBytesMax), reader.VarI64());
+    }
+
+    /// <summary>Writes the mode, with a flag for each optional field that follows. All formats share this part, so a
+    /// new field belongs here: without it, a job keeps the bytes that older nodes can read.</summary>
+    internal void WriteOptions(ByteWriter writer)
+    {
+        writer.U8((byte)((byte)Mode | (Trace.IsNone ? 0 : TraceFlag)));
+        if (!Trace.IsNone)
+        {
+            Trace.Write(writer);
+        }
+    }
+
+    internal static Options ReadOptions(ref ByteReader reader)
+    {
+        var flags = reader.U8();
+        var mode = (DeliveryMode)(flags & ~TraceFlag);
+        if (mode > DeliveryMode.AtMostOnce)
+        {
+            reader.Fail();
+        }
+
+        return new Options(mode, (flags & TraceFlag) == 0 ? default : TraceContext.Read(ref reader));
+    }
+
+    internal static JobContent Of(RouteKey route, in Options options, ReadOnlyMemory<byte> meta, long expireAfterMs) =>
+        new() { Route = route, Mode = options.Mode, Trace = options.Trace, Meta = meta, ExpireAfterMs = expireAfterMs };
+
+    internal readonly record struct Options(DeliveryMode Mode, TraceContext Trace);
+}

@@ -1,0 +1,253 @@
+using System.IO.Hashing;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs;
+
+/// <summary>The rows and open claims of a vnode's jobs. Each change also updates the counts and the content hash.
+/// </summary>
+/// <remarks>Format: docs/formats/keyspace.md.</remarks>
+internal sealed class JobTable(IRowStore store, JobOptions options)
+{
+    private const int CountMax = 10_000_000;
+    private readonly Dictionary<JobKey, OpenClaim> _claims = [];
+    private readonly Dictionary<RouteKey, (long Unfinished, long InBacklog)> _routes = [];
+    private readonly FinishedBuckets _done = new();
+    private readonly FinishedBuckets _kept = new();
+    private readonly ByteWriter _rowWriter = new(1024);
+    private readonly ByteWriter _keyWriter = new();
+    private readonly ByteWriter _claimWriter = new();
+    private UInt128 _liveHash;
+    private UInt128 _claimsHash;
+    private long _liveBytes;
+
+    public DatabaseCounts Databases { get; } = new();
+
+    public PurgeFilter Floors { get; private set; }
+
+    public UInt128 Hash => _liveHash + _claimsHash + _done.Hash + _kept.Hash;
+
+    public long LiveCount { get; private set; }
+
+    public long FinishedCount => _done.Count + _kept.Count;
+
+    public long RowBytes => _liveBytes + _done.Bytes + _kept.Bytes;
+
+    public int ClaimCount => _claims.Count;
+
+    public static UInt128 HashOf(JobKey key, ReadOnlySpan<byte> value) =>
+        XxHash128.HashToUInt128(value, (long)key.Hash);
+
+    public static JobRow Decode(ReadOnlyMemory<byte> value)
+    {
+        var row = JobRow.Decode(value);
+        Invariant.Require(row is not null);
+        return row;
+    }
+
+    /// <summary>Finds a job; null if there is none, or its retention is over.</summary>
+    public JobRow? Find(JobKey key)
+    {
+        if (_claims.TryGetValue(key, out var claim))
+        {
+            return Decode(ValueAt(claim.Place, key));
+        }
+
+        if (!store.TryGet(RowKeys.WriteJob(_keyWriter, key), out var value))
+        {
+            return null;
+        }
+
+        var row = Decode(JobPlace.TryRead(value.Span, out var place) ? ValueAt(place, key) : value);
+        return IsGone(row) ? null : row;
+    }
+
+    /// <summary>Like <see cref="Find"/>, but looks in the due index first. Jobs that are due together share their
+    /// blocks there, while a lookup by id reads a block for each job.</summary>
+    public JobRow? FindDue(JobKey key, UnixMs due) =>
+        !IsClaimed(key) && store.TryGet(new JobPlace(due, default).WriteKey(_keyWriter, key), out var value)
+            ? Decode(value)
+            : Find(key);
+
+    public ReadOnlyMemory<byte> ValueAt(JobPlace place, JobKey key)
+    {
+        var isThere = store.TryGet(place.WriteKey(_keyWriter, key), out var value);
+        Invariant.Require(isThere);
+        return value;
+    }
+
+    public bool IsGone(JobRow row) => Floors.IsOver(row.State, row.FinishedAt);
+
+    public bool IsClaimed(JobKey key) => _claims.ContainsKey(key);
+
+    public OpenClaim? ClaimOf(JobKey key) => _claims.GetValueOrDefault(key);
+
+    public JobState StateOf(JobKey key, JobRow row) => IsClaimed(key) ? JobState.Claimed : row.State;
+
+    public int AttemptsOf(JobKey key, JobRow row) => ClaimOf(key)?.Attempt ?? row.AttemptCount;
+
+    public long UnfinishedByRoute(RouteKey route) => _routes.GetValueOrDefault(route).Unfinished;
+
+    /// <summary>Returns whether a new version would exceed a limit. Only applied state counts, never the disk's use, so
+    /// all replicas decide alike.</summary>
+    public bool IsFull(JobKey key, JobContent content, JobRow? old) =>
+        (old is null && LiveCount + FinishedCount >= options.RowsMax)
+        || (old is not { IsUnfinished: true } && LiveCount >= options.LiveJobsMax)
+        || (_routes.Count >= options.RoutesMax && !_routes.ContainsKey(content.Route))
+        || RowBytes + key.Bytes.Length + content.Meta.Length > options.BytesMax;
+
+    public List<OpenClaim> SortedClaims()
+    {
+        var claims = new List<OpenClaim>(_claims.Values);
+        claims.Sort(static (a, b) => a.Number.CompareTo(b.Number));
+        return claims;
+    }
+
+    public List<RouteKey> RoutesWithBacklog()
+    {
+        var routes = new List<RouteKey>(_routes.Keys).FindAll(route => _routes[route].InBacklog > 0);
+        routes.Sort();
+        return routes;
+    }
+
+    /// <summary>Replaces a job's row. An unfinished job's row is in due order, and its id points to it.</summary>
+    public void Put(JobKey key, JobRow? old, JobRow next)
+    {
+        JobPlace? from = old is { IsUnfinished: true } ? JobPlace.Of(old) : null;
+        JobPlace? to = next.IsUnfinished ? JobPlace.Of(next) : null;
+        if (old is not null)
+        {
+            Count(key, old, Encode(old), sign: -1);
+        }
+
+        var value = Encode(next);
+        Count(key, next, value, sign: 1);
+        if (from is { } left && from != to)
+        {
+            store.Delete(left.WriteKey(_keyWriter, key));
+        }
+
+        if (to is not { } place)
+        {
+            store.Put(RowKeys.WriteJob(_keyWriter, key), value);
+            return;
+        }
+
+        store.Put(place.WriteKey(_keyWriter, key), value);
+        if (from != to)
+        {
+            _rowWriter.Clear();
+            place.Write(_rowWriter);
+            store.Put(RowKeys.WriteJob(_keyWriter, key), _rowWriter.Written);
+        }
+    }
+
+    public void PutClaim(OpenClaim claim)
+    {
+        DropClaim(claim.Key);
+        _claims.Add(claim.Key, claim);
+        _claimsHash += claim.Hash(_claimWriter);
+    }
+
+    public void DropClaim(JobKey key)
+    {
+        if (_claims.Remove(key, out var claim))
+        {
+            _claimsHash -= claim.Hash(_claimWriter);
+        }
+    }
+
+    public void RaiseFloors(PurgeFilter floors)
+    {
+        Floors = floors;
+        _done.DropBelow(floors.FinishedFloor);
+        _kept.DropBelow(floors.DeadFloor);
+        Databases.DropBelow(floors.FinishedFloor, floors.DeadFloor);
+    }
+
+    /// <summary>Writes the floors and totals into the meta row.</summary>
+    public void WriteTotals(ByteWriter writer)
+    {
+        writer.I64(Floors.FinishedFloor.Value);
+        writer.I64(Floors.DeadFloor.Value);
+        writer.I64(LiveCount);
+        writer.I64(_liveBytes);
+        writer.U128(_liveHash);
+        _done.Write(writer);
+        _kept.Write(writer);
+    }
+
+    public void ReadTotals(ref ByteReader reader)
+    {
+        Floors = new PurgeFilter(new UnixMs(reader.I64()), new UnixMs(reader.I64()));
+        (LiveCount, _liveBytes, _liveHash) = (reader.I64(), reader.I64(), reader.U128());
+        _done.Read(ref reader);
+        _kept.Read(ref reader);
+    }
+
+    public void WriteRoutes(ByteWriter writer)
+    {
+        writer.VarInt(_routes.Count);
+        foreach (var route in new SortedSet<RouteKey>(_routes.Keys))
+        {
+            writer.Bytes(route.Bytes);
+            writer.VarI64(_routes[route].Unfinished);
+            writer.VarI64(_routes[route].InBacklog);
+        }
+    }
+
+    public void ReadRoutes(ref ByteReader reader)
+    {
+        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
+        {
+            _routes[reader.Route()] = (reader.VarI64(), reader.VarI64());
+        }
+    }
+
+    public void WriteClaims(ByteWriter writer)
+    {
+        writer.VarInt(ClaimCount);
+        SortedClaims().ForEach(claim => claim.Write(writer));
+    }
+
+    public void ReadClaims(ref ByteReader reader)
+    {
+        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
+        {
+            PutClaim(OpenClaim.Read(ref reader));
+        }
+    }
+
+    private ReadOnlySpan<byte> Encode(JobRow row)
+    {
+        _rowWriter.Clear();
+        row.Write(_rowWriter);
+        return _rowWriter.Written;
+    }
+
+    /// <summary>Adds a row to all counts and hashes (sign 1), or removes it (sign -1).</summary>
+    private void Count(JobKey key, JobRow row, ReadOnlySpan<byte> value, int sign)
+    {
+        var hash = sign > 0 ? HashOf(key, value) : UInt128.Zero - HashOf(key, value);
+        var bytes = sign * ((long)key.Bytes.Length + value.Length);
+        Databases.Add(key, row, sign, bytes);
+        if (!row.IsUnfinished)
+        {
+            (row.KeepsBody ? _kept : _done).Add(row.FinishedAt, sign, bytes, hash);
+            return;
+        }
+
+        _liveHash += hash;
+        _liveBytes += bytes;
+        LiveCount += sign;
+        var (unfinished, inBacklog) = _routes.GetValueOrDefault(row.Route);
+        if (unfinished + sign == 0)
+        {
+            _routes.Remove(row.Route);
+        }
+        else
+        {
+            _routes[row.Route] = (unfinished + sign, inBacklog + (row.InBacklog ? sign : 0));
+        }
+    }
+}
