@@ -29,8 +29,8 @@ public sealed class GroupReplica(
     /// <summary>The commands of the entry that is proposed at the next turn.</summary>
     public CommandBatch Batch { get; } = new();
 
-    /// <summary>One caller's token for each command in <see cref="Batch"/>, in order.</summary>
-    public List<ulong> BatchTokens { get; } = [];
+    /// <summary>One waiter for each command in <see cref="Batch"/>, in order.</summary>
+    public List<Waiter> BatchWaiters { get; } = [];
 
     /// <summary>Confirmed reads that wait for their index to be applied.</summary>
     public List<(ulong Token, LogIndex Index)> Reads { get; } = [];

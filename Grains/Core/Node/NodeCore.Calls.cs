@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
@@ -9,15 +10,14 @@ public sealed partial class NodeCore
 {
     private readonly Dictionary<ulong, PendingRead> _reads = [];
     private readonly List<GroupId> _open = [];
-    private readonly List<ulong> _tokens = [];
     private ulong _nextRead;
     private int _callCount;
 
     /// <summary>How many calls wait for their responses.</summary>
     public int CallCount => _callCount;
 
-    /// <summary>Handles a client's validated request. The response carries <paramref name="token"/>, which must be
-    /// below 2^61. If the response needs no log entry, it is added to <paramref name="output"/> at once.</summary>
+    /// <summary>Handles a client's validated request. The response carries <paramref name="token"/>. If it needs
+    /// no log entry, it is added to <paramref name="output"/> at once.</summary>
     public void Call(ulong token, GroupId group, JobRequest request, MonoMs now, NodeOutput output)
     {
         if (!MayServe(token, group, output))
@@ -27,7 +27,7 @@ public sealed partial class NodeCore
 
         if (request.Kind == JobRequestKind.Get)
         {
-            BeginRead(new PendingRead(token, group, request.Key, null), output);
+            BeginRead(new PendingRead(token, group, request.Key), output);
             return;
         }
 
@@ -65,7 +65,7 @@ public sealed partial class NodeCore
         _callCount++;
         var asked = request with { RouteRevision = Routes.Revision, Content = request.Content.AtLevel(Engine.Level) };
         var command = asked.ToCommand(time, _salts.Next());
-        AddCommand(_replicas[group], command, token, now, output);
+        AddCommand(_replicas[group], command, new Waiter(WaiterKind.Client, token), now, output);
     }
 
     /// <summary>Handles a request to list a vnode's jobs. See <see cref="Call"/> for the token.</summary>
@@ -73,14 +73,13 @@ public sealed partial class NodeCore
     {
         if (MayServe(token, group, output))
         {
-            BeginRead(new PendingRead(token, group, default, request), output);
+            BeginRead(new PendingRead(token, group, List: request), output);
         }
     }
 
     /// <summary>Whether this node can serve a call for the group. If not, adds the refusal to the output.</summary>
     private bool MayServe(ulong token, GroupId group, NodeOutput output)
     {
-        Invariant.Require(token < DeletionTokens);
         var core = Engine.Find(group);
         if (core is null || core.Role != RaftRole.Leader)
         {
@@ -103,9 +102,6 @@ public sealed partial class NodeCore
         return true;
     }
 
-    /// <summary>Tokens from this value on identify the node's internal proposals.</summary>
-    private const ulong OwnTokens = 1UL << 62;
-
     private static void AnswerNotLeader(ulong token, RaftCore? core, NodeOutput output)
     {
         var leader = NodeId.None;
@@ -118,8 +114,7 @@ public sealed partial class NodeCore
     }
 
     /// <summary>Adds a command to the entry that the group's leader proposes at the next turn.</summary>
-    private void AddCommand(
-        GroupReplica replica, JobCommand command, ulong token, MonoMs now, NodeOutput output)
+    private void AddCommand(GroupReplica replica, JobCommand command, Waiter waiter, MonoMs now, NodeOutput output)
     {
         command = WithTerms(command, now);
         replica.Batch.Level = Engine.Level;
@@ -130,12 +125,12 @@ public sealed partial class NodeCore
             Invariant.Require(isAdded);
         }
 
-        if (replica.BatchTokens.Count == 0)
+        if (replica.BatchWaiters.Count == 0)
         {
             _open.Add(replica.Group);
         }
 
-        replica.BatchTokens.Add(token);
+        replica.BatchWaiters.Add(waiter);
     }
 
     private void ProposeAll(MonoMs now, NodeOutput output)
@@ -153,7 +148,7 @@ public sealed partial class NodeCore
 
     private void Propose(GroupReplica replica, MonoMs now, NodeOutput output)
     {
-        if (replica.BatchTokens.Count == 0)
+        if (replica.BatchWaiters.Count == 0)
         {
             return;
         }
@@ -161,50 +156,45 @@ public sealed partial class NodeCore
         var status = Engine.Propose(replica.Group, replica.Batch.Payload, out var index);
         if (status == ProposeStatus.Accepted)
         {
-            replica.Proposed.Add(index, Engine.Find(replica.Group)!.Term, replica.BatchTokens);
+            var term = Engine.Find(replica.Group)!.Term;
+            replica.Proposed.Add(index, term, CollectionsMarshal.AsSpan(replica.BatchWaiters));
         }
         else
         {
             var code = status == ProposeStatus.Overloaded ? ErrorCode.Overloaded : ErrorCode.NotLeader;
-            foreach (var token in replica.BatchTokens)
+            foreach (var waiter in replica.BatchWaiters)
             {
-                AnswerOne(token, new JobAnswer(code), now, output);
+                AnswerOne(waiter, new JobAnswer(code), now, output);
             }
         }
 
         replica.Batch.Clear();
-        replica.BatchTokens.Clear();
+        replica.BatchWaiters.Clear();
     }
 
     private void AnswerAll(in ProposedEntry entry, JobAnswer answer, MonoMs now, NodeOutput output)
     {
-        foreach (var token in entry.Tokens)
+        foreach (var waiter in entry.Waiters)
         {
-            AnswerOne(token, answer, now, output);
+            AnswerOne(waiter, answer, now, output);
         }
     }
 
-    private void AnswerOne(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
+    private void AnswerOne(Waiter waiter, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
-        if (token >= OwnTokens)
+        if (waiter.Kind == WaiterKind.Trigger)
         {
-            OnOwnAnswer(token, answer, now);
-            return;
+            OnTriggerAnswer(waiter.Token, answer, now);
         }
-
-        if (token >= DeletionTokens)
+        else if (waiter.Kind == WaiterKind.Deletion)
         {
-            OnDeletionAnswer(token, answer);
-            return;
+            OnDeletionAnswer(waiter.Token, answer);
         }
-
-        if (TryHoldAnswer(token, answer, now, output))
+        else if (!TryHoldAnswer(waiter.Token, answer, now, output))
         {
-            return;
+            _callCount--;
+            output.Answers.Add(new CallAnswer(waiter.Token, answer, default));
         }
-
-        _callCount--;
-        output.Answers.Add(new CallAnswer(token, answer, default));
     }
 
     private void BeginRead(in PendingRead pending, NodeOutput output)
@@ -260,15 +250,15 @@ public sealed partial class NodeCore
     /// <summary>Completes a read with <paramref name="refusal"/> or, if that is OK, from the state.</summary>
     private void AnswerRead(ulong read, JobAnswer refusal, MonoMs now, NodeOutput output)
     {
-        if ((read & GranterRead) != 0)
+        if (!_reads.Remove(read, out var pending))
         {
-            _hasSystemNews = true;
-            _granter?.OnRead(read & ~GranterRead, refusal.IsOk, now);
             return;
         }
 
-        if (!_reads.Remove(read, out var pending))
+        if (pending.IsOfGranter)
         {
+            _hasSystemNews = true;
+            _granter?.OnRead(pending.Token, refusal.IsOk, now);
             return;
         }
 
@@ -316,5 +306,7 @@ public sealed partial class NodeCore
             };
     }
 
-    private readonly record struct PendingRead(ulong Token, GroupId Group, JobKey Key, JobListRequest? List);
+    /// <summary>A client's read of a job or a list, or a read by which the lease granter confirms leadership.</summary>
+    private readonly record struct PendingRead(
+        ulong Token, GroupId Group, JobKey Key = default, JobListRequest? List = null, bool IsOfGranter = false);
 }

@@ -10,15 +10,12 @@ namespace TimeMachine.Core.Node;
 /// marked. At its request, the leaders of vnodes fence the route and count its jobs.</content>
 public sealed partial class NodeCore
 {
-    /// <summary>Tokens from here to <see cref="OwnTokens"/> identify commands that a deletion waits for.</summary>
-    private const ulong DeletionTokens = 1UL << 61;
-
     private readonly List<OpenDeletion> _deletions = [];
     private readonly Dictionary<ulong, DeletionCall> _deletionCalls = [];
     private readonly List<NodeEnvelope> _fenceMessages = [];
     private readonly List<RouteDeletionStep> _steps = [];
     private readonly List<VNodeId> _vnodesToFence = [];
-    private ulong _nextDeletionToken = DeletionTokens;
+    private ulong _nextDeletionToken;
 
     /// <summary>Returns the current number of a route's unfinished jobs in the vnodes that this node leads.</summary>
     public long UnfinishedLed(RouteKey route)
@@ -190,7 +187,7 @@ public sealed partial class NodeCore
                 IsForced = fence.IsForced,
             };
             _deletionCalls.Add(++_nextDeletionToken, call);
-            AddCommand(replica, command, _nextDeletionToken, now, output);
+            AddCommand(replica, command, new Waiter(WaiterKind.Deletion, _nextDeletionToken), now, output);
         }
     }
 
@@ -202,9 +199,8 @@ public sealed partial class NodeCore
         }
 
         _deletionCalls.Add(++_nextDeletionToken, new DeletionCall(Self, null) { Decides = open });
-        _ownToken.Clear();
-        _ownToken.Add(_nextDeletionToken);
-        Find(GroupId.System)!.Proposed.Add(index, Engine.Find(GroupId.System)!.Term, _ownToken);
+        var waiter = new Waiter(WaiterKind.Deletion, _nextDeletionToken);
+        Find(GroupId.System)!.Proposed.Add(index, Engine.Find(GroupId.System)!.Term, waiter);
     }
 
     /// <summary>Called when a fence or a decision was applied or lost. The deletion retries lost ones.</summary>

@@ -10,10 +10,10 @@ namespace TimeMachine.Core.Node;
 /// <content>The system group: routes, leases, and the calls that change routes.</content>
 public sealed partial class NodeCore
 {
-    private const ulong GranterRead = 1UL << 61;
     private readonly ByteWriter _writer = new();
     private readonly GranterOutput _granted = new();
     private readonly Dictionary<ulong, AwaitedChange> _inForce = [];
+    private readonly Dictionary<ulong, SystemCommandKind> _systemCalls = [];
     private LeaseGranter? _granter;
     private ulong _nextInForce;
     private readonly List<RouteKey> _raisedRoutes = [];
@@ -64,13 +64,9 @@ public sealed partial class NodeCore
         }
 
         _callCount++;
-        _ownToken.Clear();
-        _ownToken.Add(token);
         _systemCalls[token] = command.Kind;
-        Find(GroupId.System)!.Proposed.Add(index, core.Term, _ownToken);
+        Find(GroupId.System)!.Proposed.Add(index, core.Term, new Waiter(WaiterKind.Client, token));
     }
-
-    private readonly Dictionary<ulong, SystemCommandKind> _systemCalls = [];
 
     /// <summary>
     /// Holds the response to a route change, pause or deletion until no node can claim or send by the old revision. A
@@ -208,7 +204,11 @@ public sealed partial class NodeCore
 
         foreach (var read in _granted.Reads)
         {
-            if (Engine.RequestRead(GroupId.System, GranterRead | read) != ReadStatus.Accepted)
+            if (Engine.RequestRead(GroupId.System, ++_nextRead) == ReadStatus.Accepted)
+            {
+                _reads.Add(_nextRead, new PendingRead(read, GroupId.System, IsOfGranter: true));
+            }
+            else
             {
                 _granter.OnRead(read, isConfirmed: false, now);
             }

@@ -10,11 +10,10 @@ namespace TimeMachine.Core.Node;
 public sealed partial class NodeCore
 {
     private readonly TriggerOutput _triggered = new();
-    private readonly Dictionary<ulong, (GroupId Group, long Id)> _ownProposals = [];
-    private readonly List<ulong> _ownToken = [];
+    private readonly Dictionary<ulong, (GroupId Group, long Id)> _triggerProposals = [];
     private readonly List<DueJob> _scanned = [];
     private readonly Queue<ScanRequest> _scans = new();
-    private ulong _nextOwn = OwnTokens;
+    private ulong _nextTriggerToken;
 
     /// <summary>Claims and sends the due jobs of the vnodes that this node leads.</summary>
     public TriggerEngine Trigger { get; }
@@ -103,7 +102,7 @@ public sealed partial class NodeCore
         Trigger.Advance(now, _triggered);
         foreach (var proposal in _triggered.Proposals)
         {
-            ProposeOwn(proposal, now);
+            ProposeForTrigger(proposal, now);
         }
 
         foreach (var scan in _triggered.Scans)
@@ -128,7 +127,7 @@ public sealed partial class NodeCore
         }
     }
 
-    private void ProposeOwn(in TriggerProposal proposal, MonoMs now)
+    private void ProposeForTrigger(in TriggerProposal proposal, MonoMs now)
     {
         var status = Engine.Propose(proposal.Group, proposal.Payload.Span, out var index);
         if (status != ProposeStatus.Accepted)
@@ -137,17 +136,15 @@ public sealed partial class NodeCore
             return;
         }
 
-        var token = ++_nextOwn;
-        _ownProposals.Add(token, (proposal.Group, proposal.Id));
-        _ownToken.Clear();
-        _ownToken.Add(token);
-        Find(proposal.Group)!.Proposed.Add(index, Engine.Find(proposal.Group)!.Term, _ownToken);
+        var waiter = new Waiter(WaiterKind.Trigger, ++_nextTriggerToken);
+        _triggerProposals.Add(waiter.Token, (proposal.Group, proposal.Id));
+        Find(proposal.Group)!.Proposed.Add(index, Engine.Find(proposal.Group)!.Term, waiter);
     }
 
-    /// <summary>Reports a failed internal proposal. The trigger engine learns of a success from its effects.</summary>
-    private void OnOwnAnswer(ulong token, in JobAnswer answer, MonoMs now)
+    /// <summary>Reports a failed proposal. The trigger engine learns of a success from its effects.</summary>
+    private void OnTriggerAnswer(ulong token, in JobAnswer answer, MonoMs now)
     {
-        if (_ownProposals.Remove(token, out var proposal) && !answer.IsOk)
+        if (_triggerProposals.Remove(token, out var proposal) && !answer.IsOk)
         {
             Trigger.OnProposalFailed(proposal.Group, proposal.Id, now);
         }

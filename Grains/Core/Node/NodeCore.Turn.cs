@@ -140,18 +140,17 @@ public sealed partial class NodeCore
         _lost.Clear();
     }
 
-    /// <summary>Each client command has a separate token. All commands of an internal proposal share one.</summary>
     private void AnswerApplied(in ProposedEntry proposed, MonoMs now, NodeOutput output)
     {
-        if (proposed.Tokens[0] >= OwnTokens)
+        if (proposed.Waiters[0] is { Kind: WaiterKind.Trigger } trigger)
         {
-            OnOwnAnswer(proposed.Tokens[0], default, now);
+            OnTriggerAnswer(trigger.Token, default, now);
             return;
         }
 
         foreach (var answer in _applied.Answers)
         {
-            AnswerOne(proposed.Tokens[answer.Position], answer.Answer, now, output);
+            AnswerOne(proposed.Waiters[answer.Position], answer.Answer, now, output);
         }
     }
 

@@ -185,13 +185,13 @@ public sealed partial class NodeCore
         }
 
         // These were not proposed yet.
-        foreach (var token in replica.BatchTokens)
+        foreach (var waiter in replica.BatchWaiters)
         {
-            AnswerOne(token, new JobAnswer(ErrorCode.NotLeader), now, output);
+            AnswerOne(waiter, new JobAnswer(ErrorCode.NotLeader), now, output);
         }
 
         replica.Batch.Clear();
-        replica.BatchTokens.Clear();
+        replica.BatchWaiters.Clear();
         foreach (var (token, _) in replica.Reads)
         {
             AnswerRead(token, new JobAnswer(ErrorCode.NotLeader), now, output);

@@ -1,24 +1,24 @@
 namespace TimeMachine.Core.Node;
 
-/// <summary>An entry that this node proposed, with one caller's token for each command, in order. If the entry is ever
+/// <summary>An entry that this node proposed, with one waiter for each command, in order. If the entry is ever
 /// committed, it has this index and term.</summary>
-public readonly record struct ProposedEntry(LogIndex Index, Term Term, List<ulong> Tokens);
+public readonly record struct ProposedEntry(LogIndex Index, Term Term, List<Waiter> Waiters);
 
 /// <summary>The proposals of one group that are neither applied nor known to be lost. A proposal is certainly lost when
 /// an entry of another term is applied at its index. If a snapshot is installed first, its result is unknown.</summary>
 public sealed class ProposedEntries
 {
     private readonly List<ProposedEntry> _waiting = [];
-    private readonly Stack<List<ulong>> _spare = new();
+    private readonly Stack<List<Waiter>> _spare = new();
 
     /// <summary>The number of pending proposals.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>Records an accepted proposal. The tokens are copied.</summary>
-    public void Add(LogIndex index, Term term, List<ulong> tokens)
+    /// <summary>Records an accepted proposal. The waiters are copied.</summary>
+    public void Add(LogIndex index, Term term, params ReadOnlySpan<Waiter> waiters)
     {
         var copy = _spare.Count > 0 ? _spare.Pop() : [];
-        copy.AddRange(tokens);
+        copy.AddRange(waiters);
         _waiting.Add(new ProposedEntry(index, term, copy));
     }
 
@@ -62,10 +62,10 @@ public sealed class ProposedEntries
         return all;
     }
 
-    /// <summary>Returns an entry's token list to the pool. Call it after the responses are sent.</summary>
+    /// <summary>Returns an entry's list of waiters to the pool. Call it after the responses are sent.</summary>
     public void Recycle(in ProposedEntry entry)
     {
-        entry.Tokens.Clear();
-        _spare.Push(entry.Tokens);
+        entry.Waiters.Clear();
+        _spare.Push(entry.Waiters);
     }
 }

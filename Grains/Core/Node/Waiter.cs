@@ -1,0 +1,18 @@
+namespace TimeMachine.Core.Node;
+
+/// <summary>The part of the system that waits for the result of a proposed command.</summary>
+public enum WaiterKind
+{
+    /// <summary>A client's call. The host chose the token.</summary>
+    Client,
+
+    /// <summary>The trigger engine, which has one waiter for all commands of a proposal.</summary>
+    Trigger,
+
+    /// <summary>The deletion of a route.</summary>
+    Deletion,
+}
+
+/// <summary>Who waits for the result of a proposed command. The token is unique among the waiters of its kind.
+/// </summary>
+public readonly record struct Waiter(WaiterKind Kind, ulong Token);
