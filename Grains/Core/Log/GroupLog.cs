@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace TimeMachine.Core.Log;
 
 /// <summary>The node log's state for one replica: its live facts and their locations.</summary>
@@ -8,6 +10,7 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
 
     private readonly List<(LogIndex First, Term Term)> _termRuns = [];
     private readonly List<(LogIndex Index, byte[] Configuration)> _configurations = [];
+    private StrongBox<long>? _totalLagBytes;
 
     public GroupId Group { get; } = group;
 
@@ -16,7 +19,7 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
     public ulong NextSequence { get; set; } = 1;
 
     /// <summary>Whether recovery or recycling found damage. A damaged replica can only be ended.</summary>
-    public bool IsDamaged { get; set; }
+    public bool IsDamaged { get; private set; }
 
     /// <summary>The epoch of the Damaged record; 0 if there is none.</summary>
     public uint DamagedEpoch { get; set; }
@@ -65,6 +68,22 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
     /// <summary>The size of the entries after the checkpoint.</summary>
     public long LagBytes { get; private set; }
 
+    /// <summary>Keeps this replica's <see cref="LagBytes"/> in a sum from now on; null takes them out of it. The sum
+    /// is read for every appended entry, so it is not computed from all replicas. Damaged replicas never count.
+    /// </summary>
+    public void CountIn(StrongBox<long>? totalLagBytes)
+    {
+        _totalLagBytes?.Value -= LagBytes;
+        _totalLagBytes = IsDamaged ? null : totalLagBytes;
+        _totalLagBytes?.Value += LagBytes;
+    }
+
+    public void MarkDamaged()
+    {
+        IsDamaged = true;
+        CountIn(null);
+    }
+
     public void SetHardState(Term term, ReplicaId vote, LogIndex commit)
     {
         (Term, Vote, Commit, HasHardState) = (term, vote, commit, true);
@@ -75,7 +94,8 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
     public void Restart(LogIndex baseIndex, Term baseTerm, ReadOnlySpan<byte> configuration)
     {
         (BaseIndex, BaseTerm, BaseConfiguration) = (baseIndex, baseTerm, configuration.ToArray());
-        (Checkpoint, LagBytes) = (baseIndex, 0);
+        Checkpoint = baseIndex;
+        AddLag(-LagBytes);
         Entries.Reset(baseIndex + 1);
         _termRuns.Clear();
         _configurations.Clear();
@@ -87,7 +107,7 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
     {
         TruncateFrom(index);
         Entries.Append(spot);
-        LagBytes += spot.Length;
+        AddLag(spot.Length);
         if (_termRuns.Count == 0 || _termRuns[^1].Term != term)
         {
             _termRuns.Add((index, term));
@@ -102,7 +122,7 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
     {
         for (var index = Checkpoint + 1; index <= checkpoint; index += 1)
         {
-            LagBytes -= Entries[index].Length;
+            AddLag(-Entries[index].Length);
         }
 
         Checkpoint = checkpoint > Checkpoint ? checkpoint : Checkpoint;
@@ -146,13 +166,19 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
         return _termRuns[run].Term;
     }
 
+    private void AddLag(long bytes)
+    {
+        LagBytes += bytes;
+        _totalLagBytes?.Value += bytes;
+    }
+
     private void TruncateFrom(LogIndex index)
     {
         Invariant.Require(index > BaseIndex && index <= Entries.Last + 1);
         Invariant.Require(index > Checkpoint);
         for (var dropped = index; dropped <= Entries.Last; dropped += 1)
         {
-            LagBytes -= Entries[dropped].Length;
+            AddLag(-Entries[dropped].Length);
         }
 
         Entries.TruncateFrom(index);

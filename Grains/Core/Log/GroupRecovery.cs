@@ -85,7 +85,8 @@ internal sealed class GroupRecovery(GroupId group)
         var log = new GroupLog(group, Replica) { NextSequence = _lastSequence + 1 };
         if (_isDamaged)
         {
-            (log.IsDamaged, log.DamagedEpoch) = (true, _damagedEpoch);
+            log.MarkDamaged();
+            log.DamagedEpoch = _damagedEpoch;
             return log;
         }
 

@@ -102,6 +102,7 @@ public sealed partial class NodeLog
         {
             _groups.Remove(group.Value);
             _ordered.Remove(log);
+            log.CountIn(null);
             AddDead(new DeadReplica(group, log.Replica, GroupLog.InOpenBatch));
         }
 

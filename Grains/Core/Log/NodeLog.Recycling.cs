@@ -81,7 +81,8 @@ public sealed partial class NodeLog
         var log = Find(location.Group);
         if (!LogRecordReader.TryRead(bytes, location, out var entry))
         {
-            log.IsDamaged = _hasSeenDamage = true;
+            log.MarkDamaged();
+            _hasSeenDamage = true;
             return false;
         }
 

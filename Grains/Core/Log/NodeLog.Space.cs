@@ -42,19 +42,7 @@ public sealed partial class NodeLog
     public bool HasRoomForPeers => !IsAtReserve && TotalLagBytes <= LiveBytesMax / 2;
 
     /// <summary>The size of all groups' entries after their checkpoints.</summary>
-    public long TotalLagBytes
-    {
-        get
-        {
-            var bytes = 0L;
-            foreach (var log in _ordered)
-            {
-                bytes += log.IsDamaged ? 0 : log.LagBytes;
-            }
-
-            return bytes;
-        }
-    }
+    public long TotalLagBytes => _lag.Value;
 
     /// <summary>How many bytes of entries the log still accepts. If entries without a checkpoint filled more than half
     /// of the log, it could not be recycled, and there would be no room for votes.</summary>

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace TimeMachine.Core.Log;
 
 /// <summary>The log that all groups of a node share. It decides what is written where, and what may be discarded. It
@@ -12,6 +14,7 @@ public sealed partial class NodeLog
     private readonly LogOptions _options;
     private readonly Dictionary<int, GroupLog> _groups = [];
     private readonly List<GroupLog> _ordered = [];
+    private readonly StrongBox<long> _lag = new();
     private readonly List<DeadReplica> _dead = [];
     private readonly HashSet<ulong> _deadIds = [];
     private readonly List<LogSegment> _segments = [];
@@ -140,6 +143,7 @@ public sealed partial class NodeLog
     {
         _groups.Add(log.Group.Value, log);
         _hasSeenDamage |= log.IsDamaged;
+        log.CountIn(_lag);
         var at = _ordered.FindIndex(other => other.Group > log.Group);
         _ordered.Insert(at < 0 ? _ordered.Count : at, log);
     }

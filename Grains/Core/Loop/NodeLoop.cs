@@ -80,7 +80,7 @@ public sealed partial class NodeLoop : IDisposable
     }
 
     /// <summary>Handles a client's validated request. The response goes to <see cref="ILoopOutlets.Answer"/> with
-    /// <paramref name="token"/>, which must be unused and below 2^61.</summary>
+    /// <paramref name="token"/>, which must be unused.</summary>
     public void Call(ulong token, GroupId group, JobRequest request)
     {
         if (!RefuseIfStopped(token, group))

@@ -39,6 +39,8 @@ public sealed class NodeLogHistoryTests
         {
             world.Now += random.Below(30);
             Step(world, ref random);
+            var lagBytes = world.Model.Groups.Keys.Sum(group => world.Log.LagBytes(new GroupId(group)));
+            Assert.Equal(lagBytes, world.Log.TotalLagBytes);
         }
 
         world.CrashAndRecover(ref random);
