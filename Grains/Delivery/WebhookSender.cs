@@ -89,7 +89,7 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
             return;
         }
 
-        if (!_connections.IsStillAllowed(target))
+        if (!_connections.IsStillAllowed(target, connection))
         {
             connection.Dispose();
             report.EndNotSent();

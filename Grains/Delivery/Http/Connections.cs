@@ -50,7 +50,8 @@ internal sealed class Connections : IDisposable
         return await OpenAsync(target, found, timeout.Token).ConfigureAwait(false);
     }
 
-    public bool IsStillAllowed(RouteTarget target) => _addresses.IsStillAllowed(target);
+    public bool IsStillAllowed(RouteTarget target, Connection connection) =>
+        _addresses.IsStillAllowed(target, connection.Address);
 
     /// <summary>Returns a connection to the pool; it must be able to carry another request.</summary>
     public void Return(RouteTarget target, Connection connection) => _idle.Add(target.Key, connection);

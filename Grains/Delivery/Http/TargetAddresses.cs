@@ -40,9 +40,15 @@ internal sealed class TargetAddresses(WebhookTargets targets)
         };
     }
 
-    /// <summary>Whether the database's rules are unchanged since the route's addresses were last checked.</summary>
-    public bool IsStillAllowed(RouteTarget target) =>
-        target.Allowed is not { } known || known.OfDatabase == targets.ListOf(target.Key.Database);
+    /// <summary>Whether the database's current rules allow a connection that was allowed when it was opened. The
+    /// operator's rules cannot change while the node runs.</summary>
+    public bool IsStillAllowed(RouteTarget target, IPAddress connected)
+    {
+        var address = target.Proxy is null ? connected : target.LiteralAnswer?.Addresses[0];
+        return address is null
+            || targets.ListOf(target.Key.Database) is not { } list
+            || targets.Judge(target.Host, address, list) == ReachAnswer.Allowed;
+    }
 
     private AddressResult Allow(RouteTarget target, NameAnswer answer)
     {

@@ -30,6 +30,8 @@ internal sealed class SenderBench : IDisposable, ILogger<WebhookSender>
 
     public WebhookSender Sender { get; }
 
+    public WebhookTargets Targets => _targets;
+
     /// <summary>The lines of the log.</summary>
     public IReadOnlyList<string> Lines
     {

@@ -1,6 +1,8 @@
 using System.Net.Sockets;
 using System.Text;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routes;
+using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Delivery;
 
 namespace TimeMachine.Grains.Tests.Delivery;
@@ -133,6 +135,28 @@ public sealed class TargetTests
         Assert.NotNull((await CheckAsync("http://10.2.0.5/", options, databases)).Error);
         Assert.NotNull((await CheckAsync("http://192.168.0.5/", options, databases)).Error);
         Assert.Null((await CheckAsync("http://10.2.0.5/", options, databases, "other")).Error);
+    }
+
+    [Fact]
+    public async Task A_connection_that_waits_for_permission_is_not_used_after_its_address_was_forbidden()
+    {
+        using var recipient = new RawRecipient(Manner.Answer);
+        using var bench = new SenderBench();
+        var route = SenderBench.RouteTo(recipient.Url);
+        var permission = new TaskCompletionSource<bool>();
+        var waiting = new OpenLink(permission);
+        bench.Sender.Send(SenderBench.AttemptOf(route, "{}", DeliveryMode.AtLeastOnce), waiting);
+        await waiting.Asked;
+
+        bench.Targets.Databases = new DatabaseTable();
+        bench.Targets.Databases.Put(new Database { Name = "shop", AllowNetworks = ["10.1.0.0/16"] });
+
+        // A later attempt sees the new rules first. That must not make them look old to the waiting one.
+        Assert.Equal(AttemptError.TargetForbidden, (await bench.SendAsync(route)).Error);
+        permission.SetResult(true);
+
+        Assert.NotEqual(AttemptVerdict.Done, (await waiting.Ended).Verdict);
+        Assert.Empty(recipient.Requests);
     }
 
     [Fact]
