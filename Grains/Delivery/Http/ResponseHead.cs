@@ -11,7 +11,7 @@ internal sealed class ResponseHead
     private const int RetryAfterBytesMax = 128;
     private const int LengthDigitsMax = 18;
     private bool _keepsOpen;
-    private bool _isOdd;
+    private bool _mustClose;
 
     /// <summary>The status code; 0 until the status line was read. Interim responses (1xx) are skipped.</summary>
     public int Status { get; private set; }
@@ -21,7 +21,7 @@ internal sealed class ResponseHead
     public bool IsComplete { get; private set; }
 
     /// <summary>Whether the recipient keeps the connection open, and the end of the response is unambiguous.</summary>
-    public bool IsPersistent => _keepsOpen && !_isOdd;
+    public bool IsPersistent => _keepsOpen && !_mustClose;
 
     public bool IsChunked { get; private set; }
 
@@ -44,7 +44,7 @@ internal sealed class ResponseHead
         }
         else if (Status < 200 && Status != SwitchingProtocols)
         {
-            (Status, IsChunked, ContentLength, RetryAfter, _isOdd) = (0, false, null, "", false);
+            (Status, IsChunked, ContentLength, RetryAfter, _mustClose) = (0, false, null, "", false);
         }
         else
         {
@@ -79,7 +79,7 @@ internal sealed class ResponseHead
         var colon = line.IndexOf((byte)':');
         if (colon <= 0 || line[..colon].ContainsAny(" \t"u8))
         {
-            _isOdd = true;
+            _mustClose = true;
             return;
         }
 
@@ -92,11 +92,12 @@ internal sealed class ResponseHead
         else if (Is(name, "Transfer-Encoding"u8))
         {
             IsChunked = value.Length >= 7 && Is(value[^7..], "chunked"u8);
-            _isOdd |= !IsChunked;
+            _mustClose |= !IsChunked;
         }
         else if (Is(name, "Connection"u8))
         {
-            _keepsOpen = Contains(value, "keep-alive"u8) || (_keepsOpen && !Contains(value, "close"u8));
+            _keepsOpen |= Contains(value, "keep-alive"u8);
+            _mustClose |= Contains(value, "close"u8);
         }
         else if (Is(name, "Retry-After"u8))
         {
@@ -109,12 +110,12 @@ internal sealed class ResponseHead
     {
         if (value.Length is 0 or > LengthDigitsMax || value.ContainsAnyExceptInRange((byte)'0', (byte)'9'))
         {
-            _isOdd = true;
+            _mustClose = true;
             return;
         }
 
         var length = long.Parse(value, NumberStyles.None, CultureInfo.InvariantCulture);
-        _isOdd |= ContentLength is { } first && first != length;
+        _mustClose |= ContentLength is { } first && first != length;
         ContentLength ??= length;
     }
 

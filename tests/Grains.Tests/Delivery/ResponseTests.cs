@@ -21,6 +21,8 @@ public sealed class ResponseTests : IDisposable
     [InlineData("HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n", 2)]
     [InlineData("http/1.1 200 ok\r\ncontent-length: 0\r\n\r\n", 1)]
     [InlineData("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n", 2)]
+    [InlineData("HTTP/1.1 200 OK\r\nConnection: keep-alive, close\r\nContent-Length: 0\r\n\r\n", 2)]
+    [InlineData("HTTP/1.1 200 OK\r\nConnection: close\r\nConnection: keep-alive\r\nContent-Length: 0\r\n\r\n", 2)]
     [InlineData("HTTP/1.1 200 OK\r\nPHP Warning:  Undefined variable $a\r\nContent-Length: 0\r\n\r\n", 2)]
     [InlineData("HTTP/1.1 200 OK\r\nno colon here\r\nContent-Length: 0\r\n\r\n", 2)]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nContent-Length: 7\r\n\r\n", 2)]
