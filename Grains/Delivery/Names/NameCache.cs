@@ -71,7 +71,11 @@ internal sealed class NameCache(LookupThreads threads, TimeProvider time)
     private async Task<NameAnswer> WaitAsync(Entry entry, Task<NameAnswer> lookup, TimeSpan limit)
     {
         var stale = StaleAnswerOf(entry);
-        var patience = stale is null ? limit : Patience - time.GetElapsedTime(entry.LookupAt);
+
+        // With an expired result at hand, leave half of the limit for connecting to it.
+        var patience = stale is null
+            ? limit
+            : TimeSpan.FromTicks(Math.Min(limit.Ticks / 2, (Patience - time.GetElapsedTime(entry.LookupAt)).Ticks));
         try
         {
             return await lookup.WaitAsync(patience > TimeSpan.Zero ? patience : TimeSpan.Zero, time)

@@ -55,6 +55,21 @@ public sealed class NameCacheTests : IDisposable
     }
 
     [Fact]
+    public async Task With_a_short_limit_an_expired_answer_is_used_while_there_is_time_to_connect()
+    {
+        _names.Answer("a.example", "192.0.2.1");
+        await ResolveAsync("a.example");
+        Silence("a.example");
+        _time.Advance(TimeSpan.FromSeconds(30));
+
+        var waiting = _cache.ResolveAsync("shop", "a.example", TimeSpan.FromMilliseconds(400)).AsTask();
+        _time.Advance(TimeSpan.FromMilliseconds(200));
+
+        var answer = await waiting.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        Assert.Equal("192.0.2.1", $"{answer.Addresses[0]}");
+    }
+
+    [Fact]
     public async Task An_answer_of_30_seconds_is_used_only_while_the_name_server_is_silent()
     {
         _names.Answer("a.example", "192.0.2.1");
