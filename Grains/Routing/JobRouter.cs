@@ -254,7 +254,7 @@ internal sealed partial class JobRouter : IDisposable
         lock (_gate)
         {
             _timerAt = MonoMs.Never;
-            sends = Advance();
+            sends = _isClosed ? null : Advance();
         }
 
         SendAll(sends);

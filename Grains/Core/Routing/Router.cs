@@ -127,6 +127,8 @@ public sealed partial class Router
             return;
         }
 
+        // The deadline of the previous try may have passed too. It must not cause a second retry.
+        request.Wake = 0;
         _toSend.Add(request);
     }
 

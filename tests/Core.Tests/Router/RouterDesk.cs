@@ -41,6 +41,9 @@ internal sealed class RouterDesk
         Advance();
     }
 
+    /// <summary>Lets time pass without advancing the router, as when its timer is late.</summary>
+    public void Skip(long milliseconds) => Now += milliseconds;
+
     public void RunFor(long milliseconds)
     {
         var end = Now + milliseconds;

@@ -33,6 +33,18 @@ public sealed class RouterTests
     }
 
     [Fact]
+    public void A_hint_that_arrives_after_the_deadline_of_its_try_causes_one_retry()
+    {
+        var desk = new RouterDesk();
+        desk.Submit();
+        desk.Skip(new RouterOptions().TryMs);
+
+        desk.Answer(desk.Sends[0], ErrorCode.NotLeader, desk.Replica(2));
+
+        Assert.Equal(2, desk.Sends.Count);
+    }
+
+    [Fact]
     public void A_hint_is_followed_at_once_and_remembered()
     {
         var desk = new RouterDesk();
