@@ -54,6 +54,11 @@ public sealed partial class NodeCore
         if (now >= _nextFitnessCheck)
         {
             _nextFitnessCheck = now + FitnessCheckMs;
+            if (Engine.Find(GroupId.System) is { Configuration.Members: [var only] } && only.Node == Self)
+            {
+                Clock.ForgetPeers();
+            }
+
             LeadOnlyWhenFit(now);
             LeadOnlyWithRoom(now);
         }

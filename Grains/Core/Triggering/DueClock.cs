@@ -49,8 +49,8 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         }
     }
 
-    /// <summary>Forgets a node that left the cluster, so that its clock no longer counts towards a majority.</summary>
-    public void Forget(NodeId peer) => _peers.RemoveAll(known => known.Node == peer);
+    /// <summary>Forgets all other nodes. A cluster of one node must follow its only wall clock.</summary>
+    public void ForgetPeers() => _peers.Clear();
 
     /// <summary>This node's due clock.</summary>
     /// <exception cref="InvariantViolationException">No sample was taken yet.</exception>

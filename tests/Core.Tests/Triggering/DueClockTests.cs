@@ -179,8 +179,7 @@ public sealed class DueClockTests
         var clock = AClock();
         Hear(clock, 0, 1_000_000, 1_000_000);
 
-        clock.Forget(Second);
-        clock.Forget(Third);
+        clock.ForgetPeers();
         clock.Sample(new MonoMs(1), new UnixMs(5));
 
         Assert.Equal(new UnixMs(5), clock.Own(new MonoMs(1)));
