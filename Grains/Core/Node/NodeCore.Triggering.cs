@@ -233,7 +233,8 @@ public sealed partial class NodeCore
 
     private void TakeForwarded(in NodeMessage message)
     {
-        if (CommandBatch.TryDecode(message.Body.Span, out _) == ErrorCode.None)
+        // The system group has its own commands. A job command in its log would stop every replica.
+        if (!message.Group.IsSystem && CommandBatch.TryDecode(message.Body.Span, out _) == ErrorCode.None)
         {
             Engine.Propose(message.Group, message.Body.Span, out _);
         }
