@@ -1,4 +1,3 @@
-using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.SystemGroup;
