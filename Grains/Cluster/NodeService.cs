@@ -29,8 +29,7 @@ internal sealed partial class NodeService
     private readonly TimeProvider _time;
     private readonly ILogger<NodeService> _log;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly WebhookTargets _targets;
-    private readonly WebhookSender _sender;
+    private readonly Senders _senders;
     private readonly NodeMetrics _metrics;
     private readonly RouteTroubles _troubles;
     private readonly SemaphoreSlim _ended = new(0);
@@ -45,8 +44,7 @@ internal sealed partial class NodeService
         IGrainFactory grains,
         IClusterMembershipService membership,
         ILocalSiloDetails silo,
-        WebhookTargets targets,
-        WebhookSender sender,
+        Senders senders,
         NodeMetrics metrics,
         TimeProvider time,
         ILogger<NodeService> log)
@@ -54,7 +52,7 @@ internal sealed partial class NodeService
         (_options, _grains, _silo, _time, _log) = (options, grains, silo, time, log);
         Peers = new PeerLinks(this, options.Links, grains, time, log);
         Membership = membership;
-        (_targets, _sender) = (targets, sender);
+        _senders = senders;
         (_metrics, _troubles) = (metrics, new RouteTroubles(time, log));
     }
 
@@ -213,14 +211,14 @@ internal sealed partial class NodeService
             OptionsOf(plan, new NodeId(self.Id), forms),
             RealFileSystem.EndingTheProcess(),
             Peers,
-            new MeasuredSender(_sender, _metrics, _time),
+            new MeasuredSender(_senders, _metrics, _time),
             _time,
             Fail);
         try
         {
             plan = forms ? await ConfirmFormedAsync(host, token) : plan;
             await CheckKnownAsync(host, plan);
-            _targets.Databases = host.Routes.Databases;
+            _senders.Follow(host.Routes.Databases);
             _router = new JobRouter(this, new NodeId(self.Id), _grains, PlanChange.MapOf(plan), _time);
         }
         catch (Exception error) when (error is not OutOfMemoryException)

@@ -17,8 +17,8 @@ namespace TimeMachine.Grains.Front;
 /// unknown.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class BackupGrain(NodeService service, JobLister lister, SystemGroupClient desk, TimeProvider time)
-    : Grain, IBackupGrain
+internal sealed class BackupGrain(
+    NodeService service, JobLister lister, SystemGroupClient systemGroup, TimeProvider time) : Grain, IBackupGrain
 {
     private const int RecordsPerPage = 1_000;
 
@@ -48,7 +48,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemG
             return await ReadJobsAsync(database ?? "", position);
         }
 
-        if (await desk.RoutesAsync() is not { } routes)
+        if (await systemGroup.RoutesAsync() is not { } routes)
         {
             return Refused(ErrorCode.Unavailable);
         }
@@ -63,7 +63,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemG
 
     public async Task<RestoreReply> RestoreAsync(RestoreSpec page)
     {
-        if (service.Router is not { } router || await desk.RoutesAsync() is not { } routes)
+        if (service.Router is not { } router || await systemGroup.RoutesAsync() is not { } routes)
         {
             return new RestoreReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
@@ -254,7 +254,7 @@ internal sealed class BackupGrain(NodeService service, JobLister lister, SystemG
         var databases = page.Databases.Where(database => Wants(database.Name)).Select(CommandOf);
         var keys = page.Keys.Where(key => restore.Database is null && !key.IsExpired(restore.Now))
             .Select(key => CommandOf(key, keysExpireAtMs));
-        var answers = await Task.WhenAll(routes.Concat(databases).Concat(keys).Select(desk.AskAsync));
+        var answers = await Task.WhenAll(routes.Concat(databases).Concat(keys).Select(systemGroup.AskAsync));
         var failed = Array.FindIndex(answers, static answer => !answer.IsOk && answer.Code != ErrorCode.ApiKeyExists);
         return new RestoreReply
         {

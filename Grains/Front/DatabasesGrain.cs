@@ -14,7 +14,7 @@ namespace TimeMachine.Grains.Front;
 /// <summary>Validates the records of databases, and stores them in the system group.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class DatabasesGrain(SystemGroupClient desk, NodeServiceOptions node) : Grain, IDatabasesGrain
+internal sealed class DatabasesGrain(SystemGroupClient systemGroup, NodeServiceOptions node) : Grain, IDatabasesGrain
 {
     public async Task<DatabaseReply> GetAsync(string name)
     {
@@ -23,12 +23,12 @@ internal sealed class DatabasesGrain(SystemGroupClient desk, NodeServiceOptions 
             return new DatabaseReply { Error = error, Name = name ?? "" };
         }
 
-        if (await desk.RoutesAsync() is not { } routes)
+        if (await systemGroup.RoutesAsync() is not { } routes)
         {
             return new DatabaseReply { Error = Replies.ErrorOf(ErrorCode.Unavailable), Name = name };
         }
 
-        var use = await desk.UseAsync(name);
+        var use = await systemGroup.UseAsync(name);
         var database = DatabaseOf(routes.Databases, routes.Databases.Of(name)) with
         {
             JobCount = use.Jobs,
@@ -49,7 +49,7 @@ internal sealed class DatabasesGrain(SystemGroupClient desk, NodeServiceOptions 
             return new DatabasePage { Error = PageRules.BadCursor };
         }
 
-        if (await desk.RoutesAsync() is not { Databases: var databases })
+        if (await systemGroup.RoutesAsync() is not { Databases: var databases })
         {
             return new DatabasePage { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
@@ -76,7 +76,7 @@ internal sealed class DatabasesGrain(SystemGroupClient desk, NodeServiceOptions 
         var record = DatabaseForms.RecordOf(database);
         var writer = new ByteWriter();
         DatabaseCodec.Write(writer, record);
-        var answer = await desk.AskAsync(new SystemCommand
+        var answer = await systemGroup.AskAsync(new SystemCommand
         {
             Kind = SystemCommandKind.PutDatabase,
             RequestId = RequestIds.RequestIdOf(

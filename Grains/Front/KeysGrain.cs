@@ -16,7 +16,8 @@ namespace TimeMachine.Grains.Front;
 /// cluster's clock is unknown.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, TimeProvider time) : Grain, IKeysGrain
+internal sealed class KeysGrain(SystemGroupClient systemGroup, NodeService service, TimeProvider time)
+    : Grain, IKeysGrain
 {
     private const int KeyBytes = 32;
     private const int IdBytes = 8;
@@ -45,7 +46,7 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
             CreatedAt = new UnixMs(nowMs),
             ExpiresAt = new UnixMs(key.ExpiresAtMs ?? 0),
         };
-        var answer = await desk.AskAsync(new SystemCommand
+        var answer = await systemGroup.AskAsync(new SystemCommand
         {
             Kind = SystemCommandKind.CreateKey,
             RequestId = RequestIds.RequestIdOf(null, 0, 0),
@@ -67,7 +68,7 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
 
     public async Task<ApiKeyReply> GetAsync(string id)
     {
-        if (await desk.RoutesAsync() is not { Keys: var keys })
+        if (await systemGroup.RoutesAsync() is not { Keys: var keys })
         {
             return new ApiKeyReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
@@ -77,7 +78,7 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
             : new ApiKeyReply { Error = Replies.ErrorOf(ErrorCode.ApiKeyNotFound) };
     }
 
-    public async Task<ApiKeyPage> ListAsync() => await desk.RoutesAsync() is { Keys: var keys }
+    public async Task<ApiKeyPage> ListAsync() => await systemGroup.RoutesAsync() is { Keys: var keys }
         ? new ApiKeyPage { Keys = [.. keys.ByName.Values.Select(KeyForms.RecordOf)] }
         : new ApiKeyPage { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
 
@@ -88,7 +89,7 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
             return new ApiKeyReply { Error = Replies.ErrorOf(ErrorCode.ApiKeyNotFound) };
         }
 
-        var answer = await desk.AskAsync(new SystemCommand
+        var answer = await systemGroup.AskAsync(new SystemCommand
         {
             Kind = SystemCommandKind.DeleteKey,
             RequestId = RequestIds.RequestIdOf(null, 0, 0),
@@ -98,7 +99,7 @@ internal sealed class KeysGrain(SystemGroupClient desk, NodeService service, Tim
     }
 
     public async Task<StoredKeys> ReadHashesAsync() =>
-        await desk.RoutesAsync() is not null && service.ReadKeys() is { } keys
+        await systemGroup.RoutesAsync() is not null && service.ReadKeys() is { } keys
             ? keys
             : new StoredKeys { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
 }

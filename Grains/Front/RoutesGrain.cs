@@ -18,9 +18,8 @@ namespace TimeMachine.Grains.Front;
 [StatelessWorker]
 [Reentrant]
 internal sealed class RoutesGrain(
-    SystemGroupClient desk,
-    WebhookTargets targets,
-    WebhookSender sender,
+    SystemGroupClient systemGroup,
+    Senders senders,
     RouteTests tests,
     RouteSeal seal,
     TimeProvider time)
@@ -70,7 +69,7 @@ internal sealed class RoutesGrain(
             return new RouteReply { Error = error, Id = id ?? "" };
         }
 
-        if (await desk.RoutesAsync() is not { } routes)
+        if (await systemGroup.RoutesAsync() is not { } routes)
         {
             return new RouteReply { Error = Replies.ErrorOf(ErrorCode.Unavailable), Id = id };
         }
@@ -92,7 +91,7 @@ internal sealed class RoutesGrain(
             return new RoutePage { Error = PageRules.BadCursor };
         }
 
-        if (await desk.RoutesAsync() is not { } routes)
+        if (await systemGroup.RoutesAsync() is not { } routes)
         {
             return new RoutePage { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
@@ -125,7 +124,7 @@ internal sealed class RoutesGrain(
             return new RouteTestReply { Error = error };
         }
 
-        if (await desk.RoutesAsync() is not { } routes)
+        if (await systemGroup.RoutesAsync() is not { } routes)
         {
             return new RouteTestReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
@@ -145,7 +144,7 @@ internal sealed class RoutesGrain(
     {
         try
         {
-            var result = await sender.TestAsync(route, meta, CancellationToken.None);
+            var result = await TestRequest.SendAsync(senders, route, meta, time, CancellationToken.None);
             return new RouteTestReply
             {
                 Status = result.Status,
@@ -164,14 +163,14 @@ internal sealed class RoutesGrain(
     private async Task<RouteReply?> RefusalIfUsedAsync(string id, RequestOptions? options)
     {
         var key = RouteKey.Of(_database, id);
-        if (await desk.RoutesAsync() is not { } routes || !routes.TryGet(key, out var route) || route.IsDeleting)
+        if (await systemGroup.RoutesAsync() is not { } routes || !routes.TryGet(key, out var route) || route.IsDeleting)
         {
             return null;
         }
 
         var revision = route.Revision.Value;
         var isMeant = options is not { IfAbsent: true } && (options?.IfVersion ?? revision) == revision;
-        var count = isMeant ? await desk.UnfinishedAsync(key) : 0;
+        var count = isMeant ? await systemGroup.UnfinishedAsync(key) : 0;
         if (count == 0)
         {
             return null;
@@ -196,7 +195,7 @@ internal sealed class RoutesGrain(
                 : RouteRules.Check(spec, isNew: options is { IfAbsent: true }));
         var setsUrl = (fields & CoreFields.WebhookUrl) != 0;
         var target = error is null && setsUrl
-            ? await targets.CheckAsync(spec!.WebhookUrl, _database, CancellationToken.None)
+            ? await senders.CheckAsync(spec!.WebhookUrl, _database, CancellationToken.None)
             : new TargetCheck();
         error ??= target.Error;
         if (error is not null)
@@ -230,7 +229,7 @@ internal sealed class RoutesGrain(
     /// <summary>Repeats an edit locally to find out why the system group refused it.</summary>
     private async Task<ErrorReply?> ExplainAsync(RouteEdit edit, RequestOptions? options)
     {
-        var routes = await desk.RoutesAsync();
+        var routes = await systemGroup.RoutesAsync();
         var keeps = options is not { IfAbsent: true };
         var present = keeps && routes is not null && routes.TryGet(edit.Values.Key, out var route) ? route : null;
         return RouteForms.ErrorOf(edit.TryApply(present, out _));
@@ -257,7 +256,7 @@ internal sealed class RoutesGrain(
 
     private async Task<RouteReply> AskAsync(string id, SystemCommand command)
     {
-        var answer = await desk.AskAsync(command);
+        var answer = await systemGroup.AskAsync(command);
         return new RouteReply
         {
             Error = Replies.ErrorOf(answer),

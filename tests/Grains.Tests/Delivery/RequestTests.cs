@@ -1,4 +1,5 @@
 using System.Text;
+using TimeMachine.Grains.Delivery;
 
 namespace TimeMachine.Grains.Tests.Delivery;
 
@@ -56,8 +57,12 @@ public sealed class RequestTests : IDisposable
     {
         var route = _bench.Seal.Seal(SenderBench.RouteTo(Url + "/hook") with { Secrets = [new byte[32]] });
 
-        var result = await _bench.Sender.TestAsync(
-            route, Encoding.UTF8.GetBytes("{\"test\":true}"), TestContext.Current.CancellationToken);
+        var result = await TestRequest.SendAsync(
+            _bench.Sender,
+            route,
+            Encoding.UTF8.GetBytes("{\"test\":true}"),
+            TimeProvider.System,
+            TestContext.Current.CancellationToken);
 
         Assert.Equal((200, ""), (result.Status, result.Reason));
         var request = Assert.Single(_recipient.Requests);

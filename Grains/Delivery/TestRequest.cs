@@ -6,7 +6,8 @@ using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Delivery;
 
-public sealed partial class WebhookSender
+/// <summary>A request that a client sends through a route to try it, without a job.</summary>
+public static class TestRequest
 {
     /// <summary>Above all vnode ids, so that the idempotency key of a test never equals that of a job.</summary>
     private const int NoVNode = 4_096;
@@ -15,10 +16,13 @@ public sealed partial class WebhookSender
 
     /// <summary>Sends one test request, signed like a job's request. Ignores the route's limits and pause.
     /// <paramref name="token"/> cancels only the wait for the response.</summary>
-    public async Task<TestResult> TestAsync(Route route, ReadOnlyMemory<byte> body, CancellationToken token)
+    public static async Task<TestResult> SendAsync(
+        IAttemptSender sender, Route route, ReadOnlyMemory<byte> body, TimeProvider time, CancellationToken token)
     {
+        ArgumentNullException.ThrowIfNull(sender);
+        ArgumentNullException.ThrowIfNull(time);
         ArgumentNullException.ThrowIfNull(route);
-        var now = new UnixMs(_time.GetUtcNow().ToUnixTimeMilliseconds());
+        var now = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds());
         var number = new CommandNumber(now.Value);
         var attempt = new SendRequest(
             GroupId.Of(new VNodeId(NoVNode)),
@@ -33,7 +37,7 @@ public sealed partial class WebhookSender
             new JobContent { Route = route.Key, Meta = body },
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
         var ended = new TaskCompletionSource<AttemptResult>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Send(attempt, new TestLink(ended));
+        sender.Send(attempt, new TestLink(ended));
         var result = await ended.Task.WaitAsync(token).ConfigureAwait(false);
         return new TestResult(result.HttpStatus, result.DurationMs, AttemptErrorText.Of(result.Error));
     }

@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Logging;
+using TimeMachine.Core.Routes;
+using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Delivery.Names;
+using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Sealing;
+
+namespace TimeMachine.Grains.Delivery;
+
+/// <summary>Owns a node's sender for each kind of delivery. The rest of the node reaches senders only through this
+/// class, so a new kind is chosen here, by the scheme of the route's URL. Webhooks are the only kind so far.</summary>
+internal sealed class Senders : IAttemptSender, IDisposable
+{
+    private readonly WebhookTargets _webhookTargets;
+    private readonly WebhookSender _webhooks;
+
+    public Senders(WebhookOptions options, RouteSeal seal, TimeProvider time, ILoggerFactory logs)
+    {
+        _webhookTargets = new WebhookTargets(options, new SystemNames(), time);
+        _webhooks = new WebhookSender(options, _webhookTargets, seal, time, logs.CreateLogger<WebhookSender>());
+    }
+
+    /// <summary>Lets the settings of each database restrict the addresses that its routes may reach.</summary>
+    public void Follow(DatabaseTable databases) => _webhookTargets.Databases = databases;
+
+    /// <inheritdoc cref="WebhookTargets.CheckAsync"/>
+    public Task<TargetCheck> CheckAsync(string url, string database, CancellationToken token) =>
+        _webhookTargets.CheckAsync(url, database, token);
+
+    public void Send(in SendRequest attempt, IAttemptLink link) => _webhooks.Send(attempt, link);
+
+    public void Dispose()
+    {
+        _webhooks.Dispose();
+        _webhookTargets.Dispose();
+    }
+}
