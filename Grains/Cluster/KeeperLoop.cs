@@ -149,13 +149,13 @@ internal sealed partial class KeeperLoop(
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "A round of the cluster's keeper failed; the next comes soon.")]
+    [LoggerMessage(LogLevel.Warning, "Moving replicas and leaders towards the plan failed. The node tries again.")]
     private partial void LogRoundFailed(Exception error);
 
     [LoggerMessage(LogLevel.Debug, "{Kind} of replica {Replica:x} of group {Group} on node {NodeId}.")]
     private partial void LogStep(ReconcileKind kind, ulong replica, int group, int nodeId);
 
-    [LoggerMessage(LogLevel.Debug, "Node {Node} could not be asked just now: {Reason}")]
+    [LoggerMessage(LogLevel.Debug, "A request to node {Node} failed: {Reason}")]
     private partial void LogNotAsked(string node, string reason);
 
     [LoggerMessage(LogLevel.Information, "The plan does not have feature level {Level} yet: {Reason}")]

@@ -4,7 +4,7 @@ namespace TimeMachine.Grains.Cluster;
 
 internal sealed partial class NodeService
 {
-    [LoggerMessage(LogLevel.Information, "Node {Node} is open as number {NodeId}, by plan {Revision}.")]
+    [LoggerMessage(LogLevel.Information, "Node {Node} has started with id {NodeId}, plan revision {Revision}.")]
     private partial void LogOpened(string node, int nodeId, int revision);
 
     [LoggerMessage(LogLevel.Error, "Node {Node} has lost its log: '{LogDirectory}' is empty, belongs to another node, "
@@ -15,13 +15,13 @@ internal sealed partial class NodeService
     [LoggerMessage(LogLevel.Information, "Node {Node} has stopped.")]
     private partial void LogStopped(string node);
 
-    [LoggerMessage(LogLevel.Warning, "The cluster's plan cannot be read just now; what is known holds: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "The cluster's plan cannot be read. The node uses its last copy: {Reason}")]
     private partial void LogPlanAway(string reason);
 
-    [LoggerMessage(LogLevel.Information, "The cluster's plan is read again.")]
+    [LoggerMessage(LogLevel.Information, "The cluster's plan can be read again.")]
     private partial void LogPlanBack();
 
-    [LoggerMessage(LogLevel.Debug, "The cluster's plan was not told how far this disk is written: {Reason}")]
+    [LoggerMessage(LogLevel.Debug, "The position of this node's log could not be saved in the plan: {Reason}")]
     private partial void LogDiskNotNoted(string reason);
 
     [LoggerMessage(LogLevel.Critical, "Node {Node} cannot start ({Problem}): {Reason}")]
@@ -39,9 +39,9 @@ internal sealed partial class NodeService
     [LoggerMessage(LogLevel.Information, "The credentials of {Count} routes are now encrypted with the first key")]
     private partial void LogEncrypted(int count);
 
-    [LoggerMessage(LogLevel.Debug, "Node {Node} gives no report: {Reason}")]
+    [LoggerMessage(LogLevel.Debug, "Node {Node} did not report its state: {Reason}")]
     private partial void LogNoReport(string node, string reason);
 
-    [LoggerMessage(LogLevel.Critical, "Something that must not happen did. The process ends.")]
+    [LoggerMessage(LogLevel.Critical, "A fatal error occurred. The process ends.")]
     private partial void LogFailed(Exception error);
 }

@@ -197,7 +197,7 @@ internal sealed partial class SystemGroupClient(
         }
     }
 
-    [LoggerMessage(LogLevel.Debug, "The route table could not be proven to be current.")]
+    [LoggerMessage(LogLevel.Debug, "The node could not confirm that its route table is current.")]
     private static partial void LogNotProven(ILogger logger, Exception error);
 
     [LoggerMessage(LogLevel.Debug, "{Node} did not respond to a request to count jobs.")]

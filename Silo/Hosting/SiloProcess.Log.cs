@@ -10,7 +10,7 @@ internal sealed partial class SiloProcess
     private partial void LogStopped(string node, int status);
 
     [LoggerMessage(3, LogLevel.Warning,
-        "The SQL database is away (try {Attempt}), trying again in {PauseSeconds} s: {Reason}")]
+        "The SQL database is unreachable (try {Attempt}), trying again in {PauseSeconds} s: {Reason}")]
     private partial void LogSqlAway(int attempt, double pauseSeconds, string reason);
 
     [LoggerMessage(4, LogLevel.Error, "{Key} is refused by the database: {Reason}")]
@@ -29,7 +29,7 @@ internal sealed partial class SiloProcess
         "One of the ports {SiloPort} (nodes), {GatewayPort} (clients), {RestPort} (HTTP) is in use: {Reason}")]
     private partial void LogPortInUse(int siloPort, int gatewayPort, int restPort, string reason);
 
-    [LoggerMessage(9, LogLevel.Warning, "What had started could not be stopped in good order: {Reason}")]
+    [LoggerMessage(9, LogLevel.Warning, "The node did not stop cleanly after its failed start: {Reason}")]
     private partial void LogNotStopped(string reason);
 
     [LoggerMessage(10, LogLevel.Information,
