@@ -59,7 +59,8 @@ internal sealed class NodeMetrics
         Counter("wheel_missed_total", "Due jobs that were missing in memory.", static now => now.WheelMissed);
         Counter("claims_total", "Claims proposed.", static now => now.ClaimsProposed);
         Counter("claims_refused_total", "Claims that had no effect.", static now => now.ClaimsRefused);
-        Counter("claims_inherited_total", "Claims taken over from an earlier leader.", static now => now.ClaimsInherited);
+        Counter("claims_inherited_total", "Claims taken over from an earlier leader.",
+            static now => now.ClaimsInherited);
         Counter("sends_released_total", "Claims released without sending.", static now => now.SendsReleased);
         Counter("jobs_created_total", "Jobs created.", static now => now.JobsCreated);
         Counter("jobs_expired_total", "Jobs that expired.", static now => now.JobsExpired);
