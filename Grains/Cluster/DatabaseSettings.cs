@@ -10,9 +10,6 @@ public sealed class DatabaseSettings
     private const long MsPerMinute = 60_000;
     private const long BytesPerMib = 1024 * 1024;
 
-    /// <summary>The section of the defaults.</summary>
-    public const string DefaultsSection = "TimeMachine:DatabaseDefaults";
-
     /// <summary>The section of the upper bounds.</summary>
     public const string MaximaSection = "TimeMachine:DatabaseMaxima";
 

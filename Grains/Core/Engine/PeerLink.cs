@@ -39,8 +39,6 @@ internal sealed class PeerLink(NodeId peer)
 
     public long UnseenBytes => SentBytes - SeenByPeerBytes;
 
-    public bool HasHeld => _held.Count > 0;
-
     public bool HasOutgoing(long unseenBytesMax) =>
         Control.Length > 0 || Data.Length > 0 || (Waiting.Count > 0 && UnseenBytes < unseenBytesMax);
 

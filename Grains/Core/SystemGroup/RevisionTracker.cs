@@ -8,8 +8,6 @@ internal sealed class RevisionTracker(NodeRegistry nodes)
     private readonly Dictionary<NodeId, CommandNumber> _revisionByNode = [];
     private readonly List<(ulong Token, CommandNumber Revision, MonoMs AppliedAt, long FenceMs)> _awaited = [];
 
-    public bool IsWaiting => _awaited.Count > 0;
-
     public void OnNode(NodeId node, CommandNumber revision) => _revisionByNode[node] = revision;
 
     /// <summary>Returns the lowest revision among the nodes that have been silent for less than

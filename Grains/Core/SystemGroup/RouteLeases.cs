@@ -17,8 +17,6 @@ internal sealed class RouteLeases(RouteKey key)
     /// <summary>The deadline of the next plan.</summary>
     public MonoMs PlanAt { get; set; } = new(long.MaxValue);
 
-    public bool IsEmpty => Shares.Count == 0 && _resting.Count == 0;
-
     public LeaseShare ShareOf(LeaseHolder holder)
     {
         var place = 0;

@@ -3,7 +3,5 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>The addresses to connect to, the preferred one first, or else an error. <paramref name="IsFinal"/> means
-/// that a later attempt would fail too.</summary>
-internal readonly record struct AddressResult(
-    IPAddress[] Addresses, AttemptError Error = AttemptError.None, bool IsFinal = false);
+/// <summary>The addresses to connect to, the preferred one first, or else an error.</summary>
+internal readonly record struct AddressResult(IPAddress[] Addresses, AttemptError Error = AttemptError.None);

@@ -44,7 +44,7 @@ internal sealed class TargetAddresses(WebhookTargets targets)
     /// operator's rules cannot change while the node runs.</summary>
     public bool IsStillAllowed(RouteTarget target, IPAddress connected)
     {
-        var address = target.Proxy is null ? connected : target.LiteralAnswer?.Addresses[0];
+        var address = target.Proxy is null ? connected : target.Literal;
         return address is null
             || targets.ListOf(target.Key.Database) is not { } list
             || targets.Judge(target.Host, address, list) == ReachAnswer.Allowed;
