@@ -106,7 +106,8 @@ internal static class TriggerMutants
         new("retry-without-a-wait", "Outcomes.cs",
             "OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default,",
             "OutcomeKind.Postpone ? dueNow - 600_000 : default,"),
-        new("timeout-counts-as-unwritten", "Outcomes.cs", "Flag = result.WroteNothing,", "Flag = true,"),
+        new("timeout-counts-as-unwritten", "Outcomes.cs", "WroteNothing = result.WroteNothing,",
+            "WroteNothing = true,"),
         new("outcome-of-one-failure-is-dead", "Outcomes.cs",
             "return isOfJob ? OutcomeKind.Retry : OutcomeKind.Postpone;", "return OutcomeKind.Dead;"),
     ];
