@@ -3,13 +3,12 @@ using System.Net.Sockets;
 
 namespace TimeMachine.Api.Connections;
 
-/// <summary>What counts as one client address.</summary>
 internal static class ClientNetwork
 {
     private const int NetworkBytes = 8;
 
-    /// <summary>Returns the address itself; of IPv6 its /64 network, because a client that has one address of it has
-    /// all.</summary>
+    /// <summary>Returns the address by which a client is counted. For IPv6 it is the /64 network, because one client
+    /// usually controls all of it.</summary>
     public static IPAddress Of(IPAddress address)
     {
         address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;

@@ -4,13 +4,11 @@ using Microsoft.AspNetCore.Connections;
 
 namespace TimeMachine.Api.Connections;
 
-/// <summary>
-/// Keeps the inbound connections of a port within their limits. At a limit a new connection closes the one that has
-/// been idle for longest; if none is idle, it is closed itself. So idle connections cannot keep others out.
-/// </summary>
+/// <summary>Limits the inbound connections of a port. At a limit, a new connection replaces the one that has been idle
+/// longest, or is closed if none is idle. So idle connections cannot lock others out.</summary>
 public sealed class ConnectionGate
 {
-    /// <summary>An answer may still be on its way for this long after its request ended.</summary>
+    /// <summary>A response may still be in transit for this long after its request ended.</summary>
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
 
     private readonly ConnectionLimits _limits;
@@ -23,11 +21,7 @@ public sealed class ConnectionGate
     private readonly Counter<long> _closed;
     private readonly KeyValuePair<string, object?> _port;
 
-    /// <summary>Makes a gate.</summary>
-    /// <param name="port">What metrics call the port.</param>
-    /// <param name="limits">The limits.</param>
-    /// <param name="clock">The clock.</param>
-    /// <param name="meters">Where connections are counted.</param>
+    /// <summary>Creates a gate. <paramref name="port"/> is the label of the port in metrics.</summary>
     public ConnectionGate(string port, ConnectionLimits limits, TimeProvider clock, IMeterFactory meters)
     {
         ArgumentNullException.ThrowIfNull(limits);
@@ -41,14 +35,14 @@ public sealed class ConnectionGate
         _closed = meter.CreateCounter<long>(
             "connections_closed_idle_total", description: "Idle connections closed for others, at the limit.");
 
-        // Alerts need a first value.
+        // Alerts need an initial value.
         _refused.Add(0, _port);
         _closed.Add(0, _port);
         meter.CreateObservableGauge(
             "connections", () => new Measurement<int>(Count, _port), description: "Inbound connections.");
     }
 
-    /// <summary>How many connections are open.</summary>
+    /// <summary>The number of open connections.</summary>
     public int Count
     {
         get
@@ -60,8 +54,7 @@ public sealed class ConnectionGate
         }
     }
 
-    /// <summary>Lets a connection in, or closes it.</summary>
-    /// <returns>Null if it was closed.</returns>
+    /// <summary>Admits a connection, or closes it and returns null.</summary>
     internal InboundConnection? TryEnter(ConnectionContext link)
     {
         InboundConnection? entered = null;
@@ -164,7 +157,7 @@ public sealed class ConnectionGate
         }
     }
 
-    /// <summary>Takes the longest idle one out of the count: it is closed without delay, as nobody uses it.</summary>
+    /// <summary>Stops counting the connection that has been idle longest. It is unused, so it closes at once.</summary>
     private InboundConnection? TakeIdle(ConnectionShare share)
     {
         var idle = share.Idle.First?.Value;
@@ -182,7 +175,7 @@ public sealed class ConnectionGate
         : _addresses.TryGetValue(key, out var share) ? share
         : new ConnectionShare(_limits.PerAddressMax, key);
 
-    /// <summary>What an address is counted by; null if it has no limit of its own.</summary>
+    /// <summary>Returns the key by which an address is counted; null if it has no individual limit.</summary>
     private IPAddress? KeyOf(EndPoint? remote)
     {
         if (remote is not IPEndPoint { Address: var address })

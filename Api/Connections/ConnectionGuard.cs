@@ -2,15 +2,13 @@ using Microsoft.AspNetCore.Connections;
 
 namespace TimeMachine.Api.Connections;
 
-/// <summary>Puts a <see cref="ConnectionGate"/> before what serves a port's connections.</summary>
+/// <summary>Connection middleware that applies a <see cref="ConnectionGate"/>.</summary>
 public static class ConnectionGuard
 {
-    /// <summary>How long a connection of Orleans may be open before its first byte.</summary>
+    /// <summary>How long an Orleans connection may stay open before its first byte.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Lets connections in. Each is idle until <see cref="InboundConnection"/> hears otherwise.</summary>
-    /// <param name="pipe">What the connections of the port go through.</param>
-    /// <param name="gate">The gate.</param>
+    /// <summary>Admits connections through a gate. Each counts as idle until a request begins.</summary>
     public static void UseGate(this IConnectionBuilder pipe, ConnectionGate gate)
     {
         ArgumentNullException.ThrowIfNull(pipe);
@@ -19,9 +17,8 @@ public static class ConnectionGuard
             gate.TryEnter(link) is { } place ? ServeAsync(place, next, link) : Task.CompletedTask);
     }
 
-    /// <summary>For the ports of Orleans, behind TLS if there is any: a connection is idle until its first byte, and
-    /// closed if that does not come soon.</summary>
-    /// <param name="pipe">What the connections of the port go through.</param>
+    /// <summary>For Orleans ports, after TLS if there is any: a connection is idle until its first byte, and is closed
+    /// if that byte is late.</summary>
     public static void UseFirstByte(this IConnectionBuilder pipe)
     {
         ArgumentNullException.ThrowIfNull(pipe);
@@ -55,7 +52,7 @@ public static class ConnectionGuard
         }
         catch (Exception error) when (error is OperationCanceledException or IOException)
         {
-            // Too late, closed for another, or gone by itself.
+            // The connection timed out, was replaced, or was closed by the peer.
             link.Abort(new ConnectionAbortedException("No byte came.", error));
             return false;
         }

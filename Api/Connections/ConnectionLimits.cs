@@ -3,23 +3,21 @@ using System.Net;
 namespace TimeMachine.Api.Connections;
 
 /// <summary>The limits of one port's inbound connections.</summary>
-/// <param name="Max">The most connections.</param>
-/// <param name="PerAddressMax">The most connections of one client address; of IPv6 a /64 network is one address.
-/// </param>
-/// <param name="Proxies">Networks whose addresses stand for many clients: only <paramref name="Max"/> limits them, as
-/// it does this machine's own addresses.</param>
+/// <param name="Max">The limit for the port.</param>
+/// <param name="PerAddressMax">The limit for one client address. An IPv6 /64 network is one address.</param>
+/// <param name="Proxies">Networks of proxies. Like loopback, only <paramref name="Max"/> limits them.</param>
 public sealed record ConnectionLimits(int Max, int PerAddressMax, IReadOnlyList<IPNetwork> Proxies)
 {
-    /// <summary>A port has at least this many connections, however few descriptors there are.</summary>
+    /// <summary>The lowest limit, however few file descriptors there are.</summary>
     private const int MaxLeast = 16;
 
-    /// <summary>The connections of one address are this part of all.</summary>
+    /// <summary>One address may use this fraction of all connections.</summary>
     private const int AddressPart = 4;
 
-    /// <summary>Makes limits that depend on the descriptors of this process.</summary>
-    /// <param name="max">The most connections; 0 for a part of the descriptors.</param>
-    /// <param name="descriptorPart">Which part: 4 for a quarter.</param>
-    /// <param name="partMax">The most connections that this part gives.</param>
+    /// <summary>Derives limits from the file descriptors of this process.</summary>
+    /// <param name="max">The limit; 0 for a fraction of the descriptors.</param>
+    /// <param name="descriptorPart">The fraction: 4 for a quarter.</param>
+    /// <param name="partMax">The highest limit that the fraction may give.</param>
     public static ConnectionLimits Of(int max, int descriptorPart, int partMax)
     {
         var all = max > 0

@@ -9,15 +9,12 @@ namespace TimeMachine.Api.Connections;
 /// <summary>Limits the connections of all HTTP ports of an application.</summary>
 public static class ConnectionServices
 {
-    /// <summary>A client that reads slower loses its connection: it would hold answer and connection for long.
-    /// </summary>
+    /// <summary>Slower clients are disconnected, because they would hold memory and a connection for long.</summary>
     private const int ResponseBytesPerSecondMin = 8 * 1024;
 
     private static readonly TimeSpan ResponseGrace = TimeSpan.FromSeconds(10);
 
-    /// <summary>Adds the limits, for the ports that are configured after this call.</summary>
-    /// <param name="services">The application's services.</param>
-    /// <param name="options">The settings, checked.</param>
+    /// <summary>Adds the limits to the ports that are configured after this call. The settings must be valid.</summary>
     public static IServiceCollection AddConnectionLimits(this IServiceCollection services, ApiOptions options)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -36,7 +33,7 @@ public static class ConnectionServices
             kestrel.Limits.MinResponseDataRate = new MinDataRate(ResponseBytesPerSecondMin, ResponseGrace);
             kestrel.ConfigureEndpointDefaults(port =>
             {
-                // With HTTPS, clients could choose HTTP/2, for which the limits here are not made.
+                // With HTTPS, clients could choose HTTP/2, for which these limits are not designed.
                 port.Protocols = HttpProtocols.Http1;
                 port.ApplicationServices.GetRequiredService<DescriptorMeter>();
                 port.UseGate(port.ApplicationServices.GetRequiredService<ConnectionGate>());

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace TimeMachine.Api.Connections;
 
-/// <summary>Shows how many file descriptors the process has in use, and how many it may have.</summary>
+/// <summary>Measures the open file descriptors of the process, and their limit.</summary>
 internal sealed class DescriptorMeter
 {
     public DescriptorMeter(IMeterFactory meters)

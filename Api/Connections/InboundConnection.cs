@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace TimeMachine.Api.Connections;
 
-/// <summary>An inbound connection that was let in. It leaves with <see cref="Dispose"/>.</summary>
+/// <summary>An admitted connection. It is counted until it is disposed, and never replaced during a request.</summary>
 internal sealed class InboundConnection : IDisposable
 {
     private readonly ConnectionGate _gate;
@@ -27,7 +27,6 @@ internal sealed class InboundConnection : IDisposable
     /// <summary>When its last request ended; null before the first.</summary>
     public long? ServedAt { get; set; }
 
-    /// <summary>A request has arrived: the connection is not closed while it is under way.</summary>
     public void BeginRequest()
     {
         if (Interlocked.Increment(ref _requests) == 1)
@@ -36,7 +35,6 @@ internal sealed class InboundConnection : IDisposable
         }
     }
 
-    /// <summary>A request was answered.</summary>
     public void EndRequest()
     {
         if (Interlocked.Decrement(ref _requests) == 0)
@@ -45,10 +43,10 @@ internal sealed class InboundConnection : IDisposable
         }
     }
 
-    /// <summary>Whether it no longer counts.</summary>
+    /// <summary>Whether the gate has stopped counting it.</summary>
     public bool HasLeft { get; set; }
 
-    /// <summary>Closes it in favour of another.</summary>
+    /// <summary>Closes it to make room for another connection.</summary>
     public void GiveWay() => _link.Abort(new ConnectionAbortedException("Idle, and others need the connection."));
 
     public void Dispose() => _gate.Leave(this);

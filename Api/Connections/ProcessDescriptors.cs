@@ -3,27 +3,24 @@ using System.Globalization;
 
 namespace TimeMachine.Api.Connections;
 
-/// <summary>The file descriptors of this process: files and connections share them.</summary>
+/// <summary>The file descriptors of this process, which files and connections share.</summary>
 internal static class ProcessDescriptors
 {
     private const string LimitsFile = "/proc/self/limits";
     private const string Line = "Max open files";
 
-    /// <summary>Assumed where the system does not say: what many systems allow.</summary>
+    /// <summary>A common limit, assumed on systems that do not report theirs.</summary>
     private const int MaxElsewhere = 4_096;
 
-    /// <summary>The most that may be open.</summary>
     public static int Max { get; } = File.Exists(LimitsFile) ? MaxIn(File.ReadLines(LimitsFile)) : MaxElsewhere;
 
-    /// <summary>How many are open.</summary>
     public static int CountOpen()
     {
         using var self = Process.GetCurrentProcess();
         return self.HandleCount;
     }
 
-    /// <summary>Reads the soft limit from the lines of /proc/PID/limits; "unlimited" counts as the largest number.
-    /// </summary>
+    /// <summary>Reads the soft limit from the lines of /proc/PID/limits. "unlimited" is the largest number.</summary>
     internal static int MaxIn(IEnumerable<string> lines)
     {
         var line = lines.FirstOrDefault(line => line.StartsWith(Line, StringComparison.Ordinal));

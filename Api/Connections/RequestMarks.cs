@@ -4,10 +4,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace TimeMachine.Api.Connections;
 
-/// <summary>Tells a connection when it has a request under way.</summary>
+/// <summary>Marks a connection as busy while it has a request in progress.</summary>
 internal sealed class RequestMarks : IStartupFilter
 {
-    /// <inheritdoc/>
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
         app.Use(PassAsync);

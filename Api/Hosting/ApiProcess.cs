@@ -9,31 +9,26 @@ using TimeMachine.Api.Tls;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>The REST interface as a process of its own, without state: a client of the cluster.</summary>
+/// <summary>The REST interface as a separate, stateless process: an Orleans client of the cluster.</summary>
 internal static class ApiProcess
 {
-    /// <summary>The exit status of a process that was told to stop.</summary>
     public const int Stopped = 0;
 
-    /// <summary>The exit status of a process that failed: it may be started again.</summary>
+    /// <summary>The exit status after a failure. A restart may help.</summary>
     public const int Failed = 1;
 
-    /// <summary>The exit status of a process whose settings are refused: it is of no use to start it again.</summary>
+    /// <summary>The exit status for invalid settings. A restart does not help.</summary>
     public const int BadConfiguration = 2;
 
-    /// <summary>Where it listens if nothing says otherwise.</summary>
     public const string DefaultAddress = "http://127.0.0.1:8000";
 
-    /// <summary>The same with HTTPS.</summary>
     public const string DefaultSecureAddress = "https://127.0.0.1:8000";
 
-    /// <summary>The variable that names the cluster's file of settings, if the command line does not.</summary>
+    /// <summary>Names the settings file if the command line does not.</summary>
     public const string FileVariable = "TIMEMACHINE_CONFIG";
 
-    /// <summary>Builds it.</summary>
-    /// <param name="args">The command line: <c>--config FILE</c>, and any <c>--Section:Key=value</c>.</param>
-    /// <param name="problem">The setting that is refused, and why.</param>
-    /// <returns>Null if a setting is refused.</returns>
+    /// <summary>Builds the application from <c>--config FILE</c> and <c>--Section:Key=value</c> arguments. Returns null
+    /// and a message if a setting is invalid.</summary>
     public static WebApplication? TryBuild(string[] args, out string? problem)
     {
         try
@@ -49,7 +44,7 @@ internal static class ApiProcess
             problem = api.FindProblem(addresses) ?? cluster.FindProblem() ?? api.FindMissingKey();
             return problem is null ? Build(builder, api, cluster, addresses) : null;
         }
-        // A file that cannot be read, and values that are of another kind than their setting.
+        // A file cannot be read, or a value has the wrong type.
         catch (Exception found) when (found is IOException or InvalidDataException or InvalidOperationException
             or FormatException or UnauthorizedAccessException)
         {
@@ -58,8 +53,7 @@ internal static class ApiProcess
         }
     }
 
-    /// <summary>Runs it until it is told to stop.</summary>
-    /// <returns>The exit status.</returns>
+    /// <summary>Runs until the process is stopped, and returns the exit status.</summary>
     public static async Task<int> RunAsync(WebApplication app)
     {
         var stopping = app.Lifetime.ApplicationStopping;
@@ -69,20 +63,20 @@ internal static class ApiProcess
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            // It was told so while it looked for the cluster.
+            // The process was stopped while it searched for the cluster.
             return Stopped;
         }
         catch (AggregateException error) when (error.InnerExceptions.OfType<IOException>().Any())
         {
-            // It cannot listen, and the host has logged why.
+            // The server cannot listen. The host has logged the reason.
             return Failed;
         }
 
         return Stopped;
     }
 
-    /// <summary>Adds what all else goes before: which lines of libraries are logged, then the cluster's file, then a
-    /// node's variables.</summary>
+    /// <summary>Adds the sources with the lowest priority: log levels, the cluster's file, a node's variables.
+    /// </summary>
     private static void AddDefaults(ConfigurationManager configuration, string[] args)
     {
         configuration.Sources.Insert(0, new MemoryConfigurationSource
@@ -97,7 +91,7 @@ internal static class ApiProcess
                 ["Logging:LogLevel:Microsoft"] = "Warning",
                 ["Logging:LogLevel:Microsoft.Hosting.Lifetime"] = "Information",
                 ["Logging:LogLevel:Orleans"] = "Warning",
-                // Every try to connect, with a stack: the search says it shorter.
+                // It logs each failed connection with a stack trace. ClusterSearch logs a shorter line.
                 ["Logging:LogLevel:Orleans.Runtime.Messaging.ConnectionManager"] = "Error",
             },
         });
@@ -132,7 +126,7 @@ internal static class ApiProcess
                 kestrel => kestrel.ConfigureHttpsDefaults(https => https.UseFiles(files)));
         }
 
-        // The process answers probes while it looks for the cluster.
+        // The process responds to probes while it searches for the cluster.
         builder.Services.Configure<HostOptions>(host => host.ServicesStartConcurrently = true);
         EndingServer.Wrap(builder.Services);
         builder.Services.AddSingleton<MetricsEndpoint>();

@@ -5,14 +5,13 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>Keeps the memory for request bodies to the limits that databases have in their records.</summary>
+/// <summary>Copies the limits of databases into the memory budget for request bodies.</summary>
 internal sealed partial class BodyLimits(
     IGrainFactory grains, BodyBudget bodies, TimeProvider time, ILogger<BodyLimits> log) : BackgroundService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private HashSet<string> _limited = [];
 
-    /// <summary>Reads the limits once.</summary>
     internal async Task RefreshAsync()
     {
         var limits = new Dictionary<string, long?>();
@@ -42,7 +41,6 @@ internal sealed partial class BodyLimits(
         _limited = [.. limits.Keys];
     }
 
-    /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Pause, time);
@@ -54,7 +52,7 @@ internal sealed partial class BodyLimits(
             }
             catch (Exception error) when (error is not OutOfMemoryException)
             {
-                // The cluster is not there yet, or away: the last limits hold.
+                // The cluster is unavailable. The previous limits stay in force.
                 LogNotRead(error);
             }
         }

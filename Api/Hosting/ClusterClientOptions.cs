@@ -11,7 +11,7 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>Which cluster the separate process serves, and how it finds the nodes.</summary>
+/// <summary>The settings of the separate process: which cluster it serves, and how it finds the nodes.</summary>
 internal sealed class ClusterClientOptions
 {
     private const string ClusterIdKey = "TimeMachine:Cluster:Id";
@@ -22,7 +22,7 @@ internal sealed class ClusterClientOptions
     private const string Sqlite = "sqlite";
     private const string PostgreSql = "postgresql";
 
-    /// <summary>As the nodes have it.</summary>
+    /// <summary>Must equal the service id of the nodes.</summary>
     private const string ServiceId = "timemachine";
 
     private const string PlainHint =
@@ -37,8 +37,8 @@ internal sealed class ClusterClientOptions
     private readonly string _keyFile;
     private readonly TlsSettings _tls = new();
 
-    /// <summary>Reads what the nodes' own settings say, and the addresses of gateways for who has no SQL.</summary>
-    /// <exception cref="InvalidOperationException">A setting is not known, or is of another kind.</exception>
+    /// <summary>Reads the settings of the nodes, and gateway addresses for deployments without SQL.</summary>
+    /// <exception cref="InvalidOperationException">A setting is unknown or has the wrong type.</exception>
     public ClusterClientOptions(IConfiguration configuration)
     {
         _clusterId = configuration[ClusterIdKey] ?? "time-machine";
@@ -50,8 +50,7 @@ internal sealed class ClusterClientOptions
             .Bind(_tls, binding => binding.ErrorOnUnknownConfiguration = true);
     }
 
-    /// <summary>Says what keeps the process from starting, with the name of the setting to change.</summary>
-    /// <returns>Null if nothing does. No part of the connection string is in the text.</returns>
+    /// <summary>Returns a message that names a bad setting, or null. It never quotes the connection string.</summary>
     public string? FindProblem()
     {
         if (_clusterId.Length == 0)
@@ -91,13 +90,13 @@ internal sealed class ClusterClientOptions
         }
         catch (Exception found) when (found is ArgumentException or FormatException or KeyNotFoundException)
         {
-            // The reason may quote the text, and with it a password.
+            // The exception's message may quote a password.
             return RefusedConnection();
         }
     }
 
-    /// <summary>Makes an Orleans client of it. It looks for the cluster until it finds it.</summary>
-    /// <exception cref="InvalidDataException">A file of TLS is not what it should be.</exception>
+    /// <summary>Configures an Orleans client that retries until it finds the cluster.</summary>
+    /// <exception cref="InvalidDataException">A TLS file is invalid.</exception>
     public void Apply(IClientBuilder client)
     {
         AddLinks(client.Services);
@@ -120,7 +119,7 @@ internal sealed class ClusterClientOptions
 
         client.UseAdoNetClustering(sql =>
         {
-            // The provider's name for SQLite is that of another package than it loads.
+            // Orleans names the SQLite provider after another package than the one it loads.
             sql.Invariant = _provider == Sqlite ? "System.Data.SQLite" : "Npgsql";
             sql.ConnectionString = Connection().ConnectionString;
         });
@@ -144,7 +143,7 @@ internal sealed class ClusterClientOptions
         return bad is null ? null : $"{GatewaysKey} has '{bad}'. Allowed: an IP address with a port.";
     }
 
-    /// <summary>The nodes' own rule for their ports: off loopback it takes TLS, or somebody's word.</summary>
+    /// <summary>The same rule as for nodes: outside loopback, TLS is required unless it is explicitly waived.</summary>
     private string? FindOpenGateway()
     {
         var open = _gateways.FirstOrDefault(one => !IPAddress.IsLoopback(IPEndPoint.Parse(one).Address));
@@ -154,7 +153,7 @@ internal sealed class ClusterClientOptions
                 + $"{TlsSettings.Section}:{nameof(TlsSettings.AllowPlain)}=true where nobody else can reach it.";
     }
 
-    /// <summary>Puts TLS on the connections to the nodes, or at least says which of them a node has refused.</summary>
+    /// <summary>Adds TLS to the connections to nodes. Without TLS, logs the connections that a node refuses.</summary>
     private void AddLinks(IServiceCollection services)
     {
         var files = _tls.HasFiles() ? TlsFiles.Load(_tls) : null;
@@ -177,7 +176,7 @@ internal sealed class ClusterClientOptions
     private string RefusedConnection() =>
         $"{ConnectionKey} is refused. Allowed: a connection string for {_provider}, with the place of the database.";
 
-    /// <summary>As the nodes reach the database; but a file that is not there is not made here.</summary>
+    /// <summary>Connects as the nodes do, but never creates a missing SQLite file.</summary>
     private DbConnectionStringBuilder Connection() => _provider == PostgreSql
         ? new NpgsqlConnectionStringBuilder(_connectionString)
         : new SqliteConnectionStringBuilder(_connectionString)

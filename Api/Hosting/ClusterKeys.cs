@@ -3,15 +3,14 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>The stored keys for a process that is no node: asks the cluster for them at most once a second, while
-/// requests need them.</summary>
+/// <summary>Provides the stored keys in the separate process. Fetches them on demand, at most once a second.</summary>
 internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clock, ILogger<ClusterKeys> log)
     : IKeySource, IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(1);
 
-    /// <summary>While the cluster does not answer, the last keys count for so long.</summary>
+    /// <summary>How long the last keys stay valid while the cluster does not respond.</summary>
     private static readonly TimeSpan TrustedFor = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _one = new(1, 1);
@@ -20,7 +19,6 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
     private bool _hasTried;
     private bool _isAway;
 
-    /// <inheritdoc/>
     public async ValueTask<StoredKeys?> ReadAsync()
     {
         if (_latest is { } fresh && clock.GetElapsedTime(fresh.AskedAt) < FreshFor)
@@ -31,7 +29,7 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
         await _one.WaitAsync();
         try
         {
-            // Requests that waited share the last result, also if it is a failure.
+            // Waiting requests share the last result, even a failure.
             if (!_hasTried || clock.GetElapsedTime(_triedAt) >= FreshFor)
             {
                 await AskAsync();
@@ -47,7 +45,6 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
         return _latest is { } latest && clock.GetElapsedTime(latest.AskedAt) < TrustedFor ? NowOf(latest) : null;
     }
 
-    /// <inheritdoc/>
     public void Dispose() => _one.Dispose();
 
     private StoredKeys NowOf(Answer answer) => answer.Keys with
@@ -64,7 +61,7 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
             _latest = keys.IsOk ? new Answer(keys, askedAt) : _latest;
             _isAway = false;
         }
-        // Whatever keeps the cluster from answering, the last keys count for a while, and are asked for again.
+        // After any failure, the last keys stay valid for a while, and the next request retries.
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             if (!_isAway)

@@ -2,8 +2,7 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>The readiness of a process that is no node: it is ready if the cluster responds. All who ask within half a
-/// second share an answer.</summary>
+/// <summary>The separate process is ready if the cluster responds. A result is reused for half a second.</summary>
 internal sealed class ClusterReadiness(IGrainFactory grains, TimeProvider clock) : IReadiness, IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
@@ -45,7 +44,7 @@ internal sealed class ClusterReadiness(IGrainFactory grains, TimeProvider clock)
                 _ => new ReadinessReport(true, "the cluster responds"),
             };
         }
-        // Whatever keeps the cluster from answering, the process is not ready, and is asked again.
+        // Any failure means that the process is not ready. The next probe retries.
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             return new ReadinessReport(false, $"the cluster does not respond ({error.GetType().Name})");

@@ -2,9 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>Looks for the cluster until it is found, and says now and then why it is not.</summary>
-/// <param name="clock">The clocks.</param>
-/// <param name="log">Where it says so.</param>
+/// <summary>Retries until the cluster is found, and logs the reason at intervals.</summary>
 internal sealed partial class ClusterSearch(TimeProvider clock, ILogger<ClusterSearch> log)
     : IClientConnectionRetryFilter
 {
@@ -12,7 +10,6 @@ internal sealed partial class ClusterSearch(TimeProvider clock, ILogger<ClusterS
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private int _tries;
 
-    /// <inheritdoc/>
     public async Task<bool> ShouldRetryConnectionAttempt(Exception exception, CancellationToken cancellationToken)
     {
         if (_tries++ % TriesPerWord == 0)

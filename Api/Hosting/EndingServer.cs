@@ -5,13 +5,11 @@ using Microsoft.Extensions.Hosting;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>A server that ends its process if it cannot listen: what starts beside it would go on for ever.</summary>
+/// <summary>Stops the process if the server cannot listen. Otherwise the other services would run forever.</summary>
 internal sealed class EndingServer(IServer server, IHostApplicationLifetime life) : IServer
 {
-    /// <inheritdoc/>
     public IFeatureCollection Features => server.Features;
 
-    /// <summary>Puts it around the server that is registered.</summary>
     public static void Wrap(IServiceCollection services)
     {
         var registered = services.Last(service => service.ServiceType == typeof(IServer));
@@ -21,7 +19,6 @@ internal sealed class EndingServer(IServer server, IHostApplicationLifetime life
             provider.GetRequiredService<IHostApplicationLifetime>()));
     }
 
-    /// <inheritdoc/>
     public async Task StartAsync<TContext>(IHttpApplication<TContext> application, CancellationToken cancellationToken)
         where TContext : notnull
     {
@@ -40,9 +37,7 @@ internal sealed class EndingServer(IServer server, IHostApplicationLifetime life
         }
     }
 
-    /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken) => server.StopAsync(cancellationToken);
 
-    /// <inheritdoc/>
     public void Dispose() => server.Dispose();
 }

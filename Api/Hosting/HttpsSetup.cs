@@ -6,9 +6,7 @@ namespace TimeMachine.Api.Hosting;
 /// <summary>HTTPS with a certificate that may change while the process runs.</summary>
 public static class HttpsSetup
 {
-    /// <summary>Uses the certificate in the files for each new connection.</summary>
-    /// <param name="https">The settings of a port, or of all ports.</param>
-    /// <param name="files">The certificate.</param>
+    /// <summary>Uses the current certificate of the files for each new connection.</summary>
     public static void UseFiles(this HttpsConnectionAdapterOptions https, TlsFiles files)
     {
         ArgumentNullException.ThrowIfNull(https);

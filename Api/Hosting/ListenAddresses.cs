@@ -2,14 +2,12 @@ using Microsoft.Extensions.Configuration;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>Where a web application is to listen, as far as its configuration says it.</summary>
+/// <summary>Finds the addresses that Kestrel will listen on.</summary>
 internal static class ListenAddresses
 {
     private static readonly char[] Between = [';', ' '];
 
-    /// <summary>Reads all settings that Kestrel listens by.</summary>
-    /// <param name="configuration">The application's configuration.</param>
-    /// <param name="otherwise">Where it listens if none of them is there.</param>
+    /// <summary>Reads all of Kestrel's address settings. Returns <paramref name="otherwise"/> if none is set.</summary>
     public static IReadOnlyList<string> Of(IConfiguration configuration, string otherwise)
     {
         ArgumentNullException.ThrowIfNull(configuration);

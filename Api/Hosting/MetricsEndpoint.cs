@@ -6,16 +6,14 @@ using TimeMachine.Api.Metrics;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary><c>/metrics</c>: what the meters of ours, of Orleans and of the runtime measure, as Prometheus text.
-/// </summary>
+/// <summary>Serves <c>/metrics</c>: our meters and those of Orleans and the runtime, as Prometheus text.</summary>
 public sealed partial class MetricsEndpoint : IDisposable
 {
     private readonly MetricsText _metrics;
     private readonly ILogger<MetricsEndpoint> _log;
 
-    /// <summary>Begins to listen. An instrument appears with its first measurement.</summary>
-    /// <remarks>Meters of other hosts in the same process are ignored, or one node would show another's values.
-    /// </remarks>
+    /// <summary>Starts listening. An instrument appears with its first measurement.</summary>
+    /// <remarks>Meters of other hosts in the process are ignored, or one node would show another's values.</remarks>
     public MetricsEndpoint(IMeterFactory meters, ILogger<MetricsEndpoint> log)
     {
         _log = log;

@@ -5,10 +5,7 @@ namespace TimeMachine.Api.Hosting;
 /// <summary>Warns when other machines can reach the REST interface without TLS.</summary>
 public static partial class PlainHttp
 {
-    /// <summary>Logs the warning, if there is a reason.</summary>
-    /// <param name="log">The log.</param>
-    /// <param name="options">The settings of the interface.</param>
-    /// <param name="addresses">Where it listens: <c>http://10.0.0.1:8001</c>.</param>
+    /// <summary>Logs the warning if one of the listen addresses calls for it.</summary>
     public static void WarnIfOpen(ILogger log, ApiOptions options, IEnumerable<string> addresses)
     {
         ArgumentNullException.ThrowIfNull(options);

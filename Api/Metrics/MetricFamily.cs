@@ -8,8 +8,7 @@ namespace TimeMachine.Api.Metrics;
 /// <summary>All series of one metric.</summary>
 internal sealed class MetricFamily
 {
-    /// <summary>Measurements with further sets of labels share one series. Observable instruments limit themselves.
-    /// </summary>
+    /// <summary>Further label sets share one series. Observable instruments limit their own series.</summary>
     private const int SeriesMax = 2_000;
 
     private const string OverflowLabel = "overflow=\"true\"";
@@ -23,7 +22,6 @@ internal sealed class MetricFamily
     private readonly ConcurrentDictionary<Tag[], MetricSeries>.AlternateLookup<ReadOnlySpan<Tag>> _byTags;
     private long _reading;
 
-    /// <summary>Creates a metric without series.</summary>
     public MetricFamily(Instrument instrument, MetricName name)
     {
         _name = name;
@@ -33,7 +31,6 @@ internal sealed class MetricFamily
         _isSet = _isObserved || instrument.GetType().Name.StartsWith("Gauge", StringComparison.Ordinal);
     }
 
-    /// <summary>Takes a measurement.</summary>
     public void Record(double value, ReadOnlySpan<Tag> tags)
     {
         var series = _byTags.TryGetValue(tags, out var known) ? known : Add(tags);

@@ -6,11 +6,8 @@ using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace TimeMachine.Api.Metrics;
 
-/// <summary>What Prometheus calls an instrument. The name has the parts meter, underscore, instrument:
+/// <summary>The Prometheus name, type and help text of an instrument. The name joins meter and instrument:
 /// <c>system_runtime_dotnet_gc_collections_total</c>.</summary>
-/// <param name="Name">The name.</param>
-/// <param name="Type">The type: counter, gauge or histogram.</param>
-/// <param name="Help">The description, in one line.</param>
 internal sealed partial record MetricName(string Name, string Type, string Help)
 {
     public const string Histogram = "histogram";
@@ -18,7 +15,6 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
     private const string Total = "_total";
     private const string Count = "_count";
 
-    /// <summary>Names an instrument.</summary>
     public static MetricName Of(Instrument instrument)
     {
         var kind = instrument.GetType().Name.Split('`')[0];
@@ -47,7 +43,7 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
             ',', labels.Select(static label => $"{label.Key}=\"{Escape(label.Value).Replace("\"", "\\\"")}\""));
     }
 
-    // Only histograms may have names that end in _count, and only counters those in _total.
+    // Only histogram names may end in _count, and only counter names in _total.
     private static string Named(string name, string type)
     {
         var bare = NotInName().Replace(name, "_");
@@ -58,7 +54,7 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
     private static string Escape(string text) =>
         new StringBuilder(text).Replace("\\", "\\\\").Replace("\n", "\\n").ToString();
 
-    // Orleans writes some labels like SiloAddress. Prometheus wants silo_address.
+    // Orleans has labels like SiloAddress. The Prometheus convention is silo_address.
     [GeneratedRegex("(?<=[a-z0-9])(?=[A-Z])")]
     private static partial Regex WordStart();
 

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace TimeMachine.Api.Metrics;
 
-/// <summary>The values of an instrument for one set of labels. Any thread may record.</summary>
+/// <summary>The values of an instrument for one set of labels. Thread-safe.</summary>
 /// <param name="labels">The labels as text, without braces.</param>
 /// <param name="bounds">The upper bounds of a histogram's buckets, ascending; empty for other instruments.</param>
 internal sealed class MetricSeries(string labels, double[] bounds)
@@ -13,16 +13,14 @@ internal sealed class MetricSeries(string labels, double[] bounds)
     /// <summary>The value, or the sum of a histogram.</summary>
     private double _value;
 
-    /// <summary>The labels as text, without braces.</summary>
     public string Labels => labels;
 
     /// <summary>The reading in which an observable instrument last reported this series.</summary>
     public long Reading { get; set; }
 
-    /// <summary>Sets the value.</summary>
     public void Set(double value) => Volatile.Write(ref _value, value);
 
-    /// <summary>Adds to the value; of a histogram, records a measurement.</summary>
+    /// <summary>Adds to the value. For a histogram, records a measurement.</summary>
     public void Add(double value)
     {
         if (_buckets.Length > 0)
@@ -38,7 +36,6 @@ internal sealed class MetricSeries(string labels, double[] bounds)
         }
     }
 
-    /// <summary>Writes the lines of the series.</summary>
     public void Write(string name, StringBuilder text)
     {
         if (_buckets.Length == 0)

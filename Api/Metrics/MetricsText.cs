@@ -5,7 +5,7 @@ using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace TimeMachine.Api.Metrics;
 
-/// <summary>Collects what meters measure, and writes it in the text format of Prometheus.</summary>
+/// <summary>Collects measurements, and writes them in the text format of Prometheus.</summary>
 /// <remarks>https://prometheus.io/docs/instrumenting/exposition_formats</remarks>
 internal sealed class MetricsText : IDisposable
 {
@@ -13,8 +13,6 @@ internal sealed class MetricsText : IDisposable
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, MetricFamily> _families = new(StringComparer.Ordinal);
 
-    /// <summary>Begins to listen.</summary>
-    /// <param name="isShown">Whether an instrument is shown.</param>
     public MetricsText(Func<Instrument, bool> isShown)
     {
         _listener.InstrumentPublished = (instrument, listener) =>
@@ -36,7 +34,7 @@ internal sealed class MetricsText : IDisposable
     }
 
     /// <summary>Returns all metrics that have a value.</summary>
-    /// <param name="failure">What observable instruments threw; they are missing in the text. Null if none did.</param>
+    /// <param name="failure">The exceptions of observable instruments, which are missing in the text; or null.</param>
     public string Write(out AggregateException? failure)
     {
         lock (_gate)
@@ -66,7 +64,6 @@ internal sealed class MetricsText : IDisposable
         }
     }
 
-    /// <inheritdoc/>
     public void Dispose() => _listener.Dispose();
 
     private static void Record(object? family, double value, ReadOnlySpan<Tag> tags) =>

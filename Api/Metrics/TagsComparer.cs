@@ -2,19 +2,15 @@ using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace TimeMachine.Api.Metrics;
 
-/// <summary>Compares the tags of measurements. A look-up by a span copies nothing.</summary>
+/// <summary>Compares the tags of measurements. A lookup by span does not allocate.</summary>
 internal sealed class TagsComparer : IEqualityComparer<Tag[]>, IAlternateEqualityComparer<ReadOnlySpan<Tag>, Tag[]>
 {
-    /// <summary>The only instance.</summary>
     public static TagsComparer Instance { get; } = new();
 
-    /// <inheritdoc/>
     public bool Equals(Tag[]? x, Tag[]? y) => Equals(x.AsSpan(), y ?? []);
 
-    /// <inheritdoc/>
     public int GetHashCode(Tag[] obj) => GetHashCode(obj.AsSpan());
 
-    /// <inheritdoc/>
     public bool Equals(ReadOnlySpan<Tag> alternate, Tag[] other)
     {
         if (alternate.Length != other.Length)
@@ -33,7 +29,6 @@ internal sealed class TagsComparer : IEqualityComparer<Tag[]>, IAlternateEqualit
         return true;
     }
 
-    /// <inheritdoc/>
     public int GetHashCode(ReadOnlySpan<Tag> alternate)
     {
         var hash = default(HashCode);
@@ -45,6 +40,5 @@ internal sealed class TagsComparer : IEqualityComparer<Tag[]>, IAlternateEqualit
         return hash.ToHashCode();
     }
 
-    /// <inheritdoc/>
     public Tag[] Create(ReadOnlySpan<Tag> alternate) => alternate.ToArray();
 }

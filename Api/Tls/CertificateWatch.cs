@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Api.Tls;
 
-/// <summary>Reads the files of certificates again when they change, and warns before a certificate expires.</summary>
+/// <summary>Reloads certificate files when they change, and warns before a certificate expires.</summary>
 public sealed partial class CertificateWatch : BackgroundService
 {
     private const int WarningDays = 30;
@@ -14,11 +14,7 @@ public sealed partial class CertificateWatch : BackgroundService
     private readonly TimeProvider _clock;
     private readonly ILogger<CertificateWatch> _log;
 
-    /// <summary>Begins to measure.</summary>
-    /// <param name="files">The certificates that the process uses.</param>
-    /// <param name="clock">The clocks.</param>
-    /// <param name="meters">Makes the meter.</param>
-    /// <param name="log">The log.</param>
+    /// <summary>Starts measuring the expiry of the certificates.</summary>
     public CertificateWatch(
         IEnumerable<TlsFiles> files, TimeProvider clock, IMeterFactory meters, ILogger<CertificateWatch> log)
     {
@@ -31,7 +27,7 @@ public sealed partial class CertificateWatch : BackgroundService
         }
     }
 
-    /// <summary>Looks at all files once.</summary>
+    /// <summary>Checks all files once.</summary>
     public void Look()
     {
         foreach (var watched in _all)
@@ -66,7 +62,7 @@ public sealed partial class CertificateWatch : BackgroundService
         }
         catch (InvalidDataException bad)
         {
-            // Certificate and key are rarely replaced at the same moment, so the first failure means nothing.
+            // Certificate and key are rarely replaced at the same instant, so the first failure is ignored.
             if (++watched.FailureCount == 2)
             {
                 LogBad(watched.Files.Name, bad.Message);

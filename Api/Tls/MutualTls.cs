@@ -5,11 +5,9 @@ using Microsoft.AspNetCore.Connections;
 
 namespace TimeMachine.Api.Tls;
 
-/// <summary>
-/// Mutual TLS on the silo, link and gateway ports: each side shows a certificate of the cluster's own authority. Names
-/// are not compared. Clients may show an API key in place of a certificate.
-/// </summary>
-/// <param name="files">The certificate and the authorities. Each connection uses those of its beginning.</param>
+/// <summary>Mutual TLS on the silo, link and gateway ports. Each side presents a certificate from the cluster's
+/// authority; names are not compared. Clients may present an API key instead.</summary>
+/// <param name="files">The certificate and the authorities. A connection keeps those that it started with.</param>
 public sealed class MutualTls(TlsFiles files)
 {
     private const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
@@ -20,32 +18,25 @@ public sealed class MutualTls(TlsFiles files)
 
     private static readonly TimeSpan HandshakeMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Returns whether the other side of a connection has shown a certificate of the authority.</summary>
+    /// <summary>Returns whether the peer has presented a certificate from the authority.</summary>
     public static bool HasCertificate(ConnectionContext link)
     {
         ArgumentNullException.ThrowIfNull(link);
         return link.Features.Get<ShownCertificate>() is not null;
     }
 
-    /// <summary>Serves a connection from another node.</summary>
-    /// <param name="link">The connection.</param>
-    /// <param name="next">What uses it, if the other side is accepted.</param>
-    /// <param name="refused">Told if it is not. A caller that leaves without a byte, as a probe does, is none.</param>
+    /// <summary>Accepts a connection from another node. A refusal is logged, unless the peer sent nothing, as a probe
+    /// does.</summary>
     public Task AsServerAsync(ConnectionContext link, ConnectionDelegate next, RefusedLinks refused) =>
         ServeAsync(link, next, refused, PeerRole.Node);
 
-    /// <summary>Serves a connection from a client. One without a certificate is accepted: it must be authenticated
-    /// otherwise, see <see cref="HasCertificate"/>.</summary>
-    /// <param name="link">The connection.</param>
-    /// <param name="next">What uses it, if the other side is accepted.</param>
-    /// <param name="refused">Told if it is not.</param>
+    /// <summary>Accepts a connection from a client. A client without a certificate passes, and must be authenticated
+    /// later: see <see cref="HasCertificate"/>.</summary>
     public Task AsGatewayAsync(ConnectionContext link, ConnectionDelegate next, RefusedLinks refused) =>
         ServeAsync(link, next, refused, PeerRole.AnyClient);
 
-    /// <summary>Serves a connection to a node.</summary>
-    /// <param name="link">The connection.</param>
-    /// <param name="next">What uses it, if each side accepts the other's certificate.</param>
-    /// <param name="refused">Told if not, as far as this side can know.</param>
+    /// <summary>Secures a connection to a node. A refusal by either side is logged, if this side can detect it.
+    /// </summary>
     public Task AsClientAsync(ConnectionContext link, ConnectionDelegate next, RefusedLinks refused)
     {
         ArgumentNullException.ThrowIfNull(link);

@@ -4,21 +4,18 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace TimeMachine.Api.Tls;
 
-/// <summary>Checks the certificate that the other side of one connection shows.</summary>
-/// <param name="authorities">The cluster's authorities.</param>
-/// <param name="role">What the other side has to be.</param>
+/// <summary>Checks the certificate of one connection's peer against the cluster's authorities.</summary>
 internal sealed class PeerCheck(X509Certificate2Collection authorities, PeerRole role)
 {
     private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
     private const string AnyUsage = "2.5.29.37.0";
 
-    /// <summary>Why the other side is refused; null if it is accepted.</summary>
+    /// <summary>Why the peer is refused; null if it is accepted.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Whether the other side has shown a certificate that is accepted.</summary>
     public bool HasCertificate { get; private set; }
 
-    /// <summary>Trusts these authorities alone, and fetches nothing that a stranger's certificate points to.</summary>
+    /// <summary>Trusts only these authorities, and downloads nothing that an unknown certificate links to.</summary>
     public static X509ChainPolicy PolicyOf(X509Certificate2Collection authorities)
     {
         var policy = new X509ChainPolicy
@@ -31,7 +28,7 @@ internal sealed class PeerCheck(X509Certificate2Collection authorities, PeerRole
         return policy;
     }
 
-    /// <summary>Decides whether the other side is accepted. The name in the certificate is not compared.</summary>
+    /// <summary>Decides whether the peer is accepted. The name in the certificate is not compared.</summary>
     public bool IsTaken(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
         if (shown is null)
@@ -57,7 +54,7 @@ internal sealed class PeerCheck(X509Certificate2Collection authorities, PeerRole
         return HasCertificate;
     }
 
-    /// <summary>A certificate without an extended key usage is for everything.</summary>
+    /// <summary>A certificate without an extended key usage is valid for all purposes.</summary>
     private static bool IsForServers(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault() is not { } usages
         || usages.EnhancedKeyUsages.Cast<Oid>().Any(usage => usage.Value is ServerUsage or AnyUsage);

@@ -1,11 +1,11 @@
 namespace TimeMachine.Api.Tls;
 
-/// <summary>What the other side of a connection has to be.</summary>
+/// <summary>The role that the peer of a connection must have.</summary>
 internal enum PeerRole
 {
-    /// <summary>A node: its certificate may be used by servers.</summary>
+    /// <summary>A node: its certificate must be valid for server authentication.</summary>
     Node = 1,
 
-    /// <summary>A client with any certificate of the authority, or with none: it then needs an API key.</summary>
+    /// <summary>A client with any certificate from the authority. Without one, it needs an API key.</summary>
     AnyClient = 2,
 }

@@ -4,10 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Api.Tls;
 
-/// <summary>Logs refused connections and the reasons: at most one line in 10 s, with the number of those that were left
-/// out.</summary>
-/// <param name="log">Takes the lines.</param>
-/// <param name="clock">The clocks.</param>
+/// <summary>Logs refused connections: at most one line in 10 s, with the number of suppressed lines.</summary>
 public sealed partial class RefusedLinks(ILogger log, TimeProvider clock)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
@@ -15,7 +12,6 @@ public sealed partial class RefusedLinks(ILogger log, TimeProvider clock)
     private long? _toldAt;
     private int _untold;
 
-    /// <summary>A TLS handshake failed.</summary>
     internal void TellHandshake(ConnectionContext link, string reason)
     {
         if (TakeTurn() is { } untold)
@@ -24,9 +20,7 @@ public sealed partial class RefusedLinks(ILogger log, TimeProvider clock)
         }
     }
 
-    /// <summary>Logs a connection whose other side was not authenticated.</summary>
-    /// <param name="link">The connection.</param>
-    /// <param name="reason">What was wrong, without a full stop.</param>
+    /// <summary>Logs a connection whose peer was not authenticated. The reason has no full stop.</summary>
     public void TellStranger(ConnectionContext link, string reason)
     {
         ArgumentNullException.ThrowIfNull(link);
@@ -36,7 +30,7 @@ public sealed partial class RefusedLinks(ILogger log, TimeProvider clock)
         }
     }
 
-    /// <summary>The other side ended a connection before it had said anything.</summary>
+    /// <summary>Logs a connection that the peer closed before it sent anything.</summary>
     internal void TellSilence(ConnectionContext link, string hint)
     {
         if (TakeTurn() is { } untold)
@@ -47,7 +41,7 @@ public sealed partial class RefusedLinks(ILogger log, TimeProvider clock)
 
     private static EndPoint? PeerOf(ConnectionContext link) => link.RemoteEndPoint;
 
-    /// <summary>Null if it is not time for a line; else how many had none since the last.</summary>
+    /// <summary>Returns the number of suppressed lines, or null if this line must be suppressed too.</summary>
     private int? TakeTurn()
     {
         lock (_gate)

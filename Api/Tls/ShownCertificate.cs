@@ -1,4 +1,4 @@
 namespace TimeMachine.Api.Tls;
 
-/// <summary>Marks a connection whose other side has shown a certificate of the cluster's authority.</summary>
+/// <summary>Marks a connection whose peer has presented a certificate from the cluster's authority.</summary>
 internal sealed class ShownCertificate;

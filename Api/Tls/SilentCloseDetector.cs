@@ -3,10 +3,8 @@ using Microsoft.AspNetCore.Connections;
 
 namespace TimeMachine.Api.Tls;
 
-/// <summary>
-/// Notices a connection that ends before its other side has said anything. A node refuses so: the caller of TLS 1.3 has
-/// ended its own handshake by then, and one that speaks without TLS has had none.
-/// </summary>
+/// <summary>Detects a connection that ends before the peer has sent anything. This is how a client sees a refusal: with
+/// TLS 1.3 its own handshake has already ended, and without TLS there is none.</summary>
 internal sealed class SilentCloseDetector : PipeReader
 {
     private readonly PipeReader _input;
@@ -14,10 +12,7 @@ internal sealed class SilentCloseDetector : PipeReader
 
     private SilentCloseDetector(PipeReader input) => _input = input;
 
-    /// <summary>Lets a connection run.</summary>
-    /// <param name="link">The connection.</param>
-    /// <param name="next">What speaks on it.</param>
-    /// <param name="onSilence">Called after its end if nothing was heard.</param>
+    /// <summary>Runs a connection, and calls <paramref name="onSilence"/> if it ends without any input.</summary>
     public static async Task WatchAsync(ConnectionContext link, ConnectionDelegate next, Action onSilence)
     {
         var pipes = link.Transport;
@@ -37,11 +32,9 @@ internal sealed class SilentCloseDetector : PipeReader
         }
     }
 
-    /// <inheritdoc/>
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
         _hasHeard ? _input.ReadAsync(cancellationToken) : ListenAsync(cancellationToken);
 
-    /// <inheritdoc/>
     public override bool TryRead(out ReadResult result)
     {
         var hasRead = _input.TryRead(out result);
@@ -49,20 +42,15 @@ internal sealed class SilentCloseDetector : PipeReader
         return hasRead;
     }
 
-    /// <inheritdoc/>
     public override void AdvanceTo(SequencePosition consumed) => _input.AdvanceTo(consumed);
 
-    /// <inheritdoc/>
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) =>
         _input.AdvanceTo(consumed, examined);
 
-    /// <inheritdoc/>
     public override void CancelPendingRead() => _input.CancelPendingRead();
 
-    /// <inheritdoc/>
     public override void Complete(Exception? exception = null) => _input.Complete(exception);
 
-    /// <inheritdoc/>
     public override ValueTask CompleteAsync(Exception? exception = null) => _input.CompleteAsync(exception);
 
     private async ValueTask<ReadResult> ListenAsync(CancellationToken cancellationToken)

@@ -4,9 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace TimeMachine.Api.Tls;
 
-/// <summary>A certificate, its key and the trusted authorities, in files that may change while the process runs.
-/// </summary>
-/// <remarks>Connections keep the certificate that they began with.</remarks>
+/// <summary>A certificate, its key and the trusted authorities, from files that may change at run time.</summary>
+/// <remarks>A connection keeps the certificate that it started with.</remarks>
 public sealed class TlsFiles
 {
     private const string Begin = "-----BEGIN CERTIFICATE-----";
@@ -21,16 +20,15 @@ public sealed class TlsFiles
         Current = Parse(_texts);
     }
 
-    /// <summary>What the certificate is for, as metrics and logs call it.</summary>
+    /// <summary>The purpose of the certificate, as shown in metrics and logs.</summary>
     public string Name { get; }
 
-    /// <summary>The content that was good when it was read last.</summary>
+    /// <summary>The last valid content of the files.</summary>
     public TlsIdentity Current { get; private set; }
 
-    /// <summary>Reads the files for the connections of Orleans.</summary>
-    /// <param name="settings">All three files are named.</param>
-    /// <exception cref="InvalidDataException">A file has no certificate or no key, or they do not belong together; the
-    /// message names the setting.</exception>
+    /// <summary>Reads the three files for Orleans connections.</summary>
+    /// <exception cref="InvalidDataException">A certificate or key is missing, or they do not match. The message names
+    /// the setting.</exception>
     public static TlsFiles Load(TlsSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
@@ -44,8 +42,7 @@ public sealed class TlsFiles
             ]);
     }
 
-    /// <summary>Reads the files for HTTPS.</summary>
-    /// <param name="settings">Both files are named.</param>
+    /// <summary>Reads the two files for HTTPS.</summary>
     /// <exception cref="InvalidDataException">As for <see cref="Load(TlsSettings)"/>.</exception>
     public static TlsFiles Load(ApiOptions settings)
     {
@@ -59,10 +56,8 @@ public sealed class TlsFiles
             ]);
     }
 
-    /// <summary>Reads the files again if they have changed.</summary>
-    /// <returns>Whether <see cref="Current"/> is new.</returns>
-    /// <exception cref="InvalidDataException">The files are bad; <see cref="Current"/> stays. The message names the
-    /// setting.</exception>
+    /// <summary>Reloads the files, and returns whether <see cref="Current"/> has changed.</summary>
+    /// <exception cref="InvalidDataException">The files are invalid, and <see cref="Current"/> is kept.</exception>
     public bool Refresh()
     {
         var texts = Read();

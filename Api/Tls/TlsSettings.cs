@@ -1,30 +1,28 @@
 namespace TimeMachine.Api.Tls;
 
-/// <summary>Mutual TLS between nodes, and between Orleans clients and nodes. All three files or none.</summary>
+/// <summary>Mutual TLS between nodes, and between Orleans clients and nodes. Set all three files or none.</summary>
 public sealed class TlsSettings
 {
     /// <summary>The section of the configuration.</summary>
     public const string Section = "TimeMachine:Tls";
 
-    /// <summary>The file of the own certificate, PEM.</summary>
+    /// <summary>The PEM file of this process's certificate.</summary>
     public string CertificateFile { get; set; } = "";
 
-    /// <summary>The file of its private key, PEM, without a password.</summary>
+    /// <summary>The PEM file of its private key, without a password.</summary>
     public string KeyFile { get; set; } = "";
 
-    /// <summary>The file of the authority's certificate, PEM. Whoever has a certificate of it is let in.</summary>
+    /// <summary>The PEM file of the authority's certificate. Any certificate that it issued is accepted.</summary>
     public string AuthorityFile { get; set; } = "";
 
-    /// <summary>Whether connections may leave loopback without TLS: whoever reaches a node's ports can do everything.
-    /// For networks that let in nobody else.</summary>
+    /// <summary>Whether connections outside loopback may be unencrypted. Anyone who reaches a node's ports then has
+    /// full access, so use it only in closed networks.</summary>
     public bool AllowPlain { get; set; }
 
-    /// <summary>Whether TLS is switched on: a file is named.</summary>
+    /// <summary>Whether TLS is configured.</summary>
     public bool HasFiles() => CertificateFile.Length > 0 || KeyFile.Length > 0 || AuthorityFile.Length > 0;
 
-    /// <summary>Says what keeps the process from starting, with the name of the setting to change. The files are not
-    /// read yet.</summary>
-    /// <returns>A sentence for each setting; none if all is well.</returns>
+    /// <summary>Returns a message for each bad setting. The files are not read yet.</summary>
     public IEnumerable<string> FindProblems() =>
         from file in new[]
         {
