@@ -17,51 +17,74 @@ public static class ErrorMessages
     private const string InItsRecord =
         " in the record of the database: read it by GET /database/NAME, change it, and PUT all of it.";
 
-    /// <summary>Returns the default message of an error code; a generic one if the code has none.</summary>
-    public static string Of(string code) => code switch
+    private static readonly Dictionary<string, (int Status, string Text)> Table = new()
     {
-        ErrorCodes.InvalidRequest => "The request is malformed, or a field is out of its range.",
-        ErrorCodes.JobNotFound => "There is no such job, or its retention is over.",
-        ErrorCodes.JobExists => "The id is taken by a job with other content, or by one that is finished.",
-        ErrorCodes.VersionMismatch => "Version mismatch: details show the current version.",
-        ErrorCodes.TooLate => "An attempt is under way, or was made already.",
-        ErrorCodes.Finished => "The job is finished already.",
-        ErrorCodes.MetaDeleted => "The job was delivered, and its meta was deleted.",
-        ErrorCodes.NotRedrivable => "The job is not dead or unknown, so there is nothing to redrive.",
-        ErrorCodes.TooManyRequests =>
-            "The job was changed too often within a minute by requests with an Idempotency-Key.",
-        ErrorCodes.RouteNotFound => "There is no such route.",
-        ErrorCodes.RouteDeleted => "The route was deleted.",
-        ErrorCodes.RouteInUse => "The route has unfinished jobs.",
-        ErrorCodes.RouteExists => "A route with this id and other content exists.",
-        ErrorCodes.VNodeFull => "A limit of the store is reached.",
-        ErrorCodes.NotLeader => "The job's vnode has no leader at the moment. Nothing was done.",
-        ErrorCodes.Overloaded => "A queue is at its limit. Nothing was done.",
-        ErrorCodes.ProposalLost => "A change of leader interrupted the request. Nothing was done.",
-        ErrorCodes.OutcomeUnknown =>
-            "No response came in time: the change may or may not take effect. Repeat it with the same Idempotency-Key.",
-        ErrorCodes.Unavailable => "No leader responded in time. Nothing was done.",
-        ErrorCodes.StorageFull => "Too little disk space is left for new jobs. Nothing was done.",
-        ErrorCodes.VNodeDamaged => "The only copy of the job's vnode is damaged. An operator must repair it.",
-        ErrorCodes.UnsupportedFormat => "Another node uses a newer version of the format.",
-        ErrorCodes.MalformedFormat => "Another node sent a message that cannot be read.",
-        ErrorCodes.KeyReused => "The Idempotency-Key was already used for another request.",
-        ErrorCodes.NodeActive => "The node was active with another disk too recently.",
-        ErrorCodes.VersionTooOld => "The node's version cannot read what the cluster writes.",
-        ErrorCodes.DatabaseRoutesFull =>
-            "The database has as many routes as its routes_max allows. Delete some, or raise it" + InItsRecord,
-        ErrorCodes.DatabaseJobsFull =>
-            "The database has as many unfinished jobs as its jobs_max allows. Raise it" + InItsRecord,
-        ErrorCodes.DatabaseBytesFull =>
-            "The jobs of the database take as many bytes as its job_bytes_max allows. Raise it" + InItsRecord,
-        ErrorCodes.TooManyTests =>
-            "The route was tested less than a second ago, or too many tests are being sent. Nothing was sent.",
-        ErrorCodes.ApiKeyNotFound => "There is no such key.",
-        ErrorCodes.ApiKeyExists => "There is a key of this name. Choose another name, or delete that key first.",
-        ErrorCodes.ApiKeysFull => "The cluster has as many keys as it may. Delete some.",
-        ErrorCodes.ApiKeyOfSettings =>
-            "The key is in the settings: remove it there, on all nodes, and restart them one after the other.",
-        ErrorCodes.TooManyWrongKeys => "Too many unknown keys came from this address. The key was not checked.",
-        _ => "The request was refused.",
+        [ErrorCodes.InvalidRequest] = (400, "The request is malformed, or a field is out of its range."),
+        [ErrorCodes.JobNotFound] = (404, "There is no such job, or its retention is over."),
+        [ErrorCodes.JobExists] = (409, "The id is taken by a job with other content, or by one that is finished."),
+        [ErrorCodes.VersionMismatch] = (412, "Version mismatch: details show the current version."),
+        [ErrorCodes.TooLate] = (409, "An attempt is under way, or was made already."),
+        [ErrorCodes.Finished] = (409, "The job is finished already."),
+        [ErrorCodes.MetaDeleted] = (410, "The job was delivered, and its meta was deleted."),
+        [ErrorCodes.NotRedrivable] = (409, "The job is not dead or unknown, so there is nothing to redrive."),
+        [ErrorCodes.TooManyRequests] =
+            (429, "The job was changed too often within a minute by requests with an Idempotency-Key."),
+        [ErrorCodes.RouteNotFound] = (404, "There is no such route."),
+        [ErrorCodes.RouteDeleted] = (409, "The route was deleted."),
+        [ErrorCodes.RouteInUse] = (409, "The route has unfinished jobs."),
+        [ErrorCodes.VNodeFull] = (507, "A limit of the store is reached."),
+        [ErrorCodes.NotLeader] = (503, "The job's vnode has no leader at the moment. Nothing was done."),
+        [ErrorCodes.Overloaded] = (429, "A queue is at its limit. Nothing was done."),
+        [ErrorCodes.ProposalLost] = (503, "A change of leader interrupted the request. Nothing was done."),
+        [ErrorCodes.OutcomeUnknown] = (
+            503,
+            "No response came in time: the change may or may not take effect. "
+            + "Repeat it with the same Idempotency-Key."),
+        [ErrorCodes.Unavailable] = (503, "No leader responded in time. Nothing was done."),
+        [ErrorCodes.StorageFull] = (507, "Too little disk space is left for new jobs. Nothing was done."),
+        [ErrorCodes.VNodeDamaged] = (503, "The only copy of the job's vnode is damaged. An operator must repair it."),
+        [ErrorCodes.UnsupportedFormat] = (503, "Another node uses a newer version of the format."),
+        [ErrorCodes.MalformedFormat] = (503, "Another node sent a message that cannot be read."),
+        [ErrorCodes.NodeActive] = (409, "The node was active with another disk too recently."),
+        [ErrorCodes.Unauthorized] =
+            (401, "The request needs the header 'Authorization: Bearer <key>' with a key that is known."),
+        [ErrorCodes.Forbidden] = (403, "The key does not allow this request."),
+        [ErrorCodes.PathNotFound] = (404, "There is nothing at this path; /swagger shows all there is."),
+        [ErrorCodes.MethodNotAllowed] = (405, "The path does not support this method."),
+        [ErrorCodes.BodyTooLarge] = (413, "The body is longer than its limit."),
+        [ErrorCodes.UnsupportedMediaType] = (415, "The media type or encoding of the body is not supported."),
+        [ErrorCodes.PlanConflict] = (409, "The plan of the cluster does not allow this change."),
+        [ErrorCodes.RouteExists] = (409, "A route with this id and other content exists."),
+        [ErrorCodes.NodeNotFound] = (404, "There is no such node."),
+        [ErrorCodes.KeyReused] = (422, "The Idempotency-Key was already used for another request."),
+        [ErrorCodes.VersionTooOld] = (409, "The node's version cannot read what the cluster writes."),
+        [ErrorCodes.BodyTooSlow] =
+            (408, "The body did not arrive in 30 s and a second for each MiB. Nothing was done."),
+        [ErrorCodes.UnsupportedTransferCoding] = (501, "Transfer-Encoding must be chunked, and nothing else."),
+        [ErrorCodes.DatabaseRoutesFull] =
+            (507, "The database has as many routes as its routes_max allows. Delete some, or raise it" + InItsRecord),
+        [ErrorCodes.DatabaseJobsFull] =
+            (507, "The database has as many unfinished jobs as its jobs_max allows. Raise it" + InItsRecord),
+        [ErrorCodes.DatabaseBytesFull] =
+            (507, "The jobs of the database take as many bytes as its job_bytes_max allows. Raise it" + InItsRecord),
+        [ErrorCodes.TooManyTests] =
+            (429, "The route was tested less than a second ago, or too many tests are being sent. Nothing was sent."),
+        [ErrorCodes.ApiKeyNotFound] = (404, "There is no such key."),
+        [ErrorCodes.ApiKeyExists] =
+            (409, "There is a key of this name. Choose another name, or delete that key first."),
+        [ErrorCodes.ApiKeysFull] = (507, "The cluster has as many keys as it may. Delete some."),
+        [ErrorCodes.ApiKeyOfSettings] =
+            (409, "The key is in the settings: remove it there, on all nodes, and restart them one after the other."),
+        [ErrorCodes.TooManyWrongKeys] = (429, "Too many unknown keys came from this address. The key was not checked."),
     };
+
+    /// <summary>Returns the default message of an error code.</summary>
+    public static string Of(string code) => RowOf(code).Text;
+
+    /// <summary>Returns the HTTP status of an error code. An unknown code, which a newer node may send, has 503.
+    /// </summary>
+    public static int StatusOf(string code) => RowOf(code).Status;
+
+    private static (int Status, string Text) RowOf(string code) =>
+        Table.GetValueOrDefault(code, (503, "The request was refused."));
 }
