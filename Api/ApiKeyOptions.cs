@@ -11,17 +11,17 @@ public sealed class ApiKeyOptions
     public static IReadOnlyList<string> AllScopes { get; } =
         ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"];
 
-    /// <summary>What it is called in logs.</summary>
+    /// <summary>The name of the key in logs.</summary>
     public string Name { get; set; } = "";
 
-    /// <summary>The SHA-256 of the key's UTF-8 bytes, in hexadecimal. The key itself is kept nowhere.</summary>
+    /// <summary>The SHA-256 of the key's UTF-8 bytes, in hexadecimal. The key itself is not stored.</summary>
     public string Sha256 { get; set; } = "";
 
     /// <summary>The scopes of the key: each read:DB, write:DB or admin:DB, with a database's name or * for all of them,
     /// cluster:read or cluster:admin. None includes another.</summary>
     public IList<string> Scopes { get; } = [];
 
-    /// <summary>Names the key, and nothing of it.</summary>
+    /// <summary>Returns the name, never the hash.</summary>
     public override string ToString() => $"key {Name}";
 
     internal string? FindProblem()

@@ -5,11 +5,9 @@ using TimeMachine.Api.Metrics;
 
 namespace TimeMachine.Api;
 
-/// <summary>Measures requests: how many of each operation and status, how long they took, and how many were refused
-/// because of their key.</summary>
+/// <summary>Measures requests by operation and status, and counts refused keys.</summary>
 internal sealed class ApiMeter
 {
-    /// <summary>The meter's name: that of a node's other figures.</summary>
     public const string Name = "TimeMachine";
 
     private readonly Histogram<double> _requests;
@@ -26,21 +24,17 @@ internal sealed class ApiMeter
         _refusals = meter.CreateCounter<long>(
             "access_refused_total", description: "Requests refused because of their key, by reason.");
 
-        // Alerts need a first value.
+        // Alerts need an initial value.
         foreach (var reason in Enum.GetValues<AccessOutcome>().Where(reason => reason != AccessOutcome.Granted))
         {
             _refusals.Add(0, LabelOf(reason));
         }
     }
 
-    /// <summary>Counts a request.</summary>
-    /// <param name="operation">The operation; null if there was none of its path and method.</param>
-    /// <param name="status">The HTTP status of its answer.</param>
-    /// <param name="duration">How long it took.</param>
+    /// <summary>Records a request. The operation is null if none matches its path and method.</summary>
     public void Record(string? operation, int status, TimeSpan duration) => _requests.Record(
         duration.TotalSeconds, new TagList { { "operation", operation ?? "none" }, { "status", status } });
 
-    /// <summary>Counts a request that was refused because of its key.</summary>
     public void RecordRefusal(AccessOutcome reason) => _refusals.Add(1, LabelOf(reason));
 
     private static KeyValuePair<string, object?> LabelOf(AccessOutcome reason) => new("reason", reason switch

@@ -1,7 +1,5 @@
 using System.Net;
-using Microsoft.AspNetCore.Http;
 using TimeMachine.Api.Connections;
-using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api;
 
@@ -11,7 +9,7 @@ public sealed class ApiOptions
     /// <summary>The section of the configuration.</summary>
     public const string Section = "TimeMachine:Api";
 
-    /// <summary>The category of the log lines that say who changed what.</summary>
+    /// <summary>The log category of the audit lines.</summary>
     public const string AuditCategory = "TimeMachine.Audit";
 
     private const int BytesPerMib = 1024 * 1024;
@@ -24,37 +22,34 @@ public sealed class ApiOptions
     /// <summary>Whether a node serves the REST interface. Default: yes.</summary>
     public bool Enabled { get; set; } = true;
 
-    /// <summary>Whether requests without a key may do everything, from wherever they come. Default: no.</summary>
+    /// <summary>Whether requests without a key have all scopes, from any address. Default: no.</summary>
     public bool AllowAnonymous { get; set; }
 
-    /// <summary>The keys that requests may carry. Without any, only <see cref="AllowAnonymous"/> lets requests in.
-    /// </summary>
+    /// <summary>The keys in the settings. Without any, requests need <see cref="AllowAnonymous"/>.</summary>
     public IList<ApiKeyOptions> Keys { get; } = [];
 
-    /// <summary>The memory for the bodies of requests under way, in MiB: 64 to 65,536. Default 256. Requests beyond it
+    /// <summary>The memory for the bodies of requests in progress, in MiB: 64 to 65,536. Default 256. Further requests
     /// are refused with <see cref="ErrorCodes.Overloaded"/>.</summary>
     public int BodiesMibMax { get; set; } = 256;
 
-    /// <summary>The most connections to the port of the interface: 0 to 1,000,000. Default 0: a quarter of the
-    /// process's file descriptors, at most 10,000. At the limit a new one closes an idle one, or is closed.
-    /// </summary>
+    /// <summary>The limit of connections: 0 to 1,000,000. Default 0: a quarter of the file descriptors, at most 10,000.
+    /// At the limit, a new connection replaces an idle one, or is closed.</summary>
     public int ConnectionsMax { get; set; }
 
-    /// <summary>The most connections of one client address: 1 to 1,000,000. Default 0: a quarter of all.</summary>
+    /// <summary>The limit of connections per client address: 1 to 1,000,000. Default 0: a quarter of all.</summary>
     public int ConnectionsPerAddressMax { get; set; }
 
     /// <summary>The addresses or networks (10.0.0.0/8) of reverse proxies, which <see cref="ConnectionsPerAddressMax"/>
     /// does not limit. Only their X-Forwarded-For headers are trusted.</summary>
     public IList<string> Proxies { get; } = [];
 
-    /// <summary>The PEM file of the certificate for HTTPS, followed by the certificates between it and its authority.
-    /// Default: none, the interface speaks HTTP.</summary>
+    /// <summary>The PEM file with the HTTPS certificate and its intermediates. Default: none, plain HTTP.</summary>
     public string CertificateFile { get; set; } = "";
 
     /// <summary>The PEM file of its private key, without a password.</summary>
     public string KeyFile { get; set; } = "";
 
-    /// <summary>Whether the interface speaks HTTPS: a file is named.</summary>
+    /// <summary>Whether HTTPS is configured.</summary>
     public bool HasCertificate() => CertificateFile.Length > 0 || KeyFile.Length > 0;
 
     internal ConnectionLimits ConnectionLimits
@@ -72,16 +67,15 @@ public sealed class ApiOptions
 
     internal long BodiesBytesMax => (long)BodiesMibMax * BytesPerMib;
 
-    /// <summary>Says what keeps the interface from starting, with the name of the setting to change.</summary>
-    /// <param name="addresses">Where it is to listen: <c>http://127.0.0.1:8001</c>.</param>
-    /// <returns>Null if nothing does. No key and no hash of one is in the text.</returns>
+    /// <summary>Checks the settings for the listen addresses, such as <c>http://127.0.0.1:8001</c>.</summary>
+    /// <returns>A message that names the bad setting, or null. It never contains a key or a hash.</returns>
     public string? FindProblem(IEnumerable<string> addresses)
     {
         ArgumentNullException.ThrowIfNull(addresses);
         return FindOwnProblem() ?? (Keys.Count > 0 || AllowAnonymous ? null : FindOpenAddress(addresses));
     }
 
-    /// <summary>Returns a problem if the interface has no key and does not allow requests without one.</summary>
+    /// <summary>Returns a message if there is no key and anonymous requests are not allowed.</summary>
     internal string? FindMissingKey() => Keys.Count > 0 || AllowAnonymous
         ? null
         : $"{Section}:{nameof(Keys)} is empty. Add a key, or set {Section}:{nameof(AllowAnonymous)} to true.";
@@ -101,8 +95,7 @@ public sealed class ApiOptions
             : FindConnectionProblem() ?? FindMissingFile();
     }
 
-    /// <summary>Returns an address at which other machines reach the interface without TLS; null if there is
-    /// none.</summary>
+    /// <summary>Returns an address that other machines can reach without TLS, or null.</summary>
     internal static string? FindPlainAddress(IEnumerable<string> addresses) => addresses.FirstOrDefault(
         address => address.StartsWith("http:", StringComparison.OrdinalIgnoreCase) && !IsLoopback(address));
 

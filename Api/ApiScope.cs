@@ -1,9 +1,9 @@
 namespace TimeMachine.Api;
 
-/// <summary>What a key allows.</summary>
+/// <summary>The permissions of a key.</summary>
 public enum ApiScope
 {
-    /// <summary>Nothing is needed: the health of the node.</summary>
+    /// <summary>No key is needed: health probes.</summary>
     None = 0,
 
     /// <summary>To read jobs, routes and limits of databases.</summary>

@@ -1,12 +1,9 @@
-using TimeMachine.Grains.Interfaces;
-
 namespace TimeMachine.Api;
 
-/// <summary>Where the REST interface reads the keys that the cluster stores: a node has a copy of them, another process
-/// asks the cluster.</summary>
+/// <summary>Provides the keys that the cluster stores. A node has a copy; the separate process fetches them.</summary>
 public interface IKeySource
 {
     /// <summary>Reads the keys.</summary>
-    /// <returns>Null if the process cannot prove that its copy is recent: then no stored key may be accepted.</returns>
+    /// <returns>Null if the copy may be out of date. No stored key may be accepted then.</returns>
     public ValueTask<StoredKeys?> ReadAsync();
 }

@@ -1,13 +1,11 @@
 namespace TimeMachine.Api;
 
-/// <summary>Says whether this process should get traffic.</summary>
+/// <summary>Decides whether this process should get traffic.</summary>
 public interface IReadiness
 {
-    /// <summary>Looks now.</summary>
+    /// <summary>Checks the current state.</summary>
     public ValueTask<ReadinessReport> CheckAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>Whether a process should get traffic.</summary>
-/// <param name="IsReady">Whether it should.</param>
-/// <param name="Reason">For people: why not, or what makes it fine.</param>
+/// <summary>Whether a process should get traffic, and a readable reason.</summary>
 public sealed record ReadinessReport(bool IsReady, string Reason);

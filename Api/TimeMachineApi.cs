@@ -1,38 +1,36 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Net.Http.Headers;
-using Swashbuckle.AspNetCore.Swagger;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Connections;
 using TimeMachine.Api.Documents;
+using TimeMachine.Api.Endpoints;
+using TimeMachine.Api.Endpoints.Backups;
+using TimeMachine.Api.Endpoints.Cluster;
+using TimeMachine.Api.Endpoints.Databases;
+using TimeMachine.Api.Endpoints.Health;
+using TimeMachine.Api.Endpoints.Jobs;
+using TimeMachine.Api.Endpoints.Keys;
+using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Api.Http;
-using TimeMachine.Api.Operations;
-using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api;
 
 /// <summary>The REST interface, for a web application that has an <see cref="IGrainFactory"/>.</summary>
 public static class TimeMachineApi
 {
-    /// <summary>Three names of 256 code points, percent-encoded, with a query behind them.</summary>
+    /// <summary>Room for three percent-encoded names of 256 code points, and a query.</summary>
     private const int RequestLineBytesMax = 32 * 1024;
 
     private const int HeaderBytesMax = 64 * 1024;
 
-    /// <summary>Kestrel's own switch: a line of a request's head ends with CR LF, never with LF alone.</summary>
+    /// <summary>Makes Kestrel refuse header lines that end with LF alone.</summary>
     private const string StrictLines = "Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators";
 
-    /// <summary>Adds what the REST interface needs. An <see cref="IReadiness"/> and an <see cref="IKeySource"/> that
-    /// are there already are kept.</summary>
-    /// <param name="services">The application's services; one of them is, or will be, an <see cref="IGrainFactory"/>.
-    /// </param>
-    /// <param name="options">The settings. Whether they fit the addresses, <see cref="ApiOptions.FindProblem"/> says;
-    /// what does not come from this machine is refused in any case where there are no keys.</param>
+    /// <summary>Adds the services of the REST interface. The application must provide an <see cref="IGrainFactory"/>,
+    /// and may provide its own <see cref="IReadiness"/> and <see cref="IKeySource"/>.</summary>
+    /// <remarks><see cref="ApiOptions.FindProblem"/> checks the settings against the listen addresses.</remarks>
     /// <exception cref="ArgumentException">A setting is out of its range.</exception>
     public static IServiceCollection AddTimeMachineApi(this IServiceCollection services, ApiOptions options)
     {
@@ -59,7 +57,6 @@ public static class TimeMachineApi
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IReadiness, ClusterReadiness>();
         services.TryAddSingleton<IJobCalls, GrainJobCalls>();
-        services.TryAddSingleton<ApiServices>();
         services.TryAddSingleton(options);
         services.TryAddSingleton<IKeySource, ClusterKeys>();
         services.TryAddSingleton<KeyRing>();
@@ -72,16 +69,14 @@ public static class TimeMachineApi
         services.AddHostedService<BodyLimits>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, FramingGuard>());
         services.TryAddSingleton<ApiMeter>();
-        services.TryAddSingleton<Dispatcher>();
-        services.TryAddSingleton<ApiDocument>();
-        services.TryAddSingleton<ISwaggerProvider>(provider => provider.GetRequiredService<ApiDocument>());
-        services.TryAddSingleton<IAsyncSwaggerProvider>(provider => provider.GetRequiredService<ApiDocument>());
+        services.TryAddSingleton<OperationPipeline>();
+        services.TryAddSingleton<UnmatchedRequests>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, RawPathPolicy>());
+        services.AddDocument();
         return services;
     }
 
-    /// <summary>Adds the check of Orleans clients' keys: the keys of the REST interface.</summary>
-    /// <param name="services">The application's services; one of them is an <see cref="IKeySource"/>.</param>
-    /// <param name="options">The settings of the REST interface, checked.</param>
+    /// <summary>Adds the check of Orleans clients' API keys. It needs an <see cref="IKeySource"/>.</summary>
     public static IServiceCollection AddClientKeys(this IServiceCollection services, ApiOptions options)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -91,26 +86,31 @@ public static class TimeMachineApi
         return services;
     }
 
-    /// <summary>Maps the REST interface to every path that has no other endpoint, and Swagger to /swagger.</summary>
-    public static IEndpointRouteBuilder MapTimeMachine(this IEndpointRouteBuilder endpoints)
+    /// <summary>Maps each operation as a named endpoint, Swagger to /swagger, and an error response to all paths that
+    /// have no other endpoint.</summary>
+    /// <returns>The operations, for conventions such as rate limits, authorization policies and filters.</returns>
+    public static IEndpointConventionBuilder MapTimeMachine(this IEndpointRouteBuilder endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        endpoints.MapSwagger("/swagger/{documentName}/swagger.json");
-        endpoints.MapSwaggerUI("swagger", ui =>
-        {
-            ui.DocumentTitle = "Time Machine DB";
-            ui.HeadContent = PageStyle.Html;
-            ui.SwaggerEndpoint($"{ApiDocument.Name}/swagger.json", "Time Machine DB");
-        });
-        var dispatcher = endpoints.ServiceProvider.GetRequiredService<Dispatcher>();
-        endpoints.MapMethods(ErrorJson.Pages + "{code}", ["GET", "HEAD"], async http =>
-        {
-            if (!await ErrorPage.TryWriteAsync(http))
-            {
-                await dispatcher.HandleAsync(http);
-            }
-        });
-        endpoints.Map("/{**path}", dispatcher.HandleAsync);
-        return endpoints;
+        var services = endpoints.ServiceProvider;
+        var api = endpoints.MapGroup("");
+        Create<JobEndpoints>().Map(api.MapGroup("").WithTags("Jobs"));
+        Create<RouteEndpoints>().Map(api.MapGroup("").WithTags("Routes"));
+        Create<DatabaseEndpoints>().Map(api.MapGroup("").WithTags("Databases"));
+        Create<KeyEndpoints>().Map(api.MapGroup("").WithTags("Keys"));
+        Create<ClusterEndpoints>().Map(api.MapGroup("").WithTags("Cluster"));
+        Create<BackupEndpoints>().Map(api.MapGroup("").WithTags("Cluster"));
+        Create<HealthEndpoints>().Map(api.MapGroup("").WithTags("Health"));
+        ((IEndpointConventionBuilder)api).Finally(services.GetRequiredService<OperationPipeline>().Apply);
+
+        var unmatched = services.GetRequiredService<UnmatchedRequests>();
+        endpoints.MapDocument();
+        RequestDelegate errorPage = http => ErrorPage.WriteAsync(http, unmatched.RefuseAsync);
+        endpoints.MapMethods(ErrorPage.PathPrefix + "{code}", [HttpMethods.Get, HttpMethods.Head], errorPage);
+        endpoints.Map("/{**path}", unmatched.RefuseAsync).WithMetadata(unmatched);
+        return api;
+
+        // Handlers get their services by constructor: a service parameter would create a scope for each request.
+        T Create<T>() => ActivatorUtilities.CreateInstance<T>(services);
     }
 }

@@ -1,20 +1,14 @@
 using System.Net;
-using Microsoft.AspNetCore.Http;
+using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Http;
-using TimeMachine.Api.Operations;
-using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Access;
 
-/// <summary>Decides whether a request may do what it asks for, counts refusals, and logs some of them.</summary>
+/// <summary>Checks the key of a request against the scope of its operation. Counts refusals, and logs some.</summary>
 internal sealed class AccessCheck(
     KeyRing keys, WrongKeys wrongKeys, ClientAddresses addresses, ApiMeter meter, RefusalLog log)
 {
-    /// <summary>Judges a request.</summary>
-    /// <param name="http">The request.</param>
-    /// <param name="operation">What it asks for.</param>
-    /// <param name="database">The database that it is about; null if it is about all.</param>
-    /// <returns>Who sent it, or why it is refused.</returns>
+    /// <summary>Returns the caller, or the refusal. <paramref name="database"/> is null if the path has none.</summary>
     public async ValueTask<(Caller? Caller, ErrorReply? Refusal)> JudgeAsync(
         HttpContext http, Operation operation, string? database)
     {
@@ -44,8 +38,8 @@ internal sealed class AccessCheck(
         return (null, missing is { } scope ? Refusals.Forbidden(scope) : RefusalOf(outcome));
     }
 
-    /// <summary>An address that guesses must not learn that a guess was right. A stored key cannot be guessed, and a
-    /// key that came from the address before is no guess.</summary>
+    /// <summary>A client that guesses keys must not learn that a guess was right. Stored keys cannot be guessed, and a
+    /// key that was accepted from this address before is not a guess.</summary>
     private AccessOutcome Judge(in KeyMatch match, IPAddress address)
     {
         var isNoGuess = match.Outcome is AccessOutcome.NoKey or AccessOutcome.Unsure
@@ -73,7 +67,6 @@ internal sealed class AccessCheck(
         return match.Outcome;
     }
 
-    /// <summary>Returns the first scope that a key lacks for an operation; null if it lacks none.</summary>
     private static KeyScope? FindMissing(Caller caller, Operation operation, string? database)
     {
         var needed = KeyScope.Of(operation.Scope, database);
@@ -96,10 +89,10 @@ internal sealed class AccessCheck(
 
     private static ErrorReply RefusalOf(AccessOutcome outcome) => outcome switch
     {
-        AccessOutcome.NoKey or AccessOutcome.UnknownKey => Refusals.Unauthorized,
+        AccessOutcome.NoKey or AccessOutcome.UnknownKey => Refusals.Of(ErrorCodes.Unauthorized),
         AccessOutcome.ExpiredKey => Refusals.KeyExpired,
         AccessOutcome.Unsure => Refusals.KeysUnsure,
-        AccessOutcome.Slowed => Refusals.TooManyWrongKeys,
+        AccessOutcome.Slowed => Refusals.Of(ErrorCodes.TooManyWrongKeys),
         _ => throw new InvalidOperationException("An outcome that is no refusal."),
     };
 }

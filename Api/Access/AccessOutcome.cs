@@ -1,26 +1,22 @@
 namespace TimeMachine.Api.Access;
 
-/// <summary>What a request may expect.</summary>
+/// <summary>The result of an access check.</summary>
 internal enum AccessOutcome
 {
-    /// <summary>It is let in.</summary>
     Granted = 0,
 
-    /// <summary>It has no key.</summary>
     NoKey = 1,
 
-    /// <summary>Its key is not known.</summary>
     UnknownKey = 2,
 
-    /// <summary>Its key has expired.</summary>
     ExpiredKey = 3,
 
-    /// <summary>Its key is known, and not for this.</summary>
+    /// <summary>The key is valid, but lacks the scope.</summary>
     Forbidden = 4,
 
-    /// <summary>Its key may be a stored one, and this process cannot tell.</summary>
+    /// <summary>The key may be a stored one, but this process has no recent copy of them.</summary>
     Unsure = 5,
 
-    /// <summary>Its address sent too many wrong keys.</summary>
+    /// <summary>The client address has sent too many wrong keys.</summary>
     Slowed = 6,
 }

@@ -1,29 +1,20 @@
 using System.Net;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
-using TimeMachine.Api.Operations;
+using TimeMachine.Api.Endpoints;
 
 namespace TimeMachine.Api.Access;
 
-/// <summary>Logs who changed routes, databases, keys and the cluster: one line for each request that was let in.
-/// </summary>
+/// <summary>Logs each accepted request to change a route, a database, a key or the cluster.</summary>
 internal sealed partial class AuditLog(ClientAddresses addresses, ILoggerFactory loggers)
 {
     private const string None = "-";
     private readonly ILogger _log = loggers.CreateLogger(ApiOptions.AuditCategory);
 
-    /// <summary>Logs a request.</summary>
-    /// <param name="http">The request.</param>
-    /// <param name="operation">What it asked for.</param>
-    /// <param name="call">Who sent it, and what it was about.</param>
-    /// <param name="status">The HTTP status of its answer.</param>
-    public void Write(HttpContext http, Operation operation, ApiCall call, int status)
+    public void Write(HttpContext http, Operation operation, ApiCall call)
     {
-        var (address, database, id) = (addresses.Of(http), Shown(call.Database), Shown(call.Id));
-        LogChange(_log, call.Caller.Name, address, operation.Id, database, id, status);
+        var (address, names) = (addresses.Of(http), http.Request.RouteValues);
+        var (database, id) = ((string?)names["db"] ?? None, call.AuditedId ?? (string?)names["id"] ?? None);
+        LogChange(_log, call.Caller.Name, address, operation.Id, database, id, http.Response.StatusCode);
     }
-
-    private static string Shown(string name) => name.Length == 0 ? None : name;
 
     [LoggerMessage(
         Level = LogLevel.Information,

@@ -1,5 +1,4 @@
 using System.Net;
-using Microsoft.AspNetCore.Http;
 
 namespace TimeMachine.Api.Access;
 
@@ -9,8 +8,8 @@ internal sealed class ClientAddresses(ApiOptions options)
     private const string ForwardedFor = "X-Forwarded-For";
     private readonly IReadOnlyList<IPNetwork> _proxies = options.ConnectionLimits.Proxies;
 
-    /// <summary>Returns the client's address. X-Forwarded-For counts only from the proxies in the settings: by
-    /// default, nginx passes on the header that its client sent. Each proxy adds its client at the end.</summary>
+    /// <summary>Trusts X-Forwarded-For only from configured proxies, because nginx by default passes on the header that
+    /// its client sent. Each proxy appends the address of its client.</summary>
     public IPAddress Of(HttpContext http)
     {
         var address = Plain(http.Connection.RemoteIpAddress ?? IPAddress.None);

@@ -1,19 +1,16 @@
 using Microsoft.AspNetCore.Connections;
 using TimeMachine.Api.Tls;
-using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Access;
 
-/// <summary>Authenticates the Orleans clients that connect to a node: by an API key, or by a certificate.</summary>
-/// <param name="findKeys">Returns what knows the keys. It is called when a client connects, not before.</param>
+/// <summary>Authenticates the Orleans clients that connect to a node, by an API key or a certificate.</summary>
+/// <param name="findKeys">Resolves the keys. It is not called before a client connects.</param>
 public sealed class ClientGate(Func<IClientKeys> findKeys)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private static readonly object KeyItem = new();
 
-    /// <summary>Reads what a client sends first, and answers it if the client is accepted.</summary>
-    /// <param name="link">The connection, behind TLS if there is any.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <summary>Reads a client's greeting, after TLS if there is any, and responds if the client is accepted.</summary>
     /// <returns>Why the client is refused; null if it is accepted.</returns>
     /// <exception cref="IOException">The connection ended.</exception>
     public async Task<string?> FindProblemAsync(ConnectionContext link, CancellationToken cancellation)
@@ -35,11 +32,8 @@ public sealed class ClientGate(Func<IClientKeys> findKeys)
         return null;
     }
 
-    /// <summary>Closes the connection of an accepted client within seconds after its key was deleted or has expired.
+    /// <summary>Closes the connection of an accepted client within seconds after its key is deleted or expires.
     /// </summary>
-    /// <param name="link">The connection.</param>
-    /// <param name="time">The clock of the pauses.</param>
-    /// <param name="ended">The connection has ended.</param>
     public async Task WatchAsync(ConnectionContext link, TimeProvider time, CancellationToken ended)
     {
         ArgumentNullException.ThrowIfNull(link);

@@ -3,12 +3,10 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Primitives;
-using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Access;
 
-/// <summary>The keys that are known, by their hashes: those of the settings and those that the cluster stores.
-/// </summary>
+/// <summary>Finds keys by their hashes, in the settings and among the keys that the cluster stores.</summary>
 internal sealed class KeyRing : IClientKeys
 {
     private const string Scheme = "Bearer ";
@@ -19,7 +17,7 @@ internal sealed class KeyRing : IClientKeys
 
     public KeyRing(ApiOptions options, IKeySource source)
     {
-        // One key may have several entries: it allows what each of them does.
+        // A key with several entries has the scopes of all of them.
         _settings = [.. options.Keys.GroupBy(key => key.Sha256, StringComparer.OrdinalIgnoreCase).Select(same =>
             new Entry(
                 Convert.FromHexString(same.Key),
@@ -28,11 +26,8 @@ internal sealed class KeyRing : IClientKeys
         _source = source;
     }
 
-    /// <summary>The keys of the settings.</summary>
     public IEnumerable<Caller> OfSettings => _settings.Select(entry => entry.Caller);
 
-    /// <summary>Finds the key of a request.</summary>
-    /// <param name="authorization">The request's header Authorization.</param>
     public async ValueTask<KeyMatch> FindAsync(StringValues authorization)
     {
         if (_isAnonymousAllowed && authorization.Count == 0)
@@ -46,8 +41,7 @@ internal sealed class KeyRing : IClientKeys
             : match;
     }
 
-    /// <inheritdoc/>
-    /// <remarks>Calls of Orleans clients are not checked one by one, so the key must allow everything.</remarks>
+    /// <summary>Calls of Orleans clients are not checked individually, so the key must have all scopes.</summary>
     public async ValueTask<bool> MayConnectAsync(string? key)
     {
         var match = await FindAsync(key is null ? StringValues.Empty : new StringValues(Scheme + key));
@@ -85,7 +79,7 @@ internal sealed class KeyRing : IClientKeys
     private Caller? FindInSettings(byte[] hash)
     {
         Caller? found = null;
-        // Every entry is compared, whatever the first ones say: the time tells nothing.
+        // All entries are compared, so that the duration reveals nothing.
         foreach (var entry in _settings)
         {
             found = CryptographicOperations.FixedTimeEquals(hash, entry.Hash) ? entry.Caller : found;
@@ -94,7 +88,7 @@ internal sealed class KeyRing : IClientKeys
         return found;
     }
 
-    /// <summary>Stored keys are random, so the time of a search by hash tells nothing useful about them.</summary>
+    /// <summary>Stored keys are random, so the duration of a lookup by hash reveals nothing useful.</summary>
     private Caller? FindStored(ImmutableArray<StoredKey> keys, byte[] hash)
     {
         var stored = _stored;
@@ -119,7 +113,7 @@ internal sealed class KeyRing : IClientKeys
     {
         public ImmutableArray<StoredKey> Source { get; } = source;
 
-        /// <summary>The cluster stores no hash twice.</summary>
+        /// <summary>The cluster never stores a hash twice.</summary>
         public Dictionary<(UInt128 Low, UInt128 High), Caller> ByHash { get; } =
             source.ToDictionary(stored => KeyOf(stored.Sha256.AsSpan()), stored => Caller.Of(stored.Key));
     }

@@ -1,23 +1,16 @@
-using TimeMachine.Grains.Interfaces.Validation;
-
 namespace TimeMachine.Api.Access;
 
-/// <summary>One thing that a key allows.</summary>
-/// <param name="Scope">What may be done.</param>
-/// <param name="Database">The database; <c>*</c> for all of them. Empty for a scope of the cluster.</param>
+/// <summary>A scope of a key. The database is <c>*</c> for all databases, and empty for the cluster.</summary>
 internal readonly record struct KeyScope(ApiScope Scope, string Database)
 {
-    /// <summary>Makes the scope that something needs.</summary>
-    /// <param name="scope">What is to be done.</param>
-    /// <param name="database">The database that it is about; null if it is about all, or about the cluster.</param>
+    /// <summary>Returns the scope that an operation requires. A null database stands for all databases.</summary>
     public static KeyScope Of(ApiScope scope, string? database) => new(
         scope, scope is ApiScope.ClusterRead or ApiScope.ClusterAdmin ? "" : database ?? KeyRules.EveryDatabase);
 
-    /// <summary>Whether a key that has this scope has another one too.</summary>
     public bool Includes(KeyScope other) =>
         Scope == other.Scope && (Database == KeyRules.EveryDatabase || Database == other.Database);
 
-    /// <summary>Reads it as settings and stored keys have it: <c>write:shop</c>, <c>cluster:read</c>.</summary>
+    /// <summary>Parses a scope such as <c>write:shop</c> or <c>cluster:read</c>.</summary>
     public static bool TryParse(string? text, out KeyScope parsed)
     {
         parsed = text?.Split(':', 2) switch
@@ -32,7 +25,6 @@ internal readonly record struct KeyScope(ApiScope Scope, string Database)
         return parsed.Scope != ApiScope.None;
     }
 
-    /// <summary>Writes it as settings have it.</summary>
     public override string ToString() => Scope switch
     {
         ApiScope.ClusterRead => "cluster:read",

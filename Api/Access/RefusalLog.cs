@@ -1,9 +1,8 @@
 using System.Net;
-using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Api.Access;
 
-/// <summary>Logs refused requests: for each reason at most one line in ten seconds, so that nobody can fill the log.
+/// <summary>Logs refused requests. At most one line per reason in ten seconds, so clients cannot fill the log.
 /// </summary>
 internal sealed partial class RefusalLog(TimeProvider clock, ILogger<RefusalLog> log)
 {
@@ -11,11 +10,6 @@ internal sealed partial class RefusalLog(TimeProvider clock, ILogger<RefusalLog>
     private readonly Lock _lock = new();
     private readonly Dictionary<AccessOutcome, (long LoggedAt, int Unlogged)> _reasons = [];
 
-    /// <summary>Notes a refusal.</summary>
-    /// <param name="reason">Why.</param>
-    /// <param name="operation">What the request asked for.</param>
-    /// <param name="key">The name of its key; null if it is not known.</param>
-    /// <param name="address">The client's address.</param>
     public void Note(AccessOutcome reason, string operation, string? key, IPAddress address)
     {
         int unlogged;

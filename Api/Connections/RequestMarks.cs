@@ -1,7 +1,3 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-
 namespace TimeMachine.Api.Connections;
 
 /// <summary>Marks a connection as busy while it has a request in progress.</summary>

@@ -1,103 +1,125 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
+using System.Reflection;
 using Microsoft.OpenApi;
+using Swashbuckle.AspNetCore.SwaggerGen;
+using TimeMachine.Api.Access;
+using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Http;
-using TimeMachine.Api.Operations;
-using TimeMachine.Grains.Interfaces;
+using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Documents;
 
-/// <summary>The errors that an operation answers with, each with an example.</summary>
+/// <summary>Documents the errors of an operation. Each has an example, made by the code that makes real errors.
+/// </summary>
 internal static class ErrorResponses
 {
-    private const string Others = "default";
+    private const long Version = 131_072;
 
-    /// <summary>The statuses that depend on the request and on what it names. The others are similar for all
-    /// operations. Each operation shows those in one response, so that its page stays short.</summary>
+    /// <summary>These statuses depend on the request. All others share one response, so that the page stays short.
+    /// </summary>
     private static readonly int[] StatusesOfRequests = [400, 404, 409, 410, 412];
 
-    /// <summary>The examples of all codes but <see cref="ErrorCodes.InvalidRequest"/>, whose example depends on the
-    /// operation. Operations refer to them.</summary>
-    public static Dictionary<string, IOpenApiExample> Examples(IEnumerable<OperationDocument> operations) =>
-        operations.SelectMany(texts => texts.Codes).Concat(CodesOfAll).Distinct().Order(StringComparer.Ordinal)
-            .ToDictionary(code => code, IOpenApiExample (code) => ExampleOf(code, ErrorExamples.Of(code)));
-
-    /// <summary>The responses of an operation, by status.</summary>
-    public static IEnumerable<(string Status, OpenApiResponse Response)> Of(
-        Operation operation, OperationDocument texts, OpenApiDocument document)
+    public static void Add(OpenApiResponses responses, Operation rules, bool takesKey, OperationFilterContext context)
     {
-        var groups = CodesOf(operation, texts).GroupBy(HttpStatus.Of).OrderBy(codes => codes.Key).ToList();
-        foreach (var codes in groups.Where(codes => StatusesOfRequests.Contains(codes.Key)))
+        var own = context.MethodInfo.GetCustomAttributes<ErrorsAttribute>().SelectMany(errors => errors.Codes);
+        var byStatus = CommonCodes(rules, takesKey).Concat(own)
+            .GroupBy(ErrorMessages.StatusOf).OrderBy(codes => codes.Key).ToList();
+        foreach (var codes in byStatus.Where(codes => StatusesOfRequests.Contains(codes.Key)))
         {
-            var description = string.Join(", ", codes.Select(code => $"{code} {ErrorJson.TitleOfCode(code)}"));
-            var status = codes.Key.ToString(CultureInfo.InvariantCulture);
-            yield return (status, Response(description, codes, operation, texts, document));
+            var description = string.Join(", ", codes.Select(NameOf));
+            responses[codes.Key.ToString(CultureInfo.InvariantCulture)] = Response(description, codes, rules, context);
         }
 
-        var others = groups.Where(codes => !StatusesOfRequests.Contains(codes.Key)).ToList();
+        var others = byStatus.Where(codes => !StatusesOfRequests.Contains(codes.Key)).ToList();
         var statuses = string.Join(", ", others.Select(codes => codes.Key));
-        var rest = Response($"Other errors: {statuses}", others.SelectMany(codes => codes), operation, texts, document);
-        rest.Headers = Parameters.RetryAfter;
-        yield return (Others, rest);
+        var rest = Response($"Other errors: {statuses}", others.SelectMany(codes => codes), rules, context);
+        var seconds = new OpenApiSchema
+        {
+            Type = JsonSchemaType.Integer,
+            Format = "int64",
+            Minimum = "1",
+            Description = "With 429 and 503: wait this number of seconds before you try again.",
+        };
+        var retryAfter = new OpenApiHeader { Schema = seconds };
+        rest.Headers = new Dictionary<string, IOpenApiHeader> { ["Retry-After"] = retryAfter };
+        responses["default"] = rest;
+    }
+
+    private static IEnumerable<string> CommonCodes(Operation rules, bool takesKey)
+    {
+        var needsKey = rules.Scope != ApiScope.None;
+        var hasBody = rules.Body is not null;
+        (string Code, bool Applies)[] codes =
+        [
+            (ErrorCodes.InvalidRequest, true), (ErrorCodes.BodyTooLarge, true), (ErrorCodes.Unauthorized, needsKey),
+            (ErrorCodes.Forbidden, needsKey), (ErrorCodes.TooManyWrongKeys, needsKey), (ErrorCodes.KeyReused, takesKey),
+            (ErrorCodes.UnsupportedMediaType, hasBody), (ErrorCodes.BodyTooSlow, hasBody),
+            (ErrorCodes.UnsupportedTransferCoding, hasBody), (ErrorCodes.Overloaded, needsKey),
+            (ErrorCodes.OutcomeUnknown, rules.IsChange), (ErrorCodes.Unavailable, true),
+            (ErrorCodes.VNodeDamaged, needsKey),
+        ];
+        return codes.Where(code => code.Applies).Select(code => code.Code);
     }
 
     private static OpenApiResponse Response(
-        string description,
-        IEnumerable<string> codes,
-        Operation operation,
-        OperationDocument texts,
-        OpenApiDocument document) => new()
+        string description, IEnumerable<string> codes, Operation rules, OperationFilterContext context)
+    {
+        var problem = new OpenApiMediaType
+        {
+            Schema = context.SchemaGenerator.GenerateSchema(typeof(ProblemResponse), context.SchemaRepository),
+            Examples = codes.ToDictionary(code => code, IOpenApiExample (code) => code == ErrorCodes.InvalidRequest
+                ? Example(UnknownField(rules))
+                : SharedExample(code, context.Document)),
+        };
+        return new OpenApiResponse
         {
             Description = description,
-            Content = new Dictionary<string, IOpenApiMediaType>
-            {
-                [MediaType.Problem] = new OpenApiMediaType
-                {
-                    Schema = Schemas.Reference("Problem", document),
-                    Examples = codes.ToDictionary(code => code, code => code == ErrorCodes.InvalidRequest
-                        ? ExampleOf(code, ErrorExamples.OfInvalidRequest(operation, texts))
-                        : (IOpenApiExample)new OpenApiExampleReference(code, document)),
-                },
-            },
+            Content = new Dictionary<string, IOpenApiMediaType> { [MediaType.Problem] = problem },
         };
+    }
 
-    private static OpenApiExample ExampleOf(string code, JsonNode value) => new()
+    private static ErrorReply UnknownField(Operation rules)
     {
-        Summary = $"{HttpStatus.Of(code)} {code} {ErrorJson.TitleOfCode(code)}",
-        Value = value,
+        if (rules.Body is null)
+        {
+            return QueryChecks.CheckNames("?colour=red", rules.Query)!;
+        }
+
+        rules.ReadBody("""{"colour":"red"}"""u8, MediaType.Json, out var refusal);
+        return refusal!;
+    }
+
+    private static OpenApiExampleReference SharedExample(string code, OpenApiDocument document)
+    {
+        document.AddComponent<IOpenApiExample>(code, Example(ErrorOf(code)));
+        return new OpenApiExampleReference(code, document);
+    }
+
+    private static OpenApiExample Example(ErrorReply error) => new()
+    {
+        Summary = $"{ErrorMessages.StatusOf(error.Code)} {NameOf(error.Code)}",
+        Value = JsonSerializer.SerializeToNode(new ProblemResponse(error), ApiJson.Strict),
     };
 
-    private static IEnumerable<string> CodesOfAll =>
-    [
-        ErrorCodes.BodyTooLarge, ErrorCodes.Unauthorized, ErrorCodes.Forbidden, ErrorCodes.TooManyWrongKeys,
-        ErrorCodes.KeyReused, ErrorCodes.UnsupportedMediaType, ErrorCodes.BodyTooSlow,
-        ErrorCodes.UnsupportedTransferCoding, ErrorCodes.Overloaded, ErrorCodes.OutcomeUnknown,
-        ErrorCodes.Unavailable, ErrorCodes.VNodeDamaged,
-    ];
+    private static string NameOf(string code) => $"{code} {new ProblemResponse(Refusals.Of(code)).Title}";
 
-    private static IEnumerable<string> CodesOf(Operation operation, OperationDocument texts)
+    private static ErrorReply ErrorOf(string code) => code switch
     {
-        string[] ofAll = operation.Scope switch
-        {
-            ApiScope.None => [ErrorCodes.Unavailable],
-            ApiScope.Read or ApiScope.ClusterRead =>
-                [ErrorCodes.Overloaded, ErrorCodes.Unavailable, ErrorCodes.VNodeDamaged],
-            _ =>
-            [
-                ErrorCodes.Overloaded, ErrorCodes.OutcomeUnknown, ErrorCodes.Unavailable, ErrorCodes.VNodeDamaged,
-            ],
-        };
-        string[] ofKeys = operation.Scope == ApiScope.None
-            ? []
-            : [ErrorCodes.Unauthorized, ErrorCodes.Forbidden, ErrorCodes.TooManyWrongKeys];
-        string[] ofIdempotency = Parameters.TakesKey(operation, texts) ? [ErrorCodes.KeyReused] : [];
-        string[] ofBody = operation.HasBody
-            ? [ErrorCodes.UnsupportedMediaType, ErrorCodes.BodyTooSlow, ErrorCodes.UnsupportedTransferCoding]
-            : [];
-        return
-        [
-            ErrorCodes.InvalidRequest, ErrorCodes.BodyTooLarge, .. ofKeys, .. ofIdempotency, .. ofBody, .. ofAll,
-            .. texts.Codes,
-        ];
-    }
+        ErrorCodes.JobExists =>
+            OfJob(code, "delivered").With("created_at", 1_893_456_000_000).With("same_content", "true"),
+        ErrorCodes.VersionMismatch or ErrorCodes.NotRedrivable => OfJob(code, "scheduled"),
+        ErrorCodes.TooLate => OfJob(code, "claimed") with { Message = ErrorMessages.AttemptUnderWay },
+        ErrorCodes.Finished or ErrorCodes.MetaDeleted => OfJob(code, "delivered"),
+        ErrorCodes.RouteInUse => Refusals.Of(code).With("unfinished", 2).With("version", Version),
+        ErrorCodes.RouteExists => Refusals.Of(code).With("version", Version),
+        ErrorCodes.PlanConflict => new(code, "The cluster was formed with 64 vnodes. This number never changes."),
+        ErrorCodes.NodeNotFound => new(code, "The plan has no node of the name 'NAME'."),
+        ErrorCodes.Forbidden => Refusals.Forbidden(new KeyScope(ApiScope.Write, "demo")),
+        ErrorCodes.BodyTooLarge => Refusals.BodyTooLarge(Limits.BodyBytesMax),
+        ErrorCodes.UnsupportedMediaType => Refusals.UnsupportedMediaType("Content-Type", MediaType.Json),
+        _ => Refusals.Of(code),
+    };
+
+    private static ErrorReply OfJob(string code, string state) =>
+        Refusals.Of(code).With("version", Version).With("state", state);
 }

@@ -1,10 +1,8 @@
 namespace TimeMachine.Api.Documents;
 
-/// <summary>Makes the pages of operations in Swagger UI a fifth shorter: long examples scroll, and a response does not
-/// offer its only media type.</summary>
+/// <summary>Shortens the pages of Swagger UI: long examples scroll, and a single media type is hidden.</summary>
 internal static class PageStyle
 {
-    /// <summary>For the head of the page.</summary>
     public const string Html = """
         <style>
         .swagger-ui .responses-table:not(.live-responses-table) pre { max-height: 9em; overflow: auto; }

@@ -1,7 +1,4 @@
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using TimeMachine.Api.Http;
-using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Hosting;
 

@@ -1,13 +1,9 @@
 using System.Data.Common;
 using System.Net;
 using Microsoft.Data.Sqlite;
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Npgsql;
 using Orleans.Configuration;
 using TimeMachine.Api.Tls;
-using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Hosting;
 

@@ -1,6 +1,3 @@
-using Microsoft.Extensions.Logging;
-using TimeMachine.Grains.Interfaces;
-
 namespace TimeMachine.Api.Hosting;
 
 /// <summary>Provides the stored keys in the separate process. Fetches them on demand, at most once a second.</summary>

@@ -1,5 +1,3 @@
-using TimeMachine.Grains.Interfaces;
-
 namespace TimeMachine.Api.Hosting;
 
 /// <summary>The separate process is ready if the cluster responds. A result is reused for half a second.</summary>

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace TimeMachine.Api.Hosting;
 
 internal sealed partial class ClusterSearch

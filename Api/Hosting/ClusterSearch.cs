@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace TimeMachine.Api.Hosting;
 
 /// <summary>Retries until the cluster is found, and logs the reason at intervals.</summary>

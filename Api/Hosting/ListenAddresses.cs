@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Configuration;
-
 namespace TimeMachine.Api.Hosting;
 
 /// <summary>Finds the addresses that Kestrel will listen on.</summary>

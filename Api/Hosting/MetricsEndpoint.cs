@@ -1,7 +1,4 @@
 using System.Diagnostics.Metrics;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using TimeMachine.Api.Metrics;
 
 namespace TimeMachine.Api.Hosting;

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace TimeMachine.Api.Hosting;
 
 /// <summary>Warns when other machines can reach the REST interface without TLS.</summary>

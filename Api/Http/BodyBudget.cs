@@ -1,17 +1,13 @@
 namespace TimeMachine.Api.Http;
 
-/// <summary>
-/// The memory that the bodies of all requests under way may take, shared by database: none may have more than what is
-/// left free, so there is always room for another one. Any thread.
-/// </summary>
-/// <param name="bytesMax">The most of it, in bytes.</param>
+/// <summary>The memory for the bodies of all requests in progress. A database may use at most as much as remains free,
+/// so there is always room for another one. Thread-safe.</summary>
 internal sealed class BodyBudget(long bytesMax)
 {
-    /// <summary>Bodies up to this size are small.</summary>
     public const int SmallBytesMax = 64 * 1024;
 
-    /// <summary>A database may have this part of the budget for small bodies beside its share: its batches do not keep
-    /// its single requests out.</summary>
+    /// <summary>A database may use this fraction of the budget for small bodies in addition to its share, so that its
+    /// batches do not block its single requests.</summary>
     private const int SmallPart = 16;
 
     private readonly Lock _lock = new();
@@ -19,9 +15,7 @@ internal sealed class BodyBudget(long bytesMax)
     private readonly Dictionary<string, long> _maxOf = new(StringComparer.Ordinal);
     private long _taken;
 
-    /// <summary>Sets the most that the bodies of a database may take.</summary>
-    /// <param name="database">Its name.</param>
-    /// <param name="databaseBytesMax">The limit in bytes; null for its share alone.</param>
+    /// <summary>Sets the limit of a database. With null, only its share limits it.</summary>
     public void Limit(string database, long? databaseBytesMax)
     {
         lock (_lock)
@@ -37,8 +31,7 @@ internal sealed class BodyBudget(long bytesMax)
         }
     }
 
-    /// <summary>Returns the most that the bodies of a database may take, in bytes; <see cref="long.MaxValue"/> if only
-    /// its share limits them.</summary>
+    /// <summary>Returns the limit of a database in bytes, or <see cref="long.MaxValue"/> if it has none.</summary>
     public long LimitOf(string database)
     {
         lock (_lock)
@@ -47,10 +40,7 @@ internal sealed class BodyBudget(long bytesMax)
         }
     }
 
-    /// <summary>Takes memory, or none if that would be too much.</summary>
-    /// <param name="database">Whose request it is; empty for one that concerns no database.</param>
-    /// <param name="bytes">How much more.</param>
-    /// <param name="isSmall">Whether the body has no more than <see cref="SmallBytesMax"/> so far.</param>
+    /// <summary>Reserves more memory if it is available. Requests without a database use the empty name.</summary>
     public bool TryTake(string database, int bytes, bool isSmall)
     {
         lock (_lock)
@@ -70,7 +60,6 @@ internal sealed class BodyBudget(long bytesMax)
         }
     }
 
-    /// <summary>Gives back what was taken.</summary>
     public void Give(string database, int bytes)
     {
         lock (_lock)

@@ -2,11 +2,11 @@ using System.Text;
 
 namespace TimeMachine.Api.Http;
 
-/// <summary>Reads the value of Content-Length for the server, which itself takes a sign before the digits. A proxy that
-/// does not would see another end of the request.</summary>
+/// <summary>Decodes Content-Length. Kestrel accepts a sign before the digits. A proxy that does not would disagree
+/// about where the request ends.</summary>
 internal sealed class DigitsOnly : Encoding
 {
-    /// <summary>In the place of a byte that is no digit; the server refuses it.</summary>
+    /// <summary>Replaces a byte that is not a digit, so that Kestrel refuses the request.</summary>
     private const char Refused = 'x';
 
     public static DigitsOnly Instance { get; } = new();

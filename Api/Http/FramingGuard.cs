@@ -1,17 +1,12 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-
 namespace TimeMachine.Api.Http;
 
-/// <summary>Refuses a request that says its length twice, or sends its body in another coding than chunks: a proxy
-/// before this server may see another end of it.</summary>
+/// <summary>Refuses a request with two lengths, or with a transfer coding other than chunked. Kestrel accepts both, but
+/// a proxy may disagree about where such a request ends.</summary>
 internal sealed class FramingGuard : IStartupFilter
 {
-    /// <summary>Where the server puts a length that came beside chunks.</summary>
+    /// <summary>Kestrel moves Content-Length to this header if the request is also chunked.</summary>
     private const string DroppedLength = "X-Content-Length";
 
-    /// <inheritdoc/>
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
         app.Use(PassAsync);
@@ -28,7 +23,7 @@ internal sealed class FramingGuard : IStartupFilter
 
         var isChunked = headers.TransferEncoding is [{ } coding]
             && coding.Trim().Equals("chunked", StringComparison.OrdinalIgnoreCase);
-        var refusal = !isChunked ? Refusals.UnsupportedTransferCoding
+        var refusal = !isChunked ? Refusals.Of(ErrorCodes.UnsupportedTransferCoding)
             : headers.ContainsKey(DroppedLength) ? Refusals.TwoLengths
             : null;
         if (refusal is null)
@@ -36,8 +31,9 @@ internal sealed class FramingGuard : IStartupFilter
             return next(http);
         }
 
-        // What follows on this connection may be part of this request, for somebody.
+        // A proxy may treat the next bytes on this connection as part of this request.
         http.Response.Headers.Connection = "close";
-        return Answer.Refused(refusal).WriteAsync(http);
+        http.Response.WriteProblem(refusal);
+        return Task.CompletedTask;
     }
 }

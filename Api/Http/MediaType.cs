@@ -2,31 +2,25 @@ using System.Net.Http.Headers;
 
 namespace TimeMachine.Api.Http;
 
-/// <summary>How a body is written.</summary>
+/// <summary>The format of a request body.</summary>
 internal enum BodyForm
 {
-    /// <summary>In no way that is read.</summary>
     Unsupported = 0,
 
-    /// <summary>One JSON value.</summary>
     Json = 1,
 
-    /// <summary>A JSON value a line.</summary>
     Lines = 2,
 }
 
-/// <summary>Reads the header Content-Type.</summary>
 internal static class MediaType
 {
     public const string Json = "application/json";
     public const string Lines = "application/x-ndjson";
 
-    /// <summary>The type of errors, by RFC 9457.</summary>
+    /// <summary>The media type of errors (RFC 9457).</summary>
     public const string Problem = "application/problem+json";
 
-    /// <summary>The form that a content type means.</summary>
-    /// <param name="contentType">The header.</param>
-    /// <param name="takesLines">Whether lines of JSON are read, too.</param>
+    /// <summary>Returns the format that a Content-Type header names.</summary>
     public static BodyForm Of(string? contentType, bool takesLines)
     {
         if (contentType is Json)

@@ -1,27 +1,20 @@
 using System.Diagnostics;
 using System.Globalization;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
-using TimeMachine.Grains.Interfaces;
-using TimeMachine.Grains.Interfaces.Validation;
 
 namespace TimeMachine.Api.Http;
 
-/// <summary>Reads the headers that go with a change: Idempotency-Key, If-Match, If-None-Match, traceparent.</summary>
+/// <summary>Reads the headers of a change: Idempotency-Key, If-Match, If-None-Match and traceparent.</summary>
 internal static class Preconditions
 {
     private const string IdempotencyKey = "Idempotency-Key";
     private const string IfMatch = "If-Match";
     private const string IfNoneMatch = "If-None-Match";
 
-    /// <summary>Longer than any that is known; of a longer one nothing is taken.</summary>
+    /// <summary>Longer than any known version of the header. A longer value is ignored.</summary>
     private const int TraceCharsMax = 256;
 
-    /// <summary>Reads them.</summary>
-    /// <param name="headers">The request's headers.</param>
-    /// <param name="takesVersion">Whether the operation depends on a version, if asked to.</param>
-    /// <param name="options">What was asked for; null for nothing.</param>
-    /// <returns>The refusal; null if they are fine.</returns>
+    /// <summary>Returns a refusal, or null. The options are null if the request has none of the headers.</summary>
     public static ErrorReply? Read(IHeaderDictionary headers, bool takesVersion, out RequestOptions? options)
     {
         options = null;
@@ -62,7 +55,7 @@ internal static class Preconditions
         return RequestRules.Check(options);
     }
 
-    /// <summary>Where the caller stands in a trace, or this process if it traces; null if nobody does.</summary>
+    /// <summary>Returns the span of this process if it traces, otherwise the caller's span, or null.</summary>
     private static string? TraceOf(IHeaderDictionary headers)
     {
         var given = headers.TraceParent is [{ Length: <= TraceCharsMax } one] ? one : null;
@@ -71,7 +64,7 @@ internal static class Preconditions
     }
 
     private static ErrorReply? CheckOnce(string name, StringValues values) =>
-        values.Count > 1 ? InvalidField.Because(name, "must be given only once") : null;
+        values.Count > 1 ? Refusals.Repeated(name) : null;
 
     private static ErrorReply? CheckTaken(string name, StringValues values, bool isTaken) =>
         values.Count > 0 && !isTaken

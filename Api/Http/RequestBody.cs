@@ -1,69 +1,69 @@
 using System.Buffers;
-using System.IO.Pipelines;
 using System.Numerics;
-using Microsoft.AspNetCore.Http;
-using TimeMachine.Grains.Interfaces;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace TimeMachine.Api.Http;
 
-/// <summary>A request's whole body. Its memory is counted until <see cref="Dispose"/>: what is made of the body takes
-/// as much as the body itself.</summary>
-internal sealed class RequestBody : IDisposable
+/// <summary>Buffers a request body within the memory budget. The memory stays counted until <see cref="Dispose"/>,
+/// because the parsed request is as large as its body.</summary>
+/// <remarks>Kestrel limits only the size of each body, not the sum of all.</remarks>
+internal sealed class RequestBody(BodyBudget budget, string database, TimeProvider clock) : IDisposable
 {
     private const int FirstBytes = 1_024;
 
-    /// <summary>A length that is only promised is counted, and takes no more memory than this.</summary>
-    private const int PromisedBytesMax = 16 * 1_024;
+    /// <summary>The announced length is counted in full, but at most this much is allocated before the bytes arrive.
+    /// </summary>
+    private const int AnnouncedBytesMax = 16 * 1_024;
 
-    private readonly BodyBudget _budget;
-    private readonly string _database;
+    private const double BytesPerSecondMin = 1024 * 1024;
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
+
     private byte[] _buffer = [];
     private int _length;
     private int _taken;
-
-    private RequestBody(BodyBudget budget, string database) => (_budget, _database) = (budget, database);
+    private CancellationTokenSource? _deadline;
 
     public ReadOnlySpan<byte> Span => _buffer.AsSpan(0, _length);
 
-    /// <summary>Reads a body.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="bytesMax">The most bytes of it.</param>
-    /// <param name="budget">What its buffer is taken from.</param>
-    /// <param name="database">Whose part of the budget.</param>
-    /// <param name="cancellation">Ends a body that takes too long.</param>
-    /// <returns>The body, or why it is refused: it is longer, or there is no memory left for it.</returns>
-    /// <exception cref="IOException">It is cut, or its chunks are malformed.</exception>
-    /// <exception cref="OperationCanceledException">It took too long, or the connection was aborted.</exception>
-    public static async Task<(RequestBody? Body, ErrorReply? Refusal)> ReadAsync(
-        HttpRequest request, int bytesMax, BodyBudget budget, string database, CancellationToken cancellation)
-    {
-        bytesMax = (int)Math.Min(bytesMax, LargestBuffer(budget.LimitOf(database)));
-        if (request.ContentLength > bytesMax)
-        {
-            return (null, Refusals.BodyTooLarge(bytesMax));
-        }
+    /// <summary>Turns off Kestrel's limit, whose refusal has no error code. Each operation has its own limit.</summary>
+    public static void RemoveServerLimit(HttpContext http) =>
+        http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize = null;
 
-        var body = new RequestBody(budget, database);
-        var isWhole = false;
+    /// <summary>Reads the whole body. Returns a refusal if it is too long, too slow or broken, or if memory is short.
+    /// </summary>
+    public async ValueTask<ErrorReply?> ReadAsync(HttpRequest request, int bytesMax)
+    {
+        var time = Grace + TimeSpan.FromSeconds((request.ContentLength ?? bytesMax) / BytesPerSecondMin);
+        bytesMax = (int)Math.Min(bytesMax, LargestBuffer(budget.LimitOf(database)));
+        var refusal = Reserve(request.ContentLength, bytesMax);
         try
         {
-            var promised = (int)Math.Min(request.ContentLength ?? FirstBytes, bytesMax);
-            var refusal = body.TryTake(BufferBytes(promised)) && body.TryGrow(Math.Min(promised, PromisedBytesMax))
-                ? await body.FillAsync(request.BodyReader, bytesMax, cancellation)
-                : Refusals.Busy;
-            isWhole = refusal is null;
-            return isWhole ? (body, null) : (null, refusal);
-        }
-        finally
-        {
-            if (!isWhole)
+            for (var isCompleted = false; refusal is null && !isCompleted;)
             {
-                body.Dispose();
+                // Most bodies arrive with their headers, and need no timer.
+                if (!request.BodyReader.TryRead(out var read))
+                {
+                    _deadline ??= new CancellationTokenSource(time, clock);
+                    read = await request.BodyReader.ReadAsync(_deadline.Token);
+                }
+
+                (refusal, isCompleted) = (Append(read.Buffer, bytesMax), read.IsCompleted);
+                request.BodyReader.AdvanceTo(read.Buffer.End);
             }
+
+            return refusal;
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException)
+        {
+            // Later bytes on this connection cannot be distinguished from this body.
+            request.HttpContext.Response.Headers.Connection = "close";
+            return _deadline is { IsCancellationRequested: true }
+                ? Refusals.Of(ErrorCodes.BodyTooSlow)
+                : Refusals.BodyNotRead;
         }
     }
 
-    /// <summary>Gives the buffer back once it was read; the memory stays counted.</summary>
+    /// <summary>Returns the buffer to the pool. The memory stays counted.</summary>
     public void DropBytes()
     {
         if (_buffer.Length > 0)
@@ -77,36 +77,44 @@ internal sealed class RequestBody : IDisposable
 
     public void Dispose()
     {
+        _deadline?.Dispose();
         DropBytes();
         if (_taken > 0)
         {
-            _budget.Give(_database, _taken);
+            budget.Give(database, _taken);
         }
 
         _taken = 0;
     }
 
-    private async Task<ErrorReply?> FillAsync(PipeReader reader, int bytesMax, CancellationToken cancellation)
+    private ErrorReply? Reserve(long? length, int bytesMax)
     {
-        while (true)
+        if (length > bytesMax)
         {
-            var read = await reader.ReadAsync(cancellation);
-            var added = read.Buffer.Length;
-            var refusal = added > bytesMax - _length ? Refusals.BodyTooLarge(bytesMax)
-                : TryGrow(_length + (int)added) ? null
-                : Refusals.Busy;
-            if (refusal is null)
-            {
-                read.Buffer.CopyTo(_buffer.AsSpan(_length));
-                _length += (int)added;
-            }
-
-            reader.AdvanceTo(read.Buffer.End);
-            if (refusal is not null || read.IsCompleted)
-            {
-                return refusal;
-            }
+            return Refusals.BodyTooLarge(bytesMax);
         }
+
+        var announced = (int)Math.Min(length ?? FirstBytes, bytesMax);
+        return TryTake(BufferBytes(announced)) && TryGrow(Math.Min(announced, AnnouncedBytesMax))
+            ? null
+            : Refusals.Busy;
+    }
+
+    private ErrorReply? Append(in ReadOnlySequence<byte> bytes, int bytesMax)
+    {
+        if (bytes.Length > bytesMax - _length)
+        {
+            return Refusals.BodyTooLarge(bytesMax);
+        }
+
+        if (!TryGrow(_length + (int)bytes.Length))
+        {
+            return Refusals.Busy;
+        }
+
+        bytes.CopyTo(_buffer.AsSpan(_length));
+        _length += (int)bytes.Length;
+        return null;
     }
 
     private bool TryGrow(int bytes)
@@ -130,24 +138,20 @@ internal sealed class RequestBody : IDisposable
         return true;
     }
 
-    /// <summary>The size of the pool's buffers, so that a body that grows is copied few times.</summary>
+    private bool TryTake(int bytes)
+    {
+        if (bytes > _taken && !budget.TryTake(database, bytes - _taken, isSmall: bytes <= BodyBudget.SmallBytesMax))
+        {
+            return false;
+        }
+
+        _taken = Math.Max(_taken, bytes);
+        return true;
+    }
+
+    /// <summary>The pool's buffers are powers of two, so a growing body is copied only a few times.</summary>
     private static int BufferBytes(int bytes) => (int)BitOperations.RoundUpToPowerOf2((uint)bytes);
 
     /// <summary>The largest buffer within a limit. A longer body would never fit, however often it is sent.</summary>
     private static long LargestBuffer(long bytesMax) => 1L << BitOperations.Log2((ulong)bytesMax);
-
-    private bool TryTake(int bytes)
-    {
-        if (bytes > _taken)
-        {
-            if (!_budget.TryTake(_database, bytes - _taken, isSmall: bytes <= BodyBudget.SmallBytesMax))
-            {
-                return false;
-            }
-
-            _taken = bytes;
-        }
-
-        return true;
-    }
 }

@@ -1,44 +1,39 @@
-using TimeMachine.Grains.Interfaces;
-using TimeMachine.Grains.Interfaces.Validation;
+using System.Buffers;
+using System.Text;
+using System.Text.Unicode;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace TimeMachine.Api.Http;
 
-/// <summary>A request's path and query, split before anything is decoded, and decoded once.</summary>
-/// <remarks>The server's own path will not do: it keeps %2F and decodes %25, so that two names become one.</remarks>
-internal sealed class RequestTarget
+/// <summary>Reads the path as the client sent it: split at slashes first, then decoded exactly once.</summary>
+internal static class RequestTarget
 {
-    /// <summary>More segments than any path has; the rest is not looked at.</summary>
+    /// <summary>More than any operation has. Further segments are ignored.</summary>
     private const int SegmentsMax = 16;
 
-    private const int ParametersMax = 32;
-
-    private RequestTarget(List<string> segments, string rawQuery)
+    /// <summary>Returns the raw path. A target may also be an absolute URL, or have no path.</summary>
+    public static ReadOnlySpan<char> PathOf(HttpRequest request)
     {
-        Segments = segments;
-        RawQuery = rawQuery;
+        var target = request.HttpContext.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.AsSpan();
+        target = target.IndexOf('?') is >= 0 and var query ? target[..query] : target;
+        if (target.StartsWith('/'))
+        {
+            return target;
+        }
+
+        var afterScheme = target.IndexOf("://") is >= 0 and var scheme ? target[(scheme + 3)..] : [];
+        return afterScheme.IndexOf('/') is >= 0 and var slash ? afterScheme[slash..] : "/";
     }
 
-    /// <summary>What stands between the slashes of the path.</summary>
-    public IReadOnlyList<string> Segments { get; }
-
-    /// <summary>The query as it came, without its question mark.</summary>
-    public string RawQuery { get; }
-
-    /// <summary>Reads a target's path.</summary>
-    /// <param name="raw">As it came: <c>/a/b?c=d</c>, or with scheme and host before it.</param>
-    /// <param name="refusal">Why it cannot be read.</param>
-    public static RequestTarget? Parse(string raw, out ErrorReply? refusal)
+    /// <summary>Returns the decoded segments of the path, or null if one cannot be decoded.</summary>
+    public static List<string>? SegmentsOf(HttpRequest request)
     {
-        refusal = null;
-        var queryMark = raw.IndexOf('?', StringComparison.Ordinal);
-        var query = queryMark < 0 ? "" : raw[(queryMark + 1)..];
-        var path = PathOf(queryMark < 0 ? raw : raw[..queryMark]);
+        var path = PathOf(request)[1..];
         var segments = new List<string>();
         foreach (var range in path.Split('/'))
         {
-            if (!PercentDecoding.TryDecode(path[range], isPlusSpace: false, out var segment))
+            if (Decode(path[range]) is not { } segment)
             {
-                refusal = InvalidField.Because("path", "must be UTF-8, percent-encoded once");
                 return null;
             }
 
@@ -49,56 +44,33 @@ internal sealed class RequestTarget
             }
         }
 
-        return new RequestTarget(segments, query);
+        return segments;
     }
 
-    /// <summary>Reads the query.</summary>
-    /// <param name="known">The parameters that the operation has.</param>
-    /// <param name="refusal">Why it cannot be read: an unknown or repeated parameter, or a bad escape.</param>
-    public IReadOnlyDictionary<string, string>? ReadQuery(IReadOnlyList<string> known, out ErrorReply? refusal)
+    /// <summary>Decodes percent-encoded UTF-8. Returns null for a bad escape, which <see cref="Uri"/> would keep.
+    /// </summary>
+    public static string? Decode(ReadOnlySpan<char> text)
     {
-        refusal = null;
-        var parameters = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var range in RawQuery.AsSpan().Split('&'))
+        const int stackBytesMax = 256;
+        var bytes = text.Length <= stackBytesMax ? stackalloc byte[stackBytesMax] : new byte[text.Length];
+        var count = 0;
+        for (var i = 0; i < text.Length; i++, count++)
         {
-            var pair = RawQuery.AsSpan(range);
-            if (pair.IsEmpty)
+            if (text[i] != '%' && char.IsAscii(text[i]))
             {
+                bytes[count] = (byte)text[i];
                 continue;
             }
 
-            var equals = pair.IndexOf('=');
-            var isRead = PercentDecoding.TryDecode(equals < 0 ? pair : pair[..equals], isPlusSpace: true, out var name)
-                & PercentDecoding.TryDecode(equals < 0 ? [] : pair[(equals + 1)..], isPlusSpace: true, out var value);
-            refusal = !isRead ? InvalidField.Because("query", "must be UTF-8, percent-encoded once")
-                : !known.Contains(name) ? Unknown(name, known)
-                : parameters.Count >= ParametersMax || !parameters.TryAdd(name, value)
-                    ? InvalidField.Because(name, "must be given only once")
-                    : null;
-            if (refusal is not null)
+            if (text[i..] is not ['%', _, _, ..]
+                || Convert.FromHexString(text.Slice(i + 1, 2), bytes[count..], out _, out _) != OperationStatus.Done)
             {
                 return null;
             }
+
+            i += 2;
         }
 
-        return parameters;
-    }
-
-    private static ErrorReply Unknown(string name, IReadOnlyList<string> known) =>
-        InvalidField.Because(
-            Shown.Name(name),
-            "is not a parameter of this operation",
-            known.Count == 0 ? "no parameters" : string.Join(", ", known));
-
-    private static ReadOnlySpan<char> PathOf(string target)
-    {
-        if (target.StartsWith('/'))
-        {
-            return target.AsSpan(1);
-        }
-
-        var authority = target.IndexOf("://", StringComparison.Ordinal);
-        var slash = authority < 0 ? -1 : target.IndexOf('/', authority + 3);
-        return slash < 0 ? [] : target.AsSpan(slash + 1);
+        return Utf8.IsValid(bytes[..count]) ? Encoding.UTF8.GetString(bytes[..count]) : null;
     }
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace TimeMachine.Api.Json;
 
-/// <summary>Reads times of RFC 3339, and the forms close to it that Java, Python and PostgreSQL write.</summary>
+/// <summary>Parses RFC 3339 times, and the similar formats of Java, Python and PostgreSQL.</summary>
 internal ref struct Rfc3339
 {
     private const string NoTime = "must be an RFC 3339 time, such as 2030-01-01T12:00:00Z";
@@ -16,11 +16,9 @@ internal ref struct Rfc3339
 
     private Rfc3339(string text) => _rest = text;
 
-    /// <summary>Reads a time. Whatever is finer than a millisecond is rounded up: nothing is due early.</summary>
-    /// <param name="text">The time: <c>2030-01-01T12:00:00.250+02:00</c>. Seconds may be absent, a space may stand for
-    /// the T, and the offset may lack its colon or its minutes.</param>
-    /// <param name="ms">The time in ms since 1970.</param>
-    /// <returns>What is wrong, as the end of a sentence that begins with the field; null if nothing is.</returns>
+    /// <summary>Parses a time into ms since 1970. Fractions are rounded up, so that no job is due early.</summary>
+    /// <remarks>Seconds may be absent, a space may replace the T, and the offset may lack colon or minutes.</remarks>
+    /// <returns>Null, or the problem as the rest of a sentence that begins with the name of the field.</returns>
     public static string? Read(string text, out long ms) => new Rfc3339(text).Read(out ms);
 
     private string? Read(out long ms)
@@ -31,7 +29,7 @@ internal ref struct Rfc3339
             return NoTime;
         }
 
-        // Java's ZonedDateTime repeats its zone by name; the offset before it decides.
+        // Java's ZonedDateTime appends the name of its zone. The offset before it is used.
         var name = _rest.IndexOf('[');
         _rest = name > 0 && _rest[^1] == ']' ? _rest[..name] : _rest;
         if (_rest.IsEmpty)
@@ -46,7 +44,7 @@ internal ref struct Rfc3339
 
         ms = new DateTimeOffset(day, TimeSpan.Zero).ToUnixTimeMilliseconds() + clockMs - offsetMs;
 
-        // Leap seconds end a day in UTC; elsewhere a 60th second is a mistake.
+        // A leap second ends a day in UTC. At any other time, second 60 is an error.
         return isLeapSecond && ms % MsPerDay >= MsPerSecond ? NoTime : null;
     }
 
@@ -138,7 +136,6 @@ internal ref struct Rfc3339
         return value <= max;
     }
 
-    /// <summary>Takes one character if it is one of those given.</summary>
     private bool TryTake(string oneOf)
     {
         var isThere = !_rest.IsEmpty && oneOf.Contains(_rest[0]);

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace TimeMachine.Api.Tls;
 
 public sealed partial class CertificateWatch

@@ -25,7 +25,8 @@ internal static partial class Vocabulary
     /// </summary>
     public static IEnumerable<(string Place, string Text)> PublicTexts() =>
         Repository.Files(".md").Where(IsPublic).Select(path => (path, TextOf(path)))
-            .Concat(SourceFile.All.Where(file => !file.IsUnder("tests") && !file.IsUnder("docs")).SelectMany(Messages));
+            .Concat(SourceFile.All.Where(file => !file.IsUnder("tests") && !file.IsUnder("docs")).SelectMany(Messages))
+            .Concat(SourceFile.All.Where(file => file.IsUnder("Api/Endpoints")).SelectMany(Descriptions));
 
     /// <summary>The avoided words in a text. Words within names, such as <c>fired</c> in <c>jobs_fired</c>, count.
     /// </summary>
@@ -52,6 +53,12 @@ internal static partial class Vocabulary
             or SyntaxKind.SingleLineRawStringLiteralToken or SyntaxKind.MultiLineRawStringLiteralToken
         where token.ValueText.Contains(' ', StringComparison.Ordinal)
         select ($"{file.Path}:{SourceFile.LineOf(token.GetLocation())}", token.ValueText);
+
+    /// <summary>The XML comments of endpoints and their types become the OpenAPI document.</summary>
+    private static IEnumerable<(string Place, string Text)> Descriptions(SourceFile file) =>
+        from trivia in file.Root.DescendantTrivia()
+        where trivia.IsKind(SyntaxKind.SingleLineDocumentationCommentTrivia)
+        select ($"{file.Path}:{SourceFile.LineOf(trivia.GetLocation())}", trivia.ToString());
 
     [GeneratedRegex(@"^\| \*\*(?<meaning>.*) \|(?<avoided>[^|]*)\|$", RegexOptions.Multiline)]
     private static partial Regex Entry();

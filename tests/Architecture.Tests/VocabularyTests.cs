@@ -31,7 +31,7 @@ public sealed class VocabularyTests
         Assert.Superset(
             new HashSet<string>
             {
-                "README.md", "docs/errors/E001.md", "Api/Http/Refusals.cs", "Api/Documents/Schemas.Jobs.cs",
+                "README.md", "docs/errors/E001.md", "Api/Http/Refusals.cs", "Api/Endpoints/Jobs/JobResponse.cs",
                 "Grains/Cluster/NodeMetrics.cs",
             },
             places.ToHashSet());

@@ -61,7 +61,7 @@ public sealed partial class ManualTests
         var reasons = Enum.GetValues<AttemptError>().Where(reason => reason != AttemptError.None)
             .Select(AttemptErrorText.Of);
 
-        var missing = fields.Concat(reasons).Concat(StateJson.All)
+        var missing = fields.Concat(reasons).Concat(JobStateConverter.Words.Values)
             .Where(word => !manual.Contains($"`{word}`", StringComparison.Ordinal));
 
         Assert.Empty(missing);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Tests.EndToEnd;
 using TimeMachine.Api.Tests.Hosting;
 
@@ -44,7 +45,8 @@ public sealed partial class SwaggerFormTests(RealCluster cluster) : IClassFixtur
             Assert.True(!changed.Any(), $"{form.Id} changed {string.Join(", ", changed.Select(part => part.Key))}");
         }
 
-        Assert.Equal(Api.Operations.OperationTable.All.Count, forms.Count);
+        var operations = host.Endpoints.Count(endpoint => endpoint.Metadata.GetMetadata<Operation>() is not null);
+        Assert.Equal(operations, forms.Count);
         Assert.InRange(before.Count, 5, 100);
     }
 

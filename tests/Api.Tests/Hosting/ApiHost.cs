@@ -2,6 +2,8 @@ using System.Diagnostics.Metrics;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using TimeMachine.Api.Tests.Fakes;
@@ -40,6 +42,8 @@ internal sealed class ApiHost : IAsyncDisposable
 
     public object Meters => _app.Services.GetRequiredService<IMeterFactory>();
 
+    public IReadOnlyList<Endpoint> Endpoints => _app.Services.GetRequiredService<EndpointDataSource>().Endpoints;
+
     /// <summary>Starts a server, with the route "hook" in the database "shop".</summary>
     public static async Task<ApiHost> StartAsync(
         ApiOptions? options = null, Action<IServiceCollection>? addMore = null)
@@ -52,7 +56,9 @@ internal sealed class ApiHost : IAsyncDisposable
 
     /// <summary>Starts a server with nothing in it.</summary>
     public static async Task<ApiHost> StartEmptyAsync(
-        ApiOptions? options = null, Action<IServiceCollection>? addMore = null)
+        ApiOptions? options = null,
+        Action<IServiceCollection>? addMore = null,
+        Action<WebApplication, IEndpointConventionBuilder>? configure = null)
     {
         var clock = new FixedClock();
         var cluster = new FakeCluster(clock);
@@ -65,7 +71,8 @@ internal sealed class ApiHost : IAsyncDisposable
         addMore?.Invoke(builder.Services);
         builder.Services.AddTimeMachineApi(options ?? new ApiOptions { AllowAnonymous = true });
         var app = builder.Build();
-        app.MapTimeMachine();
+        var operations = app.MapTimeMachine();
+        configure?.Invoke(app, operations);
         await app.StartAsync();
         return new ApiHost(app, cluster, clock, log);
     }

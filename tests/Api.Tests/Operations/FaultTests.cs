@@ -63,7 +63,7 @@ public sealed partial class FaultTests : IAsyncLifetime
 
         var page = await File.ReadAllTextAsync(
             Path.Combine(Repository.Root, "docs", "errors", code + ".md"), TestContext.Current.CancellationToken);
-        Assert.Equal((code, HttpStatus.Of(code)), (answer.Code, answer.Status));
+        Assert.Equal((code, ErrorMessages.StatusOf(code)), (answer.Code, answer.Status));
         Assert.Equal(int.Parse(StatusLine().Match(page).Groups[1].Value, null), answer.Status);
         Assert.True(answer.Status is (>= 400 and < 500) or 501 or 503 or 507);
         Assert.Equal(answer.Status is 429 or 503, answer.Headers.ContainsKey("Retry-After"));

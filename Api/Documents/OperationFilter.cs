@@ -1,0 +1,158 @@
+using System.Globalization;
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.OpenApi;
+using Swashbuckle.AspNetCore.SwaggerGen;
+using TimeMachine.Api.Endpoints;
+using TimeMachine.Api.Http;
+
+namespace TimeMachine.Api.Documents;
+
+/// <summary>Documents the parts of an operation that <see cref="OperationPipeline"/> implements: key, headers, body and
+/// errors.</summary>
+/// <remarks>People send the forms of Swagger UI unchanged. So only path parameters have examples, and they name the
+/// demo's database and route, or things called "swagger".</remarks>
+internal sealed class OperationFilter : IOperationFilter
+{
+    public const string SecurityScheme = "key";
+
+    public void Apply(OpenApiOperation operation, OperationFilterContext context)
+    {
+        var metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;
+        var rules = metadata.OfType<Operation>().Single();
+        var tag = metadata.OfType<ITagsMetadata>().Last().Tags[0];
+        var takesKey = rules.IsChange && tag is not ("Cluster" or "Keys");
+        operation.Description = SchemaFilter.Unwrap(operation.Description);
+        operation.Parameters ??= [];
+        foreach (var parameter in operation.Parameters.Cast<OpenApiParameter>())
+        {
+            Describe(parameter, rules, tag);
+        }
+
+        operation.Parameters = [.. operation.Parameters, .. HeadersOf(rules, takesKey)];
+        operation.RequestBody = rules.Body is null ? null : BodyOf(rules, rules.Body, context);
+        operation.Security = rules.Scope == ApiScope.None
+            ? null
+            : [new() { [new OpenApiSecuritySchemeReference(SecurityScheme, context.Document)] = [] }];
+        DescribeSuccesses(operation.Responses!, metadata.OfType<IProducesResponseTypeMetadata>().Last().Type!);
+        ErrorResponses.Add(operation.Responses!, rules, takesKey, context);
+    }
+
+    private static void Describe(OpenApiParameter parameter, Operation rules, string tag)
+    {
+        var schema = (OpenApiSchema)parameter.Schema!;
+        if (rules.Query.FirstOrDefault(known => known.Name == parameter.Name) is { } query)
+        {
+            schema.Description = query.GetCustomAttribute<DescriptionAttribute>()?.Description;
+            schema.Enum = SchemaFilter.WordsOf(query.GetCustomAttribute<AllowedValuesAttribute>());
+        }
+        else
+        {
+            // The example of a delete names a job or route that no other example needs.
+            var id = rules.Method == HttpMethods.Delete ? "swagger-2" : "swagger-1";
+            (schema.Description, var example) = (parameter.Name, tag) switch
+            {
+                ("db", _) => ("The database.", rules.IsOfCluster ? "swagger" : "demo"),
+                ("collection", _) => ("The collection.", "orders"),
+                ("id", "Jobs") => ("The job.", id),
+                ("id", "Routes") => ("The route.", rules.IsChange ? id : "hook"),
+                ("id", "Keys") => ("The id of the key.", "settings:first"),
+                _ => throw new InvalidOperationException($"The path parameter {parameter.Name} has no description."),
+            };
+            parameter.Example = example;
+            if (tag != "Keys")
+            {
+                SchemaFilter.DescribeName(schema);
+            }
+        }
+
+        (parameter.Description, schema.Description) = (schema.Description, null);
+    }
+
+    private static IEnumerable<OpenApiParameter> HeadersOf(Operation rules, bool takesKey)
+    {
+        if (rules.TakesVersion)
+        {
+            yield return Header(
+                "If-Match", "The change is made only if this is the current version: the `ETag`, in quotes.");
+            yield return Header("If-None-Match", "`*`: the change is made only if nothing of this name exists.");
+        }
+
+        if (takesKey)
+        {
+            yield return Header(
+                "Idempotency-Key",
+                "Send the same key with each repeat of a request: the change is then made at most once. A key is "
+                + "remembered for at least a minute.",
+                Limits.IdempotencyKeyCharsMax);
+        }
+    }
+
+    private static OpenApiParameter Header(string name, string description, int? charsMax = null) => new()
+    {
+        In = ParameterLocation.Header,
+        Name = name,
+        Description = description,
+        Schema = new OpenApiSchema
+        {
+            Type = JsonSchemaType.String,
+            MinLength = charsMax is null ? null : 1,
+            MaxLength = charsMax,
+        },
+    };
+
+    private static OpenApiRequestBody BodyOf(Operation rules, BodyAttribute body, OperationFilterContext context)
+    {
+        var schema = context.SchemaGenerator.GenerateSchema(
+            body.DocumentedAs ?? rules.BodyType, context.SchemaRepository);
+        var json = new OpenApiMediaType { Schema = schema, Example = JsonNode.Parse(body.Example) };
+        var content = new Dictionary<string, IOpenApiMediaType> { [MediaType.Json] = json };
+        if (rules.IsBatch)
+        {
+            json.Schema = context.SchemaRepository.AddDefinition("JobBatch", new OpenApiSchema
+            {
+                Type = JsonSchemaType.Array,
+                Description = "The jobs to create.",
+                Items = schema,
+                MaxItems = Limits.BatchJobsMax,
+            });
+            content[MediaType.Lines] = new OpenApiMediaType
+            {
+                Schema = Text("One job per line, each with the fields of JobSpec."),
+                Example = """
+                    {"delay_ms":5000,"route":"hook","meta":{"order":46}}
+                    {"delay_ms":6000,"route":"hook","meta":{"order":47}}
+
+                    """,
+            };
+        }
+
+        var limit = string.Create(CultureInfo.InvariantCulture, $"At most {body.BytesMax / 1_024} KiB.");
+        return new OpenApiRequestBody { Required = !body.IsOptional, Description = limit, Content = content };
+    }
+
+    /// <summary>A handler lists its statuses in response tags. Without any, its only status is 200.</summary>
+    private static void DescribeSuccesses(OpenApiResponses responses, Type body)
+    {
+        var ok = (OpenApiResponse)responses["200"];
+        if (ok.Description == "OK" && responses.Count > 1)
+        {
+            responses.Remove("200");
+        }
+
+        ok.Description = ok.Description == "OK" ? "Done." : ok.Description;
+        var version = new OpenApiHeader { Schema = Text("The version, in quotes.", ["\"65536\""]) };
+        foreach (var response in responses.Values.Cast<OpenApiResponse>())
+        {
+            response.Description = SchemaFilter.Unwrap(response.Description);
+            response.Content = ok.Content;
+            response.Headers = body.IsAssignableTo(typeof(IVersioned))
+                ? new Dictionary<string, IOpenApiHeader> { ["ETag"] = version }
+                : null;
+        }
+    }
+
+    private static OpenApiSchema Text(string description, IList<JsonNode>? examples = null) =>
+        new() { Type = JsonSchemaType.String, Description = description, Examples = examples };
+}

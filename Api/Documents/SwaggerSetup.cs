@@ -1,0 +1,105 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.OpenApi;
+using Swashbuckle.AspNetCore.Swagger;
+using Swashbuckle.AspNetCore.SwaggerGen;
+using TimeMachine.Api.Endpoints;
+using TimeMachine.Api.Endpoints.Routes;
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Documents;
+
+/// <summary>Configures Swashbuckle, which generates the OpenAPI document from endpoints, types and XML comments.
+/// </summary>
+internal static class SwaggerSetup
+{
+    private const string Name = "v1";
+    private const string Title = "Time Machine DB";
+    private const string About = """
+        Time Machine DB stores jobs. At its trigger time, it sends a job's `meta` to the job's route in an HTTP request.
+
+        **Try it out.** *Authorize* takes the API key. The examples use the database `demo` with the route `hook`, which
+        the README creates. Sent unchanged, they create jobs, routes and limits called `swagger`, and change nothing
+        else.
+
+        - Names in paths are percent-encoded once: `a/b` is `a%2Fb`.
+        - Times are milliseconds since 1970.
+        - Each error has a stable `code`, and `type` is the address of its page on this node.
+        - If no response arrives, repeat the request with the same `Idempotency-Key`: the change is made at most once.
+        """;
+
+    public static void AddDocument(this IServiceCollection services)
+    {
+        services.AddEndpointsApiExplorer();
+        services.TryAddSingleton<ISerializerDataContractResolver>(
+            _ => new JsonSerializerDataContractResolver(ApiJson.Strict));
+        services.TryAddSingleton<IAsyncSwaggerProvider, CachedDocument>();
+        services.AddSwaggerGen(Configure);
+    }
+
+    public static void MapDocument(this IEndpointRouteBuilder endpoints)
+    {
+        endpoints.MapSwagger("/swagger/{documentName}/swagger.json");
+        endpoints.MapSwaggerUI("swagger", ui =>
+        {
+            ui.DocumentTitle = Title;
+            ui.HeadContent = PageStyle.Html;
+            ui.SwaggerEndpoint($"{Name}/swagger.json", Title);
+        });
+    }
+
+    private static void Configure(SwaggerGenOptions swagger)
+    {
+        swagger.SwaggerDoc(Name, new OpenApiInfo { Title = Title, Version = Name, Description = About });
+        swagger.AddServer(new OpenApiServer { Url = "/" });
+        swagger.AddSecurityDefinition(OperationFilter.SecurityScheme, new OpenApiSecurityScheme
+        {
+            Type = SecuritySchemeType.Http,
+            Scheme = "bearer",
+            Description = "The API key. In a cluster of `deploy/`, it follows `Bearer` in the file `data/key`.",
+        });
+        swagger.DocInclusionPredicate((_, api) =>
+            api.HttpMethod != HttpMethods.Head && api.ActionDescriptor.EndpointMetadata.OfType<Operation>().Any());
+
+        // The order of mapping is kept: in this order, the examples succeed.
+        swagger.OrderActionsBy(_ => "");
+        swagger.CustomSchemaIds(type =>
+            type == typeof(JobStatus) ? "JobState" : type.Name.Replace("Request", "").Replace("Response", ""));
+        swagger.MapType<RawJson>(() => new OpenApiSchema());
+        swagger.MapType<Pem>(() => new OpenApiSchema { Type = JsonSchemaType.String, MaxLength = Limits.PemCharsMax });
+        swagger.UseAllOfToExtendReferenceSchemas();
+
+        // An installation without the XML file still has a document, but without descriptions.
+        var comments = Path.ChangeExtension(typeof(SwaggerSetup).Assembly.Location, ".xml");
+        if (File.Exists(comments))
+        {
+            swagger.IncludeXmlComments(comments);
+        }
+
+        swagger.SchemaFilter<SchemaFilter>();
+        swagger.OperationFilter<OperationFilter>();
+        swagger.DocumentFilter<TagFilter>();
+    }
+
+    /// <summary>Generating the document is expensive, and requests for it need no key.</summary>
+    private sealed class CachedDocument(SwaggerGenerator generator) : IAsyncSwaggerProvider
+    {
+        private readonly Lazy<OpenApiDocument> _document = new(() => generator.GetSwagger(Name));
+
+        public Task<OpenApiDocument> GetSwaggerAsync(string name, string? host = null, string? basePath = null) =>
+            name == Name ? Task.FromResult(_document.Value) : generator.GetSwaggerAsync(name, host, basePath);
+    }
+
+    private sealed class TagFilter : IDocumentFilter
+    {
+        public void Apply(OpenApiDocument swaggerDoc, DocumentFilterContext context) =>
+            swaggerDoc.Tags = new HashSet<OpenApiTag>
+            {
+                new() { Name = "Jobs", Description = "Create, read, change and cancel jobs." },
+                new() { Name = "Routes", Description = "Define where jobs are sent." },
+                new() { Name = "Databases", Description = "Limit what each database may use." },
+                new() { Name = "Keys", Description = "Create and revoke API keys." },
+                new() { Name = "Cluster", Description = "Show and change the cluster." },
+                new() { Name = "Health", Description = "For probes. These operations need no key." },
+            };
+    }
+}

@@ -1,0 +1,22 @@
+using System.Reflection;
+using Microsoft.AspNetCore.Http.Features;
+using TimeMachine.Api.Access;
+
+namespace TimeMachine.Api.Endpoints;
+
+/// <summary>A handler parameter with the results of <see cref="OperationPipeline"/>.</summary>
+internal sealed class ApiCall(Caller caller, RequestOptions? options) : IBindableFromHttpContext<ApiCall>
+{
+    public Caller Caller => caller;
+
+    /// <summary>The idempotency key, preconditions and trace of a change. Null if the request has none.</summary>
+    public RequestOptions? Options => options;
+
+    /// <summary>The id for the audit log. A handler sets it if the path has none.</summary>
+    public string? AuditedId { get; set; }
+
+    public object? Body { get; set; }
+
+    public static ValueTask<ApiCall?> BindAsync(HttpContext context, ParameterInfo parameter) =>
+        new(context.Features.GetRequiredFeature<ApiCall>());
+}

@@ -1,0 +1,50 @@
+using Microsoft.AspNetCore.Mvc;
+
+namespace TimeMachine.Api.Endpoints.Backups;
+
+/// <summary>Reads and restores backups, page by page.</summary>
+internal sealed class BackupEndpoints(IGrainFactory grains)
+{
+    public void Map(RouteGroupBuilder api)
+    {
+        api.MapGet("/backup", ReadAsync).WithName("readBackup")
+            .RequireScope(ApiScope.ClusterRead, ApiScope.Read, ApiScope.Admin);
+        api.MapPost("/restore", RestoreAsync).WithName("restoreBackup")
+            .RequireScope(ApiScope.ClusterAdmin, ApiScope.Read, ApiScope.Write, ApiScope.Admin, ApiScope.ClusterRead);
+    }
+
+    /// <summary>Read a page of a backup</summary>
+    /// <remarks>Start without <c>cursor</c>, then send the <c>cursor</c> of each response until it is <c>null</c>.
+    /// <c>deploy/backup.sh</c> does this. The pages contain the credentials of routes.</remarks>
+    private async Task<ApiResult<BackupPageResponse>> ReadAsync(
+        [FromQuery, Description("Only this database.")] string? db,
+        [FromQuery, Description(Paging.Cursor)] string? cursor)
+    {
+        var page = await grains.Backups().ReadAsync(db, cursor);
+        return new(new BackupPageResponse(page), page.Error);
+    }
+
+    /// <summary>Restore a page of a backup</summary>
+    /// <remarks>Use <c>deploy/restore.sh</c>, because the order of the pages matters. Restored routes are paused.
+    /// Existing jobs are not changed, so repeating the request is safe.</remarks>
+    [Body("""{"offset":0}""", BytesMax = Limits.RestoreBytesMax)]
+    [Errors(ErrorCodes.VNodeFull, ErrorCodes.RouteDeleted)]
+    private async Task<ApiResult<RestoreResultResponse>> RestoreAsync(RestorePageRequest body, ApiCall call)
+    {
+        var reply = await grains.Backups().RestoreAsync(new RestoreSpec
+        {
+            Data = body.Data,
+            Offset = body.Offset ?? 0,
+            ExpireBeforeMs = body.ExpireBefore,
+            RestoresCancelled = body.RestoreCancelled ?? false,
+            Database = body.Db,
+            KeysExpireAtMs = call.Caller.ExpiresAtMs,
+        });
+        return new(new RestoreResultResponse(reply.RestoredCount, reply.SkippedCount), reply.Error);
+    }
+}
+
+/// <summary>The result.</summary>
+/// <param name="Restored">The number of records that were written.</param>
+/// <param name="Skipped">The number of records that existed already or were too old.</param>
+internal sealed record RestoreResultResponse(int Restored, int Skipped);

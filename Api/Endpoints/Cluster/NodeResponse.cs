@@ -1,0 +1,40 @@
+namespace TimeMachine.Api.Endpoints.Cluster;
+
+/// <summary>A node.</summary>
+internal readonly struct NodeResponse(Node node)
+{
+    /// <summary>The name.</summary>
+    /// <example>node1</example>
+    public string NodeId => node.Name;
+
+    /// <summary>The number of the node. 0 if it never joined the cluster.</summary>
+    /// <example>1</example>
+    public int Number => node.Id;
+
+    /// <summary>The address for other nodes. <c>null</c> if the node does not run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public string? Address => node.Address;
+
+    /// <summary>The address of its REST interface. <c>null</c> if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public string? RestAddress => node.RestAddress;
+
+    /// <summary>True if the node responds.</summary>
+    public bool Alive => node.IsAlive;
+
+    /// <summary>True if the node has joined the cluster.</summary>
+    public bool Planned => node.IsPlanned;
+
+    /// <summary>True if the jobs of all vnodes that it leads can be sent.</summary>
+    public bool Ready => node.IsReady;
+
+    /// <summary>The number of vnodes that it leads.</summary>
+    public int Leaders => node.LeaderCount;
+
+    /// <summary>The number of replicas that it has.</summary>
+    public int Replicas => node.ReplicaCount;
+}
+
+/// <summary>The nodes.</summary>
+/// <param name="Nodes">Ordered by number.</param>
+internal sealed record NodesResponse(IEnumerable<NodeResponse> Nodes);

@@ -1,0 +1,65 @@
+using Microsoft.AspNetCore.Mvc;
+
+namespace TimeMachine.Api.Endpoints.Databases;
+
+/// <summary>The operations on the limits of databases.</summary>
+internal sealed class DatabaseEndpoints(IGrainFactory grains)
+{
+    public void Map(RouteGroupBuilder api)
+    {
+        api.MapGet("/database", ListAsync).WithName("listDatabases").RequireScope(ApiScope.ClusterRead);
+        api.MapGet("/database/{db}", GetAsync).WithName("getDatabase").RequireScope(ApiScope.Read);
+        api.MapPut("/database/{db}", PutAsync).WithName("putDatabase").RequireScope(ApiScope.ClusterAdmin);
+    }
+
+    /// <summary>List the databases</summary>
+    /// <remarks>Returns the databases that have a route or their own limits, ordered by name, page by page.</remarks>
+    private async Task<ApiResult<DatabasePageResponse>> ListAsync(
+        [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
+        [FromQuery, Description(Paging.Cursor)] string? cursor)
+    {
+        var query = Paging.QueryOf(limit, cursor);
+        if (PageRules.Check(query) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var page = await grains.Databases().ListAsync(query);
+        var databases = page.Databases.Select(database => new DatabaseResponse(database));
+        return new(new DatabasePageResponse(databases, page.Cursor), page.Error);
+    }
+
+    /// <summary>Read the limits of a database</summary>
+    /// <remarks>Shows the limits that were set for the database, the limits in force, and how much of them is used.
+    /// </remarks>
+    private async Task<ApiResult<DatabaseResponse>> GetAsync(string db)
+    {
+        var reply = await grains.Databases().GetAsync(db);
+        return reply.Error ?? new ApiResult<DatabaseResponse>(new DatabaseResponse(reply.Database!));
+    }
+
+    /// <summary>Set the limits of a database</summary>
+    /// <remarks>Replaces all limits: those that you omit are reset to the defaults of the settings. The limits are in
+    /// force when the response arrives. The key needs the scope <c>cluster:admin</c>.</remarks>
+    /// <response code="201">It was created.</response>
+    /// <response code="200">It existed already, and was replaced.</response>
+    [Body("""{"routes_max":1000,"jobs_max":1000000}""")]
+    [TakesVersion]
+    [Errors(ErrorCodes.VersionMismatch, ErrorCodes.VNodeFull)]
+    private async Task<ApiResult<DatabaseChangeResponse>> PutAsync(string db, DatabaseSpecRequest body, ApiCall call)
+    {
+        if (body.Check(db, out var database) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var reply = await grains.Databases().PutAsync(database, call.Options);
+        return new(new DatabaseChangeResponse("ok", reply.Name, reply.Version), reply.Error, reply.IsNew);
+    }
+}
+
+/// <summary>The result of a change.</summary>
+/// <param name="Status" example="ok">Always <c>ok</c>.</param>
+/// <param name="Db" example="demo">The name of the database.</param>
+/// <param name="Version" example="65536">The current version of the limits.</param>
+internal sealed record DatabaseChangeResponse(string Status, string Db, long Version) : IVersioned;

@@ -1,0 +1,211 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Mvc;
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Endpoints.Jobs;
+
+/// <summary>The operations on jobs. The XML comments of handlers appear in the OpenAPI document.</summary>
+internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimeProvider clock)
+{
+    private const string Collection = "/job/{db}/{collection}";
+    private const string Job = Collection + "/{id}";
+    private const string TimeForms = "milliseconds since 1970, or RFC 3339.";
+
+    private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public void Map(RouteGroupBuilder api)
+    {
+        api.MapPost(Collection, CreateAsync).WithName("createJob").RequireScope(ApiScope.Write);
+        api.MapGet(Collection, ListAsync).WithName("listJobs").RequireScope(ApiScope.Read);
+        api.MapPost(Collection + "/batch", CreateManyAsync).WithName("createJobs").RequireScope(ApiScope.Write);
+        api.MapGet(Job, GetAsync).WithName("getJob").RequireScope(ApiScope.Read);
+        api.MapPut(Job, PutAsync).WithName("putJob").RequireScope(ApiScope.Write);
+        api.MapDelete(Job, DeleteAsync).WithName("deleteJob").RequireScope(ApiScope.Write);
+        api.MapPost(Job + "/move", MoveAsync).WithName("moveJob").RequireScope(ApiScope.Write);
+        api.MapPost(Job + "/run", RunAsync).WithName("runJob").RequireScope(ApiScope.Write);
+        api.MapPost(Job + "/redrive", RedriveAsync).WithName("redriveJob").RequireScope(ApiScope.Write);
+    }
+
+    /// <summary>Create a job</summary>
+    /// <remarks>
+    /// At its trigger time, the cluster sends the job's <c>meta</c> to its route.
+    ///
+    /// Repeating the request is safe: while the job waits, the response is 200 and shows the job. The same id with
+    /// different content returns 409. So does a create for a finished job; <c>details</c> then describe that job. If
+    /// you omit <c>id</c>, the cluster chooses one.
+    /// </remarks>
+    /// <response code="201">It was created.</response>
+    /// <response code="200">It existed already, with the same content. The response shows its current state.</response>
+    [Body("""{"delay_ms":5000,"route":"hook","meta":{"order":43}}""")]
+    [Errors(ErrorCodes.JobExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
+    [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    private async Task<ApiResult<JobChangeResponse>> CreateAsync(
+        string db, string collection, JobSpecRequest body, ApiCall call) =>
+        body.Check(pathId: null, NowMs, out var job)
+            ?? Changed(await calls.CreateAsync(new(db, collection), job, call.Options));
+
+    /// <summary>List jobs</summary>
+    /// <remarks>Returns the jobs of a collection page by page, in a stable order. A page can be shorter than
+    /// <c>limit</c>, or empty. Only the last page has no <c>cursor</c>.</remarks>
+    private async Task<ApiResult<JobPageResponse>> ListAsync(
+        string db,
+        string collection,
+        [FromQuery, JobStates, Description("Only jobs in this state.")] string? state,
+        [FromQuery, Description("Only jobs of this route.")] string? route,
+        [FromQuery, Description("Only jobs with this trigger time or a later one: " + TimeForms)] string? from,
+        [FromQuery, Description("Only jobs with an earlier trigger time: " + TimeForms)] string? to,
+        [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
+        [FromQuery, Description(Paging.Cursor)] string? cursor)
+    {
+        ErrorReply? refusal = null;
+        var query = new JobQuery
+        {
+            State = state is null ? null : JobStateConverter.Parse(state),
+            Route = route,
+            FromMs = ReadTime(nameof(from), from, ref refusal),
+            ToMs = ReadTime(nameof(to), to, ref refusal),
+            Limit = Paging.QueryOf(limit, cursor).Limit,
+            Cursor = cursor,
+        };
+        if ((refusal ?? JobRules.Check(query)) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var page = await grains.Jobs(db, collection).ListAsync(query);
+        return new(new JobPageResponse(page.Jobs.Select(job => new JobResponse(job)), page.Cursor), page.Error);
+    }
+
+    /// <summary>Create up to 10,000 jobs</summary>
+    /// <remarks>
+    /// Send a JSON array, or one job per line as <c>application/x-ndjson</c>. Each job is created or refused by itself,
+    /// and <c>results</c> has an entry for each job in the same order.
+    ///
+    /// An array that is not valid JSON creates nothing. A line that is not valid JSON affects no other line.
+    /// </remarks>
+    /// <response code="200">One result for each job.</response>
+    [Body(
+        """
+        [{"id":"swagger-1","delay_ms":600000,"route":"hook","meta":{"order":44}},
+         {"id":"swagger-2","delay_ms":600000,"route":"hook","meta":{"order":45}}]
+        """,
+        BytesMax = Limits.BatchBytesMax,
+        DocumentedAs = typeof(JobSpecRequest))]
+    private async Task<ApiResult<BatchResultsResponse>> CreateManyAsync(
+        string db, string collection, JobBatchRequest body, ApiCall call)
+    {
+        // A refused job keeps its place as null: the position of a job is part of its request id.
+        var (jobs, refusals) = body.Check(NowMs);
+        var reply = refusals.Contains(null)
+            ? await calls.CreateManyAsync(new(db, collection), jobs!, call.Options)
+            : new BatchReply();
+        var results = refusals.Select((refusal, i) => (refusal ?? reply.Jobs[i].Error) is { } error
+            ? new BatchResultResponse(i, reply: null, error)
+            : new BatchResultResponse(i, reply.Jobs[i], error: null));
+        return new(new BatchResultsResponse(results), reply.Error);
+    }
+
+    /// <summary>Read a job</summary>
+    /// <remarks>Shows the job with every change that was acknowledged before. <c>meta</c> is returned byte for byte. It
+    /// is deleted when the job is delivered, cancelled or expired.</remarks>
+    [Errors(ErrorCodes.JobNotFound)]
+    private async Task<ApiResult<JobResponse>> GetAsync(string db, string collection, string id)
+    {
+        var reply = await calls.GetAsync(new(db, collection), id);
+        return new(new JobResponse(reply.Job!), reply.Error);
+    }
+
+    /// <summary>Create or replace a job</summary>
+    /// <remarks>
+    /// Replaces a job that was never sent or is finished. <c>If-Match</c> replaces only that version, and
+    /// <c>If-None-Match: *</c> only creates.
+    ///
+    /// A job that waits for another attempt is replaced only with <c>If-Match</c>. Its recipient may have received it
+    /// already: <c>earlier_attempts</c> counts these requests.
+    /// </remarks>
+    /// <response code="201">It was created.</response>
+    /// <response code="200">It existed already, and was replaced.</response>
+    [Body("""{"delay_ms":600000,"route":"hook","meta":{"order":44,"reminder":true}}""")]
+    [TakesVersion]
+    [Errors(ErrorCodes.VersionMismatch, ErrorCodes.TooLate, ErrorCodes.TooManyRequests, ErrorCodes.RouteNotFound)]
+    [Errors(ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull)]
+    [Errors(ErrorCodes.DatabaseBytesFull)]
+    private async Task<ApiResult<JobChangeResponse>> PutAsync(
+        string db, string collection, string id, JobSpecRequest body, ApiCall call) =>
+        body.Check(id, NowMs, out var job) ?? Changed(await calls.PutAsync(new(db, collection), job, call.Options));
+
+    /// <summary>Cancel a job</summary>
+    /// <remarks>
+    /// <c>outcome</c> shows whether you were in time:
+    ///
+    /// - <c>won</c>: the job was never attempted, and is never sent.
+    /// - <c>stopped</c>: the job was attempted. There are no further attempts, but one under way may still arrive.
+    /// - <c>erased</c>: the job was <c>dead</c> or <c>unknown</c>. Its <c>meta</c> is deleted.
+    /// </remarks>
+    [TakesVersion]
+    [Errors(ErrorCodes.JobNotFound, ErrorCodes.VersionMismatch, ErrorCodes.Finished, ErrorCodes.TooManyRequests)]
+    private async Task<ApiResult<JobDeletionResponse>> DeleteAsync(
+        string db, string collection, string id, ApiCall call)
+    {
+        var reply = await calls.DeleteAsync(new(db, collection), id, call.Options);
+        var outcome = JsonNamingPolicy.SnakeCaseLower.ConvertName(reply.Deleted.ToString());
+        return new(new JobDeletionResponse("ok", reply.Id, reply.Version, outcome, reply.AttemptCount), reply.Error);
+    }
+
+    /// <summary>Change the trigger time of a job</summary>
+    /// <remarks>Writes a new version with another trigger time, so that you need not send <c>meta</c> again. The
+    /// conditions are those of PUT.</remarks>
+    [Body("""{"delay_ms":900000}""")]
+    [TakesVersion]
+    [Errors(ErrorCodes.JobNotFound, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooLate)]
+    [Errors(ErrorCodes.Finished, ErrorCodes.TooManyRequests, ErrorCodes.VersionMismatch)]
+    private async Task<ApiResult<JobChangeResponse>> MoveAsync(
+        string db, string collection, string id, JobMoveRequest body, ApiCall call)
+    {
+        var move = new JobMove { TriggerTimeMs = body.TriggerTime, DelayMs = body.DelayMs };
+        return JobRules.Check(move, NowMs)
+            ?? Changed(await grains.Jobs(db, collection).MoveAsync(id, move, call.Options));
+    }
+
+    /// <summary>Send a waiting job now</summary>
+    /// <remarks>A job that was never sent gets a new version that is due now. A job that waits for another attempt
+    /// keeps its version, and the attempt starts now.</remarks>
+    [TakesVersion]
+    [Errors(ErrorCodes.JobNotFound, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooLate)]
+    [Errors(ErrorCodes.Finished, ErrorCodes.MetaDeleted, ErrorCodes.TooManyRequests, ErrorCodes.VersionMismatch)]
+    private async Task<ApiResult<JobChangeResponse>> RunAsync(string db, string collection, string id, ApiCall call) =>
+        Changed(await grains.Jobs(db, collection).RunAsync(id, call.Options));
+
+    /// <summary>Send a dead or unknown job again</summary>
+    /// <remarks>The job keeps its version, so the recipient gets the same <c>webhook-id</c>. If the route was deleted,
+    /// create it first. A job in any other state is refused.</remarks>
+    [TakesVersion]
+    [Errors(ErrorCodes.JobNotFound, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.NotRedrivable)]
+    [Errors(ErrorCodes.MetaDeleted, ErrorCodes.TooManyRequests, ErrorCodes.VersionMismatch)]
+    private async Task<ApiResult<JobChangeResponse>> RedriveAsync(
+        string db, string collection, string id, ApiCall call) =>
+        Changed(await grains.Jobs(db, collection).RedriveAsync(id, call.Options));
+
+    private static ApiResult<JobChangeResponse> Changed(JobReply reply) =>
+        new(new JobChangeResponse(reply), reply.Error, reply.IsNew);
+
+    private static long? ReadTime(string name, string? text, ref ErrorReply? refusal)
+    {
+        const int dateChars = 10;
+        if (text is null)
+        {
+            return null;
+        }
+
+        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var ms))
+        {
+            return ms;
+        }
+
+        // An unescaped plus sign arrives as a space. After the date, it can only be the sign of the offset.
+        var plus = text.LastIndexOf(' ');
+        var problem = Rfc3339.Read(plus > dateChars ? $"{text[..plus]}+{text[(plus + 1)..]}" : text, out ms);
+        refusal ??= problem is null ? null : InvalidField.Because(name, $"{problem}, or milliseconds since 1970");
+        return ms;
+    }
+}

@@ -1,0 +1,73 @@
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Endpoints.Jobs;
+
+/// <summary>A job.</summary>
+internal readonly struct JobResponse(Job job) : IVersioned
+{
+    /// <summary>The id of the job.</summary>
+    /// <example>swagger-1</example>
+    public string Id => job.Id;
+
+    /// <summary>The database of the job.</summary>
+    /// <example>demo</example>
+    public string Db => job.Database;
+
+    /// <summary>The collection of the job.</summary>
+    /// <example>orders</example>
+    public string Collection => job.Collection;
+
+    /// <summary>The state of the job.</summary>
+    public JobStatus State => job.State;
+
+    /// <summary>The version of the job. Each change increases it.</summary>
+    /// <example>65536</example>
+    public long Version => job.Version;
+
+    /// <summary>The trigger time, in milliseconds since 1970.</summary>
+    /// <example>1893456000000</example>
+    public long TriggerTime => job.TriggerTimeMs;
+
+    /// <summary>The route that the job is sent to.</summary>
+    /// <example>hook</example>
+    public string Route => job.Route;
+
+    /// <summary>How often the job may be sent. Absent if the route defines it.</summary>
+    [Modes]
+    public string? Mode => ModesAttribute.WordOf(job.Mode);
+
+    /// <summary>If the job is later than this number of milliseconds, it expires. Absent if it never expires.</summary>
+    public long? ExpireAfterMs => job.ExpireAfterMs;
+
+    /// <summary>The data to send. Absent after it was deleted.</summary>
+    public RawJson? Meta => job.Meta.IsEmpty ? null : new RawJson(job.Meta);
+
+    /// <summary>When the job was created, in milliseconds since 1970.</summary>
+    public long CreatedAt => job.CreatedAtMs;
+
+    /// <summary>The number of attempts, including one under way.</summary>
+    public int AttemptCount => job.AttemptCount;
+
+    /// <summary>The newest attempts of an unfinished, dead or unknown job. The entry <c>route_deleted</c> or an entry
+    /// for a failed connection may stand for no attempt: <c>attempt_count</c> has the exact number.</summary>
+    public IEnumerable<AttemptResponse>? Attempts =>
+        IsCompact ? null : job.Attempts.IsDefault ? [] : job.Attempts.Select(Describe);
+
+    /// <summary>The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it.
+    /// </summary>
+    public int? LastStatus => IsCompact && job.LastStatus != 0 ? job.LastStatus : null;
+
+    /// <summary>How many milliseconds late the last attempt was sent.</summary>
+    public long? LatenessMs => job.LatenessMs;
+
+    /// <summary>When the next attempt of a waiting job is due, in milliseconds since 1970.</summary>
+    public long? NextAttemptAt => job.State is JobStatus.Scheduled or JobStatus.Retrying ? job.DueMs : null;
+
+    /// <summary>True if the job was deleted during an attempt.</summary>
+    public bool? Stopped => job.IsStopped ? true : null;
+
+    private bool IsCompact => job.State is JobStatus.Delivered or JobStatus.Cancelled or JobStatus.Expired;
+
+    private static AttemptResponse Describe(Attempt attempt) => new(
+        attempt.Number, attempt.AtMs, attempt.Status == 0 ? null : attempt.Status, attempt.Error, attempt.DurationMs);
+}

@@ -1,0 +1,34 @@
+namespace TimeMachine.Api.Endpoints.Jobs;
+
+/// <summary>A page of jobs.</summary>
+/// <param name="Jobs">The jobs.</param>
+/// <param name="Cursor">Send it as <c>cursor</c> to get the next page. <c>null</c> on the last page.</param>
+internal sealed record JobPageResponse(
+    [property: MaxLength(Limits.PageItemsMax)] IEnumerable<JobResponse> Jobs,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Cursor);
+
+/// <summary>The result of a delete.</summary>
+/// <param name="Status" example="ok">Always <c>ok</c>.</param>
+/// <param name="Id" example="swagger-1">The id of the job.</param>
+/// <param name="Version" example="65536">The version of the job.</param>
+/// <param name="Outcome"><c>won</c>: the job was never attempted. <c>stopped</c>: it was attempted. <c>erased</c>: it
+/// was dead or unknown.</param>
+/// <param name="Attempts" example="0">The number of attempts, including one under way.</param>
+internal sealed record JobDeletionResponse(
+    string Status,
+    string Id,
+    long Version,
+    [property: AllowedValues("won", "stopped", "erased")] string Outcome,
+    int Attempts);
+
+/// <summary>An attempt.</summary>
+/// <param name="N">The number of the attempt, from 1.</param>
+/// <param name="At">When it was sent, in milliseconds since 1970.</param>
+/// <param name="Status">The recipient's HTTP status. Absent if there was no response.</param>
+/// <param name="Error">Why the attempt failed. Absent if it succeeded.</param>
+/// <param name="Ms">The time from sending to the outcome, in milliseconds.</param>
+internal sealed record AttemptResponse(int N, long At, int? Status, string? Error, long Ms);
+
+/// <summary>The results of a batch.</summary>
+/// <param name="Results">In the order of the jobs.</param>
+internal sealed record BatchResultsResponse(IEnumerable<BatchResultResponse> Results);

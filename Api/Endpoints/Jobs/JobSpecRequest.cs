@@ -1,0 +1,58 @@
+using TimeMachine.Api.Http;
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Endpoints.Jobs;
+
+/// <summary>A job to create. Set either <c>trigger_time</c> or <c>delay_ms</c>. Unknown fields are refused.</summary>
+[DisplayName("a job")]
+internal sealed record JobSpecRequest : IJsonBody<JobSpecRequest>, IHasMeta
+{
+    /// <summary>The id of the job. If it is absent, the cluster chooses one.</summary>
+    /// <example>swagger-1</example>
+    [Name]
+    public string? Id { get; set; }
+
+    /// <summary>When to send the job: milliseconds since 1970, or an RFC 3339 time. A job with a past time is sent
+    /// immediately. At most 100 years ahead.</summary>
+    /// <example>1893456000000</example>
+    [JsonConverter(typeof(TimeConverter)), DataType(DataType.DateTime)]
+    public long? TriggerTime { get; set; }
+
+    /// <summary>Send the job after this number of milliseconds. At most 100 years.</summary>
+    [Range(0, Limits.HorizonMs)]
+    public long? DelayMs { get; set; }
+
+    /// <summary>The route that the job is sent to. It belongs to the same database.</summary>
+    /// <example>hook</example>
+    [Required, Name]
+    public string? Route { get; set; }
+
+    /// <summary>The data to send, byte for byte: any JSON value of at most 256 KiB and 64 levels.</summary>
+    [Required]
+    public RawJson Meta { get; set; }
+
+    /// <summary>How often the job may be sent. Default: the <c>mode</c> of the route.</summary>
+    [Modes]
+    public string? Mode { get; set; }
+
+    /// <summary>If the job is later than this, it is not sent, but <c>expired</c>. Milliseconds. Default: it never
+    /// expires.</summary>
+    [Range(1, Limits.HorizonMs)]
+    public long? ExpireAfterMs { get; set; }
+
+    /// <summary>Converts the request, and returns why it is invalid, or null.</summary>
+    public ErrorReply? Check(string? pathId, long nowMs, out JobSpec job)
+    {
+        job = new JobSpec
+        {
+            Id = Id ?? pathId,
+            TriggerTimeMs = TriggerTime,
+            DelayMs = DelayMs,
+            Route = Route!,
+            Meta = Meta.Bytes,
+            Mode = ModesAttribute.Parse(Mode) ?? Delivery.RouteDefault,
+            ExpireAfterMs = ExpireAfterMs,
+        };
+        return Refusals.CheckSameId(Id, pathId) ?? JobRules.CheckFields(job, nowMs);
+    }
+}

@@ -1,0 +1,79 @@
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Endpoints.Routes;
+
+/// <summary>A route.</summary>
+internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersioned
+{
+    /// <summary>The id of the route.</summary>
+    /// <example>hook</example>
+    public string Id => route.Id;
+
+    /// <summary>The database of the route.</summary>
+    /// <example>demo</example>
+    public string Db => route.Database;
+
+    /// <summary>The kind of route.</summary>
+    [AllowedValues("REST")]
+    public string Type { get; } = "REST";
+
+    /// <summary>The address of the recipient.</summary>
+    /// <example>http://127.0.0.1:9000/hook</example>
+    public string WebhookUrl => route.WebhookUrl;
+
+    /// <summary>How often a job without its own <c>mode</c> may be sent.</summary>
+    [Modes]
+    public string Mode => ModesAttribute.WordOf(route.Mode) ?? ModesAttribute.AtLeastOnce;
+
+    /// <summary>How long to wait for a response, in milliseconds.</summary>
+    public int TimeoutMs => route.TimeoutMs;
+
+    /// <summary>A job is dead after this number of failures that the recipient caused.</summary>
+    public int AttemptsMax => route.AttemptsMax;
+
+    /// <summary>How long a job is retried after its first attempt, in milliseconds.</summary>
+    public long RetryForMs => route.RetryForMs;
+
+    /// <summary>The pause after the first failure, in milliseconds.</summary>
+    public int BackoffInitialMs => route.BackoffInitialMs;
+
+    /// <summary>The longest pause between two attempts, in milliseconds.</summary>
+    public int BackoffMaxMs => route.BackoffMaxMs;
+
+    /// <summary>The highest number of open requests. Absent if there is no limit.</summary>
+    public int? Concurrency => route.Concurrency;
+
+    /// <summary>The highest number of requests per second. Absent if there is no limit.</summary>
+    public int? RatePerS => route.RatePerSecond;
+
+    /// <summary>True if nothing is sent for now.</summary>
+    public bool Paused => route.IsPaused;
+
+    /// <summary>True while the route is being deleted.</summary>
+    public bool? Deleting => route.IsDeleting ? true : null;
+
+    /// <summary>True if jobs that have just become due are sent before the backlog.</summary>
+    public bool PreferNew => route.PrefersNew;
+
+    /// <summary>The HTTP method.</summary>
+    /// <example>POST</example>
+    public string Method => route.Method;
+
+    /// <summary>The headers that are added to each request, without their values.</summary>
+    public IEnumerable<HeaderNameResponse>? Headers =>
+        route.HeaderNames.IsEmpty ? null : route.HeaderNames.Select(name => new HeaderNameResponse(name));
+
+    /// <summary>The authorities that may issue the recipient's certificate. Absent if the route has none.</summary>
+    public IEnumerable<CertificateResponse>? Authorities =>
+        route.Authorities.IsEmpty ? null : route.Authorities.Select(CertificateResponse.Of);
+
+    /// <summary>The certificate to show to the recipient. Absent if there is none.</summary>
+    public CertificateResponse? ClientCertificate =>
+        route.ClientCertificate is { } certificate ? CertificateResponse.Of(certificate) : null;
+
+    /// <summary>The number of signing secrets.</summary>
+    public int SecretCount => route.SecretCount;
+
+    /// <summary>The version of the route. Each change increases it.</summary>
+    public long Version => route.Version;
+}

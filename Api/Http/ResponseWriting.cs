@@ -1,0 +1,50 @@
+using System.Buffers;
+using System.Globalization;
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Http;
+
+/// <summary>Writes JSON responses. Nothing is flushed, so a request is counted and audited before its client can see
+/// the response.</summary>
+internal static class ResponseWriting
+{
+    private const int MsPerSecond = 1_000;
+
+    /// <summary>Case-sensitive, like Kestrel, which expects a body in the response to "head".</summary>
+    public static bool IsHead(this HttpRequest request) => request.Method == HttpMethods.Head;
+
+    public static void WriteJson<T>(this HttpResponse response, int status, T body, string mediaType = MediaType.Json)
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(body, ApiJson.Strict);
+        response.StatusCode = status;
+        response.ContentLength = json.Length;
+        response.ContentType = mediaType;
+        response.Headers.CacheControl = "no-store";
+        response.Headers.XContentTypeOptions = "nosniff";
+        if (!response.HttpContext.Request.IsHead())
+        {
+            response.BodyWriter.Write(json);
+        }
+    }
+
+    public static void WriteProblem(this HttpResponse response, ErrorReply error)
+    {
+        var status = ErrorMessages.StatusOf(error.Code);
+        response.WriteJson(status, new ProblemResponse(error), MediaType.Problem);
+        if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
+        {
+            var seconds = Math.Max(1, (error.RetryAfterMs + MsPerSecond - 1) / MsPerSecond);
+            response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
+        }
+        else if (status == StatusCodes.Status401Unauthorized)
+        {
+            response.Headers.WWWAuthenticate = "Bearer";
+        }
+        else if (status == StatusCodes.Status413PayloadTooLarge
+            && HttpProtocol.IsHttp11(response.HttpContext.Request.Protocol))
+        {
+            // The rest of the body is not read, so no request can follow on this connection.
+            response.Headers.Connection = "close";
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.Reflection;
+using System.Text.Encodings.Web;
+using System.Text.Json.Serialization.Metadata;
+using TimeMachine.Api.Endpoints.Backups;
+using TimeMachine.Api.Endpoints.Cluster;
+using TimeMachine.Api.Endpoints.Databases;
+using TimeMachine.Api.Endpoints.Health;
+using TimeMachine.Api.Endpoints.Jobs;
+using TimeMachine.Api.Endpoints.Keys;
+using TimeMachine.Api.Endpoints.Routes;
+using TimeMachine.Api.Http;
+
+namespace TimeMachine.Api.Json;
+
+/// <summary>The JSON contract. List the request and response types of each handler here.</summary>
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(BackupPageResponse))]
+[JsonSerializable(typeof(BatchResultsResponse))]
+[JsonSerializable(typeof(ClusterConfigurationRequest))]
+[JsonSerializable(typeof(ClusterResponse))]
+[JsonSerializable(typeof(CreatedKeyResponse))]
+[JsonSerializable(typeof(DatabaseChangeResponse))]
+[JsonSerializable(typeof(DatabasePageResponse))]
+[JsonSerializable(typeof(DatabaseResponse))]
+[JsonSerializable(typeof(DatabaseSpecRequest))]
+[JsonSerializable(typeof(DoneResponse))]
+[JsonSerializable(typeof(HealthResponse))]
+[JsonSerializable(typeof(JobChangeResponse))]
+[JsonSerializable(typeof(JobDeletionResponse))]
+[JsonSerializable(typeof(JobMoveRequest))]
+[JsonSerializable(typeof(JobPageResponse))]
+[JsonSerializable(typeof(JobResponse))]
+[JsonSerializable(typeof(JobSpecRequest))]
+[JsonSerializable(typeof(JoiningNodeRequest))]
+[JsonSerializable(typeof(KeyDeletionResponse))]
+[JsonSerializable(typeof(KeyResponse))]
+[JsonSerializable(typeof(KeySpecRequest))]
+[JsonSerializable(typeof(KeysResponse))]
+[JsonSerializable(typeof(NodesResponse))]
+[JsonSerializable(typeof(ProblemResponse))]
+[JsonSerializable(typeof(RemovedNodeRequest))]
+[JsonSerializable(typeof(RestorePageRequest))]
+[JsonSerializable(typeof(RestoreResultResponse))]
+[JsonSerializable(typeof(RouteChangeResponse))]
+[JsonSerializable(typeof(RoutePageResponse))]
+[JsonSerializable(typeof(RoutePatchRequest))]
+[JsonSerializable(typeof(RouteResponse))]
+[JsonSerializable(typeof(RouteSpecRequest))]
+[JsonSerializable(typeof(RouteTestRequest))]
+[JsonSerializable(typeof(RouteTestResultResponse))]
+internal sealed partial class ApiJson : JsonSerializerContext
+{
+    /// <summary>Strict: unknown and repeated fields, numbers in strings and names in another case are refused.
+    /// </summary>
+    public static JsonSerializerOptions Strict => field ??= new(JsonSerializerDefaults.Strict)
+    {
+        TypeInfoResolver = Default.WithAddedModifier(EnforceAttributes),
+        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        MaxDepth = StrictJson.DepthMax,
+        Converters = { new JobStateConverter(), new TextConverter(allowed: null) },
+
+        // Text stays readable. The media type and nosniff keep browsers from treating it as a page.
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
+
+    /// <summary>Makes the reader enforce the ranges and allowed values that the OpenAPI document shows.</summary>
+    private static void EnforceAttributes(JsonTypeInfo type)
+    {
+        foreach (var property in type.Properties.Where(property => property.Set is not null))
+        {
+            var member = (MemberInfo)property.AttributeProvider!;
+            if (member.GetCustomAttribute<RangeAttribute>() is { } range)
+            {
+                property.CustomConverter = new IntegerConverter(range);
+            }
+            else if (member.GetCustomAttribute<AllowedValuesAttribute>() is { } allowed)
+            {
+                property.CustomConverter = new TextConverter(allowed);
+            }
+        }
+    }
+}

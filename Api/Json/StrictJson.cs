@@ -1,0 +1,113 @@
+using System.Globalization;
+using System.Reflection;
+using System.Text.Unicode;
+using TimeMachine.Api.Endpoints.Routes;
+using TimeMachine.Api.Http;
+
+namespace TimeMachine.Api.Json;
+
+/// <summary>Deserializes request bodies, and translates the serializer's exceptions into errors that name the field.
+/// </summary>
+/// <remarks>The serializer's own messages name .NET types, and may quote credentials from the body.</remarks>
+internal static class StrictJson
+{
+    /// <summary>The depth of a meta, and room for the objects around it.</summary>
+    public const int DepthMax = Limits.MetaDepthMax + 8;
+
+    public const string HalfPair = "must be valid Unicode, without half a surrogate pair";
+
+    public static ErrorReply NotUtf8 { get; } = InvalidField.Because("body", "must be valid UTF-8");
+
+    /// <summary>Reads one JSON object. Returns null and a refusal if it does not fit the type.</summary>
+    public static object? Read(ReadOnlySpan<byte> json, Type type, out ErrorReply? refusal)
+    {
+        if (!Utf8.IsValid(json))
+        {
+            refusal = NotUtf8;
+            return null;
+        }
+
+        try
+        {
+            var value = JsonSerializer.Deserialize(json, type, ApiJson.Strict);
+            if (value is IHasMeta owner)
+            {
+                owner.Meta = owner.Meta.CopyFrom(json);
+            }
+
+            refusal = value is null ? NoObject(type) : null;
+            return value;
+        }
+        catch (JsonException error)
+        {
+            refusal = error.InnerException is JsonException ? Malformed(json, error) : Explain(json, type, error);
+            return null;
+        }
+    }
+
+    /// <summary>Reports the position of a syntax error, without quoting the body.</summary>
+    public static ErrorReply Malformed(ReadOnlySpan<byte> json, JsonException error) => InvalidField.Because(
+        "body",
+        json.IsEmpty ? "is empty, and must be JSON" : string.Create(
+            CultureInfo.InvariantCulture,
+            $"is not valid JSON at line {error.LineNumber + 1}, byte {error.BytePositionInLine + 1}"));
+
+    private static ErrorReply Explain(ReadOnlySpan<byte> json, Type type, JsonException error)
+    {
+        var fields = ApiJson.Strict.GetTypeInfo(type).Properties;
+        var names = NamesIn(json);
+        var path = error.Path?.Split('.', '[') ?? [];
+        if (path is [_, var name, ..] && fields.FirstOrDefault(field => field.Name == name) is { } failed)
+        {
+            // If an entry of a list has the wrong type, the type of the whole list is the better hint.
+            var own = (error as FieldException)?.Describe(name);
+            return names.Count(other => other == name) > 1 ? Refusals.Repeated(name)
+                : own is not null && (path.Length == 2 || own.Details["reason"] == HalfPair) ? own
+                : InvalidField.Because(name, ExpectedOf(failed.PropertyType));
+        }
+
+        var known = fields.Select(field => field.Name).ToList();
+        return names.Where(other => other is null || !known.Contains(other)).ToList() switch
+        {
+            [] => NoObject(type),
+            [null, ..] => InvalidField.Because("body", HalfPair),
+            [var unknown, ..] =>
+                Refusals.UnknownName(unknown, $"is not a field of {SubjectOf(type)}", string.Join(", ", known)),
+        };
+    }
+
+    /// <summary>Lists the field names of an object, up to a syntax error. A name that is not valid Unicode is null.
+    /// </summary>
+    private static List<string?> NamesIn(ReadOnlySpan<byte> json)
+    {
+        var names = new List<string?>();
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
+        try
+        {
+            reader.Read();
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            {
+                names.Add(MetaRules.HasHalfPair(reader.ValueSpan) ? null : reader.GetString());
+                reader.Skip();
+            }
+
+            return names;
+        }
+        catch (JsonException)
+        {
+            return names;
+        }
+    }
+
+    private static string ExpectedOf(Type type) =>
+        type == typeof(bool?) ? "must be true or false"
+        : type == typeof(byte[]) ? "must be a string in base64"
+        : type == typeof(List<string>) ? "must be an array of strings"
+        : type == typeof(List<RouteHeaderRequest>) ? RouteHeaderRequest.Expected
+        : "has a value of the wrong type";
+
+    private static ErrorReply NoObject(Type type) =>
+        InvalidField.Because("body", $"must be a JSON object: {SubjectOf(type)}");
+
+    private static string SubjectOf(Type type) => type.GetCustomAttribute<DisplayNameAttribute>()!.DisplayName;
+}

@@ -1,0 +1,24 @@
+using TimeMachine.Api.Http;
+
+namespace TimeMachine.Api.Json;
+
+/// <summary>Reads a string, optionally one of a list of words.</summary>
+internal sealed class TextConverter(AllowedValuesAttribute? allowed) : JsonConverter<string>
+{
+    public static string ReadText(ref Utf8JsonReader reader) =>
+        reader.TokenType != JsonTokenType.String ? throw new FieldException("must be a string")
+        : reader.ValueIsEscaped && MetaRules.HasHalfPair(reader.ValueSpan)
+            ? throw new FieldException(StrictJson.HalfPair)
+        : reader.GetString()!;
+
+    public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        var text = ReadText(ref reader);
+        return allowed is null || allowed.IsValid(text)
+            ? text
+            : throw new FieldException(field => Refusals.NotOneOf(field, allowed.Values));
+    }
+
+    public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value);
+}
