@@ -33,7 +33,6 @@ internal sealed record NodeFigures
     /// <summary>Jobs that are due soon and kept in memory.</summary>
     public int ArmedJobs { get; init; }
 
-    /// <summary>Claims without an outcome.</summary>
     public int OpenClaims { get; init; }
 
     /// <summary>Routes whose recipients accept nothing at the moment: their jobs wait.</summary>
@@ -51,7 +50,6 @@ internal sealed record NodeFigures
 
     public long UnappliedEntries { get; init; }
 
-    /// <summary>Log segments in use.</summary>
     public int LogSegments { get; init; }
 
     /// <summary>Whether the disk is too full for new work.</summary>

@@ -53,7 +53,6 @@ internal sealed partial class NodeService
         }
     }
 
-    /// <summary>Returns the reports of all nodes that respond in time.</summary>
     public async Task<IReadOnlyDictionary<NodeId, NodeReport>> ReportsAsync()
     {
         var members = Membership.CurrentSnapshot;

@@ -8,10 +8,8 @@ namespace TimeMachine.Grains.Cluster;
 /// <summary>The validated settings of a node.</summary>
 public sealed record NodeServiceOptions
 {
-    /// <summary>The node's name, directories and cluster settings.</summary>
     public required NodeSettings Node { get; init; }
 
-    /// <summary>The settings for sending webhooks.</summary>
     public WebhookOptions Webhooks { get; init; } = new();
 
     /// <summary>The limits of databases whose records do not set them.</summary>
@@ -23,13 +21,10 @@ public sealed record NodeServiceOptions
     /// <summary>The settings of the peer links; null to send all messages through grains.</summary>
     public PeerLinkOptions? Links { get; init; }
 
-    /// <summary>The log's settings.</summary>
     public NodeLogSettings Log { get; init; } = new();
 
-    /// <summary>The checkpoints' settings.</summary>
     public CheckpointSettings Checkpoints { get; init; } = new();
 
-    /// <summary>The job stores' settings.</summary>
     public JobStoreOptions JobStore { get; init; } = new();
 
     /// <summary>The address of the node's REST interface, shown in the cluster view; empty if it has none.</summary>

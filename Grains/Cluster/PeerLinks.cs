@@ -50,7 +50,6 @@ internal sealed partial class PeerLinks(
         }
     }
 
-    /// <summary>Adds the plan's nodes as peers.</summary>
     public void Learn(ClusterPlan plan)
     {
         foreach (var node in plan.Nodes)

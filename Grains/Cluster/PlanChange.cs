@@ -30,11 +30,9 @@ public static class PlanChange
         return Planned(plan with { Nodes = [.. plan.Nodes, added] });
     }
 
-    /// <summary>Records the feature level that the cluster has reached.</summary>
     public static ClusterPlan RaiseLevel(ClusterPlan plan, FeatureLevel level) =>
         level.Value <= plan.Level ? plan : plan with { Level = level.Value, Revision = plan.Revision + 1 };
 
-    /// <summary>Records that the cluster is formed.</summary>
     public static ClusterPlan ConfirmFormed(ClusterPlan plan) =>
         plan.IsFormed ? plan : plan with { IsFormed = true, Revision = plan.Revision + 1 };
 
@@ -91,7 +89,6 @@ public static class PlanChange
         return error is null ? next : plan;
     }
 
-    /// <summary>Changes the number of replicas.</summary>
     public static ClusterPlan Configure(ClusterPlan plan, int vnodeCount, int replicaTarget, out ErrorReply? error)
     {
         error = null;

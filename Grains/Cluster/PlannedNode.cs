@@ -10,7 +10,6 @@ public sealed record PlannedNode
     [Id(0)]
     public int Id { get; init; }
 
-    /// <summary>The node's stable name.</summary>
     [Id(1)]
     public string Name { get; init; } = "";
 

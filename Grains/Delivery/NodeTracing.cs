@@ -7,7 +7,6 @@ namespace TimeMachine.Grains.Delivery;
 /// <summary>Creates a span for each attempt, in the trace that created the job.</summary>
 public static class NodeTracing
 {
-    /// <summary>The name of the activity source, for trace exporters.</summary>
     public const string SourceName = "TimeMachine.Delivery";
 
     private static readonly ActivitySource Source = new(SourceName);

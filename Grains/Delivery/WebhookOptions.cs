@@ -6,7 +6,6 @@ namespace TimeMachine.Grains.Delivery;
 /// <summary>Settings for sending webhooks.</summary>
 public sealed class WebhookOptions : IValidatableObject
 {
-    /// <summary>The configuration section.</summary>
     public const string Section = "TimeMachine:Webhooks";
 
     /// <summary>The cluster's name, which starts each <c>webhook-id</c>: 1 to 64 letters, digits and hyphens.</summary>
@@ -43,7 +42,6 @@ public sealed class WebhookOptions : IValidatableObject
     [Range(0, 1_048_576)]
     public int ResponseBytesMax { get; set; } = 65_536;
 
-    /// <inheritdoc/>
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
         const string Allowed = "allowed are networks (10.0.0.0/8), addresses, host names and domains (*.internal).";

@@ -47,14 +47,12 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
             : new RouteTarget(route, AttemptError.RouteKeyMissing);
     }
 
-    /// <inheritdoc/>
     public void Send(in SendRequest attempt, IAttemptLink link)
     {
         var report = new AttemptReport(attempt, link, _time);
         _ = Task.Run(() => RunAsync(report));
     }
 
-    /// <summary>Closes the idle connections.</summary>
     public void Dispose() => _connections.Dispose();
 
     private async Task RunAsync(AttemptReport report)

@@ -57,14 +57,12 @@ internal static class Replies
         _ => null,
     };
 
-    /// <summary>A refusal without details.</summary>
     public static ErrorReply ErrorOf(ErrorCode code)
     {
         var text = string.Create(CultureInfo.InvariantCulture, $"E{(int)code:000}");
         return new ErrorReply(text, ErrorMessages.Of(text)) { RetryAfterMs = RetryAfterMsOf(code) };
     }
 
-    /// <summary>The reply to a request for one job.</summary>
     public static JobReply JobReplyOf(string id, in JobAnswer answer) => new()
     {
         Error = ErrorOf(answer),
@@ -87,7 +85,6 @@ internal static class Replies
         return refusal with { RetryAfterMs = Math.Max(refusal.RetryAfterMs, retryAfterMs) };
     }
 
-    /// <summary>A job as it is.</summary>
     public static Job JobOf(JobView view) => new()
     {
         Database = view.Key.Database,

@@ -16,7 +16,6 @@ public interface INodeOutlets
     /// <summary>Starts an attempt. The sender writes it to one socket, once, when the link permits it.</summary>
     public void BeginAttempt(in SendRequest attempt, IAttemptLink link);
 
-    /// <summary>Returns the answer to a call.</summary>
     public void Answer(in CallAnswer answer);
 
     /// <summary>Reports a fatal error, such as a failed sync. The process must end. Called on any thread.</summary>

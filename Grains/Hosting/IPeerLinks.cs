@@ -9,7 +9,6 @@ public interface IPeerLinks
     /// <summary>Sends a batch. The caller may reuse the bytes after this call returns.</summary>
     public void SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Sends a message to a node.</summary>
     public void SendMessage(NodeId node, byte[] bytes);
 
     /// <summary>Sends a try over the link, with the other messages of this turn. The router gets the response, if one

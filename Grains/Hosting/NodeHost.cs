@@ -45,7 +45,6 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
         _thread.Start();
     }
 
-    /// <summary>The identity of the node's disk.</summary>
     public NodeIdentity Identity => _machine.Loop.Identity;
 
     /// <summary>The node's copy of the routes, databases and keys. Any thread may read it. It may be out of date: see

@@ -122,14 +122,12 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
         Loop.Turn();
     }
 
-    /// <inheritdoc/>
     public void OnSynced(long batch)
     {
         Interlocked.Increment(ref _syncCount);
         Post(_logInputs, loop => loop.OnSynced(batch));
     }
 
-    /// <inheritdoc/>
     public void OnPrepared(int slot, bool isPrepared) =>
         Post(_logInputs, loop => loop.OnPrepared(slot, isPrepared));
 

@@ -7,7 +7,6 @@ namespace TimeMachine.Grains.Hosting;
 /// <summary>A node's settings at its start. The caller has validated them.</summary>
 public sealed record NodeMachineOptions
 {
-    /// <summary>The node's id.</summary>
     public required NodeId Self { get; init; }
 
     /// <summary>The directory of the node's identity, lock and job stores.</summary>
@@ -19,10 +18,8 @@ public sealed record NodeMachineOptions
     /// <summary>The log's sizes. Its id comes from the disk's identity.</summary>
     public LogOptions Log { get; init; } = new();
 
-    /// <summary>The core's options.</summary>
     public NodeOptions Node { get; init; } = new();
 
-    /// <summary>The job stores' settings.</summary>
     public JobStoreOptions JobStore { get; init; } = new();
 
     /// <summary>Whether a node with an empty disk forms a new cluster of one node. Otherwise it joins a cluster, which

@@ -6,7 +6,6 @@ namespace TimeMachine.Grains.Offline;
 /// <summary>Read-only commands for a node's log. The node need not be running.</summary>
 public static class LogCommands
 {
-    /// <summary>The help text for the commands.</summary>
     public const string Usage = """
         inspect DIRECTORY   prints the segments and groups of the node log in a directory
         verify DIRECTORY    checks every byte of it and names what is not as it was written; exit status 0 if nothing is

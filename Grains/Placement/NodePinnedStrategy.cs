@@ -9,6 +9,5 @@ namespace TimeMachine.Grains.Placement;
 [Alias("timemachine.node-pinned")]
 public sealed class NodePinnedStrategy : PlacementStrategy
 {
-    /// <inheritdoc/>
     public override bool IsUsingGrainDirectory => false;
 }

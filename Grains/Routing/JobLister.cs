@@ -83,7 +83,6 @@ internal sealed partial class JobLister(
         return vnode + 1 < vnodeCount ? new ListCursor(vnode + 1, default) : null;
     }
 
-    /// <summary>Reads jobs of one vnode.</summary>
     public async Task<JobAnswer> ReadAsync(VNodeId vnode, JobListRequest request)
     {
         var answer = new JobAnswer(ErrorCode.Unavailable);

@@ -43,6 +43,5 @@ internal sealed class JoinLock(string path, TimeProvider time) : ILifecycleParti
         return false;
     }
 
-    /// <summary>Releases the lock.</summary>
     public void Dispose() => _file?.Dispose();
 }

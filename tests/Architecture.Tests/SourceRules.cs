@@ -30,6 +30,7 @@ internal static class SourceRules
             ["no empty catch"] = EmptyCatch,
             ["nothing unfinished"] = Unfinished,
             ["no regions"] = Regions,
+            ["a public type has a summary"] = UndocumentedTypes,
             ["no sleep, wall clock or unseeded chance in tests"] = NondeterministicTests,
             ["no lock, task or shared state in Core"] = ImpureCore,
             ["a node is used only through its host"] = NodeInternals,
@@ -100,6 +101,14 @@ internal static class SourceRules
                     select file.At(name, "a stub");
         return comments.Concat(stubs);
     }
+
+    // A partial type has its summary in its main file, whose name has no subject.
+    private static IEnumerable<string> UndocumentedTypes(SourceFile file) =>
+        from type in TopLevelTypes(file)
+        where (file.IsUnder("Grains") || file.IsUnder("Silo")) && Path.GetFileName(file.Path).Split('.').Length == 2
+        where type.Modifiers.Any(SyntaxKind.PublicKeyword)
+        where !type.GetLeadingTrivia().ToString().Contains("<summary>", StringComparison.Ordinal)
+        select file.At(type, $"{NameOf(type)} has no summary");
 
     private static IEnumerable<string> Regions(SourceFile file) =>
         from trivia in file.Root.DescendantTrivia()

@@ -23,7 +23,6 @@ public ref struct ByteReader(ReadOnlySpan<byte> bytes)
     /// <summary>Marks the input as invalid.</summary>
     public void Fail() => Failed = true;
 
-    /// <summary>Reads one byte.</summary>
     public byte U8() => Take(1, out var span) ? span[0] : (byte)0;
 
     /// <summary>Reads 0 or 1; anything else fails.</summary>

@@ -10,7 +10,6 @@ public sealed class ByteWriter
     /// <summary>Creates an empty writer with an initial capacity. The buffer doubles when it is full.</summary>
     public ByteWriter(int capacityBytes = 256) => _buffer = new byte[capacityBytes];
 
-    /// <summary>The number of bytes written so far.</summary>
     public int Length { get; private set; }
 
     /// <summary>The bytes written so far; valid until the next write or <see cref="Clear"/>.</summary>
@@ -45,25 +44,19 @@ public sealed class ByteWriter
     /// <summary>Returns a range of the written bytes, so that the caller can overwrite it.</summary>
     public Span<byte> PatchAt(int start, int count) => _buffer.AsSpan(0, Length).Slice(start, count);
 
-    /// <summary>Writes one byte.</summary>
     public void U8(byte value) => Reserve(1)[0] = value;
 
     /// <summary>Writes 0 or 1.</summary>
     public void Bool(bool value) => U8(value ? (byte)1 : (byte)0);
 
-    /// <summary>Writes two bytes.</summary>
     public void U16(ushort value) => BinaryPrimitives.WriteUInt16LittleEndian(Reserve(2), value);
 
-    /// <summary>Writes four bytes.</summary>
     public void U32(uint value) => BinaryPrimitives.WriteUInt32LittleEndian(Reserve(4), value);
 
-    /// <summary>Writes eight bytes.</summary>
     public void U64(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Reserve(8), value);
 
-    /// <summary>Writes eight bytes.</summary>
     public void I64(long value) => BinaryPrimitives.WriteInt64LittleEndian(Reserve(8), value);
 
-    /// <summary>Writes sixteen bytes.</summary>
     public void U128(UInt128 value) => BinaryPrimitives.WriteUInt128LittleEndian(Reserve(16), value);
 
     /// <summary>Writes an unsigned number in 1 to 10 bytes (LEB128).</summary>

@@ -9,7 +9,6 @@ public sealed record EngineOptions
     /// version, and lets a test simulate that version.</summary>
     public FeatureLevel LevelMax { get; init; } = FeatureLevel.Newest;
 
-    /// <summary>The Raft options, shared by all groups.</summary>
     public RaftOptions Raft { get; init; } = new();
 
     /// <summary>The largest data batch to one peer in bytes, unless a single entry is larger: 4 KiB to 1 MiB.</summary>

@@ -56,16 +56,13 @@ public sealed class EngineOutput
     /// <summary>Batches that may be sent now: all state that they refer to is synced or needs no sync.</summary>
     public List<PeerBatch> Batches { get; } = [];
 
-    /// <summary>Committed entries to apply.</summary>
     public List<ApplyRange> Applies { get; } = [];
 
-    /// <summary>Reads that were confirmed or have failed.</summary>
     public List<GroupRead> Reads { get; } = [];
 
     /// <summary>Groups whose role, term or leader changed.</summary>
     public List<RoleChange> RoleChanges { get; } = [];
 
-    /// <summary>Entries to read from disk.</summary>
     public List<EntryReadRequest> EntryReads { get; } = [];
 
     /// <summary>Snapshot parts to read from the job store.</summary>
@@ -89,7 +86,6 @@ public sealed class EngineOutput
     /// <summary>Groups that had any input in this turn.</summary>
     public List<GroupId> Touched { get; } = [];
 
-    /// <summary>Empties every list.</summary>
     public void Clear()
     {
         Logs.Clear();

@@ -22,7 +22,6 @@ internal sealed class GroupSlot(RaftCore core)
     /// <summary>The nodes of replicas that sent messages to this one; used if the configuration lacks them.</summary>
     public Dictionary<ReplicaId, NodeId> Senders { get; } = [];
 
-    /// <summary>Outgoing snapshots.</summary>
     public Dictionary<ReplicaId, SnapshotTransfer> Transfers { get; } = [];
 
     public SnapshotArrival? Arrival { get; set; }

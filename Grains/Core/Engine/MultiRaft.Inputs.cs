@@ -66,7 +66,6 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Transfers a group's leadership to another member.</summary>
     public TransferStatus TransferLeadership(GroupId group, ReplicaId target, MonoMs now)
     {
         var slot = Require(group);

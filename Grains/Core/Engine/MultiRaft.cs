@@ -50,13 +50,11 @@ public sealed partial class MultiRaft
         _session = _seeds.Next() | 1;
     }
 
-    /// <summary>This node.</summary>
     public NodeId Self { get; }
 
     /// <summary>The node's log, for reading locations and statistics.</summary>
     public NodeLog Log => _log;
 
-    /// <summary>The payload memory of all groups.</summary>
     public PayloadArena Arena => _arena;
 
     /// <summary>The open groups, in the order in which they were opened.</summary>

@@ -39,10 +39,8 @@ public readonly record struct PeerBatchHeader(
     /// <summary>The cluster's level as the sender knows it: nothing in the batch needs a higher one.</summary>
     public FeatureLevel Level { get; init; }
 
-    /// <summary>The format version that this code writes.</summary>
     public const byte Version = 1;
 
-    /// <summary>The fixed size of a header.</summary>
     public const int Bytes = 1 + 1 + 2 + 2 + 8 + 8 + 8 + 8 + 8 + 8 + 1 + 2;
 
     /// <summary>The size of the checksum at the end of a batch.</summary>

@@ -11,13 +11,10 @@ internal sealed class PeerLink(NodeId peer)
 
     public NodeId Peer { get; } = peer;
 
-    /// <summary>Control messages of this turn.</summary>
     public ByteWriter Control { get; } = new();
 
-    /// <summary>Data messages of this turn.</summary>
     public ByteWriter Data { get; } = new();
 
-    /// <summary>Appends that wait for the window.</summary>
     public Queue<RaftMessage> Waiting { get; } = new();
 
     /// <summary>Data bytes sent in our session.</summary>

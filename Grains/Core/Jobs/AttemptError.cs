@@ -3,7 +3,6 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>The causes of failed attempts. Numbers are stable and append-only.</summary>
 public enum AttemptError : byte
 {
-    /// <summary>The attempt did not fail.</summary>
     None = 0,
 
     /// <summary>The recipient responded with another status than 2xx.</summary>

@@ -5,7 +5,6 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>The payload of one log entry: 1 to 65,536 commands in at most 64 KiB, or one larger command.</summary>
 public sealed class CommandBatch
 {
-    /// <summary>The version of the format.</summary>
     public const byte Version = 1;
 
     /// <summary>The most bytes of a batch with more than one command.</summary>
@@ -23,7 +22,6 @@ public sealed class CommandBatch
     /// <summary>The cluster's feature level, which no command may exceed.</summary>
     public FeatureLevel Level { get; set; }
 
-    /// <summary>The number of commands.</summary>
     public int Count { get; private set; }
 
     /// <summary>The encoded batch; valid until the next change.</summary>
@@ -53,7 +51,6 @@ public sealed class CommandBatch
         return true;
     }
 
-    /// <summary>Empties the batch.</summary>
     public void Clear()
     {
         _writer.Clear();

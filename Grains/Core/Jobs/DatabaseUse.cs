@@ -3,7 +3,6 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>A database's unfinished jobs, and the bytes of all its jobs, including readable finished ones.</summary>
 public readonly record struct DatabaseUse(long Jobs, long Bytes)
 {
-    /// <summary>Adds two uses.</summary>
     public static DatabaseUse operator +(DatabaseUse left, DatabaseUse right) =>
         new(left.Jobs + right.Jobs, left.Bytes + right.Bytes);
 }

@@ -13,7 +13,6 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>The log index of the change.</summary>
     public LogIndex Offset { get; init; }
 
-    /// <summary>The result of a cancel.</summary>
     public CancelResult Cancel { get; init; }
 
     /// <summary>The number of attempts, including an open one.</summary>
@@ -46,7 +45,6 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>Whether <see cref="Code"/> is none.</summary>
     public bool IsOk => Code == ErrorCode.None;
 
-    /// <summary>Writes the binary form.</summary>
     public void Write(ByteWriter writer)
     {
         writer.U8(FormatVersion);

@@ -6,49 +6,20 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>The number of a command in the log. Numbers are stable and append-only.</summary>
 public enum JobCommandKind : byte
 {
-    /// <summary>See <see cref="CreateJob"/>.</summary>
     Create = 1,
-
-    /// <summary>See <see cref="UpsertJob"/>.</summary>
     Upsert = 2,
-
-    /// <summary>See <see cref="CancelJob"/>.</summary>
     Cancel = 3,
-
-    /// <summary>See <see cref="RunJobNow"/>.</summary>
     RunNow = 4,
-
-    /// <summary>See <see cref="RedriveJob"/>.</summary>
     Redrive = 5,
-
-    /// <summary>See <see cref="ClaimJob"/>.</summary>
     Claim = 6,
-
-    /// <summary>See <see cref="RecordOutcome"/>.</summary>
     Outcome = 7,
-
-    /// <summary>See <see cref="ExpireJob"/>.</summary>
     Expire = 8,
-
-    /// <summary>See <see cref="EndJobWithoutRoute"/>.</summary>
     RouteGone = 9,
-
-    /// <summary>See <see cref="RefileJob"/>.</summary>
     Refile = 10,
-
-    /// <summary>See <see cref="Commands.AdvanceDueFloor"/>.</summary>
     AdvanceDueFloor = 11,
-
-    /// <summary>See <see cref="Commands.AdvanceFinishedFloor"/>.</summary>
     AdvanceFinishedFloor = 12,
-
-    /// <summary>See <see cref="Commands.FenceRoute"/>.</summary>
     FenceRoute = 13,
-
-    /// <summary>See <see cref="MoveJob"/>.</summary>
     Move = 14,
-
-    /// <summary>See <see cref="RestoreJobs"/>.</summary>
     Restore = 15,
 }
 

@@ -14,7 +14,6 @@ public sealed record JobContent
     /// <summary>The content of requests that write no job.</summary>
     public static JobContent None { get; } = new();
 
-    /// <summary>The route that delivers the job.</summary>
     public RouteKey Route { get; init; }
 
     /// <summary>The mode that the client chose. A claim has the mode in force.</summary>

@@ -8,7 +8,6 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     /// <summary>The most bytes of one part: 256 code points.</summary>
     public const int PartBytesMax = 1024;
 
-    /// <summary>The most bytes of a key.</summary>
     public const int BytesMax = (3 * PartBytesMax) + 2;
 
     private readonly byte[]? _bytes;
@@ -20,7 +19,6 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
         _hash = XxHash3.HashToUInt64(bytes);
     }
 
-    /// <summary>The encoded key.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes;
 
     /// <summary>XxHash3 of the bytes. It decides the vnode, so it must never change.</summary>
@@ -29,13 +27,10 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     /// <summary>Whether this is the default value.</summary>
     public bool IsEmpty => _bytes is null;
 
-    /// <summary>The database's name.</summary>
     public string Database => Part(0);
 
-    /// <summary>The collection's name.</summary>
     public string Collection => Part(1);
 
-    /// <summary>The job's id.</summary>
     public string Id => Part(2);
 
     /// <summary>Makes a key of validated names.</summary>
@@ -67,37 +62,26 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     /// <summary>Returns the smallest key after another. It is only a position for scans, and names no job.</summary>
     public static JobKey After(JobKey key) => new([.. key.Bytes, 0]);
 
-    /// <inheritdoc/>
     public bool Equals(JobKey other) => _hash == other._hash && Bytes.SequenceEqual(other.Bytes);
 
-    /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is JobKey other && Equals(other);
 
-    /// <inheritdoc/>
     public override int GetHashCode() => (int)_hash;
 
-    /// <inheritdoc/>
     public int CompareTo(JobKey other) => Bytes.SequenceCompareTo(other.Bytes);
 
-    /// <inheritdoc/>
     public override string ToString() => IsEmpty ? "-" : $"{Database}/{Collection}/{Id}";
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator ==(JobKey left, JobKey right) => left.Equals(right);
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator !=(JobKey left, JobKey right) => !left.Equals(right);
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator <(JobKey left, JobKey right) => left.CompareTo(right) < 0;
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator >(JobKey left, JobKey right) => left.CompareTo(right) > 0;
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator <=(JobKey left, JobKey right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator >=(JobKey left, JobKey right) => left.CompareTo(right) >= 0;
 
     private static bool IsPart(int length) => length is > 0 and <= PartBytesMax;

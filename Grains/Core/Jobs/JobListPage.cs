@@ -6,7 +6,6 @@ namespace TimeMachine.Core.Jobs;
 /// the end.</summary>
 public sealed record JobListPage(IReadOnlyList<JobView> Jobs, JobKey Next)
 {
-    /// <summary>The version of the format.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>Writes the binary form; see docs/formats/job-list.md.</summary>

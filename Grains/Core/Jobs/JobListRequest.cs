@@ -8,7 +8,6 @@ public sealed record JobListRequest
     /// <summary>The limit of <see cref="RowsMax"/>, because a read occupies the node's thread.</summary>
     public const int RowsMaxMax = 1_024;
 
-    /// <summary>The version of the format.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>The database's name. In a backup, empty means all.</summary>
@@ -44,7 +43,6 @@ public sealed record JobListRequest
     /// <summary>The page ends with the job at which its metas and rows reach this size.</summary>
     public int BytesMax { get; init; } = 1024 * 1024;
 
-    /// <summary>Returns whether a job passes the filters.</summary>
     public bool Wants(JobView job)
     {
         var isState = State is null || job.State == State;

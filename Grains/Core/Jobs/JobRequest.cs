@@ -7,25 +7,19 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>The operations on one job. Numbers are stable and append-only.</summary>
 public enum JobRequestKind : byte
 {
-    /// <summary>See <see cref="CreateJob"/>.</summary>
     Create = 1,
 
-    /// <summary>See <see cref="UpsertJob"/>.</summary>
     Upsert = 2,
 
-    /// <summary>See <see cref="CancelJob"/>.</summary>
     Cancel = 3,
 
     /// <summary>Reads the job. It needs no command.</summary>
     Get = 4,
 
-    /// <summary>See <see cref="RunJobNow"/>.</summary>
     RunNow = 5,
 
-    /// <summary>See <see cref="RedriveJob"/>.</summary>
     Redrive = 6,
 
-    /// <summary>See <see cref="MoveJob"/>.</summary>
     Move = 7,
 
     /// <summary>See <see cref="RestoreJobs"/>. The content's meta is the block of jobs.</summary>
@@ -38,7 +32,6 @@ public sealed record JobRequest
 {
     private const byte FormatVersion = 1;
 
-    /// <summary>The operation.</summary>
     public required JobRequestKind Kind { get; init; }
 
     /// <summary>The job; it decides the vnode.</summary>
@@ -99,7 +92,6 @@ public sealed record JobRequest
         };
     }
 
-    /// <summary>Writes the binary form.</summary>
     public void Write(ByteWriter writer)
     {
         writer.U8(FormatVersion);

@@ -16,10 +16,8 @@ public sealed partial class JobStateMachine : IStateMachine
     private JobStateMachine(IRowStore store, JobOptions options) =>
         (_store, _vnode) = (store, new ApplyContext(store, options));
 
-    /// <inheritdoc/>
     public LogIndex Applied => _vnode.Applied;
 
-    /// <inheritdoc/>
     public UInt128 ContentHash => Jobs.Hash + HashOfFloors();
 
     /// <summary>The distance from an entry's index to the index in its command numbers: 0, unless jobs were restored.
@@ -64,7 +62,6 @@ public sealed partial class JobStateMachine : IStateMachine
         return machine;
     }
 
-    /// <inheritdoc/>
     public void Apply(LogIndex index, Term term, EntryKind kind, ReadOnlyMemory<byte> payload, ApplyOutput output)
     {
         Invariant.Require(index == Applied + 1);
@@ -83,7 +80,6 @@ public sealed partial class JobStateMachine : IStateMachine
         }
     }
 
-    /// <inheritdoc/>
     public void WriteCheckpoint()
     {
         var writer = new ByteWriter(1024);

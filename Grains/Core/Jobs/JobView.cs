@@ -8,7 +8,6 @@ public sealed record JobView
     /// <summary>The longest row: a meta, and as much again for attempts and remembered requests.</summary>
     private const int RowBytesMax = 2 * JobContent.MetaBytesMax;
 
-    /// <summary>The job's name.</summary>
     public required JobKey Key { get; init; }
 
     /// <summary>Claimed while the job has an open claim; otherwise the state of its row.</summary>

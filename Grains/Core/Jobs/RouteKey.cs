@@ -5,7 +5,6 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>A route's database and id in UTF-8, separated by a zero byte. Keys sort by their bytes.</summary>
 public readonly struct RouteKey : IEquatable<RouteKey>, IComparable<RouteKey>
 {
-    /// <summary>The most bytes of a key.</summary>
     public const int BytesMax = (2 * JobKey.PartBytesMax) + 1;
 
     private readonly byte[]? _bytes;
@@ -17,16 +16,13 @@ public readonly struct RouteKey : IEquatable<RouteKey>, IComparable<RouteKey>
         _hash = XxHash3.HashToUInt64(bytes);
     }
 
-    /// <summary>The encoded key.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes;
 
     /// <summary>Whether this is the default value.</summary>
     public bool IsEmpty => _bytes is null;
 
-    /// <summary>The database's name.</summary>
     public string Database => System.Text.Encoding.UTF8.GetString(Bytes[..Bytes.IndexOf((byte)0)]);
 
-    /// <summary>The route's id.</summary>
     public string Id => System.Text.Encoding.UTF8.GetString(Bytes[(Bytes.IndexOf((byte)0) + 1)..]);
 
     /// <summary>Makes a key of validated names.</summary>
@@ -54,36 +50,25 @@ public readonly struct RouteKey : IEquatable<RouteKey>, IComparable<RouteKey>
         return true;
     }
 
-    /// <inheritdoc/>
     public bool Equals(RouteKey other) => _hash == other._hash && Bytes.SequenceEqual(other.Bytes);
 
-    /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is RouteKey other && Equals(other);
 
-    /// <inheritdoc/>
     public override int GetHashCode() => (int)_hash;
 
-    /// <inheritdoc/>
     public int CompareTo(RouteKey other) => Bytes.SequenceCompareTo(other.Bytes);
 
-    /// <inheritdoc/>
     public override string ToString() => IsEmpty ? "-" : $"{Database}/{Id}";
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator ==(RouteKey left, RouteKey right) => left.Equals(right);
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator !=(RouteKey left, RouteKey right) => !left.Equals(right);
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator <(RouteKey left, RouteKey right) => left.CompareTo(right) < 0;
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator >(RouteKey left, RouteKey right) => left.CompareTo(right) > 0;
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator <=(RouteKey left, RouteKey right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Compares by the bytes.</summary>
     public static bool operator >=(RouteKey left, RouteKey right) => left.CompareTo(right) >= 0;
 }

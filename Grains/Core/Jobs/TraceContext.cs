@@ -18,7 +18,6 @@ public readonly record struct TraceContext(UInt128 TraceId, ulong ParentId, byte
     private const string Forbidden = "ff";
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdef");
 
-    /// <summary>Whether the job has no trace.</summary>
     public bool IsNone => TraceId == 0;
 
     /// <summary>Parses a <c>traceparent</c>. As the standard requires, it reads the known part of a newer version, and

@@ -12,7 +12,6 @@ public static class LogFormat
     /// <summary>The size of a segment header, at offset 0. Batches start at <see cref="BlockBytes"/>.</summary>
     public const int SegmentHeaderBytes = 64;
 
-    /// <summary>The size of a batch header.</summary>
     public const int BatchHeaderBytes = 64;
 
     /// <summary>The size of a record header. The payload follows, padded to 8 bytes.</summary>
@@ -36,9 +35,7 @@ public static class LogFormat
     /// <summary>The maximum size of a GroupStart record's configuration. It must fit in the smallest segment.</summary>
     public const int ConfigurationBytesMax = 4 * 1024;
 
-    /// <summary>Rounds up to whole blocks.</summary>
     public static int RoundToBlock(int bytes) => (bytes + BlockBytes - 1) & ~(BlockBytes - 1);
 
-    /// <summary>Rounds up to 8 bytes.</summary>
     public static int RoundToEight(int bytes) => (bytes + 7) & ~7;
 }

@@ -47,7 +47,6 @@ public sealed class LogRecoveryResult
     /// <summary>The offset in that slot after the last valid batch, in bytes.</summary>
     public int TailOffset { get; internal init; }
 
-    /// <summary>The number that the next batch gets.</summary>
     public long NextBatch { get; internal init; }
 
     /// <summary>

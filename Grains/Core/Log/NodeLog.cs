@@ -36,16 +36,13 @@ public sealed partial class NodeLog
         _options = options;
     }
 
-    /// <summary>The sizes and limits of this log.</summary>
     public LogOptions Options => _options;
 
-    /// <summary>The last batch reported synced.</summary>
     public long SyncedBatch { get; private set; }
 
     /// <summary>The epoch of the last batch reported synced, or found at start; 0 if there is none.</summary>
     public uint SyncedEpoch => _synced.Epoch;
 
-    /// <summary>The last batch sealed.</summary>
     public long SealedBatch { get; private set; }
 
     /// <summary>The number of segments that are still needed.</summary>

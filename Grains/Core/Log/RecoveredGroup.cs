@@ -10,7 +10,6 @@ public sealed class RecoveredGroup
         Status = status;
     }
 
-    /// <summary>The group that the replica belongs to.</summary>
     public GroupId Group { get; }
 
     /// <summary>The replica's id; none when damage left no trace of it.</summary>
@@ -31,7 +30,6 @@ public sealed class RecoveredGroup
     /// <summary>The index before the first kept entry.</summary>
     public LogIndex BaseIndex { get; internal set; }
 
-    /// <summary>The term at the base index.</summary>
     public Term BaseTerm { get; internal set; }
 
     /// <summary>The encoded configuration in force at the base index.</summary>

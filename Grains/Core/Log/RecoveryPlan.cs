@@ -34,7 +34,6 @@ internal sealed class RecoveryPlan
     /// <summary>The lowest epoch that is still needed; 0 in an empty log.</summary>
     public uint OldestEpoch { get; private set; }
 
-    /// <summary>The number of the last batch to replay.</summary>
     public long LastBatch { get; private set; }
 
     public static RecoveryPlan Of(LogOptions options, LogScan scan)

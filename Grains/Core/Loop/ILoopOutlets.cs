@@ -17,14 +17,12 @@ public interface ILoopOutlets
     /// and reports the outcome.</summary>
     public void BeginAttempt(in SendRequest attempt);
 
-    /// <summary>Returns the response to a call.</summary>
     public void Answer(in CallAnswer answer);
 }
 
 /// <summary>An attempt that has a connection and waits for permission to write.</summary>
 public interface IWriteRequest
 {
-    /// <summary>The group of the claim.</summary>
     public GroupId Group { get; }
 
     /// <summary>The number of the command that claimed the job.</summary>

@@ -10,7 +10,6 @@ public sealed record FirstReplica(GroupId Group, ReplicaId Replica, Configuratio
 /// <summary>The settings of a node. The host has validated them.</summary>
 public sealed record NodeLoopOptions
 {
-    /// <summary>This node's id.</summary>
     public required NodeId Self { get; init; }
 
     /// <summary>The name of the node's data directory, for error messages.</summary>
@@ -22,7 +21,6 @@ public sealed record NodeLoopOptions
     /// <summary>The sizes of the log. The log id is replaced by the disk's tag.</summary>
     public required LogOptions Log { get; init; }
 
-    /// <summary>The core's settings.</summary>
     public required NodeOptions Node { get; init; }
 
     /// <summary>Returns the replicas that a new disk begins with. Null if the node gets its replicas from the cluster

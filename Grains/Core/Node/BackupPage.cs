@@ -7,10 +7,8 @@ namespace TimeMachine.Core.Node;
 /// <summary>A page of a backup. Format: docs/formats/backup.md.</summary>
 public sealed record BackupPage
 {
-    /// <summary>The format version that this code writes.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>The maximum number of records in a page.</summary>
     public const int RecordsMax = 4_096;
 
     private const int ChecksumBytes = sizeof(uint);
@@ -19,7 +17,6 @@ public sealed record BackupPage
     /// of about a quarter of this size.</summary>
     private const int RowBytesMax = JobContent.MetaBytesMax - (16 * 1024);
 
-    /// <summary>The type of the page's records.</summary>
     public required BackupKind Kind { get; init; }
 
     /// <summary>Empty unless the kind is <see cref="BackupKind.Routes"/>.</summary>
@@ -45,7 +42,6 @@ public sealed record BackupPage
 
     internal IReadOnlyList<StoredJob> Jobs { get; init; } = [];
 
-    /// <summary>Encodes jobs that were listed for a backup.</summary>
     public static byte[] Encode(IReadOnlyList<JobView> jobs) =>
         Encode(BackupKind.Jobs, jobs, static (writer, job) =>
         {
@@ -54,14 +50,11 @@ public sealed record BackupPage
             writer.Bytes(job.Row.Span);
         });
 
-    /// <summary>Encodes routes.</summary>
     public static byte[] Encode(IReadOnlyList<Route> routes) => Encode(BackupKind.Routes, routes, RouteCodec.Write);
 
-    /// <summary>Encodes the limits of databases.</summary>
     public static byte[] Encode(IReadOnlyList<Database> databases) =>
         Encode(BackupKind.Databases, databases, DatabaseCodec.Write);
 
-    /// <summary>Encodes API keys.</summary>
     public static byte[] Encode(IReadOnlyList<ApiKey> keys) => Encode(BackupKind.Keys, keys, ApiKeyCodec.Write);
 
     /// <summary>Verifies and decodes a page.</summary>

@@ -8,16 +8,13 @@ namespace TimeMachine.Core.Node;
 public sealed class GroupReplica(
     GroupId group, ReplicaId id, IRowStore store, IStateMachine machine, AppliedPoint point)
 {
-    /// <summary>The replica's Raft group.</summary>
     public GroupId Group { get; } = group;
 
     /// <summary>The replica's id, which is never reused.</summary>
     public ReplicaId Id { get; } = id;
 
-    /// <summary>The replica's rows.</summary>
     public IRowStore Store { get; } = store;
 
-    /// <summary>The state machine over <see cref="Store"/>.</summary>
     public IStateMachine Machine { get; } = machine;
 
     /// <summary>The last entry that the rows include.</summary>

@@ -39,7 +39,6 @@ public sealed record JobRestore
     /// <summary>The highest log index in any version of the backup.</summary>
     public required LogIndex Numbered { get; init; }
 
-    /// <summary>The number of vnodes of this cluster.</summary>
     public required int VNodeCount { get; init; }
 
     /// <summary>The routes of this cluster, including those restored from the backup.</summary>

@@ -13,7 +13,6 @@ public sealed partial class NodeCore
     private ulong _nextRead;
     private int _callCount;
 
-    /// <summary>How many calls wait for their responses.</summary>
     public int CallCount => _callCount;
 
     /// <summary>Handles a client's validated request. The response carries <paramref name="token"/>. If it needs

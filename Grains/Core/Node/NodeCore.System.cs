@@ -19,7 +19,6 @@ public sealed partial class NodeCore
     private readonly List<RouteKey> _raisedRoutes = [];
     private bool _hasSystemNews;
 
-    /// <summary>The node's view of the routes.</summary>
     public RouteTable Routes { get; }
 
     /// <summary>Decides which routes this node may send by at the moment.</summary>

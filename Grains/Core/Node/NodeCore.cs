@@ -33,10 +33,8 @@ public sealed partial class NodeCore
         _salts = new SplitMix64(draws.Next());
     }
 
-    /// <summary>Runs the node's Raft groups.</summary>
     public MultiRaft Engine { get; }
 
-    /// <summary>This node.</summary>
     public NodeId Self => Engine.Self;
 
     /// <summary>The replicas, in the order in which they were opened.</summary>

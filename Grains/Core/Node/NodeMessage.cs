@@ -35,7 +35,6 @@ public readonly record struct NodeMessage(
     /// <summary>The cluster's level as the sender knows it.</summary>
     public FeatureLevel Level { get; init; }
 
-    /// <summary>The format version that this code writes.</summary>
     public const byte Version = 1;
 
     /// <summary>Returns the lowest feature level at which a kind may be sent.</summary>

@@ -21,16 +21,12 @@ public sealed record NodeOptions
     /// <summary>The limits of databases whose records do not set them.</summary>
     public DatabaseDefaults Databases { get; init; } = new();
 
-    /// <summary>The settings of the trigger engine.</summary>
     public TriggerOptions Trigger { get; init; } = new();
 
-    /// <summary>The settings of the route gate.</summary>
     public RouteGateOptions Gate { get; init; } = new();
 
-    /// <summary>The settings of the due clock.</summary>
     public DueClockOptions Clock { get; init; } = new();
 
-    /// <summary>The thresholds and limits for checkpoints.</summary>
     public CheckpointOptions Checkpoints { get; init; } = new();
 
     /// <summary>The most client calls that may be open on a node; more are refused with Overloaded.</summary>

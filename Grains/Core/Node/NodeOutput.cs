@@ -19,7 +19,6 @@ public sealed class NodeOutput
     /// <summary>Responses to calls. A response is added only after its result is committed and applied.</summary>
     public List<CallAnswer> Answers { get; } = [];
 
-    /// <summary>Messages to other nodes.</summary>
     public List<NodeEnvelope> Messages { get; } = [];
 
     /// <summary>Claimed attempts. The sender connects, calls BeginSend, and writes if permitted.</summary>

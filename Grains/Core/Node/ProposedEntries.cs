@@ -11,7 +11,6 @@ public sealed class ProposedEntries
     private readonly List<ProposedEntry> _waiting = [];
     private readonly Stack<List<Waiter>> _spare = new();
 
-    /// <summary>The number of pending proposals.</summary>
     public int Count => _waiting.Count;
 
     /// <summary>Records an accepted proposal. The waiters are copied.</summary>
@@ -54,7 +53,6 @@ public sealed class ProposedEntries
         return isOurs;
     }
 
-    /// <summary>Removes and returns all pending proposals.</summary>
     public IReadOnlyList<ProposedEntry> TakeAll()
     {
         var all = _waiting.ToArray();

@@ -9,7 +9,6 @@ namespace TimeMachine.Core.Node;
 /// <param name="HttpStatus">The status of the last response; 0 if none came.</param>
 public readonly record struct UndeliveredCounts(long Dead, long Unknown, AttemptError Error, ushort HttpStatus)
 {
-    /// <summary>Returns the counts with one more job.</summary>
     public UndeliveredCounts With(in UndeliveredJob job) => new(
         Dead + (job.State == JobState.Dead ? 1 : 0),
         Unknown + (job.State == JobState.Unknown ? 1 : 0),

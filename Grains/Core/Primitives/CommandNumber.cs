@@ -12,7 +12,6 @@ public readonly record struct CommandNumber(long Value) : IComparable<CommandNum
     /// <summary>The highest log index for which numbers are exact in JavaScript too: they stay below 2^53.</summary>
     public const long IndexMax = (1L << 37) - 1;
 
-    /// <summary>No command.</summary>
     public static CommandNumber None => default;
 
     /// <summary>Returns the number of the command at a position in the entry at an index.</summary>
@@ -23,27 +22,20 @@ public readonly record struct CommandNumber(long Value) : IComparable<CommandNum
         return new CommandNumber((index.Value * PositionsMax) + position);
     }
 
-    /// <summary>The log index of the entry.</summary>
     public LogIndex Index => new(Value / PositionsMax);
 
     /// <summary>The position in the entry: 0 to 65,535.</summary>
     public int Position => (int)(Value % PositionsMax);
 
-    /// <inheritdoc/>
     public int CompareTo(CommandNumber other) => Value.CompareTo(other.Value);
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <(CommandNumber left, CommandNumber right) => left.Value < right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >(CommandNumber left, CommandNumber right) => left.Value > right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <=(CommandNumber left, CommandNumber right) => left.Value <= right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >=(CommandNumber left, CommandNumber right) => left.Value >= right.Value;
 
-    /// <inheritdoc/>
     public override string ToString() => Value.ToString(NumberFormatInfo.InvariantInfo);
 }

@@ -34,22 +34,16 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>The first version that reads this level, as "major.minor".</summary>
     public string Version => Text(Value / MinorsMax) + "." + Text(Value % MinorsMax);
 
-    /// <inheritdoc/>
     public int CompareTo(FeatureLevel other) => Value.CompareTo(other.Value);
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <(FeatureLevel left, FeatureLevel right) => left.Value < right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >(FeatureLevel left, FeatureLevel right) => left.Value > right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <=(FeatureLevel left, FeatureLevel right) => left.Value <= right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >=(FeatureLevel left, FeatureLevel right) => left.Value >= right.Value;
 
-    /// <inheritdoc/>
     public override string ToString() => Text(Value);
 
     private static string Text(int number) => number.ToString(NumberFormatInfo.InvariantInfo);

@@ -8,7 +8,6 @@ public readonly record struct MonoMs(long Value) : IComparable<MonoMs>
     /// <summary>The deadline for work that is not scheduled; later than any real time.</summary>
     public static MonoMs Never => new(long.MaxValue);
 
-    /// <summary>Returns the earliest of the times.</summary>
     public static MonoMs Min(params ReadOnlySpan<MonoMs> times)
     {
         var earliest = Never;
@@ -29,21 +28,15 @@ public readonly record struct MonoMs(long Value) : IComparable<MonoMs>
     /// <summary>Returns the difference, in milliseconds.</summary>
     public static long operator -(MonoMs left, MonoMs right) => left.Value - right.Value;
 
-    /// <inheritdoc/>
     public int CompareTo(MonoMs other) => Value.CompareTo(other.Value);
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <(MonoMs left, MonoMs right) => left.Value < right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >(MonoMs left, MonoMs right) => left.Value > right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <=(MonoMs left, MonoMs right) => left.Value <= right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >=(MonoMs left, MonoMs right) => left.Value >= right.Value;
 
-    /// <inheritdoc/>
     public override string ToString() => Value.ToString(NumberFormatInfo.InvariantInfo);
 }

@@ -5,24 +5,17 @@ namespace TimeMachine.Core.Primitives;
 /// <summary>Identifies a silo process with a stable name and a data directory: 1 to 65,535; 0 is none.</summary>
 public readonly record struct NodeId(int Value) : IComparable<NodeId>
 {
-    /// <summary>No node.</summary>
     public static NodeId None => default;
 
-    /// <inheritdoc/>
     public int CompareTo(NodeId other) => Value.CompareTo(other.Value);
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <(NodeId left, NodeId right) => left.Value < right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >(NodeId left, NodeId right) => left.Value > right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <=(NodeId left, NodeId right) => left.Value <= right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >=(NodeId left, NodeId right) => left.Value >= right.Value;
 
-    /// <inheritdoc/>
     public override string ToString() => Value.ToString(NumberFormatInfo.InvariantInfo);
 }

@@ -45,21 +45,15 @@ public readonly record struct RequestId(UInt128 Value) : IComparable<RequestId>
     public bool Contradicts(RequestId other) =>
         Key == other.Key && Value != other.Value && !IsDrawn && !other.IsDrawn;
 
-    /// <inheritdoc/>
     public int CompareTo(RequestId other) => Value.CompareTo(other.Value);
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <(RequestId left, RequestId right) => left.Value < right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >(RequestId left, RequestId right) => left.Value > right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <=(RequestId left, RequestId right) => left.Value <= right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >=(RequestId left, RequestId right) => left.Value >= right.Value;
 
-    /// <inheritdoc/>
     public override string ToString() => Value.ToString(NumberFormatInfo.InvariantInfo);
 }

@@ -6,7 +6,6 @@ public struct SplitMix64(ulong seed)
 {
     private ulong _state = seed;
 
-    /// <summary>Draws 64 bits.</summary>
     public ulong Next()
     {
         _state += 0x9E3779B97F4A7C15UL;

@@ -14,21 +14,15 @@ public readonly record struct UnixMs(long Value) : IComparable<UnixMs>
     /// <summary>Returns the difference, in milliseconds.</summary>
     public static long operator -(UnixMs left, UnixMs right) => left.Value - right.Value;
 
-    /// <inheritdoc/>
     public int CompareTo(UnixMs other) => Value.CompareTo(other.Value);
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <(UnixMs left, UnixMs right) => left.Value < right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >(UnixMs left, UnixMs right) => left.Value > right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator <=(UnixMs left, UnixMs right) => left.Value <= right.Value;
 
-    /// <summary>Compares by the raw number.</summary>
     public static bool operator >=(UnixMs left, UnixMs right) => left.Value >= right.Value;
 
-    /// <inheritdoc/>
     public override string ToString() => Value.ToString(NumberFormatInfo.InvariantInfo);
 }

@@ -6,7 +6,6 @@ namespace TimeMachine.Core.Raft;
 /// <summary>The members of a group, sorted by replica id. Immutable.</summary>
 public sealed class Configuration
 {
-    /// <summary>The maximum number of voters in a group.</summary>
     public const int VotersMax = 7;
 
     /// <summary>The maximum number of voters and learners in a group.</summary>
@@ -66,7 +65,6 @@ public sealed class Configuration
         return false;
     }
 
-    /// <summary>Whether the replica is a voter.</summary>
     public bool IsVoter(ReplicaId replica) => TryGet(replica, out var member) && member.Kind == MemberKind.Voter;
 
     /// <summary>Returns the configuration after a change.</summary>

@@ -22,7 +22,6 @@ public sealed partial class RaftCore
         _messages.Count > 0 || _afterPersist.Count > 0 || _reads.Count > 0 || _entryReads.Count > 0
         || _snapshotNeeds.Count > 0 || _roleChanged || _mustSend || HasWrites || _handedToApply < Applicable;
 
-    /// <summary>Whether the next Ready has something to write.</summary>
     public bool HasWrites => HasNewHardState || _handedToPersist < Log.LastIndex;
 
     /// <summary>The last index that was handed out for writing and has not been replaced since.</summary>

@@ -37,10 +37,8 @@ public sealed partial class RaftCore
         ResetElection(now);
     }
 
-    /// <summary>The group that this replica belongs to.</summary>
     public GroupId Group { get; }
 
-    /// <summary>The id of this replica.</summary>
     public ReplicaId Self { get; }
 
     /// <summary>The current role; initially follower.</summary>

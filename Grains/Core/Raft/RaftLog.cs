@@ -31,7 +31,6 @@ public sealed class RaftLog
     /// <summary>The first index in memory; <see cref="LastIndex"/> + 1 if no entry is in memory.</summary>
     public LogIndex WindowFirst => LastIndex - _count + 1;
 
-    /// <summary>The bytes of all payloads in memory.</summary>
     public long WindowBytes { get; private set; }
 
     /// <summary>The index of the last entry, or <see cref="SnapshotIndex"/> if there is none.</summary>

@@ -43,10 +43,8 @@ public record struct RaftMessage
     /// <summary>Determines which of the other fields are used.</summary>
     public RaftMessageKind Kind { get; set; }
 
-    /// <summary>The group of both replicas.</summary>
     public GroupId Group { get; set; }
 
-    /// <summary>The sending replica.</summary>
     public ReplicaId From { get; set; }
 
     /// <summary>The receiving replica. Any other replica ignores the message.</summary>

@@ -9,7 +9,6 @@ public static class RaftMessageCodec
     /// <summary>The format version that is written, and the only one that is read.</summary>
     public const byte Version = 1;
 
-    /// <summary>The maximum number of entries in one append.</summary>
     public const int EntriesMax = 65_536;
 
     /// <summary>The largest payload of one entry, in bytes.</summary>

@@ -33,7 +33,6 @@ public sealed class RaftReady
     /// <summary>Messages that may be sent only after this Ready and all earlier ones are synced.</summary>
     public List<RaftMessage> MessagesAfterPersist { get; } = [];
 
-    /// <summary>The first entry to apply.</summary>
     public LogIndex ApplyFirst { get; internal set; }
 
     /// <summary>The last entry to apply; below the first if there is none.</summary>

@@ -3,22 +3,18 @@ namespace TimeMachine.Core.Raft;
 /// <summary>The state that a replica recovers from disk when it starts.</summary>
 public readonly record struct RaftStart
 {
-    /// <summary>The group that the replica belongs to.</summary>
     public required GroupId Group { get; init; }
 
-    /// <summary>The id of the replica.</summary>
     public required ReplicaId Self { get; init; }
 
     /// <summary>Term and vote; zero for a new replica.</summary>
     public HardState HardState { get; init; }
 
-    /// <summary>The log as recovered.</summary>
     public required RaftLog Log { get; init; }
 
     /// <summary>Entries up to here are in the state machine's checkpoint.</summary>
     public LogIndex Applied { get; init; }
 
-    /// <summary>The node's payload memory.</summary>
     public required PayloadArena Arena { get; init; }
 }
 
@@ -28,7 +24,6 @@ public enum ProposeStatus : byte
     /// <summary>Appended; it may still be replaced by another leader's entry.</summary>
     Accepted = 0,
 
-    /// <summary>This replica does not lead.</summary>
     NotLeader = 1,
 
     /// <summary>Leadership is being handed over.</summary>
@@ -53,7 +48,6 @@ public enum ReadStatus : byte
     /// <summary>The result follows in a later Ready.</summary>
     Accepted = 0,
 
-    /// <summary>This replica does not lead.</summary>
     NotLeader = 1,
 
     /// <summary>No entry of the leader's own term is committed yet.</summary>
@@ -69,7 +63,6 @@ public enum TransferStatus : byte
     /// <summary>The transfer has begun, or was already under way to this target.</summary>
     Accepted = 0,
 
-    /// <summary>This replica does not lead.</summary>
     NotLeader = 1,
 
     /// <summary>The target is not a voter, or is the leader itself.</summary>

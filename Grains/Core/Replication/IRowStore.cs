@@ -20,7 +20,6 @@ public interface IRowStore
     /// <summary>Writes a row; key and value are copied.</summary>
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    /// <summary>Removes a row if it exists.</summary>
     public void Delete(ReadOnlySpan<byte> key);
 
     /// <summary>Appends up to <paramref name="rowsMax"/> rows of a key range to a list, in key order. They may include

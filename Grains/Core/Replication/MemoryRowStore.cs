@@ -6,13 +6,10 @@ public sealed class MemoryRowStore : IRowStore
     private const int BlockRowsMax = 64;
     private readonly List<List<StoredRow>> _blocks = [];
 
-    /// <inheritdoc/>
     public long FreshBytes { get; private set; }
 
-    /// <summary>The number of rows.</summary>
     public int Count { get; private set; }
 
-    /// <inheritdoc/>
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value)
     {
         value = default;
@@ -25,7 +22,6 @@ public sealed class MemoryRowStore : IRowStore
         return true;
     }
 
-    /// <inheritdoc/>
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         FreshBytes += key.Length + value.Length;
@@ -46,7 +42,6 @@ public sealed class MemoryRowStore : IRowStore
         SplitIfFull(block);
     }
 
-    /// <inheritdoc/>
     public void Delete(ReadOnlySpan<byte> key)
     {
         if (!TryFind(key, out var block, out var row))
@@ -62,7 +57,6 @@ public sealed class MemoryRowStore : IRowStore
         }
     }
 
-    /// <inheritdoc/>
     public void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into)
     {
         TryFind(from, out var block, out var row);

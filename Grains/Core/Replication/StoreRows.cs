@@ -13,7 +13,6 @@ public sealed class StoreRows(MemoryRowStore store) : IRowSource
     private int _next;
     private bool _isLastStep;
 
-    /// <inheritdoc/>
     public bool TryRead(out StoredRow row)
     {
         if (_next == _rows.Count && !_isLastStep)

@@ -24,7 +24,6 @@ public sealed record ApiKey
     /// <summary>When the key expires, by the cluster's clock; 0 for never.</summary>
     public UnixMs ExpiresAt { get; init; }
 
-    /// <summary>Returns whether the key has expired at <paramref name="now"/>.</summary>
     public bool IsExpired(UnixMs now) => ExpiresAt.Value > 0 && ExpiresAt.Value <= now.Value;
 
     /// <summary>Returns only the id, so that logs never show the hash.</summary>

@@ -5,7 +5,6 @@ namespace TimeMachine.Core.Routes;
 /// <summary>Encodes and decodes API keys. Format: docs/formats/system.md.</summary>
 public static class ApiKeyCodec
 {
-    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>Writes a key's record.</summary>

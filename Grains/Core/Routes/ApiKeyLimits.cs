@@ -9,13 +9,11 @@ public static class ApiKeyLimits
     /// <summary>The maximum length of a name, in UTF-8 bytes.</summary>
     public const int NameBytesMax = 1_024;
 
-    /// <summary>The maximum number of scopes of a key.</summary>
     public const int ScopesMax = 32;
 
     /// <summary>The maximum length of a scope, in UTF-8 bytes: a database name and its prefix.</summary>
     public const int ScopeBytesMax = NameBytesMax + 16;
 
-    /// <summary>The length of a SHA-256 hash, in bytes.</summary>
     public const int HashBytes = 32;
 
     /// <summary>How long a node trusts its copy of the keys after it sent the request that confirmed the copy, in ms.

@@ -5,10 +5,8 @@ namespace TimeMachine.Core.Routes;
 /// <summary>Encodes and decodes database records. Format: docs/formats/system.md.</summary>
 public static class DatabaseCodec
 {
-    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>Writes a record.</summary>
     public static void Write(ByteWriter writer, Database database)
     {
         writer.U8(FormatVersion);

@@ -15,7 +15,6 @@ public sealed record DatabaseDefaults
         FinishedRetentionMs is not (null or UsualFinishedRetentionMs)
         || DeadRetentionMs is not (null or UsualDeadRetentionMs);
 
-    /// <summary>The maximum number of routes.</summary>
     public int RoutesMax { get; init; } = 10_000;
 
     /// <summary>The maximum number of unfinished jobs.</summary>

@@ -58,7 +58,6 @@ public sealed class DatabaseTable
     /// <summary>Returns the weight of a route in that count: 1, plus 1 for each full 4 KiB; 0 for null.</summary>
     public static int CountOf(Route? route) => route is null ? 0 : 1 + (RouteCodec.BytesOf(route) / CountedBytes);
 
-    /// <summary>Adds or replaces a record.</summary>
     public void Put(Database database)
     {
         var entry = _entries.GetValueOrDefault(database.Name);

@@ -6,10 +6,8 @@ namespace TimeMachine.Core.Routes;
 /// <summary>Encodes and decodes lease requests and responses. Format: docs/formats/system.md.</summary>
 public static class LeaseCodec
 {
-    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>Writes a request.</summary>
     public static void Write(ByteWriter writer, LeaseRequest request)
     {
         writer.U8(FormatVersion);
@@ -37,7 +35,6 @@ public static class LeaseCodec
         }
     }
 
-    /// <summary>Writes a response.</summary>
     public static void Write(ByteWriter writer, LeaseResponse response)
     {
         writer.U8(FormatVersion);

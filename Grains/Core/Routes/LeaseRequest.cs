@@ -21,7 +21,6 @@ public sealed record LeaseRequest
     /// <summary>The maximum number of routes in one request. The rest follow in the next request.</summary>
     public const int RoutesMax = 10_000;
 
-    /// <summary>The node that sends the request.</summary>
     public required NodeId Node { get; init; }
 
     /// <summary>The random number that identifies the node's disk.</summary>
@@ -42,7 +41,6 @@ public sealed record LeaseRequest
     /// <summary>The highest feature level that the node can read.</summary>
     public FeatureLevel LevelMax { get; init; }
 
-    /// <summary>The revision of the node's route table.</summary>
     public CommandNumber RouteRevision { get; init; }
 
     /// <summary>The demands that changed since the last request that got a response; at most one per route.</summary>

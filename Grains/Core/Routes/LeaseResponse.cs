@@ -17,13 +17,10 @@ public sealed record LeaseResponse
     /// <summary>The maximum number of grants in a response: enough for all limited routes of a cluster.</summary>
     public const int GrantsMax = 1_000_000;
 
-    /// <summary>The node that sent the request.</summary>
     public required NodeId Node { get; init; }
 
-    /// <summary>The <see cref="LeaseRequest.Session"/> of the request.</summary>
     public required ulong Session { get; init; }
 
-    /// <summary>The <see cref="LeaseRequest.Sequence"/> of the request.</summary>
     public required long Sequence { get; init; }
 
     /// <summary>Numbers the responses of a term from 1. A holder ignores any that is older than its last.</summary>
@@ -32,7 +29,6 @@ public sealed record LeaseResponse
     /// <summary>None, NotLeader, or NodeActive if the node is not admitted with this disk.</summary>
     public ErrorCode Code { get; init; }
 
-    /// <summary>The term of the responding leader.</summary>
     public Term Term { get; init; }
 
     /// <summary>The revision of the route table that the holder must have applied.</summary>

@@ -9,7 +9,6 @@ public sealed record Route
     /// <summary>The default of <see cref="BackoffInitialMs"/>.</summary>
     public const int BackoffInitialMsDefault = 1_000;
 
-    /// <summary>The database and id of the route.</summary>
     public required RouteKey Key { get; init; }
 
     /// <summary>The number of the command that last changed it; none before it was written.</summary>
@@ -19,7 +18,6 @@ public sealed record Route
     /// earlier belong to a deleted route with the same name.</summary>
     public CommandNumber Created { get; init; }
 
-    /// <summary>The address of its recipient.</summary>
     public required string WebhookUrl { get; init; }
 
     /// <summary>The mode of jobs that do not set one: at least once or at most once.</summary>
@@ -59,7 +57,6 @@ public sealed record Route
     /// <summary>Whether jobs that have just become due are sent before the backlog.</summary>
     public bool PrefersNew { get; init; }
 
-    /// <summary>The HTTP method of its requests.</summary>
     public string Method { get; init; } = "POST";
 
     /// <summary>Headers that are added to each request. Values are never shown again.</summary>

@@ -6,10 +6,8 @@ namespace TimeMachine.Core.Routes;
 /// <summary>Encodes and decodes routes. Format: docs/formats/system.md.</summary>
 public static class RouteCodec
 {
-    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>Writes a route.</summary>
     public static void Write(ByteWriter writer, Route route)
     {
         writer.U8(FormatVersion);

@@ -21,10 +21,8 @@ public static class RouteLimits
     /// <summary>The maximum length of an HTTP method, in bytes.</summary>
     public const int MethodBytesMax = 16;
 
-    /// <summary>The maximum number of headers of a route.</summary>
     public const int HeadersMax = 32;
 
-    /// <summary>The maximum length of a header's name, in bytes.</summary>
     public const int HeaderNameBytesMax = 128;
 
     /// <summary>The maximum bytes of a header's value after encryption, which adds a third; the minimum is 1.</summary>

@@ -16,13 +16,11 @@ public sealed class RouteTable
     /// <summary>The databases: their records, and how many routes each has.</summary>
     public DatabaseTable Databases { get; init; } = new();
 
-    /// <summary>The keys of the REST interface.</summary>
     public ApiKeyTable Keys { get; } = new();
 
     /// <summary>The number of the command that last changed a route, database or key; initially none.</summary>
     public CommandNumber Revision => _copy.Revision;
 
-    /// <summary>The number of routes in all databases.</summary>
     public int Count => _copy.Routes.Count;
 
     /// <summary>Finds a route, even one that is being deleted.</summary>

@@ -3,7 +3,6 @@ namespace TimeMachine.Core.Routing;
 /// <summary>Limits of an <see cref="Intake"/>.</summary>
 public sealed record IntakeOptions
 {
-    /// <summary>The limits of each node's request window.</summary>
     public RequestWindowOptions Window { get; init; } = new();
 
     /// <summary>The maximum number of waiting requests; more are refused.</summary>

@@ -13,7 +13,6 @@ public sealed class LeaderCache(ShardMap map)
     /// <summary>The number of vnodes. It never changes.</summary>
     public int VNodeCount => _map.VNodeCount;
 
-    /// <summary>Returns whether a leader is cached for the vnode.</summary>
     public bool IsKnown(VNodeId vnode) => _leaders[vnode.Value] != NodeId.None;
 
     /// <summary>Adopts a newer map with the same vnode count. The previous map is kept: vnodes move some time after the

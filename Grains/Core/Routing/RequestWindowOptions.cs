@@ -9,7 +9,6 @@ public sealed record RequestWindowOptions
     /// <summary>The window before the first response.</summary>
     public int SizeFirst { get; init; } = 256;
 
-    /// <summary>The largest window.</summary>
     public int SizeMax { get; init; } = 4_096;
 
     /// <summary>A response within this time is never slow, in ms.</summary>

@@ -19,13 +19,10 @@ public readonly record struct RouterAnswer(JobAnswer Answer, NodeId LeaderHint =
 /// <summary>The output of a <see cref="Router"/>. The caller owns and reuses it.</summary>
 public sealed class RouterOutput
 {
-    /// <summary>The tries to send.</summary>
     public List<RouterSend> Sends { get; } = [];
 
-    /// <summary>The results of the requests that have ended.</summary>
     public List<RouterResult> Results { get; } = [];
 
-    /// <summary>Clears both lists for reuse.</summary>
     public void Clear()
     {
         Sends.Clear();

@@ -7,7 +7,6 @@ public sealed partial class ShardMap
     /// <summary>The version of the binary form: its first byte. See docs/formats/shard-map.md.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>Writes the binary form.</summary>
     public void Write(ByteWriter writer)
     {
         writer.U8(FormatVersion);

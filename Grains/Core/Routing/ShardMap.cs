@@ -4,10 +4,8 @@ namespace TimeMachine.Core.Routing;
 /// reconciler moves them towards this map.</summary>
 public sealed partial class ShardMap : IEquatable<ShardMap>
 {
-    /// <summary>The maximum number of vnodes in a cluster.</summary>
     public const int VNodesMax = 4_096;
 
-    /// <summary>The maximum number of nodes in a cluster.</summary>
     public const int NodesMax = 256;
 
     /// <summary>The maximum number of replicas of a vnode, which is the maximum of voters in a Raft group.</summary>
@@ -31,10 +29,8 @@ public sealed partial class ShardMap : IEquatable<ShardMap>
         }
     }
 
-    /// <summary>The number of vnodes.</summary>
     public int VNodeCount { get; }
 
-    /// <summary>The number of replicas of each vnode.</summary>
     public int Replicas { get; }
 
     /// <summary>Returns the vnode's distinct nodes: the preferred leader first, the others ascending.</summary>
@@ -51,14 +47,11 @@ public sealed partial class ShardMap : IEquatable<ShardMap>
     /// <summary>Returns whether the plan places a replica of the vnode on the node.</summary>
     public bool IsReplica(VNodeId vnode, NodeId node) => ReplicasOf(vnode).Contains(node);
 
-    /// <inheritdoc/>
     public bool Equals(ShardMap? other) =>
         other is not null && Replicas == other.Replicas && _nodes.AsSpan().SequenceEqual(other._nodes);
 
-    /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as ShardMap);
 
-    /// <inheritdoc/>
     public override int GetHashCode() => (VNodeCount * ReplicasMax) + Replicas;
 
     private static bool AreDistinctNodes(ReadOnlySpan<NodeId> nodes)

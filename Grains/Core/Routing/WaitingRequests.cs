@@ -7,7 +7,6 @@ public sealed class WaitingRequests
     private readonly Dictionary<string, DatabaseLanes> _databases = new(StringComparer.Ordinal);
     private readonly Queue<string> _turns = new();
 
-    /// <summary>The number of waiting requests in all databases.</summary>
     public int Count { get; private set; }
 
     /// <summary>Appends a request to its batch, or to the single requests of its database.</summary>

@@ -14,13 +14,11 @@ public sealed class GranterOutput
     /// <summary>Reads to start in the system group. Pass each result to <see cref="LeaseGranter.OnRead"/>.</summary>
     public List<ulong> Reads { get; } = [];
 
-    /// <summary>The responses to send to holders.</summary>
     public List<LeaseResponse> Responses { get; } = [];
 
     /// <summary>The tokens of awaited revisions that are now in force on all nodes.</summary>
     public List<ulong> InForce { get; } = [];
 
-    /// <summary>Clears all fields for reuse.</summary>
     public void Clear()
     {
         Proposal = null;

@@ -39,7 +39,6 @@ public sealed class RouteDeletion
         _begunAt = now;
     }
 
-    /// <summary>The route that is being deleted.</summary>
     public RouteKey Route => _mark.Key;
 
     /// <summary>The result of the delete; null while it is in progress.</summary>

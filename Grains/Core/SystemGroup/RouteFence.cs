@@ -20,12 +20,10 @@ public sealed record RouteFence(
     /// <summary>In a response: why the vnode refused; none if it counted its jobs.</summary>
     public ErrorCode Code { get; init; }
 
-    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
     private const int VNodesMax = 65_536;
 
-    /// <summary>Writes the request or response.</summary>
     public void Write(ByteWriter writer)
     {
         writer.U8(FormatVersion);

@@ -7,10 +7,8 @@ namespace TimeMachine.Core.SystemGroup;
 /// <summary>Encodes and decodes the log entries of the system group. Format: docs/formats/system.md.</summary>
 public static class SystemCommandCodec
 {
-    /// <summary>The format version that this build writes.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>The maximum number of commands in an entry.</summary>
     public const int CommandsMax = 1_024;
 
     /// <summary>The maximum number of changes in one grant.</summary>
@@ -29,7 +27,6 @@ public static class SystemCommandCodec
         }
     }
 
-    /// <summary>Encodes an entry of one command.</summary>
     public static byte[] Encode(SystemCommand command)
     {
         var writer = new ByteWriter();

@@ -20,7 +20,6 @@ public sealed partial class SystemStateMachine
         return machine;
     }
 
-    /// <inheritdoc/>
     public void WriteCheckpoint()
     {
         var value = _rows.Value;

@@ -9,7 +9,6 @@ public sealed partial class SystemStateMachine
     private readonly SortedSet<RouteKey> _deletingRoutes = [];
     private readonly List<RouteKey> _changedRoutes = [];
 
-    /// <summary>The routes that are marked for deletion.</summary>
     public IReadOnlyCollection<RouteKey> DeletingRoutes => _deletingRoutes;
 
     /// <summary>The routes that the last applied entry wrote or removed.</summary>

@@ -23,7 +23,6 @@ public sealed partial class SystemStateMachine : IStateMachine
         _rows = new SystemRows(store);
     }
 
-    /// <inheritdoc/>
     public LogIndex Applied { get; private set; }
 
     /// <summary>The applied routes, database records and API keys.</summary>
@@ -32,13 +31,11 @@ public sealed partial class SystemStateMachine : IStateMachine
     /// <summary>The cluster's feature level. It never falls.</summary>
     public FeatureLevel Level { get; private set; }
 
-    /// <summary>All nodes that were ever admitted.</summary>
     public NodeRegistry Nodes { get; } = new();
 
     /// <summary>The applied lease records of limited routes.</summary>
     public LeaseBook Leases { get; } = new();
 
-    /// <inheritdoc/>
     public UInt128 ContentHash
     {
         get
@@ -54,7 +51,6 @@ public sealed partial class SystemStateMachine : IStateMachine
         }
     }
 
-    /// <inheritdoc/>
     public void Apply(LogIndex index, Term term, EntryKind kind, ReadOnlyMemory<byte> payload, ApplyOutput output)
     {
         Invariant.Require(index == Applied + 1);

@@ -6,7 +6,6 @@ namespace TimeMachine.Core.Triggering;
 /// job early.</remarks>
 public sealed class DueClock(NodeId self, DueClockOptions options)
 {
-    /// <summary>The maximum number of voters in a group.</summary>
     public const int VotersMax = 64;
 
     private readonly List<Reading> _peers = [];

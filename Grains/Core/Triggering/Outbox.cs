@@ -68,7 +68,6 @@ internal sealed class Outbox(TriggerContext context)
         _sends.MoveTo(output.Sends);
     }
 
-    /// <summary>Returns the payload of an entry with one command.</summary>
     public byte[] Encode(JobCommand command)
     {
         _batch.Clear();

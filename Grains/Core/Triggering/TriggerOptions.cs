@@ -110,7 +110,6 @@ public sealed record TriggerOptions
     /// <summary>The watermark stays at least this far behind the due clock, in ms.</summary>
     public int WatermarkLagMs { get; init; } = 5_000;
 
-    /// <summary>The maximum number of rows that one scan reads.</summary>
     public int ScanRowsMax { get; init; } = 1_000;
 
     /// <summary>A scan counts as lost after this time without a result, in ms.</summary>
@@ -119,7 +118,6 @@ public sealed record TriggerOptions
     /// <summary>The number of a route's jobs that stay in memory while the route cannot keep up.</summary>
     public int RouteQueueKeep { get; init; } = 1_024;
 
-    /// <summary>The number of rows that one scan reads from a backlog.</summary>
     public int BacklogRows { get; init; } = 128;
 
     /// <summary>A route's due jobs move to its backlog after it has been blocked for this time, in ms.</summary>

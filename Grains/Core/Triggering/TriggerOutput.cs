@@ -17,13 +17,10 @@ public readonly record struct ForwardedOutcome(GroupId Group, ReadOnlyMemory<byt
 /// <summary>The output of one <see cref="TriggerEngine.Advance"/>. The lists are reused.</summary>
 public sealed class TriggerOutput
 {
-    /// <summary>Commands to propose.</summary>
     public List<TriggerProposal> Proposals { get; } = [];
 
-    /// <summary>Scans to run.</summary>
     public List<ScanRequest> Scans { get; } = [];
 
-    /// <summary>Attempts to make.</summary>
     public List<ReadySend> Sends { get; } = [];
 
     /// <summary>Outcomes of claims whose groups this node no longer leads.</summary>
@@ -32,7 +29,6 @@ public sealed class TriggerOutput
     /// <summary>Attempts that are still open here, in groups that this node no longer leads.</summary>
     public List<OpenAttempts> OpenHere { get; } = [];
 
-    /// <summary>Empties every list.</summary>
     public void Clear()
     {
         Proposals.Clear();

@@ -36,7 +36,6 @@ public sealed class TriggerWheel
     /// expired timers remain.</summary>
     public UnixMs Present { get; private set; }
 
-    /// <summary>How many timers are armed.</summary>
     public int Count { get; private set; }
 
     /// <summary>Arms or moves a timer. A time in the past expires at the next advance. Ids start at 0, and memory grows
@@ -68,7 +67,6 @@ public sealed class TriggerWheel
         }
     }
 
-    /// <summary>Whether a timer is armed.</summary>
     public bool IsArmed(int id) => (uint)id < (uint)_timers.Length && _timers[id].Slot != NoSlot;
 
     /// <summary>Adds the ids of expired timers to <paramref name="due"/> in time order, until it has

@@ -5,6 +5,5 @@ namespace TimeMachine.Grains.Delivery.Names;
 /// <summary>Looks up names through the operating system: hosts file, search domains and name servers.</summary>
 public sealed class SystemNames : INameLookup
 {
-    /// <inheritdoc/>
     public IPAddress[] Lookup(string host) => Dns.GetHostAddresses(host);
 }

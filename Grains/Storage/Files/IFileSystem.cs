@@ -19,10 +19,8 @@ public enum FileOpening
 /// throws <see cref="IOException"/>.</remarks>
 public interface IFileSystem
 {
-    /// <summary>Whether the file exists.</summary>
     public bool FileExists(string path);
 
-    /// <summary>Whether the directory exists.</summary>
     public bool DirectoryExists(string path);
 
     /// <summary>Creates a directory and its missing parents. Does nothing if it exists.</summary>
@@ -51,17 +49,14 @@ public interface IFileSystem
     /// <summary>Like <see cref="Files"/>, but returns the subdirectories.</summary>
     public IReadOnlyList<string> Directories(string directory);
 
-    /// <summary>Returns the free space for files below a directory, in bytes.</summary>
     public long FreeBytes(string directory);
 }
 
 /// <summary>An open file with positioned reads and writes.</summary>
 public interface IStorageFile : IDisposable
 {
-    /// <summary>The path by which the file was opened.</summary>
     public string Path { get; }
 
-    /// <summary>The file's length in bytes.</summary>
     public long Length { get; }
 
     /// <summary>Reads until the buffer is full or the file ends.</summary>

@@ -12,16 +12,12 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
     public static RealFileSystem EndingTheProcess() =>
         new(static error => Environment.FailFast("A sync failed, so the disk's state is unknown.", error));
 
-    /// <inheritdoc/>
     public bool FileExists(string path) => File.Exists(path);
 
-    /// <inheritdoc/>
     public bool DirectoryExists(string path) => Directory.Exists(path);
 
-    /// <inheritdoc/>
     public void CreateDirectory(string path) => Run(path, () => Directory.CreateDirectory(path));
 
-    /// <inheritdoc/>
     public IStorageFile Open(string path, FileOpening opening)
     {
         var mode = opening switch
@@ -37,10 +33,8 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
         return new RealFile(path, handle, this);
     }
 
-    /// <inheritdoc/>
     public void DeleteFile(string path) => File.Delete(path);
 
-    /// <inheritdoc/>
     public void DeleteDirectory(string path)
     {
         if (Directory.Exists(path))
@@ -49,10 +43,8 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
         }
     }
 
-    /// <inheritdoc/>
     public void Rename(string from, string to) => Run(to, () => File.Move(from, to, overwrite: true));
 
-    /// <inheritdoc/>
     public void SyncDirectory(string path)
     {
         try
@@ -66,15 +58,12 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
         }
     }
 
-    /// <inheritdoc/>
     public IReadOnlyList<string> Files(string directory) =>
         Directory.Exists(directory) ? Sorted(Directory.GetFiles(directory)) : [];
 
-    /// <inheritdoc/>
     public IReadOnlyList<string> Directories(string directory) =>
         Directory.Exists(directory) ? Sorted(Directory.GetDirectories(directory)) : [];
 
-    /// <inheritdoc/>
     public long FreeBytes(string directory) => new DriveInfo(directory).AvailableFreeSpace;
 
     internal static void Run(string path, Action action) =>

@@ -68,7 +68,6 @@ public sealed class ReplicaInstall : IReplicaInstall
         return new ReplicaStore(_rows);
     }
 
-    /// <inheritdoc/>
     IReplicaStore? IReplicaInstall.Finish() => Finish();
 
     /// <summary>Undoes <see cref="Finish"/>: restores the old rows as of their last checkpoint. The caller must first

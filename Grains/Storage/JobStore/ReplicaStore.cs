@@ -19,7 +19,6 @@ public sealed class ReplicaStore : IReplicaStore
     /// <summary>The replica's rows, including those that are not yet checkpointed.</summary>
     public RowTree Rows { get; }
 
-    /// <inheritdoc/>
     IRowStore IReplicaStore.Rows => Rows;
 
     /// <summary>The applied index of the running checkpoint; null if none is running.</summary>
@@ -79,12 +78,9 @@ public sealed class ReplicaStore : IReplicaStore
         return index;
     }
 
-    /// <inheritdoc/>
     IRowSnapshot IReplicaStore.Snapshot() => Rows.Snapshot();
 
-    /// <inheritdoc/>
     int IReplicaStore.ReleaseBlocks() => Rows.ReleaseBlocks();
 
-    /// <summary>Closes the files.</summary>
     public void Dispose() => Rows.Dispose();
 }

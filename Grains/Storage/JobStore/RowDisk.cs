@@ -11,7 +11,6 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
     /// <summary>Whether this disk has ever held replicas.</summary>
     public bool Exists => files.DirectoryExists(directory);
 
-    /// <inheritdoc/>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List()
     {
         var found = new List<(GroupId, ReplicaId)>();
@@ -26,17 +25,14 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
         return found;
     }
 
-    /// <inheritdoc/>
     public IReplicaStore Open(GroupId group, ReplicaId replica)
     {
         files.CreateDirectory(directory);
         return ReplicaStore.Open(files, PathOf(group, replica), options);
     }
 
-    /// <inheritdoc/>
     public void Delete(GroupId group, ReplicaId replica) => ReplicaStore.Delete(files, PathOf(group, replica));
 
-    /// <inheritdoc/>
     public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica) =>
         ReplicaInstall.Begin(files, PathOf(group, replica), options);
 

@@ -13,7 +13,6 @@ public sealed class RowSnapshot : IRowSnapshot
     internal RowSnapshot(IEnumerable<RawRow> rows, IDisposable files) =>
         (_rows, _files) = (rows.Where(static row => !row.Stored.IsEmpty).GetEnumerator(), files);
 
-    /// <inheritdoc/>
     /// <exception cref="StoreDamagedException">A row cannot be read, or its checksum does not match.</exception>
     public bool TryRead(out StoredRow row)
     {
@@ -34,7 +33,6 @@ public sealed class RowSnapshot : IRowSnapshot
         }
     }
 
-    /// <summary>Releases the snapshot's files.</summary>
     public void Dispose()
     {
         _rows.Dispose();

@@ -46,7 +46,6 @@ public sealed class RowTree : IRowStore, IDisposable
     private RowTree(IZoneTree<Memory<byte>, Memory<byte>> tree, DiskLevels levels, JobStoreOptions options) =>
         (_tree, _levels, _options) = (tree, levels, options);
 
-    /// <inheritdoc/>
     public long FreshBytes { get; private set; }
 
     /// <summary>The number of segments on disk.</summary>
@@ -85,7 +84,6 @@ public sealed class RowTree : IRowStore, IDisposable
         }
     }
 
-    /// <inheritdoc/>
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value)
     {
         try
@@ -100,7 +98,6 @@ public sealed class RowTree : IRowStore, IDisposable
         }
     }
 
-    /// <inheritdoc/>
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var stored = _active.Put(key, CrcBytes + value.Length);
@@ -109,14 +106,12 @@ public sealed class RowTree : IRowStore, IDisposable
         FreshBytes += key.Length + stored.Length + RowOverheadBytes;
     }
 
-    /// <inheritdoc/>
     public void Delete(ReadOnlySpan<byte> key)
     {
         _active.Put(key, valueBytes: 0);
         FreshBytes += key.Length + RowOverheadBytes;
     }
 
-    /// <inheritdoc/>
     public void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into)
     {
         ArgumentNullException.ThrowIfNull(into);

@@ -166,7 +166,6 @@ public sealed class LogDirectory : IDisposable
         }
     }
 
-    /// <summary>Closes the files.</summary>
     public void Dispose()
     {
         foreach (var file in _open.Values)

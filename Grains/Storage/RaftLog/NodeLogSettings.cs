@@ -42,7 +42,6 @@ public sealed class NodeLogSettings : IValidatableObject
     [Range(10, 60_000)]
     public int AllocateRetryMs { get; set; } = 1_000;
 
-    /// <inheritdoc/>
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
         var allMib = (long)SegmentMib * SegmentsMax;

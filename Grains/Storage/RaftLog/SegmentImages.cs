@@ -22,7 +22,6 @@ public sealed class SegmentImages : ILogImages
     /// <summary>The content of each slot, ordered by slot. Must not be used after <see cref="Dispose"/>.</summary>
     public IReadOnlyList<SegmentImage> All => _all;
 
-    /// <summary>Frees the memory.</summary>
     public void Dispose()
     {
         foreach (IDisposable buffer in _buffers)

@@ -9,7 +9,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// rule <c>due-floor</c> checks this.</remarks>
 public sealed record AdvanceDueFloor : JobCommand
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.AdvanceDueFloor;
 
     /// <summary>The new floor; it must be higher than the old one.</summary>

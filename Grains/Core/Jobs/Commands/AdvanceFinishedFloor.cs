@@ -10,7 +10,6 @@ public sealed record AdvanceFinishedFloor : JobCommand
     /// catch up within hours after a pause, and a clock that is years ahead for an hour drops few jobs.</summary>
     private const int StepMsMax = 3_600_000;
 
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.AdvanceFinishedFloor;
 
     /// <summary>The new floor of delivered, cancelled and expired jobs.</summary>

@@ -5,7 +5,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// <summary>Cancels a job. The answer has a <see cref="CancelResult"/>.</summary>
 public sealed record CancelJob : ClientCommand
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Cancel;
 
     internal static CancelJob Read(in CommandHead head, ref ByteReader reader) =>

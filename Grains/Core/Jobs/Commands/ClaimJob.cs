@@ -5,16 +5,13 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// <summary>Commits an attempt before it is made. The command's number becomes the claim's fencing number.</summary>
 public sealed record ClaimJob : VersionCommand
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Claim;
 
     /// <summary>The attempt's number, from 1.</summary>
     public int Attempt { get; init; }
 
-    /// <summary>The job's route.</summary>
     public RouteKey Route { get; init; }
 
-    /// <summary>The revision of the route that the attempt uses.</summary>
     public CommandNumber RouteRevision { get; init; }
 
     /// <summary>The revision at which the route was created. Older jobs belong to a deleted route of this name.

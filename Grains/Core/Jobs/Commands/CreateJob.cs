@@ -5,7 +5,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// would promise a delivery that never comes.</remarks>
 public sealed record CreateJob : WriteJob
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Create;
 
     internal override JobAnswer Apply(ApplyContext vnode)

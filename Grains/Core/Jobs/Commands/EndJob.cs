@@ -24,7 +24,6 @@ public abstract record EndJob : VersionCommand
 /// <summary>Ends a waiting job that has expired by the command's time.</summary>
 public sealed record ExpireJob : EndJob
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Expire;
 
     internal override JobAnswer Apply(ApplyContext vnode)
@@ -44,7 +43,6 @@ public sealed record ExpireJob : EndJob
 /// <summary>Makes a waiting job dead because its route no longer exists.</summary>
 public sealed record EndJobWithoutRoute : EndJob
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.RouteGone;
 
     internal override JobAnswer Apply(ApplyContext vnode)

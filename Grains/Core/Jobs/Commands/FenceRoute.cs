@@ -5,10 +5,8 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// <summary>Refuses further jobs for a route that is being deleted. The answer counts its unfinished jobs.</summary>
 public sealed record FenceRoute : JobCommand
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.FenceRoute;
 
-    /// <summary>The route that is being deleted.</summary>
     public RouteKey Route { get; init; }
 
     /// <summary>Jobs that were accepted with this revision of the route table, or an older one, are refused.</summary>

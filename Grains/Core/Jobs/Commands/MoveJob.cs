@@ -3,7 +3,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// <summary>Writes a new version of an unfinished job with another trigger time.</summary>
 public sealed record MoveJob : RescheduleJob
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Move;
 
     internal override JobAnswer Apply(ApplyContext vnode)

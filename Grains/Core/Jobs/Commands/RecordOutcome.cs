@@ -5,13 +5,11 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// <summary>Settles a claim. The job is then finished, or waits for its next attempt.</summary>
 public sealed record RecordOutcome : VersionCommand
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Outcome;
 
     /// <summary>The claim's number. The outcome of an older claim is ignored.</summary>
     public CommandNumber Claim { get; init; }
 
-    /// <summary>How the attempt ended.</summary>
     public OutcomeKind Outcome { get; init; }
 
     /// <summary>When the request was sent.</summary>
@@ -20,7 +18,6 @@ public sealed record RecordOutcome : VersionCommand
     /// <summary>The response's status; 0 if there was none.</summary>
     public ushort HttpStatus { get; init; }
 
-    /// <summary>Why the attempt failed.</summary>
     public AttemptError Error { get; init; }
 
     /// <summary>The time from the request to the outcome, in ms.</summary>

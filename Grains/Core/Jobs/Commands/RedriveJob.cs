@@ -8,7 +8,6 @@ public sealed record RedriveJob : ClientCommand
     /// <summary>A redriven job uses whichever route has the name when it is sent.</summary>
     private static readonly CommandNumber AnyRevision = new(long.MaxValue);
 
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Redrive;
 
     internal static RedriveJob Read(in CommandHead head, ref ByteReader reader) =>

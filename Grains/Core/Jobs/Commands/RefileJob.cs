@@ -5,7 +5,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// <summary>Moves a waiting job's row between the due index and its route's backlog.</summary>
 public sealed record RefileJob : VersionCommand
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Refile;
 
     /// <summary>True to move the row into the backlog, false to move it back.</summary>

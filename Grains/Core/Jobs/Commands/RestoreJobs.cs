@@ -6,7 +6,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// higher, so a client never sees a version fall. A repeat changes nothing.</summary>
 public sealed record RestoreJobs : KeyedCommand
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Restore;
 
     /// <summary>The salts of jobs that get a new version are counted from this number.</summary>

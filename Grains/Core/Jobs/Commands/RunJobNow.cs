@@ -4,7 +4,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// so that the recipient recognizes the repeat.</summary>
 public sealed record RunJobNow : RescheduleJob
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.RunNow;
 
     internal override JobAnswer Apply(ApplyContext vnode)

@@ -3,7 +3,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// <summary>Creates a job, or replaces it by a new version.</summary>
 public sealed record UpsertJob : WriteJob
 {
-    /// <inheritdoc/>
     public override JobCommandKind Kind => JobCommandKind.Upsert;
 
     internal override JobAnswer Apply(ApplyContext vnode)

@@ -17,10 +17,8 @@ public abstract record WriteJob : ClientCommand
     /// <summary>The revision of the route table in which the leader found the route.</summary>
     public CommandNumber RouteRevision { get; init; }
 
-    /// <summary>See <see cref="JobRequest.Fingerprint"/>.</summary>
     public UInt128 Fingerprint { get; init; }
 
-    /// <inheritdoc/>
     public override FeatureLevel LevelNeeded => Content.LevelNeeded;
 
     internal override bool NeedsRetention => false;
