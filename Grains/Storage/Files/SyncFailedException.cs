@@ -4,22 +4,4 @@ namespace TimeMachine.Storage.Files;
 /// A sync failed. The system may have dropped the unwritten pages, so a second sync could report success although data
 /// is lost. The process must end and recover from the disk.
 /// </summary>
-public sealed class SyncFailedException : IOException
-{
-    /// <inheritdoc cref="SyncFailedException"/>
-    public SyncFailedException()
-    {
-    }
-
-    /// <inheritdoc cref="SyncFailedException"/>
-    public SyncFailedException(string message)
-        : base(message)
-    {
-    }
-
-    /// <inheritdoc cref="SyncFailedException"/>
-    public SyncFailedException(string message, Exception inner)
-        : base(message, inner)
-    {
-    }
-}
+public sealed class SyncFailedException(string message, Exception? inner = null) : IOException(message, inner);
