@@ -32,9 +32,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<Senders>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeMetrics>(provider, options.Node));
         services.AddSingleton<NodeService>();
-        services.AddSingleton<INodeReadiness>(provider => provider.GetRequiredService<NodeService>());
-        services.AddSingleton<INodeKeys>(provider => provider.GetRequiredService<NodeService>());
-        services.AddSingleton<INodeHandover>(provider => provider.GetRequiredService<NodeService>());
+        services.AddSingleton<INode>(provider => provider.GetRequiredService<NodeService>());
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
             provider => provider.GetRequiredService<NodeService>());
         silo.AddOutgoingGrainCallFilter<NodeCallFilter>();

@@ -18,8 +18,7 @@ namespace TimeMachine.Grains.Cluster;
 /// The node of this process. Opens its disk once the silo is a member of the cluster and the plan has the node's
 /// number, and closes it when the silo stops. The start waits for the SQL database; a running node does not need it.
 /// </summary>
-internal sealed partial class NodeService
-    : ILifecycleParticipant<ISiloLifecycle>, INodeReadiness, INodeHandover, INodeKeys, IDisposable
+internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle>, INode, IDisposable
 {
     private static readonly TimeSpan PlanRetry = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PlanRefresh = TimeSpan.FromSeconds(1);

@@ -4,7 +4,7 @@ namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Orders the shutdown: leaders are handed over while requests are still served, then the REST interface
 /// stops, then the silo leaves. If REST stopped first, a slow request could use up the shutdown timeout.</summary>
-internal sealed class HandoverFirst(INodeHandover node) : IHostedLifecycleService
+internal sealed class HandoverFirst(INode node) : IHostedLifecycleService
 {
     public Task StoppingAsync(CancellationToken cancellationToken) => node.HandOverAsync(cancellationToken);
 

@@ -4,7 +4,7 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Silo.Hosting;
 
-internal sealed class NodeKeys(INodeKeys node) : IKeySource
+internal sealed class NodeKeys(INode node) : IKeySource
 {
     public ValueTask<StoredKeys?> ReadAsync() => ValueTask.FromResult(node.ReadKeys());
 }

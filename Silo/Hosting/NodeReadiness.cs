@@ -4,7 +4,7 @@ using TimeMachine.Grains.Cluster;
 namespace TimeMachine.Silo.Hosting;
 
 /// <summary>A node is ready if it is not stopping and can send the jobs of all vnodes that it leads.</summary>
-internal sealed class NodeReadiness(INodeReadiness node, IHostApplicationLifetime life) : IReadiness
+internal sealed class NodeReadiness(INode node, IHostApplicationLifetime life) : IReadiness
 {
     private const string Stopping = "the node is stopping";
     private const string Ready = "the node can send all jobs that it leads";

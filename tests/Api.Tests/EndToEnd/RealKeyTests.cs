@@ -28,7 +28,7 @@ public sealed class RealKeyTests : IAsyncLifetime
         foreach (var silo in _silos.Services)
         {
             _nodes.Add(await StartAsync(silo.GetRequiredService<IGrainFactory>(), services =>
-                services.AddSingleton<IKeySource>(new KeysOf(silo.GetRequiredService<INodeKeys>()))));
+                services.AddSingleton<IKeySource>(new KeysOf(silo.GetRequiredService<INode>()))));
         }
 
         _process = await StartAsync(_silos.Client, services => services.AddSingleton<TimeProvider>(_clock));
@@ -107,7 +107,7 @@ public sealed class RealKeyTests : IAsyncLifetime
         return app;
     }
 
-    private sealed class KeysOf(INodeKeys node) : IKeySource
+    private sealed class KeysOf(INode node) : IKeySource
     {
         public ValueTask<StoredKeys?> ReadAsync() => ValueTask.FromResult(node.ReadKeys());
     }

@@ -1,0 +1,19 @@
+using TimeMachine.Grains.Interfaces;
+
+namespace TimeMachine.Grains.Cluster;
+
+/// <summary>A node, as the process that hosts it sees it.</summary>
+public interface INode
+{
+    /// <summary>Returns whether the node can send the jobs of all vnodes that it leads.</summary>
+    /// <param name="reason">The reason if it cannot; otherwise empty.</param>
+    public bool IsReady(out string reason);
+
+    /// <summary>Returns the node's current copy of the stored API keys.</summary>
+    /// <returns>Null if the system group has not confirmed the copy for 10 s: it may hold a deleted key.</returns>
+    public StoredKeys? ReadKeys();
+
+    /// <summary>Makes the node not ready, waits for open attempts, and hands over every group that another node can
+    /// lead. Takes at most 12 s. Meanwhile the node still forwards requests to the leaders.</summary>
+    public Task HandOverAsync(CancellationToken cancellationToken);
+}
