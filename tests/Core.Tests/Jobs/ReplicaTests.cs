@@ -1,6 +1,7 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Core.Tests.Jobs;
 

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Core.Tests.Node;
 

@@ -1,7 +1,7 @@
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
-using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Core.Tests.Node;
 

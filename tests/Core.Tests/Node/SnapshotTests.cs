@@ -1,7 +1,7 @@
 using CsCheck;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Node;
-using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Core.Tests.Node;
 

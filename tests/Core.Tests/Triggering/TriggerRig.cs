@@ -3,6 +3,7 @@ using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Core.Tests.Triggering;
 

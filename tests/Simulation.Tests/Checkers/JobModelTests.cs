@@ -4,6 +4,7 @@ using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Checkers.Jobs;
+using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Simulation.Tests.Checkers;
 

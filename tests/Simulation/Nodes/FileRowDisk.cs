@@ -4,6 +4,7 @@ using TimeMachine.Core.Loop;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Files;
 using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Rows;
 using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Simulation.Nodes;

@@ -4,6 +4,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Simulation.Nodes;
 

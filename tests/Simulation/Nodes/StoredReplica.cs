@@ -1,4 +1,4 @@
-using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Simulation.Nodes;
 

@@ -3,6 +3,7 @@ using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Files;
+using TimeMachine.Simulation.Rows;
 using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Storage.Tests.JobStore;

@@ -2,6 +2,7 @@ using System.Text;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Files;
+using TimeMachine.Simulation.Rows;
 using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Storage.Tests.JobStore;

@@ -1,4 +1,6 @@
-namespace TimeMachine.Core.Replication;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Simulation.Rows;
 
 /// <summary>Reads all rows of a store. The store must not be modified meanwhile.</summary>
 public sealed class StoreRows(MemoryRowStore store) : IRowSource

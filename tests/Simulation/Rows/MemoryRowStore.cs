@@ -1,4 +1,6 @@
-namespace TimeMachine.Core.Replication;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Simulation.Rows;
 
 /// <summary>Rows in memory, as a sorted list of blocks. A copy is cheap and shares only immutable bytes.</summary>
 public sealed class MemoryRowStore : IRowStore
