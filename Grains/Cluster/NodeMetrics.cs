@@ -31,41 +31,27 @@ internal sealed class NodeMetrics
         DiskMetrics.Add(_meter, node);
         _lateness = _meter.CreateHistogram(
             "lateness_seconds", "s", "Time from when an attempt was due to its start.", advice: Buckets);
-        _duration = _meter.CreateHistogram(
-            "attempt_seconds", "s", "Duration of attempts.", advice: Buckets);
+        _duration = _meter.CreateHistogram("attempt_seconds", "s", "Duration of attempts.", advice: Buckets);
         Gauge("ready", "1 if the node can send all jobs that it leads.", static now => now.IsReady ? 1 : 0);
         Gauge("oldest_due_unsent_seconds", "How late the oldest due job is that another node could send sooner.",
-            static now => now.OldestDueUnsentMs / MsPerSecond);
-        Gauge("clock_skew_seconds", "How far the node's clock is ahead of the lower median of all.",
-            static now => now.ClockSkewMs / MsPerSecond);
-        Gauge("due_ahead_of_wall_seconds", "How far the clock that triggers follow is ahead of the node's wall clock.",
-            static now => now.DueAheadOfWallMs / MsPerSecond);
-        Gauge("armed_jobs", "Jobs in memory that are due soon.", static now => now.ArmedJobs);
-        Gauge("open_claims", "Claims without an outcome.", static now => now.OpenClaims);
+            static now => now.Late.OldestOfNodeMs / MsPerSecond);
         Gauge("held_routes", "Routes whose recipients accept nothing at the moment: their jobs wait.",
-            static now => now.HeldRoutes);
+            static now => now.Late.HeldRoutes);
         LateGauge("late_jobs", "Due jobs that wait for more than a second, by cause.",
             static (late, reason) => late.CountOf(reason));
         LateGauge("late_oldest_seconds", "Lateness of the oldest late job, by cause.",
             static (late, reason) => late.OldestMsOf(reason) / MsPerSecond);
-        Gauge("feature_level", "The feature level that the cluster uses.", static now => now.Level);
-        Gauge("feature_level_max", "The highest feature level that the node reads.", static now => now.LevelMax);
-        Gauge("leaders", "Vnodes that the node leads.", static now => now.Leaders);
-        Gauge("replicas", "Replicas of vnodes that the node has.", static now => now.Replicas);
-        Gauge("damaged_vnodes", "Vnodes that are damaged and have no other copy.", static now => now.DamagedVNodes);
-        Gauge("unapplied_entries", "Entries in the log that are not applied yet.", static now => now.UnappliedEntries);
-        Gauge("log_segments", "Segments of the node's log in use.", static now => now.LogSegments);
-        Gauge("storage_full", "1 if the node's disk takes no new work.", static now => now.IsStorageFull ? 1 : 0);
-        Counter("wheel_missed_total", "Due jobs that were missing in memory.", static now => now.WheelMissed);
-        Counter("claims_total", "Claims proposed.", static now => now.ClaimsProposed);
-        Counter("claims_refused_total", "Claims that had no effect.", static now => now.ClaimsRefused);
-        Counter("claims_inherited_total", "Claims taken over from an earlier leader.",
-            static now => now.ClaimsInherited);
-        Counter("sends_released_total", "Claims released without sending.", static now => now.SendsReleased);
-        Counter("jobs_created_total", "Jobs created.", static now => now.JobsCreated);
-        Counter("jobs_expired_total", "Jobs that expired.", static now => now.JobsExpired);
-        Counter("messages_refused_total", "Messages of other nodes that were malformed or of an unknown version.",
-            static now => now.RefusedMessages);
+        foreach (var (index, instrument) in NodeInstrument.All.Index())
+        {
+            if (instrument.IsCounter)
+            {
+                Counter(instrument.Name, instrument.Description, now => (long)now.Values[index]);
+            }
+            else
+            {
+                Gauge(instrument.Name, instrument.Description, now => now.Values[index]);
+            }
+        }
     }
 
     public RouteMetrics Routes { get; }

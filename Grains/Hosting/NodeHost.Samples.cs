@@ -1,7 +1,6 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
-using TimeMachine.Core.Raft;
 using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Grains.Hosting;
@@ -78,30 +77,10 @@ public sealed partial class NodeHost
         return new NodeFigures
         {
             Level = core.Engine.Level.Value,
-            LevelMax = core.Engine.LevelMax.Value,
             LevelMissing = core.Engine.LevelMissing.Value,
-            OldestDueUnsentMs = late.OldestOfNodeMs,
+            Values = [.. NodeInstrument.All.Select(instrument => instrument.Read(loop))],
             Late = late,
-            ClockSkewMs = core.Clock.SkewMs(loop.Now),
-            DueAheadOfWallMs = core.Clock.AheadOfWallMs,
-            ArmedJobs = trigger.PendingCount,
-            OpenClaims = trigger.ClaimCount,
-            HeldRoutes = late.HeldRoutes,
             Held = late.Held,
-            Leaders = core.Engine.Groups.Count(static raft => raft.Role == RaftRole.Leader && !raft.Group.IsSystem),
-            Replicas = core.Replicas.Count(static replica => !replica.Group.IsSystem),
-            DamagedVNodes = loop.Stopped.Count,
-            UnappliedEntries = core.Engine.Groups.Sum(static raft => raft.Log.LastIndex - raft.AppliedIndex),
-            LogSegments = core.Engine.Log.SegmentCount,
-            IsStorageFull = core.Engine.IsStorageFullOn(core.Self),
-            RefusedMessages = loop.Refused,
-            WheelMissed = trigger.Counters.WheelMissed,
-            ClaimsProposed = trigger.Counters.ClaimsProposed,
-            ClaimsRefused = trigger.Counters.ClaimsRefused,
-            ClaimsInherited = trigger.Counters.ClaimsInherited,
-            SendsReleased = trigger.Counters.SendsReleased,
-            JobsExpired = trigger.Counters.JobsExpired,
-            JobsCreated = core.Tally.CreatedCount,
             Pending = PendingOf(core, databases),
             Undelivered = undelivered,
             AcceptedSentAt = troubled.Concat(undelivered.Keys).Concat(late.Held.Select(held => held.Route))

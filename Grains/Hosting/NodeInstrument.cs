@@ -1,0 +1,46 @@
+using TimeMachine.Core.Loop;
+using TimeMachine.Core.Raft;
+
+namespace TimeMachine.Grains.Hosting;
+
+/// <summary>A metric without labels that is read on the node's thread. Names that end in "_total" are counters since
+/// the start of the node; the others are gauges.</summary>
+internal sealed record NodeInstrument(string Name, string Description, Func<NodeLoop, double> Read)
+{
+    public static readonly IReadOnlyList<NodeInstrument> All =
+    [
+        new("clock_skew_seconds", "How far the node's clock is ahead of the lower median of all.",
+            loop => loop.Core.Clock.SkewMs(loop.Now) / 1_000.0),
+        new("due_ahead_of_wall_seconds", "How far the clock that triggers follow is ahead of the node's wall clock.",
+            loop => loop.Core.Clock.AheadOfWallMs / 1_000.0),
+        new("armed_jobs", "Jobs in memory that are due soon.", loop => loop.Core.Trigger.PendingCount),
+        new("open_claims", "Claims without an outcome.", loop => loop.Core.Trigger.ClaimCount),
+        new("feature_level", "The feature level that the cluster uses.", loop => loop.Core.Engine.Level.Value),
+        new("feature_level_max", "The highest feature level that the node reads.",
+            loop => loop.Core.Engine.LevelMax.Value),
+        new("leaders", "Vnodes that the node leads.",
+            loop => loop.Core.Engine.Groups.Count(raft => raft.Role == RaftRole.Leader && !raft.Group.IsSystem)),
+        new("replicas", "Replicas of vnodes that the node has.",
+            loop => loop.Core.Replicas.Count(replica => !replica.Group.IsSystem)),
+        new("damaged_vnodes", "Vnodes that are damaged and have no other copy.", loop => loop.Stopped.Count),
+        new("unapplied_entries", "Entries in the log that are not applied yet.",
+            loop => loop.Core.Engine.Groups.Sum(raft => raft.Log.LastIndex - raft.AppliedIndex)),
+        new("log_segments", "Segments of the node's log in use.", loop => loop.Core.Engine.Log.SegmentCount),
+        new("storage_full", "1 if the node's disk takes no new work.",
+            loop => loop.Core.Engine.IsStorageFullOn(loop.Core.Self) ? 1 : 0),
+        new("wheel_missed_total", "Due jobs that were missing in memory.",
+            loop => loop.Core.Trigger.Counters.WheelMissed),
+        new("claims_total", "Claims proposed.", loop => loop.Core.Trigger.Counters.ClaimsProposed),
+        new("claims_refused_total", "Claims that had no effect.", loop => loop.Core.Trigger.Counters.ClaimsRefused),
+        new("claims_inherited_total", "Claims taken over from an earlier leader.",
+            loop => loop.Core.Trigger.Counters.ClaimsInherited),
+        new("sends_released_total", "Claims released without sending.",
+            loop => loop.Core.Trigger.Counters.SendsReleased),
+        new("jobs_created_total", "Jobs created.", loop => loop.Core.Tally.CreatedCount),
+        new("jobs_expired_total", "Jobs that expired.", loop => loop.Core.Trigger.Counters.JobsExpired),
+        new("messages_refused_total", "Messages of other nodes that were malformed or of an unknown version.",
+            loop => loop.Refused),
+    ];
+
+    public bool IsCounter => Name.EndsWith("_total", StringComparison.Ordinal);
+}
