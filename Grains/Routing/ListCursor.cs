@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Globalization;
 using TimeMachine.Core.Jobs;
 
@@ -7,9 +8,8 @@ namespace TimeMachine.Grains.Routing;
 internal sealed record ListCursor(int VNode, JobKey After)
 {
     /// <summary>Encodes the cursor for clients: the vnode, then the job's key in URL-safe base64.</summary>
-    public string Encode() => string.Create(CultureInfo.InvariantCulture, $"{VNode}.") + (After.IsEmpty
-        ? ""
-        : Convert.ToBase64String(After.Bytes).Replace('+', '-').Replace('/', '_').TrimEnd('='));
+    public string Encode() =>
+        string.Create(CultureInfo.InvariantCulture, $"{VNode}.{Base64Url.EncodeToString(After.Bytes)}");
 
     /// <summary>Decodes a client's cursor; null if it is invalid.</summary>
     public static ListCursor? Decode(string text, string database, string collection, int vnodeCount)
@@ -27,18 +27,8 @@ internal sealed record ListCursor(int VNode, JobKey After)
             return new ListCursor(vnode, default);
         }
 
-        var base64 = text[(cut + 1)..].Replace('-', '+').Replace('_', '/');
-        base64 += new string('=', (4 - (base64.Length % 4)) % 4);
-        var bytes = new byte[base64.Length];
-        var isKey = Convert.TryFromBase64String(base64, bytes, out var length)
-            && JobKey.TryDecode(bytes.AsSpan(0, length), out _);
-        if (!isKey)
-        {
-            return null;
-        }
-
-        JobKey.TryDecode(bytes.AsSpan(0, length), out var key);
-        var isOfCollection = key.Database == database && key.Collection == collection;
-        return isOfCollection ? new ListCursor(vnode, key) : null;
+        var base64 = text.AsSpan(cut + 1);
+        return Base64Url.IsValid(base64) && JobKey.TryDecode(Base64Url.DecodeFromChars(base64), out var key)
+            && key.Database == database && key.Collection == collection ? new ListCursor(vnode, key) : null;
     }
 }
