@@ -7,8 +7,6 @@ namespace TimeMachine.Grains.Cluster;
 public sealed class NodeSettings
 {
     /// <summary>The section of the configuration.</summary>
-    public const string Section = "TimeMachine:Node";
-
     /// <summary>The node's stable name, 1 to 64 letters, digits, hyphens, dots and underscores. No two nodes of a
     /// cluster share one.</summary>
     [Required]

@@ -6,9 +6,6 @@ namespace TimeMachine.Storage.JobStore;
 /// <summary>Controls when a node writes its rows to disk. A restart replays later changes from the log.</summary>
 public sealed class CheckpointSettings
 {
-    /// <summary>The configuration section.</summary>
-    public const string Section = "TimeMachine:Checkpoints";
-
     /// <summary>A replica's next checkpoint is due after this number of applied entries: 1 to 10,000,000.</summary>
     [Range(1, 10_000_000)]
     public int EntriesMax { get; set; } = 100_000;

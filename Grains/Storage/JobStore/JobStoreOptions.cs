@@ -5,8 +5,6 @@ namespace TimeMachine.Storage.JobStore;
 /// <summary>Settings of the job stores of a node.</summary>
 public sealed class JobStoreOptions
 {
-    public const string Section = "TimeMachine:JobStore";
-
     /// <summary>The size of a block before compression, in KiB: 4 to 4,096. Reading one row decompresses a whole block:
     /// small blocks are faster to read, large blocks compress better.</summary>
     [Range(4, 4_096)]

@@ -6,9 +6,6 @@ namespace TimeMachine.Storage.RaftLog;
 /// <summary>Settings of a node's log.</summary>
 public sealed class NodeLogSettings : IValidatableObject
 {
-    /// <summary>The configuration section.</summary>
-    public const string Section = "TimeMachine:Log";
-
     /// <summary>The size of a segment file in MiB: 1 to 1,023. Fixed once the data directory exists.</summary>
     [Range(1, 1_023)]
     public int SegmentMib { get; set; } = 64;

@@ -5,8 +5,6 @@ namespace TimeMachine.Core.Tests.Routing;
 
 public sealed class ShardPlannerTests
 {
-    private const string Seed = "0N0XIzNsQ0O2";
-
     private static readonly Gen<(int Nodes, int VNodes, int Replicas)> Shapes =
         Gen.Select(Gen.Int[1, 12], Gen.Int[1, 96], Gen.Int[1, 5]);
 

@@ -32,12 +32,6 @@ public sealed class SimClock
         _monotonicDriftPpm = (int)draws.Between(-MonotonicDriftPpmMax, MonotonicDriftPpmMax);
     }
 
-    private SimClock(World world, long offsetUs)
-    {
-        _world = world;
-        _offsetUs = offsetUs;
-    }
-
     /// <summary>The error of the wall clock when it is a good one, in microseconds.</summary>
     public long GoodOffsetUs { get; private set; }
 

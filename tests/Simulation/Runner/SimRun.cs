@@ -9,7 +9,6 @@ namespace TimeMachine.Simulation.Runner;
 public sealed class SimRun
 {
     private readonly ISimulationSetup _setup;
-    private Nemesis? _nemesis;
 
     /// <summary>Prepares the run of a seed.</summary>
     public SimRun(ulong seed, ISimulationSetup setup, WorldMemory? memory = null)
@@ -57,7 +56,9 @@ public sealed class SimRun
     {
         World.Trace($"seed {World.Seed}: {Swarm}; faults {string.Join(' ', Swarm.Faults)}");
         var cluster = _setup.Build(this);
-        _nemesis = new Nemesis(this, cluster);
+
+        // It schedules its faults in the world.
+        _ = new Nemesis(this, cluster);
         World.RunUntil(Swarm.EndUs);
         World.CheckEnd();
         return new RunResult(
