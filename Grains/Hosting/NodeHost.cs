@@ -83,8 +83,8 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
 
     /// <summary>Runs a function on the node's thread. Only this class, tests and benchmarks may call it.</summary>
     /// <param name="question">The function. If it throws, the task fails and the node continues.</param>
-    /// <param name="until">If given, the function runs again after each turn until this accepts its result. An idle
-    /// node makes a turn at least every <see cref="WaitMsMax"/> ms.</param>
+    /// <param name="until">If given, the function runs again after each turn until its result meets this condition.
+    /// An idle node runs a turn at least every <see cref="WaitMsMax"/> ms.</param>
     internal Task<T> AskLoopAsync<T>(Func<NodeLoop, T> question, Func<T, bool>? until = null)
     {
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -164,8 +164,8 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
         CancelIfClosed();
     }
 
-    /// <summary>Called after each registration. The call is canceled either here, or by <see cref="Dispose"/> if the
-    /// node closes after this check.</summary>
+    /// <summary>Cancels all open calls if the node is closed. It runs after each call is registered, so that a call
+    /// that races with <see cref="Dispose"/> is always canceled by one of the two.</summary>
     private void CancelIfClosed()
     {
         if (!_isClosed)

@@ -20,17 +20,17 @@ public sealed partial class JobStateMachine : IStateMachine
 
     public UInt128 ContentHash => Jobs.Hash + HashOfFloors();
 
-    /// <summary>The distance from an entry's index to the index in its command numbers: 0, unless jobs were restored.
-    /// </summary>
+    /// <summary>The offset that is added to an entry's log index to form its command numbers. It is 0 unless jobs
+    /// were restored from a backup.</summary>
     public long NumbersAhead => _vnode.NumbersAhead;
 
-    /// <summary>The log index in the newest command numbers.</summary>
+    /// <summary>The last applied index plus <see cref="NumbersAhead"/>.</summary>
     public LogIndex Numbered => Applied + NumbersAhead;
 
     /// <summary>No waiting job in the due index is due before this time.</summary>
     public UnixMs DueFloor => _vnode.DueFloor;
 
-    /// <summary>The floors of finished jobs. A merge may drop the rows below them.</summary>
+    /// <summary>The retention cutoffs of finished jobs. A merge may drop the rows that are older.</summary>
     public PurgeFilter PurgeFilter => Jobs.Floors;
 
     /// <summary>The number of unfinished jobs.</summary>
@@ -39,7 +39,7 @@ public sealed partial class JobStateMachine : IStateMachine
     /// <summary>The number of finished jobs that are still readable.</summary>
     public long FinishedCount => Jobs.FinishedCount;
 
-    /// <summary>The size of the keys and rows of all those jobs.</summary>
+    /// <summary>The size of the keys and rows of all unfinished and readable finished jobs, in bytes.</summary>
     public long RowBytes => Jobs.RowBytes;
 
     /// <inheritdoc cref="RouteFences.Floor"/>
@@ -113,7 +113,7 @@ public sealed partial class JobStateMachine : IStateMachine
             sum += Jobs.IsGone(row) ? 0 : JobTable.HashOf(key, value.Span);
         }
 
-        // A row that stayed behind at a job's old place would be triggered.
+        // A leftover row at a job's old position in the due index would trigger the job.
         Invariant.Require(CountRows(RowSpace.Due) + CountRows(RowSpace.Backlog) == waitingCount);
         var writer = new ByteWriter();
         Jobs.SortedClaims().ForEach(claim => sum += claim.Hash(writer));

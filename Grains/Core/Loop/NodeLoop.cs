@@ -8,7 +8,7 @@ namespace TimeMachine.Core.Loop;
 
 /// <summary>
 /// Drives one node: passes the core's output to the disks, the peers and the callers, and their results back to the
-/// core. The product and the simulator run this same loop; they differ in the ports.
+/// core. The product and the simulator run this same loop, with different <see cref="LoopPorts"/>.
 /// </summary>
 /// <remarks>Not thread-safe. Background work reports back through <see cref="IBackground.Post"/>.</remarks>
 public sealed partial class NodeLoop : IDisposable
@@ -25,8 +25,9 @@ public sealed partial class NodeLoop : IDisposable
     /// <summary>Recovers the node from its disks.</summary>
     /// <exception cref="System.IO.InvalidDataException">The disk belongs to another node, or holds data that cannot be
     /// read and exists nowhere else. Nothing was changed.</exception>
-    /// <exception cref="VersionTooOldException">The feature level is too high. Nothing was changed.</exception>
-    /// <exception cref="DiskFullException">There is no room to start.</exception>
+    /// <exception cref="VersionTooOldException">This version is too old for the disk's feature level. Nothing was
+    /// changed.</exception>
+    /// <exception cref="DiskFullException">The disk has too little free space to start.</exception>
     public NodeLoop(NodeLoopOptions options, LoopPorts ports)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -45,7 +46,7 @@ public sealed partial class NodeLoop : IDisposable
         {
             if (!isOpen)
             {
-                // The same process may try again.
+                // Close the files, because this process may try to open them again.
                 CloseStores();
             }
         }
@@ -66,7 +67,7 @@ public sealed partial class NodeLoop : IDisposable
     /// <summary>Collects the responses to calls that need no log entry.</summary>
     public NodeOutput Output => _output;
 
-    /// <summary>Whether a turn now would do anything.</summary>
+    /// <summary>Whether there is work for another turn right now.</summary>
     public bool HasWork => MayApply || Core.HasWork(Now);
 
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
@@ -195,7 +196,7 @@ public sealed partial class NodeLoop : IDisposable
             var bytes = new byte[location.Length];
             _disk.TryRead(location, bytes);
 
-            // Unreadable bytes fail verification too. Recycling waits for the result of every read.
+            // A failed read is reported too, because recycling waits for every read. Its bytes fail verification.
             if (!Core.Engine.OnRewriteRead(location, bytes))
             {
                 LoseReplica(location.Group);

@@ -44,7 +44,7 @@ public sealed partial class NodeCore
     public GroupReplica? Find(GroupId group) => _replicas.GetValueOrDefault(group);
 
     /// <summary>Opens a recovered replica. Its verdict must be <see cref="ReplicaVerdict.Open"/>.</summary>
-    /// <returns>False if its rows come from a snapshot that the log has no room to record.</returns>
+    /// <returns>False if its rows come from a snapshot, and the log has no room to record that snapshot.</returns>
     public bool Open(in RecoveredReplica recovered, IRowStore store, MonoMs now)
     {
         Invariant.Require(recovered.Verdict == ReplicaVerdict.Open);
@@ -70,7 +70,7 @@ public sealed partial class NodeCore
         return true;
     }
 
-    /// <summary>Ends a replica permanently, and fails its open calls.</summary>
+    /// <summary>Removes a replica permanently, and fails its open calls.</summary>
     public void Remove(GroupId group, MonoMs now, NodeOutput output)
     {
         if (TryClose(group, now, output))
@@ -88,7 +88,7 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Called when a checkpoint has ended. If it failed, the index is that of the previous one.</summary>
+    /// <summary>Called when a checkpoint has ended. After a failure, the index is the previous checkpoint's.</summary>
     public void OnCheckpointEnded(GroupId group, LogIndex index, MonoMs now)
     {
         _checkpoints.OnEnded(group, index, now);
@@ -101,7 +101,7 @@ public sealed partial class NodeCore
     /// <summary>
     /// Called when the last part of a snapshot has arrived. Decides whether to install it, and blocks checkpoints until
     /// <see cref="InstallSnapshot"/> succeeds or <see cref="FailSnapshot"/> is called. If a checkpoint is already
-    /// running, the host must wait for it, because it is older.
+    /// running, the host must wait for it to end: its rows are older than the snapshot.
     /// </summary>
     /// <returns>False if the replica is damaged or has caught up by itself; the host drops the snapshot.</returns>
     /// <remarks>
@@ -109,7 +109,7 @@ public sealed partial class NodeCore
     /// are at index 100 and the snapshot is at 900. A checkpoint of the old rows begins. The snapshot becomes durable,
     /// and the log restarts after 900. Then the checkpoint finishes and replaces the snapshot. After a crash, the rows
     /// end at 100 and the log begins at 901, so the replica is lost. The simulator's mutant
-    /// <c>checkpoint-while-a-snapshot-is-installed</c> removes the hold to check that this is detected.
+    /// <c>checkpoint-while-a-snapshot-is-installed</c> allows such a checkpoint, to check that this is detected.
     /// </remarks>
     public bool BeginInstall(in ChunkArrival arrival)
     {
@@ -199,7 +199,7 @@ public sealed partial class NodeCore
         LoseReads(replica.Group, now, output);
     }
 
-    /// <summary>Fails the reads that wait for a heartbeat round. Their group will never report a result.</summary>
+    /// <summary>Fails the reads that wait for a heartbeat round, because the replica will not complete them.</summary>
     private void LoseReads(GroupId group, MonoMs now, NodeOutput output)
     {
         var lost = new List<ulong>();

@@ -7,7 +7,7 @@ using TimeMachine.Core.Triggering.Due;
 namespace TimeMachine.Core.Triggering;
 
 /// <summary>Decides which due jobs are claimed now. A job is admitted if the node has a free connection, its route may
-/// send, and its database has not used up its share. Databases take turns, and so do the routes of each.</summary>
+/// send, and its database has not used up its share. Databases are served in rotation, as are their routes.</summary>
 internal sealed class Admission(
     TriggerContext context, Outbox outbox, RouteQueues queues, DueJobs due, OpenClaims claims)
 {
@@ -74,7 +74,8 @@ internal sealed class Admission(
         }
     }
 
-    /// <summary>Gives a turn to the database's next quick or slow route.</summary>
+    /// <summary>Admits jobs of the database's next slow route if <paramref name="isSlow"/> is set, and otherwise of
+    /// its next quick route.</summary>
     /// <returns>False if no such route waits, or the database has no room.</returns>
     private bool TakeTurn(DatabaseShare database, bool isSlow)
     {
@@ -230,7 +231,7 @@ internal sealed class Admission(
     }
 
     /// <summary>Proposes to end a job without an attempt. The job stays in memory until that is applied.</summary>
-    /// <returns>False if this turn has reached its limit of ended and spilled jobs.</returns>
+    /// <returns>False if this turn has already ended or spilled the maximum number of jobs.</returns>
     private bool TryEnd(int id, JobCommandKind kind)
     {
         if (outbox.MaintenanceLeft <= 0)
@@ -265,8 +266,8 @@ internal sealed class Admission(
         database.ClaimsMax = context.Routes.Databases.Of(database.Name).ClaimsMax ?? int.MaxValue;
     }
 
-    /// <summary>A database at its claim limit admits nothing. While memory is short, this moves its queued jobs to
-    /// backlogs.</summary>
+    /// <summary>A database at its claim limit admits nothing. While memory is short, this method moves its
+    /// queued jobs to backlogs.</summary>
     private void RelieveMemory()
     {
         if (!due.Waiting.IsMemoryShort || queues.Turns.Count == 0)

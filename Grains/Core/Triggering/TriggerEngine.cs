@@ -6,7 +6,7 @@ using TimeMachine.Core.Triggering.Due;
 namespace TimeMachine.Core.Triggering;
 
 /// <summary>
-/// Turns the due jobs of the led vnodes into attempts. The methods follow the life of a job:
+/// Turns due jobs into attempts, for the vnodes that this node leads. The methods follow the life of a job:
 /// <list type="number">
 /// <item>Due: <see cref="DueJobs"/> finds it and puts it into its route's queue.</item>
 /// <item>Admitted: <see cref="Admission"/> finds that the route can send it now.</item>
@@ -67,8 +67,8 @@ public sealed class TriggerEngine
     /// <summary>The number of claims that hold a slot of the node.</summary>
     public int ClaimCount => _queues.Shares.ClaimCount;
 
-    /// <summary>Whether an attempt of a formerly led group is still open, or its outcome has not yet been forwarded
-    /// twice.</summary>
+    /// <summary>Whether a group that this node no longer leads has an open attempt here, or an outcome that has
+    /// been forwarded to the new leader fewer than two times.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;
 
     /// <summary>When <see cref="Advance"/> must be called again, unless an input arrives earlier.</summary>
@@ -92,7 +92,7 @@ public sealed class TriggerEngine
         {
             if (!_due.Waiting.TryAdvance(id))
             {
-                // A queued job's timer is for its expiry.
+                // The job is already queued, so this timer marks its expiry.
                 _admission.EndIfExpired(id);
             }
         }
@@ -105,7 +105,7 @@ public sealed class TriggerEngine
             _admission.AdmitAll();
         }
 
-        // Outputs the proposals that are due, the scans, and the committed claims for the sender.
+        // Outputs the proposals that are ready, the scan requests, and the committed claims for the sender.
         _outbox.Flush(output, areJobsQueued: QueuedCount > 0);
         _claims.Deposed.Flush(output);
         _nextDeadline = FindNextDeadline();
@@ -196,7 +196,7 @@ public sealed class TriggerEngine
         _claims.OnResponseClosed(groupId, claim);
     }
 
-    /// <summary>Lets the next <see cref="Advance"/> propose the waiting outcomes along with other writes.</summary>
+    /// <summary>Makes the next <see cref="Advance"/> propose the waiting outcomes, so that they share a sync.</summary>
     public void HastenOutcomes() => _outbox.Hasten();
 
     /// <summary>Called when a proposal was refused or overwritten, so that none of its commands takes effect.</summary>
@@ -278,7 +278,7 @@ public sealed class TriggerEngine
     /// <summary>Returns the time at which a group's sweeps begin. Only jobs in backlogs can be due before it.</summary>
     public UnixMs WatermarkOf(GroupId groupId) => _groups.Find(groupId)?.Watermark ?? default;
 
-    /// <summary>Counts the late jobs. Visits each route, and each job of a vnode that cannot claim.</summary>
+    /// <summary>Counts the late jobs. Visits every route, and every job of vnodes that cannot make claims.</summary>
     public LateJobs FindLate() => new LateJobCounter(_context, _groups, _queues, _due.Waiting).Count();
 
     /// <summary>Returns the send time of the last job that a route's recipient accepted from this node. Returns 0 if it

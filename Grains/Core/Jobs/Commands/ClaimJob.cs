@@ -2,7 +2,8 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs.Commands;
 
-/// <summary>Commits an attempt before it is made. The command's number becomes the claim's fencing number.</summary>
+/// <summary>Records an attempt in the log before it is made. The command's number identifies the claim, and an
+/// outcome counts only if it has that number.</summary>
 public sealed record ClaimJob : VersionCommand
 {
     public override JobCommandKind Kind => JobCommandKind.Claim;
@@ -18,7 +19,7 @@ public sealed record ClaimJob : VersionCommand
     /// </summary>
     public CommandNumber RouteCreated { get; init; }
 
-    /// <summary>The mode in force: the job's, or else the route's.</summary>
+    /// <summary>The job's delivery mode, or the route's if the job has none.</summary>
     public DeliveryMode Mode { get; init; }
 
     /// <summary>The time limit of the attempt, in ms.</summary>
@@ -27,10 +28,10 @@ public sealed record ClaimJob : VersionCommand
     /// <summary>The number of failed attempts that ends the job.</summary>
     public int AttemptsMax { get; init; }
 
-    /// <summary>The time from the job's first attempt after which a failure ends it, in ms.</summary>
+    /// <summary>How long the job is retried, in ms from its first attempt. A later failure ends the job.</summary>
     public long RetryForMs { get; init; }
 
-    /// <summary>When the attempt is due. The job's row is looked for there first.</summary>
+    /// <summary>When the attempt is due. The job's row is first looked up at this time in the due index.</summary>
     public UnixMs Due { get; init; }
 
     /// <summary>The request must not be written after this time.</summary>
@@ -133,7 +134,7 @@ public sealed record ClaimJob : VersionCommand
 
         if (vnode.Jobs.ClaimOf(Key) is not { } open)
         {
-            // The claim to supersede has got an outcome meanwhile, and the job a new due time.
+            // The inherited claim has received an outcome meanwhile, and the job has been rescheduled.
             if (Supersedes != CommandNumber.None)
             {
                 return ErrorCode.TooLate;

@@ -35,7 +35,7 @@ internal sealed class OpenClaims
 
     private TriggerOptions Options => _context.Options;
 
-    /// <summary>Proposes a claim for an admitted job. The claim holds its slots from now on.</summary>
+    /// <summary>Proposes a claim for an admitted job. From now on, it counts towards the claim limits.</summary>
     public void Propose(int id, Route route)
     {
         ref var job = ref _due.Waiting[id];
@@ -286,8 +286,8 @@ internal sealed class OpenClaims
         _outcomes.Release(claim);
     }
 
-    /// <summary>After a failed claim, the job waits again. If it has an inherited claim, that claim's timer restarts
-    /// instead.</summary>
+    /// <summary>Returns the job of a failed claim to the waiting jobs. If the claim was to supersede an inherited
+    /// one, restarts the timer of the inherited claim instead.</summary>
     private void WaitAgain(ClaimRecord claim, bool isStillWaiting)
     {
         if (claim.Group.ClaimsByNumber.TryGetValue(claim.Supersedes, out var inherited))

@@ -2,8 +2,8 @@ namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>The last check before a request is written to its socket.</summary>
 /// <remarks>A committed claim is not enough. Connecting can take seconds, and the process may pause at any time.
-/// Meanwhile the job may have been stopped, the route changed, the clock set back, or another node elected. So the
-/// sender connects first and runs this check afterwards.</remarks>
+/// Meanwhile a client may cancel the job or change the route, a clock may be set back, or another node may become
+/// the leader. So the sender connects first and runs this check afterwards.</remarks>
 internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcomes outcomes)
 {
     private const int WriteRetryMs = 4;

@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering.Due;
 
-/// <summary>Finds the due jobs of the led groups, and puts them into their routes' queues.</summary>
+/// <summary>Finds the due jobs of the groups that this node leads, and puts them into their routes' queues.</summary>
 internal sealed class DueJobs
 {
     private readonly TriggerContext _context;
@@ -52,8 +52,8 @@ internal sealed class DueJobs
 
     public void OnApplied(LedGroup group) => _sweep.OnChanged(group);
 
-    /// <summary>Called when a job begins to wait. If its claim is already proposed, it waits only if that claim
-    /// fails.</summary>
+    /// <summary>Called when a job starts waiting for an attempt. If a claim for it is already proposed, the job is
+    /// queued again only if that claim fails.</summary>
     public void OnArmed(LedGroup group, in JobEffect effect)
     {
         var job = new DueJob(
@@ -94,8 +94,8 @@ internal sealed class DueJobs
         }
     }
 
-    /// <summary>Restores the job of a failed claim. Unless it is certain that the job still waits, it is read from disk
-    /// again.</summary>
+    /// <summary>Puts the job of a failed claim back among the waiting jobs. If the job may have changed meanwhile,
+    /// it is read from disk again instead.</summary>
     public void Return(LedGroup group, in UnclaimedJob unclaimed)
     {
         var (job, inBacklog, isConfirmed) = unclaimed;
@@ -129,7 +129,7 @@ internal sealed class DueJobs
         {
             ResumeClaimsIfDue(group);
 
-            // The timer is a multiple of SweepMs, so that one turn visits all idle groups.
+            // Timers are aligned to multiples of SweepMs, so that one turn handles all idle groups.
             var next = group.HeldUntil ?? now + (Options.SweepMs - (now.Value % Options.SweepMs));
             next = MonoMs.Min(next, _window.Run(group), _sweep.Run(group));
             _sweep.MoveFinishedFloor(group);
