@@ -191,6 +191,7 @@ public sealed partial class NodeCore
         }
         else if (!TryHoldAnswer(waiter.Token, answer, now, output))
         {
+            Invariant.Require(waiter.Kind == WaiterKind.Client);
             _callCount--;
             output.Answers.Add(new CallAnswer(waiter.Token, answer, default));
         }
