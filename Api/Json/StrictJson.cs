@@ -16,14 +16,17 @@ internal static class StrictJson
 
     public const string HalfPair = "must be valid Unicode, without half a surrogate pair";
 
+    /// <summary>More JSON tokens than the longest valid list has.</summary>
+    private const int ListTokensMax = 8_192;
+
     public static ErrorReply NotUtf8 { get; } = InvalidField.Because("body", "must be valid UTF-8");
 
     /// <summary>Reads one JSON object. Returns null and a refusal if it does not fit the type.</summary>
     public static object? Read(ReadOnlySpan<byte> json, Type type, out ErrorReply? refusal)
     {
-        if (!Utf8.IsValid(json))
+        refusal = !Utf8.IsValid(json) ? NotUtf8 : type.IsAssignableTo(typeof(IHasMeta)) ? null : CheckLists(json);
+        if (refusal is not null)
         {
-            refusal = NotUtf8;
             return null;
         }
 
@@ -51,6 +54,27 @@ internal static class StrictJson
         json.IsEmpty ? "is empty, and must be JSON" : string.Create(
             CultureInfo.InvariantCulture,
             $"is not valid JSON at line {error.LineNumber + 1}, byte {error.BytePositionInLine + 1}"));
+
+    /// <summary>The serializer would create all entries of a list before they are counted, and the body's budget does
+    /// not cover that memory. Syntax errors are left to the serializer.</summary>
+    private static ErrorReply? CheckLists(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
+        try
+        {
+            var tokens = 0;
+            while (tokens <= ListTokensMax && reader.Read())
+            {
+                tokens = reader.CurrentDepth > 1 ? tokens + 1 : 0;
+            }
+
+            return tokens > ListTokensMax ? InvalidField.Because("body", "has a list with too many entries") : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
 
     private static ErrorReply Explain(ReadOnlySpan<byte> json, Type type, JsonException error)
     {

@@ -78,6 +78,7 @@ internal static class BadRoutes
         ("a method in small letters", With("method", "\"post\""), "method"),
         ("a method with a line break", With("method", "\"POST\\r\\nX: y\""), "method"),
         ("headers as an object", With("headers", "{\"X-A\":\"b\"}"), "headers"),
+        ("100,000 headers", With("headers", $"[{string.Join(',', Enumerable.Repeat("{}", 100_000))}]"), "body"),
         ("headers as a string", With("headers", "\"X-A: b\""), "headers"),
         ("a header that is a string", With("headers", "[\"X-A: b\"]"), "headers"),
         ("a header with another field", With("headers", "[{\"name\":\"X-A\",\"values\":[]}]"), "headers"),
