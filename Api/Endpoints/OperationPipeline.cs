@@ -81,6 +81,6 @@ internal sealed partial class OperationPipeline(
         return refusal;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Operation}: no response from the cluster")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Operation} failed with an exception")]
     private partial void LogFailed(Exception error, string operation);
 }

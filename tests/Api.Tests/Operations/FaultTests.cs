@@ -38,7 +38,7 @@ public sealed partial class FaultTests : IAsyncLifetime
         Assert.All([got, listed], answer => Assert.Equal((503, "E018"), (answer.Status, answer.Code)));
         Assert.All([created, got], answer => Assert.Equal("1", answer.Headers["Retry-After"]));
         Assert.DoesNotContain("no answer", created.Text, StringComparison.Ordinal);
-        Assert.Contains("createJob: no response from the cluster", _host.Log.All, StringComparison.Ordinal);
+        Assert.Contains("createJob failed with an exception", _host.Log.All, StringComparison.Ordinal);
     }
 
     [Fact]
