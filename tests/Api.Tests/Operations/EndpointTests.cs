@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
+using System.Reflection;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -26,6 +28,23 @@ public sealed class EndpointTests
         Assert.Equal(
             document["paths"]!.AsObject().Select(path => path.Key),
             endpoints.Select(endpoint => endpoint.RoutePattern.RawText).Distinct());
+    }
+
+    [Fact]
+    public async Task Every_body_is_read_within_the_budget_and_has_a_name_for_errors()
+    {
+        await using var host = await ApiHost.StartAsync();
+
+        var bodies = host.Endpoints.Where(endpoint => NameOf(endpoint) is not null)
+            .SelectMany(endpoint => endpoint.Metadata.GetRequiredMetadata<MethodInfo>().GetParameters())
+            .Select(parameter => parameter.ParameterType)
+            .Where(type => type.Assembly == typeof(ApiOptions).Assembly && type.Name != "ApiCall").ToList();
+
+        Assert.NotEmpty(bodies);
+        Assert.All(bodies, type => Assert.NotNull(type.GetInterface("IJsonBody`1")));
+        Assert.All(
+            bodies.Where(type => type.Name != "JobBatchRequest"),
+            type => Assert.NotNull(type.GetCustomAttribute<DisplayNameAttribute>()));
     }
 
     [Theory]
