@@ -58,8 +58,7 @@ public static class ErrorMessages
         [ErrorCodes.NodeNotFound] = (404, "There is no such node."),
         [ErrorCodes.KeyReused] = (422, "The Idempotency-Key was already used for another request."),
         [ErrorCodes.VersionTooOld] = (409, "The node's version cannot read what the cluster writes."),
-        [ErrorCodes.BodyTooSlow] =
-            (408, "The body did not arrive in 30 s and a second for each MiB. Nothing was done."),
+        [ErrorCodes.BodyTooSlow] = (408, "The body arrived too slowly. Nothing was done."),
         [ErrorCodes.UnsupportedTransferCoding] = (501, "Transfer-Encoding must be chunked, and nothing else."),
         [ErrorCodes.DatabaseRoutesFull] =
             (507, "The database has as many routes as its routes_max allows. Delete some, or raise it" + InItsRecord),

@@ -53,11 +53,12 @@ internal sealed class RequestBody(BodyBudget budget, string database, TimeProvid
 
             return refusal;
         }
-        catch (Exception error) when (error is IOException or OperationCanceledException)
+        // Kestrel throws InvalidOperationException for a trailer with invalid characters.
+        catch (Exception error) when (error is IOException or OperationCanceledException or InvalidOperationException)
         {
             // Later bytes on this connection cannot be distinguished from this body.
             request.HttpContext.Response.Headers.Connection = "close";
-            return _deadline is { IsCancellationRequested: true }
+            return _deadline is { IsCancellationRequested: true } || error is BadHttpRequestException { StatusCode: 408 }
                 ? Refusals.Of(ErrorCodes.BodyTooSlow)
                 : Refusals.BodyNotRead;
         }

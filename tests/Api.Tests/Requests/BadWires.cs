@@ -39,6 +39,8 @@ internal static class BadWires
         Posted("a chunk of a negative size", Chunks, "-1\r\n" + Job + "\r\n" + End, "body"),
         Posted("a chunk of 2^64 bytes", Chunks, "10000000000000000\r\n" + Job + "\r\n" + End, "body"),
         Posted("a chunk longer than its size", Chunks, "2\r\n" + Job + "\r\n" + End, "body"),
+        Posted("a trailer with a zero", Chunks, Chunk(Job) + "0\r\nX: \0\r\n\r\n", "body"),
+        Posted("a trailer that is no UTF-8", Chunks, Chunk(Job) + "0\r\nX: \u00ff\r\n\r\n", "body"),
         Posted("chunks that end in LF", Chunks, Whole.Replace("\r\n", "\n", StringComparison.Ordinal), "body"),
         Coded("a coding before the chunks", "Transfer-Encoding: gzip, chunked\r\n"),
         Coded("a coding in a header of its own", "Transfer-Encoding: gzip\r\nTransfer-Encoding: chunked\r\n"),
