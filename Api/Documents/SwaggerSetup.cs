@@ -4,6 +4,7 @@ using Swashbuckle.AspNetCore.Swagger;
 using Swashbuckle.AspNetCore.SwaggerGen;
 using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Endpoints.Routes;
+using TimeMachine.Api.Http;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Documents;
@@ -38,13 +39,27 @@ internal static class SwaggerSetup
 
     public static void MapDocument(this IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapSwagger("/swagger/{documentName}/swagger.json");
+        endpoints.MapSwagger("/swagger/{documentName}/swagger.json").Add(ExplainNotFound);
         endpoints.MapSwaggerUI("swagger", ui =>
         {
             ui.DocumentTitle = Title;
             ui.HeadContent = PageStyle.Html;
             ui.SwaggerEndpoint($"{Name}/swagger.json", Title);
-        });
+        }).Add(ExplainNotFound);
+    }
+
+    /// <summary>Swashbuckle's own 404 has no body, and so no error code.</summary>
+    private static void ExplainNotFound(EndpointBuilder endpoint)
+    {
+        var serve = endpoint.RequestDelegate!;
+        endpoint.RequestDelegate = async http =>
+        {
+            await serve(http);
+            if (http.Response is { StatusCode: StatusCodes.Status404NotFound, HasStarted: false })
+            {
+                http.Response.WriteProblem(Refusals.Of(ErrorCodes.PathNotFound));
+            }
+        };
     }
 
     private static void Configure(SwaggerGenOptions swagger)

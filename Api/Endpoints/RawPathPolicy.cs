@@ -18,7 +18,9 @@ internal sealed class RawPathPolicy(UnmatchedRequests unmatched) : MatcherPolicy
 
     public Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
     {
-        if (IsUnambiguous(httpContext.Request))
+        // The router ignores the case of methods, but Kestrel does not: it would expect a body after "head".
+        var isOddMethod = httpContext.Request.Method.AsSpan().ContainsAnyInRange('a', 'z');
+        if (!isOddMethod && IsUnambiguous(httpContext.Request))
         {
             return Task.CompletedTask;
         }
@@ -28,7 +30,7 @@ internal sealed class RawPathPolicy(UnmatchedRequests unmatched) : MatcherPolicy
             if (!IsFallback(candidates[i].Endpoint))
             {
                 var isOperation = candidates[i].Endpoint.Metadata.GetMetadata<Operation>() is not null;
-                candidates.SetValidity(i, candidates.IsValidCandidate(i) && !isOperation);
+                candidates.SetValidity(i, candidates.IsValidCandidate(i) && !isOperation && !isOddMethod);
             }
             else if (unmatched.FindExactly(httpContext.Request) is ({ } endpoint, var values))
             {
@@ -47,7 +49,6 @@ internal sealed class RawPathPolicy(UnmatchedRequests unmatched) : MatcherPolicy
         return path.SequenceEqual(request.Path.Value)
             && !path.ContainsAny(Ambiguous)
             && !path.EndsWith('/')
-            && !path.Contains("//", StringComparison.Ordinal)
-            && !request.Method.AsSpan().ContainsAnyInRange('a', 'z');
+            && !path.Contains("//", StringComparison.Ordinal);
     }
 }

@@ -23,7 +23,7 @@ public sealed partial class MetricsEndpoint : IDisposable
     public void Map(WebApplication app)
     {
         ArgumentNullException.ThrowIfNull(app);
-        app.MapGet("/metrics", WriteAsync);
+        app.MapMethods("/metrics", [HttpMethods.Get, HttpMethods.Head], WriteAsync);
     }
 
     /// <inheritdoc/>
