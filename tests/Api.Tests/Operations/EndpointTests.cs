@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
@@ -31,7 +32,7 @@ public sealed class EndpointTests
     }
 
     [Fact]
-    public async Task Every_body_is_read_within_the_budget_and_has_a_name_for_errors()
+    public async Task Every_request_type_has_what_the_strict_reader_needs()
     {
         await using var host = await ApiHost.StartAsync();
 
@@ -45,6 +46,9 @@ public sealed class EndpointTests
         Assert.All(
             bodies.Where(type => type.Name != "JobBatchRequest"),
             type => Assert.NotNull(type.GetCustomAttribute<DisplayNameAttribute>()));
+        Assert.All(
+            bodies.SelectMany(type => type.GetProperties()).Where(field => field.IsDefined(typeof(RangeAttribute))),
+            field => Assert.Equal(typeof(long?), field.PropertyType));
     }
 
     [Theory]

@@ -1,0 +1,33 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Tests.Jobs;
+
+/// <summary>These tests fail for a new field until it is handled everywhere.</summary>
+public sealed class JobContentTests
+{
+    private static readonly JobContent Full = new()
+    {
+        Route = RouteKey.Of("shop", "mail"),
+        Mode = DeliveryMode.AtMostOnce,
+        Meta = "{}"u8.ToArray(),
+        Trace = new TraceContext(1, 2, 1),
+        ExpireAfterMs = 5,
+    };
+
+    [Fact]
+    public void The_sample_sets_every_field()
+    {
+        var fields = typeof(JobContent).GetProperties().Where(property => property.CanWrite);
+
+        Assert.All(fields, field => Assert.NotEqual(field.GetValue(JobContent.None), field.GetValue(Full)));
+    }
+
+    [Fact]
+    public void Content_can_be_reduced_to_every_older_level()
+    {
+        var levels = Enumerable.Range(0, FeatureLevel.Newest.Value + 1).Select(n => new FeatureLevel((ushort)n));
+
+        Assert.All(levels, level => Assert.True(Full.AtLevel(level).LevelNeeded <= level));
+        Assert.Same(Full, Full.AtLevel(FeatureLevel.Newest));
+    }
+}
