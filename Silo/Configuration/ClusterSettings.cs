@@ -5,9 +5,6 @@ namespace TimeMachine.Silo.Configuration;
 /// <summary>Settings that all nodes of a cluster have in common.</summary>
 public sealed class ClusterSettings
 {
-    /// <summary>The section of the configuration.</summary>
-    public const string Section = "TimeMachine:Cluster";
-
     /// <summary>The cluster's name: 1 to 64 letters, digits and hyphens. Clusters that share an SQL database need
     /// different names.</summary>
     [Required]

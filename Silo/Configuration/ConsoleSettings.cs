@@ -5,9 +5,6 @@ namespace TimeMachine.Silo.Configuration;
 /// <summary>The format and the levels of a node's console log.</summary>
 public sealed class ConsoleSettings
 {
-    /// <summary>The section of the configuration.</summary>
-    public const string Section = "TimeMachine:Console";
-
     /// <summary>The format of a log line: text or json.</summary>
     [AllowedValues("text", "json")]
     public string Format { get; set; } = "text";

@@ -9,8 +9,6 @@ internal readonly ref struct BatchDirectory(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
-    public int Count => _bytes.Length / LogFormat.DirectoryEntryBytes;
-
     public int PayloadLength(int record) =>
         BinaryPrimitives.ReadInt32LittleEndian(_bytes[(record * LogFormat.DirectoryEntryBytes)..]);
 

@@ -11,8 +11,6 @@ public sealed class ProposedEntries
     private readonly List<ProposedEntry> _waiting = [];
     private readonly Stack<List<Waiter>> _spare = new();
 
-    public int Count => _waiting.Count;
-
     /// <summary>Records an accepted proposal. The waiters are copied.</summary>
     public void Add(LogIndex index, Term term, params ReadOnlySpan<Waiter> waiters)
     {

@@ -14,7 +14,4 @@ public static class DatabaseLimits
 
     /// <summary>The longest retention, in ms: 10 years.</summary>
     public const long RetentionMsMax = 3_650 * 86_400_000L;
-
-    /// <summary>The shortest retention, in ms: a minute.</summary>
-    public const long RetentionMsMin = 60_000;
 }

@@ -7,9 +7,6 @@ namespace TimeMachine.Core.Routes;
 /// thread writes; any thread may read, because each read uses one immutable copy.</summary>
 public sealed class RouteTable
 {
-    /// <summary>Sorts before every other route id.</summary>
-    private const string FirstId = "\u0001";
-
     private Copy _copy = new(
         ImmutableDictionary<RouteKey, Route>.Empty, ImmutableSortedSet<RouteKey>.Empty, CommandNumber.None);
 
@@ -28,20 +25,6 @@ public sealed class RouteTable
 
     /// <summary>Returns all routes, ordered by key.</summary>
     public IReadOnlyList<Route> List() => ListFrom(default, int.MaxValue);
-
-    /// <summary>Returns the routes of one database, ordered by key, without scanning other routes.</summary>
-    public IReadOnlyList<Route> ListOf(string database)
-    {
-        var copy = _copy;
-        var place = copy.Order.IndexOf(RouteKey.Of(database, FirstId));
-        var routes = new List<Route>();
-        for (var i = place < 0 ? ~place : place; i < copy.Order.Count && copy.Order[i].Database == database; i++)
-        {
-            routes.Add(copy.Routes[copy.Order[i]]);
-        }
-
-        return routes;
-    }
 
     /// <summary>Returns up to <paramref name="countMax"/> routes in key order, without scanning other routes.
     /// <paramref name="from"/> is inclusive and need not exist; the empty key starts at the beginning.</summary>

@@ -45,8 +45,6 @@ public sealed class LeaseBook
 
     internal void OnGranted(long number) => _copy = _copy with { LastGrant = number };
 
-    internal void Clear() => _copy = new Copy(_copy.Records.Clear(), 0);
-
     private static int Order(LeaseRecord left, LeaseRecord right)
     {
         var order = left.Node.CompareTo(right.Node);

@@ -52,6 +52,4 @@ public sealed class NodeRegistry
         TryGet(node, out var record) && !record.IsRetired && record.Incarnation == incarnation;
 
     internal void Put(NodeRecord record) => _nodes = _nodes.SetItem(record.Node.Value, record);
-
-    internal void Clear() => _nodes = _nodes.Clear();
 }

@@ -44,11 +44,6 @@ public sealed class RouteDeletion
     /// <summary>The result of the delete; null while it is in progress.</summary>
     public JobAnswer? Result { get; private set; }
 
-    /// <summary>When to call <see cref="Advance"/> if nothing else happens.</summary>
-    public MonoMs NextDeadline => Result is not null
-        ? MonoMs.Never
-        : _askedAt is { } askedAt ? askedAt + AgainMs : new MonoMs(long.MinValue);
-
     /// <summary>Appends the steps that are due. <paramref name="time"/> is the due clock, for the commands.</summary>
     public void Advance(MonoMs now, UnixMs time, List<RouteDeletionStep> steps)
     {

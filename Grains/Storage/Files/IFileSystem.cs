@@ -48,8 +48,6 @@ public interface IFileSystem
 
     /// <summary>Like <see cref="Files"/>, but returns the subdirectories.</summary>
     public IReadOnlyList<string> Directories(string directory);
-
-    public long FreeBytes(string directory);
 }
 
 /// <summary>An open file with positioned reads and writes.</summary>

@@ -64,8 +64,6 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
     public IReadOnlyList<string> Directories(string directory) =>
         Directory.Exists(directory) ? Sorted(Directory.GetDirectories(directory)) : [];
 
-    public long FreeBytes(string directory) => new DriveInfo(directory).AvailableFreeSpace;
-
     internal static void Run(string path, Action action) =>
         Run(path, () =>
         {

@@ -23,9 +23,6 @@ public sealed class RouteTableTests
         Assert.Equal(["a", "c", "e"], table.List().Select(route => route.Key.Id));
         Assert.Equal(["c", "e"], table.ListFrom(RouteKey.Of("shop", "b"), 5).Select(route => route.Key.Id));
         Assert.Equal(["c"], table.ListFrom(RouteKey.Of("shop", "c"), 1).Select(route => route.Key.Id));
-        Assert.Equal(3, table.ListOf("shop").Count);
-        Assert.Empty(table.ListOf("sho"));
-        Assert.Empty(table.ListOf("shop2"));
         Assert.Empty(table.ListFrom(RouteKey.Of("shop", "f"), 5));
     }
 

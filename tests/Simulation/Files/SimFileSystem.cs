@@ -212,9 +212,6 @@ public sealed class SimFileSystem : IFileSystem
         }
     }
 
-    /// <inheritdoc/>
-    public long FreeBytes(string directory) => Math.Max(0, CapacityBytes - UsedBytes);
-
     /// <summary>Runs an operation of a process that still lives.</summary>
     internal void Do(SimFileOperation operation, string path, Action action, int life = -1)
     {

@@ -141,9 +141,6 @@ public sealed class FaultyFileSystem(IFileSystem inner, Action<SyncFailedExcepti
     /// <inheritdoc/>
     public IReadOnlyList<string> Directories(string directory) => inner.Directories(directory);
 
-    /// <inheritdoc/>
-    public long FreeBytes(string directory) => IsFull ? 0 : inner.FreeBytes(directory);
-
     private void Do(DiskOperation operation, string path, bool needsRoom, Action action) =>
         Do(operation, path, needsRoom, () =>
         {
