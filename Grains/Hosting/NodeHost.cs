@@ -12,7 +12,7 @@ namespace TimeMachine.Grains.Hosting;
 
 /// <summary>Owns the node's thread and queues the calls of other threads for it. All other code uses the node through
 /// this class. Tasks are canceled if the node closes before it answers.</summary>
-public sealed partial class NodeHost : INodeOutlets, IDisposable
+public sealed partial class NodeHost : ILoopOutlets, IDisposable
 {
     private const int WaitMsMax = 50;
     private readonly IPeerLinks _peers;
@@ -40,7 +40,7 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
         Action<Exception> fail)
     {
         (_peers, _sender, _time, _fail) = (peers, sender, time, fail);
-        _machine = new NodeMachine(options, files, this, time);
+        _machine = new NodeMachine(options, files, this, fail, time);
         _thread = new Thread(Run) { Name = $"node {options.Self}" };
         _thread.Start();
     }
@@ -128,13 +128,13 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
     /// <summary>Queues another node's message. The caller must not use the bytes again.</summary>
     public void TakeMessage(ReadOnlyMemory<byte> bytes) => _machine.Post(loop => loop.TakeMessage(bytes));
 
-    void INodeOutlets.SendBatch(in PeerBatch batch) => _peers.SendBatch(batch.Peer, batch.Lane, batch.Bytes.Span);
+    void ILoopOutlets.SendBatch(in PeerBatch batch) => _peers.SendBatch(batch.Peer, batch.Lane, batch.Bytes.Span);
 
-    void INodeOutlets.SendMessage(in NodeEnvelope message) => _peers.SendMessage(message.To, message.Bytes);
+    void ILoopOutlets.SendMessage(in NodeEnvelope message) => _peers.SendMessage(message.To, message.Bytes);
 
-    void INodeOutlets.BeginAttempt(in SendRequest attempt, IAttemptLink link) => _sender.Send(attempt, link);
+    void ILoopOutlets.BeginAttempt(in SendRequest attempt) => _sender.Send(attempt, _machine.LinkOf(attempt));
 
-    void INodeOutlets.Answer(in CallAnswer answer)
+    void ILoopOutlets.Answer(in CallAnswer answer)
     {
         if (_callbacks.Remove(answer.Token, out var onAnswer))
         {
@@ -145,8 +145,6 @@ public sealed partial class NodeHost : INodeOutlets, IDisposable
             call.TrySetResult(answer);
         }
     }
-
-    void INodeOutlets.Fail(Exception error) => _fail(error);
 
     /// <summary>Ends the thread and closes the files. Cancels open calls, and all later ones.</summary>
     public void Dispose()

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using TimeMachine.Core.Engine;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
@@ -16,7 +15,7 @@ namespace TimeMachine.Grains.Hosting;
 /// Runs a <see cref="NodeLoop"/> on a machine: real clocks, files and threads. Calls and results of other threads are
 /// queued, and the thread that calls <see cref="Turn()"/> handles them.
 /// </summary>
-public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets, IDisposable
+public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 {
     /// <summary>The maximum number of inputs in one turn, so that a flood of calls does not delay heartbeats.</summary>
     private const int InputsMax = 4_096;
@@ -27,7 +26,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
 
     private const int InlineMetaBytesMax = 4 * 1024;
 
-    private readonly INodeOutlets _outlets;
+    private readonly Action<Exception> _fail;
     private readonly ConcurrentQueue<Action<NodeLoop>> _inputs = new();
     private readonly ConcurrentQueue<Action<NodeLoop>> _logInputs = new();
     private readonly WakeSignal _news = new();
@@ -41,17 +40,19 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     private int _inlineWriteCount;
     private volatile bool _mayOutcomesWait;
 
-    /// <summary>Recovers the node from its disks.</summary>
+    /// <summary>Recovers the node from its disks. <paramref name="fail"/> is called on any thread for a fatal error,
+    /// such as a failed sync, and must end the process.</summary>
     /// <exception cref="DirectoryInUseException">Another process uses one of the directories.</exception>
     /// <exception cref="InvalidDataException">The disk belongs to another node, or it holds the only copy of data that
     /// cannot be read. Nothing was changed.</exception>
     /// <exception cref="DiskFullException">There is no room to start.</exception>
-    public NodeMachine(NodeMachineOptions options, IFileSystem files, INodeOutlets outlets, TimeProvider time)
+    public NodeMachine(
+        NodeMachineOptions options, IFileSystem files, ILoopOutlets outlets, Action<Exception> fail, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(files);
         ArgumentNullException.ThrowIfNull(time);
-        (_outlets, _clock, _claimStepMs) = (outlets, new NodeClock(time), options.Node.Trigger.ClaimStepMs);
+        (_fail, _clock, _claimStepMs) = (fail, new NodeClock(time), options.Node.Trigger.ClaimStepMs);
         _disk = new NodeDisk(options, files, this);
         _checkpoints = new BackgroundThreads("checkpoints", options.Node.Checkpoints.AtOnceMax, OnFailed);
         _snapshots = new BackgroundThreads("snapshots", count: 1, OnFailed);
@@ -62,7 +63,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
             Disk = _disk,
             Rows = _disk.Rows,
             Background = this,
-            Outlets = this,
+            Outlets = outlets,
         };
         try
         {
@@ -131,8 +132,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
     public void OnPrepared(int slot, bool isPrepared) =>
         Post(_logInputs, loop => loop.OnPrepared(slot, isPrepared));
 
-    /// <inheritdoc cref="INodeOutlets.Fail"/>
-    public void OnFailed(Exception error) => _outlets.Fail(error);
+    public void OnFailed(Exception error) => _fail(error);
 
     void IBackground.Run(BackgroundLane lane, Action work) =>
         (lane switch
@@ -142,15 +142,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, ILoopOutlets,
             _ => _checkpoints,
         }).Run(work);
 
-    void ILoopOutlets.SendBatch(in PeerBatch batch) => _outlets.SendBatch(batch);
-
-    void ILoopOutlets.SendMessage(in NodeEnvelope message) => _outlets.SendMessage(message);
-
-    void ILoopOutlets.BeginAttempt(in SendRequest attempt) =>
-        _outlets.BeginAttempt(
-            attempt, new AttemptLink(this, attempt.Group, attempt.Claim, attempt.Content.Meta.Length));
-
-    void ILoopOutlets.Answer(in CallAnswer answer) => _outlets.Answer(answer);
+    /// <summary>Returns the link through which a sender asks for permission and reports the outcome.</summary>
+    public IAttemptLink LinkOf(in SendRequest attempt) =>
+        new AttemptLink(this, attempt.Group, attempt.Claim, attempt.Content.Meta.Length);
 
     /// <summary>Returns whether the node's thread may write one more webhook in this turn.</summary>
     internal bool TryTakeInlineWrite(int metaBytes) =>

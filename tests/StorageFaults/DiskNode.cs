@@ -1,5 +1,6 @@
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Log;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Triggering;
@@ -11,7 +12,7 @@ namespace TimeMachine.StorageFaults;
 /// <summary>
 /// The product's node on a real disk, alone in its cluster: groups of one voter. The test's own thread is the node's.
 /// </summary>
-public sealed class DiskNode : INodeOutlets, IDisposable
+public sealed class DiskNode : ILoopOutlets, IDisposable
 {
     /// <summary>How many vnodes it has.</summary>
     public const int VNodeCount = 6;
@@ -29,7 +30,7 @@ public sealed class DiskNode : INodeOutlets, IDisposable
     {
         var machineOptions = OptionsOf(path, life, options ?? new DiskNodeOptions());
         _machine = new NodeMachine(
-            machineOptions, files ?? RealFileSystem.EndingTheProcess(), this, new LifeTime(life));
+            machineOptions, files ?? RealFileSystem.EndingTheProcess(), this, Fail, new LifeTime(life));
     }
 
     /// <summary>The core.</summary>
@@ -81,17 +82,15 @@ public sealed class DiskNode : INodeOutlets, IDisposable
     public void SendMessage(in NodeEnvelope message) => throw new InvariantViolationException("it is alone");
 
     /// <inheritdoc/>
-    public void BeginAttempt(in SendRequest attempt, IAttemptLink link) =>
-        throw new InvariantViolationException("nothing is due");
+    public void BeginAttempt(in SendRequest attempt) => throw new InvariantViolationException("nothing is due");
 
     /// <inheritdoc/>
     public void Answer(in CallAnswer answer) => Answered(answer);
 
     /// <inheritdoc/>
-    public void Fail(Exception error) => Environment.FailFast("The node failed.", error);
-
-    /// <inheritdoc/>
     public void Dispose() => _machine.Dispose();
+
+    private static void Fail(Exception error) => Environment.FailFast("The node failed.", error);
 
     private static NodeMachineOptions OptionsOf(string path, int life, DiskNodeOptions options)
     {

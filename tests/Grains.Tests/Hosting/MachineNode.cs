@@ -8,14 +8,14 @@ using TimeMachine.Storage.Files;
 namespace TimeMachine.Grains.Tests.Hosting;
 
 /// <summary>One node of a test's cluster, on a real disk; its messages go straight to the others.</summary>
-internal sealed class MachineNode : INodeOutlets, IDisposable
+internal sealed class MachineNode : ILoopOutlets, IDisposable
 {
     private readonly MachineCluster _cluster;
 
     public MachineNode(MachineCluster cluster, NodeMachineOptions options, IFileSystem files)
     {
         _cluster = cluster;
-        Machine = new NodeMachine(options, files, this, TimeProvider.System);
+        Machine = new NodeMachine(options, files, this, Failures.Add, TimeProvider.System);
     }
 
     public NodeMachine Machine { get; }
@@ -49,8 +49,9 @@ internal sealed class MachineNode : INodeOutlets, IDisposable
         _cluster.Deliver(this, message.To, node => node.Machine.Post(loop => loop.TakeMessage(bytes)));
     }
 
-    public void BeginAttempt(in SendRequest attempt, IAttemptLink link)
+    public void BeginAttempt(in SendRequest attempt)
     {
+        var link = Machine.LinkOf(attempt);
         if (link.MayWriteAsync() is { IsCompleted: false } permit)
         {
             var copy = attempt;
@@ -63,8 +64,6 @@ internal sealed class MachineNode : INodeOutlets, IDisposable
     }
 
     public void Answer(in CallAnswer answer) => Answers.Add(answer.Token, answer);
-
-    public void Fail(Exception error) => Failures.Add(error);
 
     public void Dispose() => Machine.Dispose();
 }
