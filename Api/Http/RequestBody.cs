@@ -58,7 +58,8 @@ internal sealed class RequestBody(BodyBudget budget, string database, TimeProvid
         {
             // Later bytes on this connection cannot be distinguished from this body.
             request.HttpContext.Response.Headers.Connection = "close";
-            return _deadline is { IsCancellationRequested: true } || error is BadHttpRequestException { StatusCode: 408 }
+            return _deadline is { IsCancellationRequested: true }
+                || error is BadHttpRequestException { StatusCode: 408 }
                 ? Refusals.Of(ErrorCodes.BodyTooSlow)
                 : Refusals.BodyNotRead;
         }
