@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.Extensions.Configuration.Json;
 using Microsoft.Extensions.Configuration.Memory;
 using TimeMachine.Api.Tls;
@@ -56,9 +57,10 @@ internal static class ApiProcess
         {
             await app.RunAsync();
         }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        catch (Exception error) when (
+            stopping.IsCancellationRequested && error is OperationCanceledException or OrleansException or DbException)
         {
-            // The process was stopped while it searched for the cluster.
+            // The process was stopped while it searched for the cluster. During a try, Orleans throws the try's error.
             return Stopped;
         }
         catch (AggregateException error) when (error.InnerExceptions.OfType<IOException>().Any())
