@@ -8,7 +8,7 @@ internal sealed record JobRow
 {
     public const byte FormatVersion = 1;
 
-    /// <summary>The largest time and span, in ms: beyond the year 140,000, and far from an overflow of sums.</summary>
+    /// <summary>The maximum time or duration, in ms. It is after the year 140,000, and sums cannot overflow.</summary>
     public const long TimeMsMax = 1L << 52;
 
     /// <summary>More attempts than a job can have, and far from an overflow.</summary>

@@ -27,7 +27,7 @@ public enum LateReason : byte
     /// <summary>The due clock is unknown, because no majority of the voters has a fresh clock.</summary>
     Clock = 7,
 
-    /// <summary>The log has refused its claim, or has not committed it yet.</summary>
+    /// <summary>The job's claim was refused by the log, or is not committed yet.</summary>
     Log = 8,
 
     /// <summary>Almost all claims of the node are in use.</summary>

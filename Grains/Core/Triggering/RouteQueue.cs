@@ -96,7 +96,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         PrefersNew = route.PrefersNew;
     }
 
-    /// <summary>Due order. If new jobs are preferred, first attempts precede retries, newest first.</summary>
+    /// <summary>Sorts by due time. If new jobs are preferred, first attempts come first, newest first.</summary>
     public long RankOf(in PendingJob job) =>
         PrefersNew && job.AttemptCount == 0 ? -job.Due.Value : job.Due.Value;
 
