@@ -87,6 +87,13 @@ internal sealed class ClosesRun(ChaosOptions options, ChaosCluster cluster, Text
         var requests = routes.SelectMany(static route => route.Requests).ToLookup(static seen => seen.Manner);
         var answered = requests[Manner.Answer].Count();
         var closed = requests[Manner.CloseUnread].Concat(requests[Manner.CloseRead]).Count();
+        _report.Require(counted.Ends == counted.Evictions, "a node crashed");
+        if (counted.Ends > 0)
+        {
+            _report.Require(counted.AllEnded <= answered + closed, "more attempts are counted than were seen");
+            return;
+        }
+
         _report.Require(counted.Ended("delivered") == answered, "another number of answers is counted");
         _report.Require(counted.Ended("broken") == closed, "another number of broken attempts is counted");
         _report.Require(counted.AllEnded == answered + closed, "attempts ended otherwise");

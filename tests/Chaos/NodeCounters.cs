@@ -18,6 +18,12 @@ internal sealed partial class NodeCounters
     /// <summary>Claims that were taken over from a previous leader, and may have been sent already.</summary>
     public long Inherited { get; private set; }
 
+    /// <summary>Processes of nodes that have ended. Their counts are lost.</summary>
+    public int Ends { get; private set; }
+
+    /// <summary>Those of <see cref="Ends"/> that the other nodes had declared dead.</summary>
+    public int Evictions { get; private set; }
+
     /// <summary>All attempts that ended.</summary>
     public long AllEnded => _ended.Values.Sum();
 
@@ -25,13 +31,14 @@ internal sealed partial class NodeCounters
     /// <param name="outcome">The outcome's name in the metric.</param>
     public long Ended(string outcome) => _ended.GetValueOrDefault(outcome);
 
-    /// <summary>Reads the counters once they no longer change, so that everything is counted.</summary>
+    /// <summary>Reads the counters once all nodes are ready and the counters no longer change.</summary>
     public static async Task<NodeCounters> ReadAsync(ChaosCluster cluster)
     {
         var last = await NowAsync(cluster.Rest, cluster.Nodes);
         for (var reads = 1; ; reads++)
         {
             await Task.Delay(LateMs);
+            await cluster.WaitReadyAsync();
             var next = await NowAsync(cluster.Rest, cluster.Nodes);
             if (reads == ReadsMax || next.ToString() == last.ToString())
             {
@@ -60,16 +67,24 @@ internal sealed partial class NodeCounters
                     counters.Inherited += count;
                 }
             }
+
+            counters.Ends += node.Ends;
+            counters.Evictions += node.Evictions;
         }
 
         return counters;
     }
 
-    /// <summary>Returns the difference between later counters and these. No node may have restarted in between.
-    /// </summary>
+    /// <summary>Returns the difference between later counters and these. The counts are too low if a process has
+    /// ended in between.</summary>
     public NodeCounters Until(NodeCounters later)
     {
-        var between = new NodeCounters { Inherited = later.Inherited - Inherited };
+        var between = new NodeCounters
+        {
+            Inherited = later.Inherited - Inherited,
+            Ends = later.Ends - Ends,
+            Evictions = later.Evictions - Evictions,
+        };
         foreach (var (outcome, count) in later._ended)
         {
             between._ended[outcome] = count - Ended(outcome);
@@ -82,7 +97,7 @@ internal sealed partial class NodeCounters
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"attempts {string.Join(", ", _ended.Where(static entry => entry.Value > 0).Select(TextOf))}; claims inherited "
-        + $"{Inherited:N0}");
+        + $"{Inherited:N0}; processes ended {Ends}, of them declared dead {Evictions}");
 
     private static string TextOf(KeyValuePair<string, long> ended) =>
         string.Create(CultureInfo.InvariantCulture, $"{ended.Key} {ended.Value:N0}");

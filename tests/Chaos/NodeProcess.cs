@@ -7,6 +7,7 @@ namespace TimeMachine.Chaos;
 internal sealed class NodeProcess : IDisposable
 {
     private const int SigTerm = 15;
+    private const string EvictionLine = "I have been told I am dead";
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(60);
     private readonly NodeBuilds _builds;
@@ -16,6 +17,7 @@ internal sealed class NodeProcess : IDisposable
     private readonly SemaphoreSlim _isLeftAlone = new(0);
     private Process _process;
     private bool _isToRun = true;
+    private volatile bool _isEvicted;
 
     /// <summary>Starts it.</summary>
     /// <param name="name">The node.</param>
@@ -57,6 +59,13 @@ internal sealed class NodeProcess : IDisposable
 
     /// <summary>How often it was restarted.</summary>
     public int Restarts { get; private set; }
+
+    /// <summary>How many of its processes have ended.</summary>
+    public int Ends { get; private set; }
+
+    /// <summary>How many of its processes ended because the other nodes had declared them dead. This happens if a
+    /// process gets no CPU for three seconds.</summary>
+    public int Evictions { get; private set; }
 
     /// <summary>Kills the process. The supervisor restarts it.</summary>
     public void Kill()
@@ -190,6 +199,7 @@ internal sealed class NodeProcess : IDisposable
             lock (_log)
             {
                 _log.WriteLine(line);
+                _isEvicted |= line.Contains(EvictionLine, StringComparison.Ordinal);
             }
         }
     }
@@ -199,6 +209,8 @@ internal sealed class NodeProcess : IDisposable
         while (true)
         {
             await _process.WaitForExitAsync();
+            (Evictions, _isEvicted) = (Evictions + (_isEvicted ? 1 : 0), false);
+            Ends++;
             LastStatus = _process.ExitCode;
             Note($"ended with status {LastStatus}");
             await Task.Delay(Pause);
