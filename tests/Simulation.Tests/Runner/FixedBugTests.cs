@@ -52,6 +52,16 @@ public sealed class FixedBugTests
         Assert.Empty(result.Violations);
     }
 
+    [Theory]
+    [InlineData(1084)]
+    [InlineData(1414)]
+    public void The_checkers_allow_a_commit_and_a_change_of_members_between_two_turns(ulong seed)
+    {
+        var result = SeedRunner.RunOne(seed, new NodeSetup());
+
+        Assert.Empty(result.Violations);
+    }
+
     [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {

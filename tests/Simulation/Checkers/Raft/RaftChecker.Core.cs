@@ -27,6 +27,7 @@ public sealed partial class RaftChecker
         }
 
         var hard = ready.HardState;
+        watch.CommitAtReady = core.CommitIndex;
         ReadyTaken(
             watch,
             ready.PersistFirst,
@@ -37,6 +38,7 @@ public sealed partial class RaftChecker
     /// <summary>Call it after every event for each group whose core took a step; after <c>ReadyTaken</c>.</summary>
     public void Observe(ReplicaWatch watch, RaftCore core)
     {
+        watch.VotersBefore = watch.Voters;
         if (watch.ConfigurationIndex != core.ConfigurationIndex || watch.Voters.Count == 0)
         {
             ConfigurationObserved(watch, core.ConfigurationIndex, VotersOf(core.Configuration));

@@ -251,7 +251,8 @@ public sealed partial class RaftChecker
             return;
         }
 
-        var open = watch.Log.LastConfigurationAbove(watch.State.Commit);
+        var commit = watch.CommitAtReady > watch.State.Commit ? watch.CommitAtReady : watch.State.Commit;
+        var open = watch.Log.LastConfigurationAbove(commit);
         if (open.Value != 0)
         {
             violations.Add("membership", $"{watch} begins a change while that at {open} is not committed");

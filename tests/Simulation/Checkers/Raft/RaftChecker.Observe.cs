@@ -208,16 +208,10 @@ public sealed partial class RaftChecker
             return;
         }
 
-        var stored = 0;
-        foreach (var voter in watch.Voters)
-        {
-            if (IsStored(watch.Shadow, voter, index, item.Chain))
-            {
-                stored++;
-            }
-        }
-
-        if (stored <= watch.Voters.Count / 2)
+        var stored = CountStored(watch.Voters);
+        var wasMajority = index < watch.ConfigurationIndex
+            && CountStored(watch.VotersBefore) > watch.VotersBefore.Count / 2;
+        if (stored <= watch.Voters.Count / 2 && !wasMajority)
         {
             violations.Add("commit-synced", $"{watch} committed {index} with {stored} of {watch.Voters.Count} synced");
         }
@@ -227,6 +221,9 @@ public sealed partial class RaftChecker
             violations.Add("commit-term", $"{watch} committed {index} of term {item.Term} "
                 + $"by count in {watch.State.Term}");
         }
+
+        int CountStored(IReadOnlyList<ReplicaId> voters) =>
+            voters.Count(voter => IsStored(watch.Shadow, voter, index, item.Chain));
     }
 
     /// <summary>A replica that is lost by now had synced what its disk held then: its acknowledgement may still be on

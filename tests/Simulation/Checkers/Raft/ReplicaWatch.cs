@@ -46,6 +46,14 @@ public sealed class ReplicaWatch
 
     internal IReadOnlyList<ReplicaId> Voters { get; set; } = [];
 
+    /// <summary>The voters of the previous observation. Between two observations, a leader can commit with these, and
+    /// then propose a change.</summary>
+    internal IReadOnlyList<ReplicaId> VotersBefore { get; set; } = [];
+
+    /// <summary>The core's commit index when its last Ready was taken. It can be newer than <see cref="State"/>.
+    /// </summary>
+    internal LogIndex CommitAtReady { get; set; }
+
     /// <inheritdoc/>
     public override string ToString() => $"group {Group} replica {Replica} node {Node}";
 }
