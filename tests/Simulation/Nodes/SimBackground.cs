@@ -9,6 +9,12 @@ namespace TimeMachine.Simulation.Nodes;
 /// may leave it done, half done or not begun.</summary>
 internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
 {
+    /// <summary>In one seed of so many, checkpoints are slow, as those of large stores are. Otherwise a snapshot would
+    /// almost never arrive during one.</summary>
+    private const ulong SlowCheckpointsEvery = 16;
+
+    private const ulong SlowCheckpointsAt = 13;
+    private const int SlowCheckpointUs = 500_000;
     private readonly Lane _snapshots = new();
     private readonly Lane _checkpoints = new();
     private readonly Lane _notes = new();
@@ -21,6 +27,11 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
         var queue = Of(lane);
         var beginUs = Math.Max(Math.Max(queue.EndUs, node.Host.CheckpointDisk.StalledUntilUs), world.NowUs);
         queue.EndUs = beginUs + options.WriteUs + world.Draws.Disk.LongTail(options.WriteJitterUs);
+        if (lane == BackgroundLane.Checkpoints && world.Seed % SlowCheckpointsEvery == SlowCheckpointsAt)
+        {
+            queue.EndUs += world.Draws.Disk.LongTail(SlowCheckpointUs);
+        }
+
         queue.Work.Enqueue(work);
         node.Host.Work(queue.EndUs - world.NowUs, SimNode.BackgroundWork, (long)lane);
     }
