@@ -30,6 +30,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton(new RouteSeal(options.RouteKeys));
         services.AddSingleton<Senders>();
+        services.AddSingleton<IRouteSender>(provider => provider.GetRequiredService<Senders>());
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeMetrics>(provider, options.Node));
         services.AddSingleton<NodeService>();
         services.AddSingleton<INode>(provider => provider.GetRequiredService<NodeService>());
@@ -38,9 +39,9 @@ public static class TimeMachineSiloExtensions
         silo.AddOutgoingGrainCallFilter<NodeCallFilter>();
         silo.AddIncomingGrainCallFilter<ClientFilter>();
         silo.AddIncomingGrainCallFilter<ClientAudit>();
-        services.AddSingleton<SystemGroupClient>();
+        services.AddSingleton<ISystemGroup, SystemGroupClient>();
         services.AddSingleton<RouteTests>();
-        services.AddSingleton<JobLister>();
+        services.AddSingleton<IVNodes, RoutedVNodes>();
         services.AddSingleton<NodeJobs>();
         services.AddSingleton<IJobCalls>(provider => provider.GetRequiredService<NodeJobs>());
         services.AddPlacementDirector<NodePinnedStrategy, NodePinnedDirector>();

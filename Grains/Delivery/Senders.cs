@@ -9,7 +9,7 @@ namespace TimeMachine.Grains.Delivery;
 
 /// <summary>Owns a node's sender for each kind of delivery. The rest of the node reaches senders only through this
 /// class, so a new kind is chosen here, by the scheme of the route's URL. Webhooks are the only kind so far.</summary>
-internal sealed class Senders : IAttemptSender, IDisposable
+internal sealed class Senders : IRouteSender, IDisposable
 {
     private readonly WebhookTargets _webhookTargets;
     private readonly WebhookSender _webhooks;
@@ -23,7 +23,6 @@ internal sealed class Senders : IAttemptSender, IDisposable
     /// <summary>Lets the settings of each database restrict the addresses that its routes may reach.</summary>
     public void Follow(DatabaseTable databases) => _webhookTargets.Databases = databases;
 
-    /// <inheritdoc cref="WebhookTargets.CheckAsync"/>
     public Task<TargetCheck> CheckAsync(string url, string database, CancellationToken token) =>
         _webhookTargets.CheckAsync(url, database, token);
 

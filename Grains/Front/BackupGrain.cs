@@ -18,7 +18,7 @@ namespace TimeMachine.Grains.Front;
 [StatelessWorker]
 [Reentrant]
 internal sealed class BackupGrain(
-    NodeService service, JobLister lister, SystemGroupClient systemGroup, TimeProvider time) : Grain, IBackupGrain
+    NodeService service, IVNodes vnodes, ISystemGroup systemGroup, TimeProvider time) : Grain, IBackupGrain
 {
     private const int RecordsPerPage = 1_000;
 
@@ -111,7 +111,7 @@ internal sealed class BackupGrain(
             return new BackupReply { Error = PageRules.BadCursor };
         }
 
-        var answer = await lister.ReadAsync(new VNodeId(position.VNode), new JobListRequest
+        var answer = await vnodes.ListAsync(new VNodeId(position.VNode), new JobListRequest
         {
             Database = database,
             Collection = "",

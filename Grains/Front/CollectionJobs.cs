@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Routing;
@@ -8,7 +7,7 @@ using TimeMachine.Grains.Routing;
 namespace TimeMachine.Grains.Front;
 
 /// <summary>Validates a collection's requests, assigns ids, and forwards them to the vnodes. Thread-safe.</summary>
-internal sealed class CollectionJobs(CollectionName name, NodeService service, JobLister lister, TimeProvider time)
+internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, TimeProvider time)
 {
     /// <inheritdoc cref="IJobsGrain.CreateAsync"/>
     public Task<JobReply> CreateAsync(JobSpec job, RequestOptions? options) =>
@@ -52,13 +51,13 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             return new BatchReply { Error = error };
         }
 
-        if (service.Router is not { } router)
+        if (vnodes.Count == 0)
         {
             return new BatchReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
 
         var bytes = jobs.Sum(static job => (long)(job?.Meta.Length ?? 0));
-        if (!router.MayBegin(name.Database, jobs.Length, bytes, out var retryAfterMs))
+        if (!vnodes.MayBegin(name.Database, jobs.Length, bytes, out var retryAfterMs))
         {
             return new BatchReply { Error = Replies.Overloaded(retryAfterMs) };
         }
@@ -66,7 +65,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
         var refusals = jobs.Select(job => RefusalOf(job, options)).ToArray();
         var valid = Enumerable.Range(0, jobs.Length).Where(item => refusals[item] is null).ToList();
         var requests = valid.ConvertAll(item => RequestOf(JobRequestKind.Create, jobs[item], options, item));
-        var answers = await router.AskAllAsync(requests);
+        var answers = await vnodes.AskAllAsync(requests);
         var replies = ImmutableArray.CreateBuilder<JobReply>(jobs.Length);
         var next = 0;
         foreach (var refusal in refusals)
@@ -80,7 +79,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
     /// <inheritdoc cref="IJobsGrain.ListAsync"/>
     public async Task<JobPage> ListAsync(JobQuery query)
     {
-        if (service.Router is not { } router)
+        if (vnodes.Count == 0)
         {
             return new JobPage { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
@@ -91,7 +90,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
         }
 
         var cursor = query.Cursor is { } text
-            ? ListCursor.Decode(text, name.Database, name.Collection, router.VNodeCount)
+            ? ListCursor.Decode(text, name.Database, name.Collection, vnodes.Count)
             : new ListCursor(0, default);
         if (cursor is null)
         {
@@ -108,7 +107,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             From = new UnixMs(query.FromMs ?? long.MinValue),
             ToExclusive = new UnixMs(query.ToMs ?? long.MaxValue),
         };
-        var page = await lister.ReadAsync(request, query.Limit, cursor.VNode);
+        var page = await new JobLister(vnodes).ReadAsync(request, query.Limit, cursor.VNode);
         return page.Code == ErrorCode.None
             ? new JobPage { Jobs = [.. page.Jobs.Select(Replies.JobOf)], Cursor = page.Next?.Encode() }
             : new JobPage { Error = Replies.ErrorOf(page.Code) };
@@ -134,7 +133,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
             Key = JobKey.Of(name.Database, name.Collection, id),
             TriggerTime = job.TriggerTimeMs is { } triggerMs ? new UnixMs(triggerMs) : null,
             DelayMs = job.DelayMs ?? 0,
-            Content = ContentOf(job, options).AtLevel(service.Level),
+            Content = ContentOf(job, options).AtLevel(vnodes.Level),
             IfMatch = RequestIds.IfMatchOf(options),
         };
         var content = options?.IdempotencyKey is null ? 0 : (ulong)request.Fingerprint();
@@ -174,7 +173,7 @@ internal sealed class CollectionJobs(CollectionName name, NodeService service, J
 
     private async Task<JobReply> AskAsync(JobRequest request)
     {
-        var answer = service.Router is { } router ? await router.AskAsync(request) : new(ErrorCode.Unavailable);
+        var answer = vnodes.Count > 0 ? await vnodes.AskAsync(request) : new(ErrorCode.Unavailable);
         return Replies.JobReplyOf(request.Key.Id, answer);
     }
 

@@ -14,7 +14,7 @@ namespace TimeMachine.Grains.Front;
 /// <summary>Validates the records of databases, and stores them in the system group.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class DatabasesGrain(SystemGroupClient systemGroup, NodeServiceOptions node) : Grain, IDatabasesGrain
+internal sealed class DatabasesGrain(ISystemGroup systemGroup, NodeServiceOptions node) : Grain, IDatabasesGrain
 {
     public async Task<DatabaseReply> GetAsync(string name)
     {

@@ -16,7 +16,7 @@ namespace TimeMachine.Grains.Front;
 /// cluster's clock is unknown.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class KeysGrain(SystemGroupClient systemGroup, NodeService service, TimeProvider time)
+internal sealed class KeysGrain(ISystemGroup systemGroup, NodeService service, TimeProvider time)
     : Grain, IKeysGrain
 {
     private const int KeyBytes = 32;

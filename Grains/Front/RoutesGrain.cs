@@ -18,8 +18,8 @@ namespace TimeMachine.Grains.Front;
 [StatelessWorker]
 [Reentrant]
 internal sealed class RoutesGrain(
-    SystemGroupClient systemGroup,
-    Senders senders,
+    ISystemGroup systemGroup,
+    IRouteSender senders,
     RouteTests tests,
     RouteSeal seal,
     TimeProvider time)
@@ -28,13 +28,8 @@ internal sealed class RoutesGrain(
     /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
     private const string FirstId = "\u0001";
 
-    private string _database = "";
-
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
-    {
-        _database = this.GetPrimaryKeyString();
-        return Task.CompletedTask;
-    }
+    /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
+    public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
     public async Task<RouteReply> CreateAsync(RouteSpec route, RequestOptions? options = null)
     {
@@ -74,14 +69,14 @@ internal sealed class RoutesGrain(
             return new RouteReply { Error = Replies.ErrorOf(ErrorCode.Unavailable), Id = id };
         }
 
-        return routes.TryGet(RouteKey.Of(_database, id), out var route)
+        return routes.TryGet(RouteKey.Of(Database, id), out var route)
             ? new RouteReply { Id = id, Version = route.Revision.Value, Route = RouteForms.RouteOf(route) }
             : new RouteReply { Error = Replies.ErrorOf(ErrorCode.RouteNotFound), Id = id };
     }
 
     public async Task<RoutePage> ListAsync(PageQuery query)
     {
-        if ((NameRules.Check("db", _database) ?? PageRules.Check(query)) is { } error)
+        if ((NameRules.Check("db", Database) ?? PageRules.Check(query)) is { } error)
         {
             return new RoutePage { Error = error };
         }
@@ -97,9 +92,9 @@ internal sealed class RoutesGrain(
         }
 
         // Two extra routes: the last one of the previous page, and one that shows whether more follow.
-        var from = RouteKey.Of(_database, after.Length > 0 ? after : FirstId);
+        var from = RouteKey.Of(Database, after.Length > 0 ? after : FirstId);
         var rest = routes.ListFrom(from, query.Limit + 2)
-            .Where(route => route.Key != from && route.Key.Database == _database);
+            .Where(route => route.Key != from && route.Key.Database == Database);
         var (page, cursor) = NameCursor.Cut(rest, query.Limit, static route => route.Key.Id);
         return new RoutePage { Routes = [.. page.Select(RouteForms.RouteOf)], Cursor = cursor };
     }
@@ -129,7 +124,7 @@ internal sealed class RoutesGrain(
             return new RouteTestReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
 
-        var key = RouteKey.Of(_database, id);
+        var key = RouteKey.Of(Database, id);
         if (!routes.TryGet(key, out var route))
         {
             return new RouteTestReply { Error = Replies.ErrorOf(ErrorCode.RouteNotFound) };
@@ -162,7 +157,7 @@ internal sealed class RoutesGrain(
     /// creates until it is removed. The authoritative check runs after the mark is set.</summary>
     private async Task<RouteReply?> RefusalIfUsedAsync(string id, RequestOptions? options)
     {
-        var key = RouteKey.Of(_database, id);
+        var key = RouteKey.Of(Database, id);
         if (await systemGroup.RoutesAsync() is not { } routes || !routes.TryGet(key, out var route) || route.IsDeleting)
         {
             return null;
@@ -189,13 +184,13 @@ internal sealed class RoutesGrain(
     private async Task<RouteReply> WriteAsync(
         SystemCommandKind kind, RouteSpec? spec, CoreFields fields, RequestOptions? options)
     {
-        var error = NameRules.Check("db", _database) ?? RequestRules.Check(options)
+        var error = NameRules.Check("db", Database) ?? RequestRules.Check(options)
             ?? (kind == SystemCommandKind.PatchRoute
                 ? RouteRules.CheckPatch(spec, (Interfaces.RouteFields)fields)
                 : RouteRules.Check(spec, isNew: options is { IfAbsent: true }));
         var setsUrl = (fields & CoreFields.WebhookUrl) != 0;
         var target = error is null && setsUrl
-            ? await senders.CheckAsync(spec!.WebhookUrl, _database, CancellationToken.None)
+            ? await senders.CheckAsync(spec!.WebhookUrl, Database, CancellationToken.None)
             : new TargetCheck();
         error ??= target.Error;
         if (error is not null)
@@ -203,7 +198,7 @@ internal sealed class RoutesGrain(
             return new RouteReply { Error = error, Id = spec?.Id ?? "" };
         }
 
-        var values = seal.Seal(RouteForms.ValuesOf(RouteKey.Of(_database, spec!.Id), spec));
+        var values = seal.Seal(RouteForms.ValuesOf(RouteKey.Of(Database, spec!.Id), spec));
         var reply = await AskAsync(spec.Id, new SystemCommand
         {
             Kind = kind,
@@ -248,7 +243,7 @@ internal sealed class RoutesGrain(
         {
             Kind = kind,
             RequestId = RequestIdOf(kind.ToString(), id, options, force ? 1U : 0U),
-            Key = RouteKey.Of(_database, id),
+            Key = RouteKey.Of(Database, id),
             IfMatch = RequestIds.IfMatchOf(options),
             IsForced = force,
         });
@@ -267,10 +262,10 @@ internal sealed class RoutesGrain(
         };
     }
 
-    private ErrorReply? NameErrorOf(string? id) => NameRules.Check("db", _database) ?? NameRules.Check("id", id);
+    private ErrorReply? NameErrorOf(string? id) => NameRules.Check("db", Database) ?? NameRules.Check("id", id);
 
     private RequestId RequestIdOf(string verb, string id, RequestOptions? options, ulong content) =>
-        RequestIds.RequestIdOf(options, content, 0, "route", verb, _database, id);
+        RequestIds.RequestIdOf(options, content, 0, "route", verb, Database, id);
 
     private static ulong HashOf(CoreRoute values, CoreFields fields)
     {

@@ -171,7 +171,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         _disk.Dispose();
     }
 
-    private static NodeLoopOptions OptionsOf(NodeMachineOptions options) => new()
+    internal static NodeLoopOptions OptionsOf(NodeMachineOptions options) => new()
     {
         Self = options.Self,
         DataDirectory = options.DataDirectory,

@@ -1,20 +1,11 @@
-using Microsoft.Extensions.Logging;
-using Orleans.Concurrency;
-using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Node;
-using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Grains.Routing;
 
 /// <summary>Lists the jobs of a collection, vnode by vnode and by id within a vnode. This order does not change when
 /// jobs are created or deleted.</summary>
-internal sealed partial class JobLister(
-    NodeService service, IGrainFactory grains, TimeProvider time, ILogger<JobLister> log)
+internal sealed class JobLister(IVNodes vnodes)
 {
-    private const int TriesMax = 12;
-    private const int RetryMs = 100;
-
     /// <summary>The maximum number of vnodes that are read in parallel.</summary>
     private const int AheadMax = 16;
 
@@ -29,7 +20,7 @@ internal sealed partial class JobLister(
     {
         var jobs = new List<JobView>();
         var (rowsLeft, bytesLeft) = (RowsPerPageMax, BytesPerPage);
-        var vnodeCount = service.Router!.VNodeCount;
+        var vnodeCount = vnodes.Count;
         var ahead = new Queue<Task<JobAnswer>>();
         for (var vnode = from; vnode < vnodeCount; vnode++)
         {
@@ -38,7 +29,7 @@ internal sealed partial class JobLister(
             var width = Math.Min(vnode - from + 1, AheadMax);
             for (var asked = vnode + ahead.Count; asked < vnodeCount && ahead.Count < width; asked++)
             {
-                ahead.Enqueue(ReadAsync(new VNodeId(asked), request with { JobsMax = limit - jobs.Count }));
+                ahead.Enqueue(vnodes.ListAsync(new VNodeId(asked), request with { JobsMax = limit - jobs.Count }));
                 request = request with { After = default };
             }
 
@@ -61,7 +52,7 @@ internal sealed partial class JobLister(
                 }
 
                 var more = request with { After = next, JobsMax = limit - jobs.Count };
-                answer = await ReadAsync(new VNodeId(vnode), more).ConfigureAwait(false);
+                answer = await vnodes.ListAsync(new VNodeId(vnode), more).ConfigureAwait(false);
             }
 
             if (answer.Page is null)
@@ -82,57 +73,4 @@ internal sealed partial class JobLister(
 
         return vnode + 1 < vnodeCount ? new ListCursor(vnode + 1, default) : null;
     }
-
-    public async Task<JobAnswer> ReadAsync(VNodeId vnode, JobListRequest request)
-    {
-        var answer = new JobAnswer(ErrorCode.Unavailable);
-        for (var tries = 0; tries < TriesMax; tries++)
-        {
-            var node = service.Router!.LeaderOf(vnode);
-            var call = await TryAsync(node, vnode, request).ConfigureAwait(false);
-            answer = call.Answer;
-            var isRetried = answer.Code is ErrorCode.NotLeader or ErrorCode.Overloaded or ErrorCode.Unavailable;
-            var leads = answer.Code is not (ErrorCode.NotLeader or ErrorCode.Unavailable);
-            service.Router!.Learn(vnode, node, leads, call.Leader);
-            if (!isRetried)
-            {
-                return answer;
-            }
-
-            var isHinted = call.Leader != NodeId.None && call.Leader != node;
-            await Task.Delay(TimeSpan.FromMilliseconds(isHinted ? 1 : RetryMs), time).ConfigureAwait(false);
-        }
-
-        return answer.Code == ErrorCode.NotLeader ? new JobAnswer(ErrorCode.Unavailable) : answer;
-    }
-
-    private async Task<CallAnswer> TryAsync(NodeId target, VNodeId vnode, JobListRequest request)
-    {
-        try
-        {
-            if (target == service.Self && service.Host is { } host)
-            {
-                return await host.ListAsync(GroupId.Of(vnode), request).ConfigureAwait(false);
-            }
-
-            if (service.NameOfActive(target) is { } node)
-            {
-                var writer = new ByteWriter();
-                request.Write(writer);
-                var bytes = new Immutable<byte[]>(writer.Written.ToArray());
-                var reply = await grains.Vnode(vnode, node).ListAsync(bytes).ConfigureAwait(false);
-                return CallReply.Decode(reply.Value);
-            }
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            // A read has no side effect, so it can be repeated.
-            LogUnavailable(log, vnode.Value, error);
-        }
-
-        return new CallAnswer(0, new JobAnswer(ErrorCode.Unavailable), default);
-    }
-
-    [LoggerMessage(LogLevel.Debug, "Vnode {VNode} could not be read.")]
-    private static partial void LogUnavailable(ILogger logger, int vnode, Exception error);
 }

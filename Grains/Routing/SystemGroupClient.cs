@@ -12,7 +12,7 @@ namespace TimeMachine.Grains.Routing;
 /// <summary>Sends commands to the leader of the system group, and reads this node's copy of the routes after proving
 /// that it is current.</summary>
 internal sealed partial class SystemGroupClient(
-    NodeService service, IGrainFactory grains, TimeProvider time, ILogger<SystemGroupClient> log)
+    NodeService service, IGrainFactory grains, TimeProvider time, ILogger<SystemGroupClient> log) : ISystemGroup
 {
     private const int RetryMs = 50;
     private static readonly TimeSpan TableWait = TimeSpan.FromSeconds(3);

@@ -1,0 +1,21 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Routes;
+using TimeMachine.Core.SystemGroup;
+
+namespace TimeMachine.Grains.Routing;
+
+/// <summary>Changes and reads routes and databases. Thread-safe. The test server has its own implementation.</summary>
+internal interface ISystemGroup
+{
+    /// <inheritdoc cref="SystemGroupClient.AskAsync"/>
+    public Task<JobAnswer> AskAsync(SystemCommand command);
+
+    /// <inheritdoc cref="SystemGroupClient.RoutesAsync"/>
+    public Task<RouteTable?> RoutesAsync();
+
+    /// <inheritdoc cref="SystemGroupClient.UnfinishedAsync"/>
+    public Task<long> UnfinishedAsync(RouteKey route);
+
+    /// <inheritdoc cref="SystemGroupClient.UseAsync"/>
+    public Task<DatabaseUse> UseAsync(string database);
+}

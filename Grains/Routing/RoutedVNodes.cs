@@ -1,0 +1,80 @@
+using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Grains.Cluster;
+
+namespace TimeMachine.Grains.Routing;
+
+/// <summary>Reaches the leader of each vnode, on this node or on another one.</summary>
+internal sealed partial class RoutedVNodes(
+    NodeService service, IGrainFactory grains, TimeProvider time, ILogger<RoutedVNodes> log) : IVNodes
+{
+    private const int TriesMax = 12;
+    private const int RetryMs = 100;
+
+    public int Count => service.Router?.VNodeCount ?? 0;
+
+    public FeatureLevel Level => service.Level;
+
+    public Task<JobAnswer> AskAsync(JobRequest request) => service.Router!.AskAsync(request);
+
+    public bool MayBegin(string database, int count, long bytes, out int retryAfterMs) =>
+        service.Router!.MayBegin(database, count, bytes, out retryAfterMs);
+
+    public Task<JobAnswer[]> AskAllAsync(IReadOnlyList<JobRequest> requests) => service.Router!.AskAllAsync(requests);
+
+    public async Task<JobAnswer> ListAsync(VNodeId vnode, JobListRequest request)
+    {
+        var answer = new JobAnswer(ErrorCode.Unavailable);
+        for (var tries = 0; tries < TriesMax; tries++)
+        {
+            var node = service.Router!.LeaderOf(vnode);
+            var call = await TryAsync(node, vnode, request).ConfigureAwait(false);
+            answer = call.Answer;
+            var isRetried = answer.Code is ErrorCode.NotLeader or ErrorCode.Overloaded or ErrorCode.Unavailable;
+            var leads = answer.Code is not (ErrorCode.NotLeader or ErrorCode.Unavailable);
+            service.Router!.Learn(vnode, node, leads, call.Leader);
+            if (!isRetried)
+            {
+                return answer;
+            }
+
+            var isHinted = call.Leader != NodeId.None && call.Leader != node;
+            await Task.Delay(TimeSpan.FromMilliseconds(isHinted ? 1 : RetryMs), time).ConfigureAwait(false);
+        }
+
+        return answer.Code == ErrorCode.NotLeader ? new JobAnswer(ErrorCode.Unavailable) : answer;
+    }
+
+    private async Task<CallAnswer> TryAsync(NodeId target, VNodeId vnode, JobListRequest request)
+    {
+        try
+        {
+            if (target == service.Self && service.Host is { } host)
+            {
+                return await host.ListAsync(GroupId.Of(vnode), request).ConfigureAwait(false);
+            }
+
+            if (service.NameOfActive(target) is { } node)
+            {
+                var writer = new ByteWriter();
+                request.Write(writer);
+                var bytes = new Immutable<byte[]>(writer.Written.ToArray());
+                var reply = await grains.Vnode(vnode, node).ListAsync(bytes).ConfigureAwait(false);
+                return CallReply.Decode(reply.Value);
+            }
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // A read has no side effect, so it can be repeated.
+            LogUnavailable(log, vnode.Value, error);
+        }
+
+        return new CallAnswer(0, new JobAnswer(ErrorCode.Unavailable), default);
+    }
+
+    [LoggerMessage(LogLevel.Debug, "Vnode {VNode} could not be read.")]
+    private static partial void LogUnavailable(ILogger logger, int vnode, Exception error);
+}
