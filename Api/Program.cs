@@ -8,3 +8,7 @@ if (app is null)
 }
 
 return await ApiProcess.RunAsync(app);
+
+/// <summary>Without this declaration, ASP.NET makes the class public. It would then clash with the application's
+/// <c>Program</c> in every test project that uses the test server.</summary>
+internal static partial class Program;

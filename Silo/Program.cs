@@ -1,29 +1,9 @@
-using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Hosting;
 
-if (LogCommands.Run(args, Console.Out) is { } logStatus)
-{
-    return logStatus;
-}
-
-if (NewKey.Run(args, Console.Out) is { } keyStatus)
-{
-    return keyStatus;
-}
-
-if (args is [RouteKeyCommand.Name, .. var options])
-{
-    return await RouteKeyCommand.RunAsync(options, Console.Out, Console.Error);
-}
-
 if (args is ["--help" or "-h" or "help"])
 {
-    string[] usage =
-    [
-        "Runs a node, or one command.", "", CommandLine.Usage, LogCommands.Usage, NewKey.Usage, RouteKeyCommand.Usage,
-    ];
-    Console.WriteLine(string.Join('\n', usage));
+    Console.WriteLine("Runs a node. The command tm creates keys, and reads a node's files.\n\n" + CommandLine.Usage);
     return SiloProcess.Stopped;
 }
 

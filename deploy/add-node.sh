@@ -17,5 +17,5 @@ next=$((numbers[-1] + 1))
 
 start_node "$next" --Node:JoinsByItself=false
 wait_for_status "$next" /livez
-demo join "$(rest_url "${numbers[0]}")" "node$next"
+tm cluster join "node$next" --url "$(rest_url "${numbers[0]}")"
 echo "node$next has its share: $(rest_url "$next")"

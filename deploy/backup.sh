@@ -12,12 +12,6 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 [[ $# -ge 1 && $# -le 2 ]] || usage 'which file?'
-need_dotnet
-if [[ $1 == --encryption-key ]]; then
-    [[ -f $data/cluster.json ]] || fail "there is no cluster in $data"
-    dotnet "$(silo_dll)" encryption-key --config "$data/cluster.json"
-    exit
-fi
+[[ $1 != --encryption-key ]] || exec_tm node encryption-key --config "$data/cluster.json"
 [[ $1 == - || $1 != -* ]] || usage
-need_urls
-demo backup "$1" "${2:-}" "${urls[@]}"
+exec_tm_here backup create "$1" ${2:+--db "$2"}

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: check-health.sh [COUNT]
 #
-# Prints a table of the nodes of this machine: name, address, leaders, replicas, health. The status is 0 only if all
+# Prints the health of each node of this machine, and its leaders and replicas. The status is 0 only if all
 # COUNT nodes (default: all that have a directory) are ready and every vnode is led and has its replicas.
 
 set -euo pipefail
@@ -10,7 +10,6 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 [[ $# -le 1 ]] || usage 'too many arguments'
 [[ ${1:-} != -* ]] || usage
-need_dotnet
 mapfile -t numbers < <(node_numbers)
 if [[ $# -eq 1 ]]; then
     need_count "$1"
@@ -18,8 +17,12 @@ if [[ $# -eq 1 ]]; then
 fi
 [[ ${#numbers[@]} -gt 0 ]] || fail "there is no cluster in $data: create-cluster.sh makes one"
 
-nodes=()
+urls=()
 for i in "${numbers[@]}"; do
-    nodes+=("node$i=$(rest_url "$i")")
+    urls+=("$(rest_url "$i")")
 done
-demo health "${nodes[@]}"
+status=0
+tm cluster health --url "${urls[*]}" || status=1
+echo
+tm cluster status --url "${urls[*]}" --retry-for 1s || status=1
+exit "$status"

@@ -51,7 +51,7 @@ fi
 
 write_config() {
     local provider=sqlite connection="Data Source=$data/cluster.db" key hash key_file=${encryption_key:+$data/encryption.key}
-    key=$(dotnet "$(silo_dll)" new-key)
+    key=$(tm key generate)
     [[ $key =~ ^key:\ ([^[:space:]]+).*\"Sha256\":\ \"([0-9a-f]+)\" ]] || fail "there is no key in '$key'"
     key=${BASH_REMATCH[1]} hash=${BASH_REMATCH[2]}
     if [[ -n $postgres ]]; then
@@ -85,7 +85,7 @@ fi
 if [[ -f $data/cluster.json && -n $encryption_key ]]; then
     fail "--encryption-key is only for a new cluster, and $data already has one: see Encryption:KeyFile in cluster.json"
 fi
-[[ -z $must_build && -f $(silo_dll) && -f $demo_dll ]] || build
+[[ -z $must_build && -f $(tm_dll) ]] || build
 mkdir -p "$data"
 [[ -f $data/cluster.json ]] || write_config
 

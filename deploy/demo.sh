@@ -19,7 +19,7 @@ if [[ $(http_status "$(rest_port "$first")" /readyz) != 200 ]]; then
     DOTNET_TieredPGO=0 "$root/deploy/create-cluster.sh" "$((${#numbers[@]} > 0 ? ${#numbers[@]} : 3))"
 fi
 status=0
-demo demo --url "$(rest_url "$first")" "$@" || status=$?
+tm demo --url "$(rest_url "$first")" "$@" || status=$?
 ((status < 2)) || exit "$status"
 start_recipient
 
@@ -36,6 +36,6 @@ curl -H @$key_file -X PUT localhost:$(rest_port "$first")/route/demo/hook --json
 curl -H @$key_file localhost:$(rest_port "$first")/job/demo/orders --json '{"delay_ms":5000,"route":"hook","meta":{"order":42}}'
 
 Swagger UI is at $(rest_url "$first")/swagger. Click Authorize there and paste the key: the text after "Bearer" in $key_file.
-deploy/stop-cluster.sh stops everything.
+deploy/tm --help shows the command line. deploy/stop-cluster.sh stops everything.
 TEXT
 exit "$status"

@@ -16,9 +16,8 @@ nodes_max=99
 ready_seconds_max=120
 stop_seconds_max=60
 configuration=${TIME_MACHINE_CONFIGURATION:-release}
-built_silo=$root/artifacts/bin/TimeMachine.Silo/$configuration
-compiled_silo=$root/artifacts/publish/TimeMachine.Silo
-demo_dll=$root/artifacts/bin/TimeMachine.Demo/$configuration/TimeMachine.Demo.dll
+built=$root/artifacts/bin/TimeMachine.Cli/$configuration
+compiled=$root/artifacts/publish/TimeMachine.Cli
 log_bytes_max=$((32 * 1024 * 1024))
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false
 
@@ -53,15 +52,15 @@ need_node_name() {
     [[ $1 =~ ^node[1-9][0-9]?$ ]] || usage "'$1' is no node: allowed is node1 to node$nodes_max"
 }
 
+# Builds tm, which contains the node.
 build() {
-    try_build Demo dotnet build -c "${configuration^}" "$root/deploy/Demo" --nologo
     if [[ $configuration == release ]]; then
-        # The node is compiled to machine code, so that it starts sooner and its first jobs are not late.
-        try_build node dotnet publish -c Release "$root/Silo" --use-current-runtime --no-self-contained \
-            -p:PublishReadyToRun=true -o "$compiled_silo" --nologo
-        touch "$compiled_silo/TimeMachine.Silo.dll"
+        # Both are compiled to machine code, so that they start sooner and the first jobs are not late.
+        try_build 'the node and tm' dotnet publish -c Release "$root/deploy/Cli" --use-current-runtime \
+            --no-self-contained -p:PublishReadyToRun=true -o "$compiled" --nologo
+        touch "$compiled/TimeMachine.Cli.dll"
     else
-        try_build node dotnet build -c "${configuration^}" "$root/Silo" --nologo
+        try_build 'the node and tm' dotnet build -c "${configuration^}" "$root/deploy/Cli" --nologo
     fi
 }
 
@@ -73,23 +72,27 @@ try_build() {
     if ! with_progress "building $name" "$log" "$@"; then
         cat "$log" >&2
         rm -f "$log"
-        fail "$name does not build"
+        fail "the build of $name has failed"
     fi
     echo "built $name"
     rm -f "$log"
 }
 
-# The node that was built last, here or by 'dotnet build'.
-silo_dll() {
-    local built=$built_silo/TimeMachine.Silo.dll compiled=$compiled_silo/TimeMachine.Silo.dll
-    if [[ $configuration != release || ! -f $compiled ]]; then
+# The directory of the programs that were built last, here or by 'dotnet build'.
+programs() {
+    local mark=$compiled/TimeMachine.Cli.dll
+    if [[ $configuration != release || ! -f $mark ]]; then
         echo "$built"
-    elif [[ -f $built && -n $(find "$built_silo" -name 'TimeMachine.*.dll' -newer "$compiled" -print -quit) ]]; then
+    elif [[ -f $built/TimeMachine.Cli.dll && -n $(find "$built" -name 'TimeMachine.*.dll' -newer "$mark" -print -quit) ]]; then
         echo "$built"
     else
         echo "$compiled"
     fi
 }
+
+silo_dll() { echo "$(programs)/TimeMachine.Silo.dll"; }
+
+tm_dll() { echo "$(programs)/TimeMachine.Cli.dll"; }
 
 # with_progress TEXT LOG COMMAND...: runs a command with its output in a file, and reports progress every 3 seconds.
 with_progress() {
@@ -110,32 +113,34 @@ with_progress() {
     wait "$pid"
 }
 
-# The tool that speaks REST and JSON for the scripts.
-demo() {
-    [[ -f $demo_dll ]] || build
-    local key=${TIME_MACHINE_KEY:-}
-    if [[ -z $key && -f $data/key ]]; then
-        key=$(< "$data/key")
-        key=${key#Authorization: Bearer }
+# Replaces this process with tm. Unless TIME_MACHINE_URLS names a cluster, tm uses the nodes of this machine and their key.
+exec_tm() {
+    local i
+    need_dotnet
+    [[ -f $(tm_dll) ]] || build >&2
+    if [[ -z ${TIME_MACHINE_URLS:-} ]]; then
+        for i in $(node_numbers); do
+            TIME_MACHINE_URLS+=" $(rest_url "$i")"
+        done
+        [[ -n ${TIME_MACHINE_KEY:-} || ! -f $data/key ]] || TIME_MACHINE_KEY=$(< "$data/key")
+        export TIME_MACHINE_URLS TIME_MACHINE_KEY
     fi
-    TIME_MACHINE_KEY=$key dotnet "$demo_dll" "$@"
+    exec dotnet "$(tm_dll)" "$@"
 }
+
+# Like exec_tm, but never for the cluster of a profile.
+exec_tm_here() {
+    [[ -n ${TIME_MACHINE_URLS:-}$(node_numbers) ]] || fail "there is no cluster in $data, and TIME_MACHINE_URLS names none"
+    unset TIME_MACHINE_PROFILE
+    exec_tm "$@"
+}
+
+# Runs tm for the nodes of this machine, whatever cluster the user's variables name.
+tm() { (unset TIME_MACHINE_URLS TIME_MACHINE_PROFILE && exec_tm "$@"); }
 
 rest_port() { echo $((base_rest + $1 - 1)); }
 
 rest_url() { echo "http://127.0.0.1:$(rest_port "$1")"; }
-
-# Sets urls to the REST addresses of the cluster: TIME_MACHINE_URLS, separated by blanks, or the nodes of this machine.
-need_urls() {
-    local i
-    read -r -a urls <<< "${TIME_MACHINE_URLS:-}"
-    if [[ ${#urls[@]} -eq 0 ]]; then
-        for i in $(node_numbers); do
-            urls+=("$(rest_url "$i")")
-        done
-    fi
-    [[ ${#urls[@]} -gt 0 ]] || fail "there is no cluster in $data, and TIME_MACHINE_URLS names none"
-}
 
 # The HTTP status of a GET on a port of this machine; 000 if nobody answers.
 http_status() {
@@ -190,7 +195,7 @@ recipient_process() {
     local file=$data/recipient.pid pid
     [[ -f $file ]] || return 0
     pid=$(< "$file")
-    if [[ $(arguments_of "$pid") == *"recipient"*"$data/recipient.log"* ]]; then
+    if [[ $(arguments_of "$pid") == *" listen "*"$data/recipient.log"* ]]; then
         echo "$pid"
     fi
 }
@@ -201,7 +206,8 @@ start_recipient() {
     local screen=/dev/null log=$data/recipient.log
     [[ ! -t 1 ]] || screen=/dev/stdout
     : > "$log"
-    dotnet "$demo_dll" recipient "$recipient_port" "$recipient_secret" "$log" > "$screen" 2> "$log.err" < /dev/null &
+    dotnet "$(tm_dll)" listen --port "$recipient_port" --secret "$recipient_secret" --log "$log" \
+        > "$screen" 2> "$log.err" < /dev/null &
     local pid=$! end=$((SECONDS + 30))
     echo "$pid" > "$data/recipient.pid"
     until [[ -s $log ]]; do
@@ -311,7 +317,7 @@ stop_nodes() {
 
 # Waits until these nodes and no fewer are ready and every vnode has its replicas; asks the first of them.
 wait_whole() {
-    demo wait "$(rest_url "$1")" "$#"
+    tm cluster wait --url "$(rest_url "$1")" --nodes "$#"
 }
 
 # A text as JSON has it.

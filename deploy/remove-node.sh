@@ -23,7 +23,7 @@ for i in $(node_numbers); do
 done
 [[ -n $other ]] || fail "no other node is ready: $node cannot give its replicas away"
 
-demo remove "$(rest_url "$other")" "$node"
+tm cluster remove "$node" --url "$(rest_url "$other")"
 stop_nodes "${node#node}"
 gone=$data/removed-$node-$(printf '%(%Y%m%d%H%M%S)T' -1)
 mv "$data/$node" "$gone"

@@ -12,6 +12,5 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 [[ $# -ge 1 && $1 != -h && $1 != --help ]] || usage
-need_dotnet
-need_urls
-(IFS=, && demo restore "${urls[*]}" "$@")
+[[ $1 != --resume ]] || exec_tm_here backup resume "${@:2}"
+exec_tm_here backup restore "$@"

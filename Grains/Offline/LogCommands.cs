@@ -3,35 +3,25 @@ using TimeMachine.Storage.RaftLog;
 
 namespace TimeMachine.Grains.Offline;
 
-/// <summary>Read-only commands for a node's log. The node need not be running.</summary>
+/// <summary>Read-only commands for a node's log. The node need not be running. Each returns its exit status: 0 if the
+/// log is intact, 1 if it is damaged or missing.</summary>
 public static class LogCommands
 {
-    public const string Usage = """
-        inspect DIRECTORY   prints the segments and groups of the node log in a directory
-        verify DIRECTORY    checks every byte of it and names what is not as it was written; exit status 0 if nothing is
-        """;
+    /// <summary>Prints the segments and groups of the log.</summary>
+    public static int Inspect(string directory, TextWriter output) => Run(LogInspector.Inspect, directory, output);
 
-    /// <summary>Runs the command that the arguments name; returns null if there is no such command.</summary>
-    /// <returns>The exit status: 0 if the log is intact, 1 if it is damaged or missing.</returns>
-    public static int? Run(IReadOnlyList<string> args, TextWriter output)
+    /// <summary>Checks every byte of the log, and prints each damaged place.</summary>
+    public static int Verify(string directory, TextWriter output) => Run(LogInspector.Verify, directory, output);
+
+    private static int Run(Func<IFileSystem, string, TextWriter, bool> check, string directory, TextWriter output)
     {
-        ArgumentNullException.ThrowIfNull(args);
-        if (args is not [("inspect" or "verify") and var verb, var directory])
-        {
-            return null;
-        }
-
+        ArgumentNullException.ThrowIfNull(output);
         if (!Directory.Exists(directory))
         {
             output.WriteLine($"There is no directory {Path.GetFullPath(directory)}.");
             return 1;
         }
 
-        var files = RealFileSystem.EndingTheProcess();
-        return StatusOf(verb == "inspect"
-            ? LogInspector.Inspect(files, directory, output)
-            : LogInspector.Verify(files, directory, output));
+        return check(RealFileSystem.EndingTheProcess(), directory, output) ? 0 : 1;
     }
-
-    private static int StatusOf(bool isGood) => isGood ? 0 : 1;
 }

@@ -6,13 +6,8 @@ using TimeMachine.Silo.Sql;
 namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Prints the keys that decrypt the credentials of routes. Keep them with each backup.</summary>
-internal static class RouteKeyCommand
+public static class RouteKeyCommand
 {
-    public const string Name = "encryption-key";
-
-    public const string Usage =
-        "encryption-key --config FILE  prints the keys that encrypt the credentials of routes, one on each line";
-
     /// <summary>Prints the keys in the format of <c>Encryption:KeyFile</c>, and returns the exit status. The arguments
     /// select the settings, as for a node.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> args, TextWriter output, TextWriter errors)
@@ -20,7 +15,14 @@ internal static class RouteKeyCommand
         try
         {
             var settings = SettingsReader.Read(args);
-            var stored = await new SqlSecrets(new SqlDatabase(settings.Sql)).ReadAsync(
+            var sql = new SqlDatabase(settings.Sql);
+            if (sql.FilePath is { } file && !File.Exists(file))
+            {
+                await errors.WriteLineAsync($"There is no cluster in {file}. Give a node's settings with --config.");
+                return SiloProcess.Failed;
+            }
+
+            var stored = await new SqlSecrets(sql).ReadAsync(
                 settings.Cluster.Id, ClusterSecret.RouteKeyName, CancellationToken.None)
                 ?? throw new BadSettingsException($"The SQL database has no cluster '{settings.Cluster.Id}'.");
             foreach (var key in (byte[][])[.. settings.Encryption.ReadKeys(), stored])

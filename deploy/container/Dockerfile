@@ -4,8 +4,9 @@
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 COPY . .
-RUN dotnet restore --locked-mode Silo \
-    && dotnet publish -c Release --no-restore Silo -o /app
+RUN dotnet restore --locked-mode deploy/Cli \
+    && dotnet publish -c Release --no-restore deploy/Cli -o /app \
+    && mv /app/TimeMachine.Cli /app/tm
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 WORKDIR /app

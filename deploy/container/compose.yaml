@@ -1,6 +1,6 @@
 # Three nodes and their PostgreSQL database on one machine, to try out:
 #   export TIME_MACHINE_PASSWORD=...          of the database, any
-#   export TIME_MACHINE_KEY_SHA256=...        docker run --rm time-machine new-key
+#   export TIME_MACHINE_KEY_SHA256=...        docker run --rm --entrypoint /app/tm time-machine key generate
 #   docker compose -f deploy/container/compose.yaml up --build -d
 # REST is on ports 8001 to 8003 of this machine's loopback, and takes the key. The nodes talk to each other without TLS:
 # the network "nodes" is internal, and nobody else is on it.

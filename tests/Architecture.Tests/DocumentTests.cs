@@ -66,6 +66,31 @@ public sealed partial class DocumentTests
         Assert.DoesNotContain(named, script => !scripts.Contains(script));
     }
 
+    /// <summary>Tests compile and run these files, so the guides' code works.</summary>
+    [Theory]
+    [InlineData("Api/Clients/Client/README.md")]
+    [InlineData("Api/Clients/AspNetCore/README.md")]
+    [InlineData("Api/Clients/Testing/README.md")]
+    [InlineData("Api/Clients/MassTransit/README.md")]
+    [InlineData("Api/Clients/EntityFrameworkCore/README.md")]
+    [InlineData("Api/Clients/TypeScript/README.md")]
+    [InlineData("Api/Clients/Python/README.md")]
+    [InlineData("docs/dotnet.md")]
+    [InlineData("README.md")]
+    public void The_code_of_a_guide_is_from_a_tested_file(string guide)
+    {
+        string[] folders = ["docs/", "tests/Clients.Tests/", "tests/Sample/", "tests/Shop/"];
+        var tested = string.Concat(((string[])[".cs", ".ts", ".py"]).SelectMany(Repository.Files)
+            .Where(path => folders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
+            .Select(path => Indentation().Replace(Repository.Text(path), "")));
+
+        var parts = Code().Matches(Repository.Text(guide)).Select(part => part.Groups["code"].Value).ToList();
+
+        Assert.NotEmpty(parts);
+        Assert.DoesNotContain(
+            parts, part => !tested.Contains(Indentation().Replace(part, ""), StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_dead_link_is_found()
     {
@@ -81,6 +106,12 @@ public sealed partial class DocumentTests
         let full = Path.Combine(Repository.Root, Path.GetDirectoryName(path)!, target)
         where !File.Exists(full) && !Directory.Exists(full)
         select $"{path}: {target}";
+
+    [GeneratedRegex("^ +", RegexOptions.Multiline)]
+    private static partial Regex Indentation();
+
+    [GeneratedRegex("```(csharp|typescript|python)\n(?<code>.*?)\n```", RegexOptions.Singleline)]
+    private static partial Regex Code();
 
     [GeneratedRegex("(?<=_seconds)_(count|bucket|sum)$")]
     private static partial Regex HistogramPart();

@@ -28,7 +28,20 @@ internal static class ProjectArrows
                 [
                     "Microsoft.Orleans.", "Microsoft.Extensions.", "Npgsql", "Microsoft.Data.Sqlite", "OpenTelemetry.",
                 ]),
-            ["TimeMachine.Demo"] = ([], []),
+            ["TimeMachine.Client"] = ([], ["Microsoft.Extensions."]),
+            ["TimeMachine.AspNetCore"] = (["TimeMachine.Client"], []),
+            ["TimeMachine.MassTransit"] = (["TimeMachine.Client", "TimeMachine.AspNetCore"], ["MassTransit"]),
+            ["TimeMachine.EntityFrameworkCore"] = (
+                ["TimeMachine.Client"], ["Microsoft.EntityFrameworkCore.", "Microsoft.Extensions."]),
+            ["TimeMachine.Testing"] = (
+                [
+                    "TimeMachine.Client", "TimeMachine.Api", "TimeMachine.Grains", "TimeMachine.Grains.Interfaces",
+                    "TimeMachine.Core", "TimeMachine.Storage",
+                ],
+                ["Microsoft.Extensions.TimeProvider.Testing"]),
+            ["TimeMachine.Cli"] = (
+                ["TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Silo", "TimeMachine.Grains"],
+                ["System.CommandLine", "Spectre.Console"]),
         };
 
     /// <summary>The references that a project file states but may not.</summary>

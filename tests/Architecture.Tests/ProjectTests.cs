@@ -28,7 +28,7 @@ public sealed class ProjectTests
     [Fact]
     public void Every_project_of_the_product_has_arrows()
     {
-        var projects = Repository.Files(".csproj").Where(path => !path.StartsWith("tests/", StringComparison.Ordinal))
+        var projects = Repository.Files(".csproj").Where(path => path.Split('/')[0] is not ("tests" or "docs"))
             .Select(path => Path.GetFileNameWithoutExtension(path));
 
         Assert.Equal(ProjectArrows.Allowed.Keys.Order(), projects.Order());

@@ -59,7 +59,8 @@ internal static class SourceRules
         var name = Path.GetFileName(file.Path).Split('.')[0];
         var types = TopLevelTypes(file);
         var isOfOneSubject = types.Count > 1 && types.TrueForAll(IsTiny);
-        return types.Count > 0 && !isOfOneSubject && types.TrueForAll(type => NameOf(type) != name)
+        return types.Count > 0 && !isOfOneSubject && !IsSample(file)
+            && types.TrueForAll(type => NameOf(type) != name)
             ? [file.At(types[0], $"no type {name} in its file")]
             : [];
     }
@@ -68,14 +69,18 @@ internal static class SourceRules
     {
         var name = Path.GetFileName(file.Path).Split('.')[0];
         return from type in TopLevelTypes(file)
-               where NameOf(type) != name && !IsTiny(type)
+               where NameOf(type) != name && !IsTiny(type) && !IsSample(file)
                select file.At(type, $"{NameOf(type)} has no file of its own");
     }
+
+    // A guide shows a whole program as one file.
+    private static bool IsSample(SourceFile file) => file.IsUnder("docs/clients");
 
     private static IEnumerable<string> NodeInternals(SourceFile file) =>
         from name in file.Root.DescendantNodes().OfType<SimpleNameSyntax>()
         where name.Identifier.Text is "NodeMachine" or "NodeLoop" or "NodeCore" or "MultiRaft" or "AskLoopAsync"
         where !file.IsUnder("Grains/Core") && !file.IsUnder("Grains/Hosting") && !file.IsUnder("tests")
+        where !file.IsUnder("Api/Clients/Testing/Node")
         select file.At(name, $"{name} is used outside Grains/Hosting");
 
     // .NET gives no error when these fail to reach the disk.

@@ -37,7 +37,8 @@ internal static partial class Vocabulary
     }
 
     private static bool IsPublic(string path) =>
-        (!path.Contains('/', StringComparison.Ordinal) || path.StartsWith("docs/", StringComparison.Ordinal))
+        (!path.Contains('/', StringComparison.Ordinal) || path.StartsWith("docs/", StringComparison.Ordinal)
+            || path.StartsWith("Api/Clients/", StringComparison.Ordinal) || path == "deploy/Cli/README.md")
         && !Array.Exists(Exempt, start => path.StartsWith(start, StringComparison.Ordinal));
 
     private static string TextOf(string path)
@@ -69,6 +70,7 @@ internal static partial class Vocabulary
     [GeneratedRegex("_|(?<=[a-z])(?=[A-Z])")]
     private static partial Regex WordEnd();
 
-    [GeneratedRegex("(HTTP|web|name|test) servers?|container images?", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        "(HTTP|web|name|test) servers?|container images?|(create|make|simple) server", RegexOptions.IgnoreCase)]
     private static partial Regex Allowed();
 }

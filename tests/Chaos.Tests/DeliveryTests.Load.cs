@@ -46,7 +46,7 @@ public sealed partial class DeliveryTests
         await nodes.Cluster.WaitReadyAsync();
         foreach (var node in nodes.Cluster.Nodes)
         {
-            while (!(await nodes.Cluster.Rest.TextAsync(node.RestUrl + "/metrics")).Contains("_unlinked_peers 0\n"))
+            while ((await node.ReadAsync("/metrics"))?.Contains("_unlinked_peers 0\n") != true)
             {
                 Assert.True(watch.Elapsed < TimeSpan.FromMinutes(5), $"{node.Name} lacks a peer link");
                 await timer.WaitForNextTickAsync();

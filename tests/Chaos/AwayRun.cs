@@ -22,10 +22,10 @@ internal sealed class AwayRun(ChaosOptions options, ChaosCluster cluster, TextWr
     /// <returns>Whether all checks passed.</returns>
     public async Task<bool> RunAsync()
     {
-        var calls = new JobCalls(cluster.Rest, Name);
+        var calls = new RunJobs(cluster, Name);
         var jobs = new DueJobs(cluster, _clock, calls, _report);
         await using var recipient = new AnswerRecipient(job => Task.FromResult(Answer(job, jobs.Ledger)));
-        await calls.PutRouteAsync(Name, recipient.Url, []);
+        await calls.PutRouteAsync(Name, recipient.Url);
         await jobs.StoreAsync(Name, 'a', options.Jobs ?? JobsUsual);
 
         await _clock.WaitAsync(_clock.NowMs + (options.AwaySeconds * 1_000L));

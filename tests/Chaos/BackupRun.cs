@@ -3,7 +3,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using TimeMachine.Demo;
+using System.Text.Json.Nodes;
+using TimeMachine.Cli.Backups;
 
 namespace TimeMachine.Chaos;
 
@@ -40,12 +41,12 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
             ledger.NoteArrival(job);
             return Task.FromResult(RecipientAnswer.Accepted);
         });
-        var (stored, load) = (new JobCalls(cluster.Rest, "stored"), new JobCalls(cluster.Rest, "load"));
-        await stored.PutRouteAsync(Name, recipient.Url, []);
+        var (stored, load) = (new RunJobs(cluster, "stored"), new RunJobs(cluster, "load"));
+        await stored.PutRouteAsync(Name, recipient.Url);
         var count = options.Jobs ?? JobsUsual;
         var farMs = _clock.NowMs + FarMs;
         await stored.StoreAsync(
-            Name, Enumerable.Range(0, count).Select(i => (JobCalls.NameOf('s', i), farMs + i)), new Ledger(_clock));
+            Name, Enumerable.Range(0, count).Select(i => (RunJobs.NameOf('s', i), farMs + i)), new Ledger(_clock));
 
         await BackUpUnderLoadAsync(load, ledger);
         var before = await SumAsync(cluster);
@@ -70,17 +71,17 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
         return await _report.WriteAsync(output);
     }
 
-    private async Task BackUpUnderLoadAsync(JobCalls load, Ledger ledger)
+    private async Task BackUpUnderLoadAsync(RunJobs load, Ledger ledger)
     {
         var halfMs = options.Seconds * 500L;
         var startMs = _clock.NowMs + 5_000 + (options.Seconds * 10);
         var jobCount = options.Seconds * options.TriggersPerSecond / 5;
         await load.StoreAsync(
             Name,
-            Enumerable.Range(0, jobCount).Select(i => (JobCalls.NameOf('t', i), startMs + (2 * halfMs * i / jobCount))),
+            Enumerable.Range(0, jobCount).Select(i => (RunJobs.NameOf('t', i), startMs + (2 * halfMs * i / jobCount))),
             ledger);
         await _clock.WaitAsync(startMs + halfMs);
-        using (var killed = StartTool(cluster, "backup", _file, ""))
+        using (var killed = StartTool(cluster, "create", _file))
         {
             await _clock.WaitAsync(
                 () => killed.HasEnded || Directory.EnumerateFiles(Path.GetDirectoryName(_file)!, "*.partial").Any(),
@@ -94,7 +95,7 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
         for (var watch = Stopwatch.StartNew(); backups == 0 || _clock.NowMs < startMs + (2 * halfMs); backups++)
         {
             var sinceMs = watch.ElapsedMilliseconds;
-            var status = await StartTool(cluster, "backup", _file, "").EndAsync();
+            var status = await StartTool(cluster, "create", _file).EndAsync();
             _report.Require(status == 0, $"the backup ended with status {status}");
             tookMs = watch.ElapsedMilliseconds - sinceMs;
         }
@@ -114,7 +115,7 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
 
     private async Task RestoreAsync(ChaosCluster restored)
     {
-        string[] command = ["restore", Urls(restored), _file, "--overdue", "expire"];
+        string[] command = ["restore", _file, "--overdue", "expire"];
         var watch = Stopwatch.StartNew();
         using (var killed = StartTool(restored, command))
         {
@@ -132,24 +133,21 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
             CultureInfo.InvariantCulture, $"restored in {watch.Elapsed.TotalSeconds:N1} s, killed once meanwhile"));
     }
 
-    private static async Task<bool> HasJobsAsync(ChaosCluster of)
-    {
-        var page = await of.Rest.ReadAsync(HttpMethod.Get, "/job/chaos/stored?limit=1");
-        return page["jobs"]!.AsArray().Count > 0;
-    }
+    private static async Task<bool> HasJobsAsync(ChaosCluster of) =>
+        await new RunJobs(of, "stored").Jobs.ListAsync().AnyAsync();
 
     /// <summary>Lets some restored jobs trigger now. Each comes once, and no job of the load comes again.</summary>
     private async Task HurryAsync(ChaosCluster restored, Ledger ledger)
     {
         var requests = ledger.Requests;
         _report.Require(
-            await StartTool(restored, "restore", Urls(restored), "--resume", _file).EndAsync() == 0,
+            await StartTool(restored, "resume", _file).EndAsync() == 0,
             "the routes are not resumed");
         for (var i = 0; i < HurriedJobs; i++)
         {
-            var id = JobCalls.NameOf('s', i);
+            var id = RunJobs.NameOf('s', i);
             ledger.NoteAsked(id, _clock.NowMs);
-            await restored.Rest.ReadAsync(HttpMethod.Post, $"/job/chaos/stored/{id}/run");
+            await new RunJobs(restored, "stored").Jobs.RunAsync(id);
         }
 
         await _clock.WaitAsync(() => ledger.Requests >= requests + HurriedJobs, WaitMsMax);
@@ -176,7 +174,9 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
         var (count, sum, cursor) = (0, UInt128.Zero, "");
         do
         {
-            var page = await of.Rest.ReadAsync(HttpMethod.Get, $"/job/chaos/stored?limit={PageJobs}{cursor}");
+            // The text of a job has more fields than the client's type.
+            var request = new RestRequest(HttpMethod.Get, $"/job/chaos/stored?limit={PageJobs}{cursor}");
+            var page = JsonNode.Parse((await of.Client.SendAsync(request)).Body)!;
             foreach (var job in page["jobs"]!.AsArray())
             {
                 var hash = SHA256.HashData(Encoding.UTF8.GetBytes(job!.ToJsonString()));
@@ -192,6 +192,6 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
 
     private static string Urls(ChaosCluster of) => string.Join(',', of.Nodes.Select(static node => node.RestUrl));
 
-    private static ToolProcess StartTool(ChaosCluster of, params string[] command) => new(
-        command[0] == "backup" ? [.. command, .. of.Nodes.Select(static node => node.RestUrl)] : command);
+    private static ToolProcess StartTool(ChaosCluster of, params string[] command) =>
+        new(["backup", .. command, "--url", Urls(of), "--retry-for", "5m"]);
 }

@@ -24,11 +24,11 @@ internal sealed class BusyRun(ChaosOptions options, ChaosCluster cluster, TextWr
     /// <returns>Whether all checks passed.</returns>
     public async Task<bool> RunAsync()
     {
-        var calls = new JobCalls(cluster.Rest, Name);
+        var calls = new RunJobs(cluster, Name);
         var jobs = new DueJobs(cluster, _clock, calls, _report);
         await using var recipient = await AnswerRecipient.StartAsync(
             job => Task.FromResult(Answer(job, jobs.Ledger)));
-        await calls.PutRouteAsync(Name, recipient.Url, []);
+        await calls.PutRouteAsync(Name, recipient.Url);
         await jobs.StoreAsync(Name, 'b', options.Jobs ?? JobsUsual);
 
         await jobs.WaitAsync();

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using TimeMachine.Demo;
 
 namespace TimeMachine.Chaos;
 
@@ -23,20 +22,17 @@ internal sealed class ChaosCluster : IDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private readonly ChaosOptions _options;
     private readonly List<NodeProcess> _nodes = [];
+    private readonly List<TimeMachineClient> _clients = [];
     private string? _machineLibrary;
     private long _inheritedByEnded;
 
-    private ChaosCluster(ChaosOptions options)
-    {
-        _options = options;
-        Rest = new RestCalls(() => [.. _nodes.Select(static node => node.RestUrl)]);
-    }
+    private ChaosCluster(ChaosOptions options) => _options = options;
 
     /// <summary>The nodes.</summary>
     public IReadOnlyList<NodeProcess> Nodes => _nodes;
 
-    /// <summary>The client for their REST interfaces.</summary>
-    public RestCalls Rest { get; }
+    /// <summary>A client of the current nodes.</summary>
+    public TimeMachineClient Client => _clients[^1];
 
     /// <summary>How long all nodes together took from the start of their processes until they were ready, in ms. This
     /// is the measure of how fast the machine starts a node.</summary>
@@ -75,7 +71,7 @@ internal sealed class ChaosCluster : IDisposable
 
             await cluster.WaitReadyAsync();
             cluster.FirstStartMs = watch.ElapsedMilliseconds;
-            await cluster.WaitAsync("a share for each node", view => view.IsWhole
+            await cluster.WaitAsync("a share for each node", view => view.IsComplete
                 && view.Nodes.Count == options.Nodes && view.Nodes.All(static node => node.LeaderCount > 0));
         }
         catch
@@ -117,7 +113,16 @@ internal sealed class ChaosCluster : IDisposable
             directory,
             _machineLibrary is { } library ? new Machine(library, directory) : null);
         _nodes.Add(node);
+        Connect();
         return node;
+    }
+
+    // Earlier clients stay open for their requests.
+    private void Connect()
+    {
+        var options = new TimeMachineOptions { RetryFor = WaitMax, TryTimeout = TimeSpan.FromSeconds(5) };
+        _nodes.ForEach(node => options.Urls.Add(node.RestUrl));
+        _clients.Add(new TimeMachineClient(options));
     }
 
     /// <summary>Returns the older build. By default, this is the present one, limited to the first feature level.
@@ -130,13 +135,13 @@ internal sealed class ChaosCluster : IDisposable
     };
 
     /// <summary>Returns the feature level that the cluster uses.</summary>
-    public async Task<int> LevelAsync() =>
-        (int)(await Rest.ReadAsync(HttpMethod.Get, "/cluster"))["feature_level"]!;
+    public async Task<int> LevelAsync() => (await ViewAsync()).FeatureLevel;
 
     /// <summary>Stops a node and removes it.</summary>
     public async Task RemoveAsync(NodeProcess node)
     {
         _nodes.Remove(node);
+        Connect();
         await node.StopAsync();
         node.Dispose();
     }
@@ -223,10 +228,10 @@ internal sealed class ChaosCluster : IDisposable
     }
 
     /// <summary>Waits until a node reports that it is ready.</summary>
-    public async Task WaitReadyAsync(NodeProcess node)
+    public static async Task WaitReadyAsync(NodeProcess node)
     {
         using var limit = new CancellationTokenSource(WaitMax);
-        while (await Rest.StatusAsync(node.RestUrl + "/readyz") != StatusCodes.Status200OK)
+        while (await node.ReadAsync("/readyz") is null)
         {
             await Task.Delay(Pause, limit.Token);
         }
@@ -234,15 +239,15 @@ internal sealed class ChaosCluster : IDisposable
 
     /// <summary>Waits until a node lags behind its leaders by no more than the entries of one second.</summary>
     public Task WaitCaughtUpAsync(NodeProcess node) => WaitAsync($"{node.Name} to catch up", view =>
-        view is { IsWhole: true } && view.Find(node.Name) is { IsAlive: true, ReplicaCount: > 0, LagEntries: var lag }
-        && lag <= _options.TriggersPerSecond);
+        view is { IsComplete: true } && view.Find(node.Name) is { IsAlive: true, ReplicaCount: > 0 }
+        && view.LagEntriesOf(node.Name) <= _options.TriggersPerSecond);
 
     /// <summary>Waits until the cluster's reported state meets a condition.</summary>
     /// <exception cref="TimeoutException">The condition is not met within five minutes.</exception>
-    public async Task WaitAsync(string what, Func<ClusterPicture, bool> isThere)
+    public async Task WaitAsync(string what, Func<ClusterStatus, bool> isThere)
     {
         using var limit = new CancellationTokenSource(WaitMax);
-        ClusterPicture? last = null;
+        ClusterStatus? last = null;
         do
         {
             if (limit.IsCancellationRequested)
@@ -260,19 +265,18 @@ internal sealed class ChaosCluster : IDisposable
     public void Dispose()
     {
         _nodes.ForEach(static node => node.Dispose());
-        Rest.Dispose();
+        _clients.ForEach(static client => client.Dispose());
     }
 
     // A restarted node counts from zero.
     private async Task NoteInheritedAsync(IEnumerable<NodeProcess> ending) =>
-        _inheritedByEnded += (await NodeCounters.NowAsync(Rest, ending)).Inherited;
+        _inheritedByEnded += (await NodeCounters.NowAsync(ending)).Inherited;
 
     private string ConfigFile => Path.Combine(_options.Directory, "cluster.json");
 
-    private async Task<ClusterPicture> ViewAsync() =>
-        ClusterPicture.Read((JsonObject)await Rest.ReadAsync(HttpMethod.Get, "/cluster"));
+    private Task<ClusterStatus> ViewAsync() => Client.GetClusterAsync();
 
-    private static string Describe(ClusterPicture? view) => view is null
+    private static string Describe(ClusterStatus? view) => view is null
         ? "nothing was answered"
         : $"{string.Join("; ", view.Nodes)}; {view.LeaderlessCount} vnodes without a leader";
 

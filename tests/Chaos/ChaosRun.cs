@@ -1,5 +1,5 @@
 using System.Globalization;
-using TimeMachine.Demo;
+using TimeMachine.Cli.Local;
 
 namespace TimeMachine.Chaos;
 
@@ -27,7 +27,7 @@ internal sealed class ChaosRun(ChaosOptions asked, TextWriter output)
         var ledger = new Ledger(clock);
         using var cluster = await ChaosCluster.StartAsync(options, hasMachines: name == Faults.Disk);
         await using var recipient = await Recipient.StartAsync((_, job) => ledger.NoteArrival(job));
-        var load = new Load(options, new JobCalls(cluster.Rest, name), ledger);
+        var load = new Load(options, new RunJobs(cluster, name), ledger);
         await load.RouteToAsync(recipient.Url);
         var startMs = clock.NowMs + StoreMsMin + load.AheadCount;
         await load.StoreAheadAsync(startMs);

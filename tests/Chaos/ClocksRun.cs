@@ -25,14 +25,14 @@ internal sealed class ClocksRun(ChaosOptions options, ChaosCluster cluster, Text
     /// <returns>Whether all checks passed.</returns>
     public async Task<bool> RunAsync()
     {
-        var calls = new JobCalls(cluster.Rest, Name);
+        var calls = new RunJobs(cluster, Name);
         var ledger = new Ledger(_clock);
         await using var recipient = await AnswerRecipient.StartAsync(job =>
         {
             ledger.NoteArrival(job);
             return Task.FromResult(RecipientAnswer.Accepted);
         });
-        await calls.PutRouteAsync(Name, recipient.Url, []);
+        await calls.PutRouteAsync(Name, recipient.Url);
         var count = options.Jobs ?? JobsUsual;
         var spanMs = Math.Max(FollowMs, count * 10);
 
@@ -71,10 +71,10 @@ internal sealed class ClocksRun(ChaosOptions options, ChaosCluster cluster, Text
         return await _report.WriteAsync(output);
     }
 
-    private static Task StoreAsync(JobCalls calls, Ledger ledger, char kind, int count, long firstMs, long spanMs) =>
+    private static Task StoreAsync(RunJobs calls, Ledger ledger, char kind, int count, long firstMs, long spanMs) =>
         calls.StoreAsync(
             Name,
-            Enumerable.Range(0, count).Select(i => (JobCalls.NameOf(kind, i), firstMs + (spanMs * i / count))),
+            Enumerable.Range(0, count).Select(i => (RunJobs.NameOf(kind, i), firstMs + (spanMs * i / count))),
             ledger);
 
     private long Step(long errorMs)

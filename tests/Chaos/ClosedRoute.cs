@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 
 namespace TimeMachine.Chaos;
 
@@ -51,7 +50,7 @@ internal sealed class ClosedRoute : IDisposable
     /// <param name="found">The jobs by id, of other routes too.</param>
     /// <param name="report">Receives the figures and the failed checks.</param>
     /// <returns>How many jobs have a history that does not match their requests.</returns>
-    public int Judge(IReadOnlyDictionary<string, JsonNode> found, Report report)
+    public int Judge(IReadOnlyDictionary<string, Job> found, Report report)
     {
         var ofJob = Requests.ToLookup(static seen => seen.Job);
         var ids = Ledger.Ids.ToList();
@@ -93,7 +92,7 @@ internal sealed class ClosedRoute : IDisposable
         };
     }
 
-    private static string StateOf(JsonNode job) => (string?)job["state"] ?? "";
+    private static string StateOf(Job job) => job.State.ToString().ToLowerInvariant();
 
-    private static int AttemptsOf(JsonNode job) => (int?)job["attempt_count"] ?? 0;
+    private static int AttemptsOf(Job job) => job.AttemptCount;
 }

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace TimeMachine.Chaos;
 
 /// <summary>
@@ -22,7 +20,7 @@ internal sealed class ClosesRun(ChaosOptions options, ChaosCluster cluster, Text
     public async Task<bool> RunAsync()
     {
         var before = await NodeCounters.ReadAsync(cluster);
-        var jobs = new JobCalls(cluster.Rest, Name);
+        var jobs = new RunJobs(cluster, Name);
         using var unread = new ClosedRoute(_clock, "unread-at-least-once", 'u', Manner.CloseUnread);
         using var read = new ClosedRoute(_clock, "read-at-least-once", 'r', Manner.CloseRead);
         using var unreadOnce = new ClosedRoute(_clock, "unread-at-most-once", 'v', Manner.CloseUnread, isOnce: true);
@@ -32,7 +30,7 @@ internal sealed class ClosesRun(ChaosOptions options, ChaosCluster cluster, Text
         var dueMs = _clock.NowMs + 1_000 + (count * routes.Length / 2);
         foreach (var route in routes)
         {
-            await jobs.PutRouteAsync(route.Name, route.Url, FieldsOf(route));
+            await jobs.Routes.PutAsync(route.Name, SpecOf(route));
             await jobs.StoreAsync(route.Name, JobsOf(route, count, dueMs), route.Ledger);
         }
 
@@ -42,22 +40,23 @@ internal sealed class ClosesRun(ChaosOptions options, ChaosCluster cluster, Text
         return await _report.WriteAsync(output);
     }
 
-    private static JsonObject FieldsOf(ClosedRoute route) => new()
+    private static RouteSpec SpecOf(ClosedRoute route) => new()
     {
-        ["mode"] = route.IsOnce ? "at_most_once" : "at_least_once",
-        ["attempts_max"] = ClosedRoute.AttemptsMax,
-        ["backoff_initial_ms"] = 200,
-        ["backoff_max_ms"] = 1_000,
+        WebhookUrl = route.Url,
+        Mode = route.IsOnce ? DeliveryMode.AtMostOnce : DeliveryMode.AtLeastOnce,
+        AttemptsMax = ClosedRoute.AttemptsMax,
+        BackoffInitial = TimeSpan.FromMilliseconds(200),
+        BackoffMax = TimeSpan.FromSeconds(1),
     };
 
     private IEnumerable<(string Id, long TriggerMs)> JobsOf(ClosedRoute route, int count, long dueMs) =>
         Enumerable.Range(0, count).Select(
-            i => (JobCalls.NameOf(route.Kind, i), dueMs + (options.Seconds * 500L * i / count)));
+            i => (RunJobs.NameOf(route.Kind, i), dueMs + (options.Seconds * 500L * i / count)));
 
     /// <summary>Waits until all jobs have ended, and returns them by id.</summary>
-    private async Task<IReadOnlyDictionary<string, JsonNode>> EndedAsync(JobCalls jobs, ClosedRoute[] routes)
+    private async Task<IReadOnlyDictionary<string, Job>> EndedAsync(RunJobs jobs, ClosedRoute[] routes)
     {
-        var found = new Dictionary<string, JsonNode>(StringComparer.Ordinal);
+        var found = new Dictionary<string, Job>(StringComparer.Ordinal);
         var untilMs = _clock.NowMs + EndMsMax;
         foreach (var id in routes.SelectMany(static route => route.Ledger.Ids))
         {
@@ -73,7 +72,7 @@ internal sealed class ClosesRun(ChaosOptions options, ChaosCluster cluster, Text
         return found;
     }
 
-    private static bool IsOver(JsonNode job) => (string?)job["state"] is "delivered" or "dead" or "unknown";
+    private static bool IsOver(Job job) => job.State is JobState.Delivered or JobState.Dead or JobState.Unknown;
 
     /// <summary>Compares what the recipients saw with what the nodes counted.</summary>
     /// <param name="counted">What they counted in the run.</param>

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace TimeMachine.Chaos;
 
 /// <summary>Jobs of one collection that are due together, and what their recipient saw.</summary>
-internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, JobCalls calls, Report report)
+internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, RunJobs calls, Report report)
 {
     // Longer than any backoff or hold: a slow machine may take longer, as long as requests keep coming.
     private const int NothingMsMax = 900_000;
@@ -20,10 +20,10 @@ internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, JobCalls cal
     /// <param name="leadMs">How long they are stored before they are due, in ms.</param>
     public async Task StoreAsync(string route, char kind, int count, int leadMs = 1_000)
     {
-        _before ??= await NodeCounters.NowAsync(cluster.Rest, cluster.Nodes);
+        _before ??= await NodeCounters.NowAsync(cluster.Nodes);
         var dueMs = clock.NowMs + leadMs + count;
         await calls.StoreAsync(
-            route, Enumerable.Range(0, count).Select(i => (JobCalls.NameOf(kind, i), dueMs)), Ledger);
+            route, Enumerable.Range(0, count).Select(i => (RunJobs.NameOf(kind, i), dueMs)), Ledger);
     }
 
     /// <summary>Waits until all are delivered, or nothing has come for a long time.</summary>
@@ -45,7 +45,8 @@ internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, JobCalls cal
         var inherited = _before!.Until(await NodeCounters.ReadAsync(cluster)).Inherited;
         var repeats = Ledger.Jobs.Sum(static job => Math.Max(0, job.Arrivals.Count - 1));
         var (delivered, dead, unknown) =
-            (await calls.CountAsync("delivered"), await calls.CountAsync("dead"), await calls.CountAsync("unknown"));
+            (await calls.CountAsync(JobState.Delivered), await calls.CountAsync(JobState.Dead),
+                await calls.CountAsync(JobState.Unknown));
         report.Say(string.Create(
             CultureInfo.InvariantCulture,
             $"{Ledger.Arrived:N0} of {Ledger.Jobs.Count:N0} jobs came, {repeats:N0} requests were repeats; delivered "

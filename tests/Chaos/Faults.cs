@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Microsoft.Data.Sqlite;
 
 namespace TimeMachine.Chaos;
@@ -52,7 +51,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         var killedMs = ledger.NowMs;
         await ChaosCluster.WaitRestartedAsync(node, restarts);
         var restartedMs = ledger.NowMs;
-        await cluster.WaitReadyAsync(node);
+        await ChaosCluster.WaitReadyAsync(node);
         var readyMs = ledger.NowMs;
         Outages.Add((killedMs, readyMs));
         await cluster.WaitCaughtUpAsync(node);
@@ -73,7 +72,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         {
             var stoppedMs = ledger.NowMs;
             await cluster.RestartAsync(node);
-            await cluster.WaitReadyAsync(node);
+            await ChaosCluster.WaitReadyAsync(node);
             Outages.Add((stoppedMs, ledger.NowMs));
             await cluster.WaitCaughtUpAsync(node);
         }
@@ -93,7 +92,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         {
             first.IsOlder = isOlder;
             await cluster.RestartAsync(first);
-            await cluster.WaitReadyAsync(first);
+            await ChaosCluster.WaitReadyAsync(first);
         }
 
         foreach (var node in cluster.Nodes.ToList())
@@ -101,7 +100,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
             Require(await cluster.LevelAsync() == before, $"the level rose before {node.Name} was upgraded");
             node.IsOlder = false;
             await cluster.RestartAsync(node);
-            await cluster.WaitReadyAsync(node);
+            await ChaosCluster.WaitReadyAsync(node);
         }
 
         var upgraded = watch.Elapsed;
@@ -112,7 +111,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         await cluster.RestartAsync(last);
         await ChaosCluster.WaitEndedAsync(last, TooOldStatus);
         last.IsOlder = false;
-        await cluster.WaitReadyAsync(last);
+        await ChaosCluster.WaitReadyAsync(last);
         return string.Create(
             CultureInfo.InvariantCulture,
             $"all nodes upgraded within {upgraded.TotalSeconds:F1} s, the level rose {raised.TotalSeconds:F1} s later; "
@@ -144,8 +143,8 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
             view.Find(joining.Name) is { LeaderCount: > 0, ReplicaCount: > 0 });
         var joined = watch.Elapsed;
         var leaving = cluster.Nodes[0];
-        await cluster.Rest.ReadAsync(
-            HttpMethod.Post, "/cluster/remove", new JsonObject { ["node_id"] = leaving.Name });
+        await cluster.Client.SendAsync(
+            new RestRequest(HttpMethod.Post, "/cluster/remove", $$"""{"node_id":"{{leaving.Name}}"}"""));
         await cluster.WaitAsync($"an empty {leaving.Name}", view =>
             view.Find(leaving.Name) is null or { IsPlanned: false, ReplicaCount: 0 });
         var left = watch.Elapsed - joined;
@@ -175,7 +174,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         await cluster.StopAsync(node);
         node.Move("raft", "raft-away");
         node.StartAgain();
-        await cluster.WaitReadyAsync(node);
+        await ChaosCluster.WaitReadyAsync(node);
         await cluster.WaitCaughtUpAsync(node);
         return string.Create(
             CultureInfo.InvariantCulture,
@@ -191,13 +190,13 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         await cluster.StopAsync(node);
         Array.ForEach(directories, directory => node.Copy(directory, directory + "-copy"));
         node.StartAgain();
-        await cluster.WaitReadyAsync(node);
+        await ChaosCluster.WaitReadyAsync(node);
         await cluster.WaitCaughtUpAsync(node);
         await cluster.StopAsync(node);
         Array.ForEach(directories, directory => node.Move(directory + "-copy", directory));
         var restoredMs = ledger.NowMs;
         node.StartAgain();
-        await cluster.WaitReadyAsync(node);
+        await ChaosCluster.WaitReadyAsync(node);
         await cluster.WaitCaughtUpAsync(node);
         Require(
             Directory.Exists(Path.Combine(node.Directory, "raft", "set-aside-1")), "an older copy went unnoticed");
@@ -219,7 +218,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
             if (isLog)
             {
                 await cluster.WaitAsync("other leaders", view =>
-                    view.IsWhole && view.VNodes.All(vnode => vnode.Leader != node.Name));
+                    view.IsComplete && view.VNodes.All(vnode => vnode.Leader != node.Name));
                 var tookMs = ledger.NowMs - begunMs;
                 Require(tookMs <= TakeOverMsMax, "a node with a hanging disk led for too long");
                 said.Add(string.Create(CultureInfo.InvariantCulture, $"others led after {tookMs} ms"));
@@ -227,7 +226,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
 
             await Task.Delay(HangMs);
             hang(false);
-            await cluster.WaitReadyAsync(node);
+            await ChaosCluster.WaitReadyAsync(node);
             await cluster.WaitCaughtUpAsync(node);
             said.Add($"the {(isLog ? "log" : "data")} disk of {node.Name} hung");
             Require(node.Restarts == 0, "a hanging disk ended a node");

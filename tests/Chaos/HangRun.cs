@@ -1,6 +1,5 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
-using TimeMachine.Demo;
+using TimeMachine.Cli.Local;
 
 namespace TimeMachine.Chaos;
 
@@ -61,19 +60,20 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
             (isOfSilent ? hanging : healthy).NoteArrival(job);
             return isOfSilent ? WaitForAnswerAsync(answers) : Task.CompletedTask;
         });
-        var jobs = new JobCalls(cluster.Rest, Name);
+        var jobs = new RunJobs(cluster, Name);
         var load = new Load(options, jobs, healthy);
         await load.RouteToAsync(host.Url);
-        await jobs.PutRouteAsync(Backlog, slow.Url, new JsonObject
+        await jobs.Routes.PutAsync(Backlog, new RouteSpec
         {
-            ["concurrency"] = 4,
-            ["rate_per_s"] = Math.Max(1, options.TriggersPerSecond / 20),
+            WebhookUrl = slow.Url,
+            Concurrency = 4,
+            RatePerSecond = Math.Max(1, options.TriggersPerSecond / 20),
         });
-        await jobs.PutRouteAsync(Hanging, host.Url, new JsonObject
+        await jobs.Routes.PutAsync(Hanging, new RouteSpec
         {
-            ["attempts_max"] = 1_000,
-            ["timeout_ms"] = SilentMsMax,
-            ["backoff_max_ms"] = 2_000,
+            WebhookUrl = host.Url,
+            Timeout = TimeSpan.FromMilliseconds(SilentMsMax),
+            BackoffMax = TimeSpan.FromSeconds(2),
         });
 
         var before = await NodeCounters.ReadAsync(cluster);
@@ -88,7 +88,7 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
         await _clock.WaitAsync(startMs + (options.Seconds * 1_000L));
 
         // Without limits, the rest of the backlog is sent quickly.
-        await jobs.PutRouteAsync(Backlog, slow.Url, new JsonObject { ["paused"] = false });
+        await jobs.Routes.PutAsync(Backlog, new RouteSpec { WebhookUrl = slow.Url, IsPaused = false });
         await _clock.WaitAsync(
             () => healthy.Arrived >= healthy.Jobs.Count - healthy.Failed.Count
                 && backlog.Arrived >= backlog.Jobs.Count - cancelled.Count
@@ -105,14 +105,14 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
 
     /// <returns>The jobs that were cancelled.</returns>
     private async Task<IReadOnlyList<string>> DisturbAsync(
-        JobCalls jobs,
+        RunJobs jobs,
         SemaphoreSlim answers,
         (Ledger Healthy, Ledger Backlog) ledgers,
         long startMs)
     {
         var backlog = ledgers.Backlog;
         await _clock.WaitAsync(BeginOf(Phase.Paused, startMs));
-        await jobs.PauseRouteAsync(Backlog);
+        await jobs.Routes.PauseAsync(Backlog);
         var waiting = backlog.Jobs.Count - backlog.Arrived;
         var cancelled = await CancelAsync(jobs, BeginOf(Phase.Silent, startMs) - (PhaseMs / 5));
         _report.Say(string.Create(
@@ -144,15 +144,15 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
     }
 
     /// <summary>Cancels jobs at an even rate, the last ones of the backlog first: none of them was claimed.</summary>
-    private async Task<IReadOnlyList<string>> CancelAsync(JobCalls jobs, long untilMs)
+    private async Task<IReadOnlyList<string>> CancelAsync(RunJobs jobs, long untilMs)
     {
         var cancelled = new List<string>();
         var beganMs = _clock.NowMs;
         for (var i = 1; i <= CancelsMin || (i <= BacklogCount / 2 && _clock.NowMs < untilMs); i++)
         {
-            var id = JobCalls.NameOf('b', BacklogCount - i);
-            var (status, outcome) = await jobs.CancelAsync(id);
-            _report.Require(outcome == "won", $"a cancel of {id} was answered {status} {outcome}");
+            var id = RunJobs.NameOf('b', BacklogCount - i);
+            var outcome = await jobs.Jobs.CancelAsync(id);
+            _report.Require(outcome == CancelOutcome.Won, $"the cancel of {id} returned {outcome}");
             cancelled.Add(id);
             await _clock.WaitAsync(beganMs + (i * CancelEveryMs));
         }
@@ -223,5 +223,5 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
     private long BeginOf(Phase phase, long startMs) => startMs + ((int)phase * PhaseMs);
 
     private static IEnumerable<(string Id, long TriggerMs)> JobsOf(char kind, int count, long fromMs, long withinMs) =>
-        Enumerable.Range(0, count).Select(i => (JobCalls.NameOf(kind, i), fromMs + (withinMs * i / count)));
+        Enumerable.Range(0, count).Select(i => (RunJobs.NameOf(kind, i), fromMs + (withinMs * i / count)));
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 
 namespace TimeMachine.Chaos;
 
@@ -36,12 +35,12 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
     public async Task<bool> RunAsync()
     {
         var ledger = new Ledger(_clock);
-        var jobs = new JobCalls(cluster.Rest, Name);
+        var jobs = new RunJobs(cluster, Name);
         using var single = RecipientOf(
             ledger, static request => request.Number == HeldNumber ? HeldMs : SingleServiceMs);
         using var paced = RecipientOf(ledger, static _ => 0);
-        await jobs.PutRouteAsync(Single, single.Url, Limits(("concurrency", 1)));
-        await jobs.PutRouteAsync(Paced, paced.Url, Limits());
+        await jobs.Routes.PutAsync(Single, RouteTo(single) with { Concurrency = 1 });
+        await jobs.Routes.PutAsync(Paced, RouteTo(paced));
         var dueMs = _clock.NowMs + 2_000 + ((SinglesPerSecond + PacedPerSecond) * options.Seconds);
         await jobs.StoreAsync(Single, JobsOf('n', SinglesPerSecond, dueMs), ledger);
         await jobs.StoreAsync(Paced, JobsOf('w', PacedPerSecond, dueMs), ledger);
@@ -63,16 +62,12 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
         return await _report.WriteAsync(output);
     }
 
-    private static JsonObject Limits(params ReadOnlySpan<(string Name, int Value)> more)
+    private static RouteSpec RouteTo(SocketRecipient recipient) => new()
     {
-        var limits = new JsonObject { ["rate_per_s"] = RatePerSecond, ["timeout_ms"] = TimeoutMs };
-        foreach (var (name, value) in more)
-        {
-            limits[name] = value;
-        }
-
-        return limits;
-    }
+        WebhookUrl = recipient.Url,
+        RatePerSecond = RatePerSecond,
+        Timeout = TimeSpan.FromMilliseconds(TimeoutMs),
+    };
 
     private SocketRecipient RecipientOf(Ledger ledger, Func<SeenRequest, int> serviceMs) => new(
         _clock, static _ => Manner.Answer, request => ledger.NoteArrival(request.Job, request.FirstByteUs / 1_000))
@@ -81,7 +76,7 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
     };
 
     private IEnumerable<(string Id, long TriggerMs)> JobsOf(char kind, int perSecond, long dueMs) =>
-        Enumerable.Range(0, perSecond * options.Seconds).Select(i => (JobCalls.NameOf(kind, i), dueMs));
+        Enumerable.Range(0, perSecond * options.Seconds).Select(i => (RunJobs.NameOf(kind, i), dueMs));
 
     /// <summary>Waits for a request of the only slot, and returns its sender: the leader of its job's vnode.</summary>
     private async Task<NodeProcess> SenderAsync(SocketRecipient single)
@@ -106,7 +101,7 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
         var (killedMs, restarts) = (_clock.NowMs, node.Restarts);
         await cluster.KillAsync(node);
         await ChaosCluster.WaitRestartedAsync(node, restarts);
-        await cluster.WaitReadyAsync(node);
+        await ChaosCluster.WaitReadyAsync(node);
         await cluster.WaitCaughtUpAsync(node);
         _report.Say(string.Create(
             CultureInfo.InvariantCulture, $"{node.Name} {how}, back after {_clock.NowMs - killedMs} ms"));

@@ -1,11 +1,10 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
 
 namespace TimeMachine.Chaos;
 
 /// <summary>Jobs that are stored before the run, and others that are created during it. All are due within the run.
 /// </summary>
-internal sealed class Load(ChaosOptions options, JobCalls jobs, Ledger ledger)
+internal sealed class Load(ChaosOptions options, RunJobs jobs, Ledger ledger)
 {
     /// <summary>The route of all jobs.</summary>
     public const string Route = "recipient";
@@ -20,13 +19,13 @@ internal sealed class Load(ChaosOptions options, JobCalls jobs, Ledger ledger)
 
     /// <summary>Creates the route.</summary>
     public Task RouteToAsync(string url) =>
-        jobs.PutRouteAsync(Route, url, new JsonObject { ["concurrency"] = 1_000 });
+        jobs.Routes.PutAsync(Route, new RouteSpec { WebhookUrl = url, Concurrency = 1_000 });
 
     /// <summary>Stores the jobs that are not created during the run.</summary>
     /// <param name="startMs">When the first is due.</param>
     public Task StoreAheadAsync(long startMs) => jobs.StoreAsync(
         Route,
-        Enumerable.Range(0, AheadCount).Select(i => (JobCalls.NameOf('s', i), startMs + (1_000L * i / AheadPerSecond))),
+        Enumerable.Range(0, AheadCount).Select(i => (RunJobs.NameOf('s', i), startMs + (1_000L * i / AheadPerSecond))),
         ledger);
 
     /// <summary>Creates jobs at an even rate, however long each takes, and waits for the last answer.</summary>
@@ -39,7 +38,7 @@ internal sealed class Load(ChaosOptions options, JobCalls jobs, Ledger ledger)
             var due = Math.Min(count, watch.ElapsedMilliseconds * options.CreatesPerSecond / 1_000);
             for (; i < due; i++)
             {
-                _creates.Add(CreateAsync(JobCalls.NameOf('c', i)));
+                _creates.Add(CreateAsync(RunJobs.NameOf('c', i)));
             }
 
             await Task.Delay(1);
@@ -52,14 +51,13 @@ internal sealed class Load(ChaosOptions options, JobCalls jobs, Ledger ledger)
     {
         var triggerMs = ledger.NowMs + LeadMs;
         ledger.NoteAsked(id, triggerMs);
-        var (status, text) = await jobs.CreateAsync(Route, id, triggerMs);
-        if (status is StatusCodes.Status200OK or StatusCodes.Status201Created)
+        if (await jobs.CreateAsync(Route, id, triggerMs) is { } error)
         {
-            ledger.NoteAccepted(id);
+            ledger.Failed.Enqueue($"{id}: {error}");
         }
         else
         {
-            ledger.Failed.Enqueue($"{id}: {status} {text}");
+            ledger.NoteAccepted(id);
         }
     }
 }

@@ -22,14 +22,14 @@ internal sealed class LogsRun(ChaosOptions options, ChaosCluster cluster, TextWr
     /// <returns>Whether all checks passed.</returns>
     public async Task<bool> RunAsync()
     {
-        var calls = new JobCalls(cluster.Rest, Name);
+        var calls = new RunJobs(cluster, Name);
         var jobs = new DueJobs(cluster, _clock, calls, _report);
         await using var recipient = await AnswerRecipient.StartAsync(job =>
         {
             jobs.Ledger.NoteArrival(job);
             return Task.FromResult(RecipientAnswer.Accepted);
         });
-        await calls.PutRouteAsync(Name, recipient.Url, []);
+        await calls.PutRouteAsync(Name, recipient.Url);
         await jobs.StoreAsync(Name, 'l', options.Jobs ?? JobsUsual, LeadMs);
 
         await MoveAsync("raft", "raft-away");

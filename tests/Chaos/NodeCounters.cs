@@ -34,12 +34,12 @@ internal sealed partial class NodeCounters
     /// <summary>Reads the counters once all nodes are ready and the counters no longer change.</summary>
     public static async Task<NodeCounters> ReadAsync(ChaosCluster cluster)
     {
-        var last = await NowAsync(cluster.Rest, cluster.Nodes);
+        var last = await NowAsync(cluster.Nodes);
         for (var reads = 1; ; reads++)
         {
             await Task.Delay(LateMs);
             await cluster.WaitReadyAsync();
-            var next = await NowAsync(cluster.Rest, cluster.Nodes);
+            var next = await NowAsync(cluster.Nodes);
             if (reads == ReadsMax || next.ToString() == last.ToString())
             {
                 return next;
@@ -50,12 +50,12 @@ internal sealed partial class NodeCounters
     }
 
     /// <summary>Reads the present counters of nodes.</summary>
-    public static async Task<NodeCounters> NowAsync(RestCalls rest, IEnumerable<NodeProcess> nodes)
+    public static async Task<NodeCounters> NowAsync(IEnumerable<NodeProcess> nodes)
     {
         var counters = new NodeCounters();
         foreach (var node in nodes)
         {
-            foreach (Match line in Lines().Matches(await rest.TextAsync(node.RestUrl + "/metrics")))
+            foreach (Match line in Lines().Matches(await node.ReadAsync("/metrics") ?? ""))
             {
                 var count = long.Parse(line.Groups["count"].Value, CultureInfo.InvariantCulture);
                 if (line.Groups["outcome"] is { Success: true, Value: var outcome })

@@ -13,6 +13,7 @@ internal sealed class NodeProcess : IDisposable
     private readonly NodeBuilds _builds;
     private readonly Machine? _machine;
     private readonly StreamWriter _log;
+    private readonly TimeMachineClient _client;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _isLeftAlone = new(0);
     private Process _process;
@@ -29,6 +30,7 @@ internal sealed class NodeProcess : IDisposable
         string name, string restUrl, NodeBuilds builds, string directory, Machine? machine)
     {
         (Name, RestUrl, _builds, Directory, _machine) = (name, restUrl, builds, directory, machine);
+        _client = new TimeMachineClient(new() { Urls = { restUrl }, RetryFor = TimeSpan.Zero });
         IsOlder = builds.Older is not null;
         _log = new StreamWriter(Path.Combine(directory, "node.log"), append: true) { AutoFlush = true };
         _process = Start();
@@ -66,6 +68,20 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>How many of its processes ended because the other nodes had declared them dead. This happens if a
     /// process gets no CPU for three seconds.</summary>
     public int Evictions { get; private set; }
+
+    /// <summary>Sends one GET to this node.</summary>
+    /// <returns>The body; null if the request fails.</returns>
+    public async Task<string?> ReadAsync(string path)
+    {
+        try
+        {
+            return (await _client.SendAsync(new RestRequest(HttpMethod.Get, path))).Body;
+        }
+        catch (TimeMachineException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Kills the process. The supervisor restarts it.</summary>
     public void Kill()
@@ -156,6 +172,7 @@ internal sealed class NodeProcess : IDisposable
         }
 
         _process.WaitForExit();
+        _client.Dispose();
         _log.Dispose();
         _machine?.Dispose();
     }

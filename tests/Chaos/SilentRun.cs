@@ -25,7 +25,7 @@ internal sealed class SilentRun(ChaosOptions options, ChaosCluster cluster, Text
     private int RouteCount => Math.Min(RoutesMax, JobCount / JobsPerRouteMin);
 
     private IEnumerable<string> SilentRoutes =>
-        Enumerable.Range(0, RouteCount).Select(static number => JobCalls.NameOf('r', number));
+        Enumerable.Range(0, RouteCount).Select(static number => RunJobs.NameOf('r', number));
 
     /// <summary>Performs the run.</summary>
     /// <returns>Whether all checks passed.</returns>
@@ -43,8 +43,8 @@ internal sealed class SilentRun(ChaosOptions options, ChaosCluster cluster, Text
             healthy.NoteArrival(job);
             return Task.FromResult(RecipientAnswer.Accepted);
         });
-        var neighbour = new JobCalls(cluster.Rest, Name, database: "neighbour");
-        var load = new Load(options, new JobCalls(cluster.Rest, Name), healthy);
+        var neighbour = new RunJobs(cluster, Name, database: "neighbour");
+        var load = new Load(options, new RunJobs(cluster, Name), healthy);
         await load.RouteToAsync(recipient.Url);
         var startMs = _clock.NowMs + StoreMsMin + load.AheadCount + JobCount;
         await StoreSilentAsync(neighbour, silent.Url, hung, startMs);
@@ -54,22 +54,22 @@ internal sealed class SilentRun(ChaosOptions options, ChaosCluster cluster, Text
         await _clock.WaitAsync(() => healthy.Arrived >= healthy.Jobs.Count - healthy.Failed.Count, DrainMsMax);
 
         Judge(healthy, hung);
-        await Task.WhenAll(SilentRoutes.Select(neighbour.DeleteRouteAsync));
+        await Task.WhenAll(SilentRoutes.Select(route => neighbour.Routes.DeleteAsync(route, force: true)));
         return await _report.WriteAsync(output);
     }
 
     /// <summary>Stores jobs that are due evenly over the run, the same number for each route.</summary>
-    private async Task StoreSilentAsync(JobCalls calls, string url, Ledger ledger, long startMs)
+    private async Task StoreSilentAsync(RunJobs calls, string url, Ledger ledger, long startMs)
     {
         var perRoute = JobCount / RouteCount;
         foreach (var (number, route) in SilentRoutes.Index())
         {
             var first = number * perRoute;
-            await calls.PutRouteAsync(route, url, []);
+            await calls.PutRouteAsync(route, url);
             await calls.StoreAsync(
                 route,
                 Enumerable.Range(0, perRoute).Select(
-                    i => (JobCalls.NameOf('n', first + i), startMs + (options.Seconds * 1_000L * i / perRoute))),
+                    i => (RunJobs.NameOf('n', first + i), startMs + (options.Seconds * 1_000L * i / perRoute))),
                 ledger);
         }
     }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 
 namespace TimeMachine.Chaos;
 
@@ -22,7 +21,7 @@ internal sealed class SlowRun(ChaosOptions options, ChaosCluster cluster, TextWr
     public async Task<bool> RunAsync()
     {
         var count = options.Jobs ?? JobsUsual;
-        var calls = new JobCalls(cluster.Rest, Name);
+        var calls = new RunJobs(cluster, Name);
         var jobs = new DueJobs(cluster, _clock, calls, _report);
         await using var recipient = await AnswerRecipient.StartAsync(async job =>
         {
@@ -30,10 +29,10 @@ internal sealed class SlowRun(ChaosOptions options, ChaosCluster cluster, TextWr
             await Task.Delay(ServiceMs);
             return RecipientAnswer.Accepted;
         });
-        foreach (var (kind, mode) in ((char, string)[])[('l', "at_least_once"), ('m', "at_most_once")])
+        foreach (var (kind, mode) in Enumerable.Zip("lm", Enum.GetValues<DeliveryMode>()))
         {
-            await calls.PutRouteAsync(mode, recipient.Url, new JsonObject { ["mode"] = mode });
-            await jobs.StoreAsync(mode, kind, count / 2);
+            await calls.Routes.PutAsync($"{mode}", new RouteSpec { WebhookUrl = recipient.Url, Mode = mode });
+            await jobs.StoreAsync($"{mode}", kind, count / 2);
         }
 
         await jobs.WaitAsync();

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace TimeMachine.Chaos;
 
-/// <summary>A command of <c>deploy/Demo</c> in a process, which can be killed.</summary>
+/// <summary>A command of <c>tm</c> in a process, which can be killed.</summary>
 internal sealed class ToolProcess : IDisposable
 {
     private readonly Process _process;
@@ -10,7 +10,7 @@ internal sealed class ToolProcess : IDisposable
     /// <summary>Starts it.</summary>
     public ToolProcess(IEnumerable<string> command)
     {
-        var tool = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Demo.dll");
+        var tool = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Cli.dll");
         var start = new ProcessStartInfo("dotnet", [tool, .. command])
         {
             RedirectStandardOutput = true,

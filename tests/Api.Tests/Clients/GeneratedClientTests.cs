@@ -31,22 +31,6 @@ public sealed class GeneratedClientTests(RealCluster cluster) : IClassFixture<Re
         Assert.Equal(Expected, answers, ignoreCase: true);
     }
 
-    [Fact]
-    public async Task A_typescript_client_creates_reads_and_cancels_a_job()
-    {
-        using var program = new NodeProgram("shop.ts");
-        var path = program.PathOf("swagger.json");
-        await File.WriteAllTextAsync(path, await ReadDocumentAsync(), TestContext.Current.CancellationToken);
-
-        await program.RunAsync("node_modules/openapi-typescript/bin/cli.js", path, "--output", "api.d.ts");
-        await program.RunAsync(
-            "node_modules/typescript/bin/tsc", "--strict", "--skipLibCheck", "--module", "nodenext", "shop.ts");
-        var call = $"shop.run('{cluster.Address}', '{cluster.Webhook}')";
-        var answers = await program.RunAsync("--eval", $"import('./shop.js').then(shop => {call}).then(console.log)");
-
-        Assert.Equal(Expected, answers.Trim());
-    }
-
     /// <summary>The clients do not repeat requests, so the cluster must be ready for them.</summary>
     private async Task<string> ReadDocumentAsync()
     {

@@ -50,6 +50,15 @@ internal static class CreateWorkloads
         await MeasureAsync(target, result, () => Loops.OpenAsync(clients, target.Length, OpenPerSecond, CreateAsync));
     }
 
+    public static async Task ClientAsync(Target target, WorkloadResult result)
+    {
+        var callers = Enumerable.Repeat(target.Client.Jobs(Target.Collection), RawLimits.Clients).ToList();
+        var livez = await RawLimits.LivezAsync(target);
+        var rate = await MeasureAsync(target, result, () => Loops.ClosedAsync(callers, target.Length, async jobs =>
+            (await jobs.CreateAsync(JobText.LaterSpec())).IsCreated ? 201 : 200));
+        result.AddRatio(rate, "livez", livez);
+    }
+
     public static async Task OrleansAsync(Target target, WorkloadResult result)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -96,7 +105,7 @@ internal static class CreateWorkloads
     {
         var before = (await CreateAsync(target, RawLimits.Clients, target.Length)).PerSecond;
         var (count, watch) = (target.Options.Jobs ?? PendingJobs, Stopwatch.StartNew());
-        await target.StoreAsync(count, static _ => JobText.Later());
+        await target.StoreAsync(count, static _ => JobText.LaterSpec());
         result.Add("stored in bulk, jobs/s", count / watch.Elapsed.TotalSeconds);
         var rate = await MeasureAsync(target, result, () => CreateAsync(target, RawLimits.Clients, target.Length));
         result.AddRatio(rate, "earlier creates", before);
@@ -124,7 +133,7 @@ internal static class CreateWorkloads
         return load.PerSecond * jobsPerRequest;
     }
 
-    private static ValueTask<int> CreateAsync(RestClient client) => client.SendAsync(Target.Create, JobText.Later());
+    private static ValueTask<int> CreateAsync(RawConnection client) => client.SendAsync(Target.Create, JobText.Later());
 
     private static async ValueTask<int> CreateAsync(IJobsGrain jobs)
     {
@@ -138,7 +147,7 @@ internal static class CreateWorkloads
         return reply.Error is null ? 201 : 0;
     }
 
-    private static async ValueTask<int> CreateManyAsync(RestClient client)
+    private static async ValueTask<int> CreateManyAsync(RawConnection client)
     {
         var jobs = Enumerable.Range(0, Target.BatchJobs).Select(static _ => JobText.Later());
         var status = await client.SendAsync(Target.CreateMany, JobText.ArrayOf(jobs));

@@ -1,3 +1,5 @@
+using TimeMachine.Client;
+
 namespace TimeMachine.Benchmarks.Load;
 
 /// <summary>Writes the benchmark's jobs: each has a random id of 32 characters and a meta of about 100 bytes.</summary>
@@ -19,6 +21,16 @@ internal static class JobText
 
     public static string Of(string route, long triggerMs, int number) =>
         $$"""{"id":"{{NewId()}}","route":"{{route}}","trigger_time":{{triggerMs}},"meta":{{MetaOf(number)}}}""";
+
+    public static JobSpec SpecOf(string route, long triggerMs, int number) => new()
+    {
+        Id = NewId(),
+        Route = route,
+        TriggerTime = DateTimeOffset.FromUnixTimeMilliseconds(triggerMs),
+        Meta = MetaOf(number),
+    };
+
+    public static JobSpec LaterSpec() => SpecOf(LaterRoute, LaterMs(), 0);
 
     /// <summary>Returns a job that is not due during the benchmark.</summary>
     public static string Later() => Of(LaterRoute, LaterMs(), 0);

@@ -22,7 +22,7 @@ internal static class RawLimits
     public static async Task<double> PostsAsync(Target target)
     {
         using var recipient = new Recipient(target.Options.Listen, 0);
-        using var clients = new RestClients([recipient.Url], null, Clients);
+        using var clients = new RawConnections([recipient.Url], null, Clients);
         var meta = JobText.MetaOf(0);
         return (await Loops.ClosedAsync(clients, LengthOf(target), client => client.SendAsync("POST /", meta)))
             .PerSecond;

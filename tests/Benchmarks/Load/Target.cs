@@ -1,5 +1,5 @@
-using System.Text;
 using TimeMachine.Chaos;
+using TimeMachine.Client;
 
 namespace TimeMachine.Benchmarks.Load;
 
@@ -12,8 +12,6 @@ internal sealed class Target : IDisposable
     public const string CreateMany = $"{Create}/batch";
     public const int BatchJobs = 1_000;
     public const int BatchClients = 6;
-    private const int TriesMax = 600;
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
     private readonly HttpClient _http = new();
     private readonly string? _key;
 
@@ -24,7 +22,12 @@ internal sealed class Target : IDisposable
 
         // The file has the key alone, or a whole Authorization header.
         _key = options.KeyFile is { } file ? File.ReadAllText(file).Trim().Split(' ')[^1] : null;
+        var settings = new TimeMachineOptions { ApiKey = _key, Database = Database, RetryFor = Loops.Patience };
+        Urls.ToList().ForEach(url => settings.Urls.Add(url.AbsoluteUri));
+        Client = new TimeMachineClient(settings);
     }
+
+    public TimeMachineClient Client { get; }
 
     public LoadOptions Options { get; }
 
@@ -48,61 +51,28 @@ internal sealed class Target : IDisposable
     }
 
     /// <summary>Returns clients that are spread evenly over the nodes.</summary>
-    public RestClients Connect(int count) => new(Urls, _key, count);
+    public RawConnections Connect(int count) => new(Urls, _key, count);
 
     public async Task<string[]> ReadMetricsAsync(Uri node) =>
         (await _http.GetStringAsync(new Uri(node, "/metrics"))).Split('\n');
 
     /// <summary>Creates or replaces a route.</summary>
-    public async Task PutRouteAsync(string route, Uri url, bool isPaused = false)
-    {
-        using var client = new RestClient(Urls[0], _key);
-        var body = $$"""{"webhook_url":"{{url}}","paused":{{(isPaused ? "true" : "false")}}}""";
-        await RepeatAsync(client, $"PUT /route/{Database}/{route}", body, static () => true);
-    }
+    public Task PutRouteAsync(string route, Uri url, bool isPaused = false) =>
+        Client.Routes().PutAsync(route, new RouteSpec { WebhookUrl = url.AbsoluteUri, IsPaused = isPaused });
 
-    /// <summary>Stores jobs in batches, and repeats a batch until all of it is stored.</summary>
+    /// <summary>Stores jobs in concurrent batches.</summary>
     /// <param name="count">The number of jobs.</param>
-    /// <param name="jobAt">Returns the JSON of the job with an index.</param>
-    public async Task StoreAsync(int count, Func<int, string> jobAt)
-    {
-        using var clients = Connect(BatchClients);
-        var taken = 0;
-        await Task.WhenAll(clients.Select(async client =>
-        {
-            while (Interlocked.Add(ref taken, BatchJobs) - BatchJobs is var first && first < count)
-            {
-                var size = Math.Min(BatchJobs, count - first);
-                var body = JobText.ArrayOf(Enumerable.Range(first, size).Select(jobAt));
-                await RepeatAsync(client, CreateMany, body, () => JobText.CountStored(client.Body) == size);
-            }
-        }));
-    }
+    /// <param name="jobAt">Returns the job with an index.</param>
+    public Task StoreAsync(int count, Func<int, JobSpec> jobAt) => Parallel.ForEachAsync(
+        Enumerable.Range(0, count).Chunk(BatchJobs),
+        new ParallelOptions { MaxDegreeOfParallelism = BatchClients },
+        async (batch, token) => await Client.Jobs(Collection).CreateManyAsync(batch.Select(jobAt), token));
 
     public void Dispose()
     {
+        Client.Dispose();
         _http.Dispose();
         Own?.Dispose();
         System.IO.Directory.Delete(Directory, recursive: true);
-    }
-
-    private static async Task RepeatAsync(RestClient client, string target, string body, Func<bool> isDone)
-    {
-        for (var tries = 1; ; tries++)
-        {
-            var status = await client.SendAsync(target, body).AsTask().WaitAsync(Loops.Patience);
-            if (status is 200 or 201 && isDone())
-            {
-                return;
-            }
-
-            if (tries == TriesMax || status is not (0 or 200 or 429 or 503))
-            {
-                var text = Encoding.UTF8.GetString(client.Body[..Math.Min(client.Body.Length, 500)]);
-                throw new HttpRequestException($"{target} was answered with {status}: {text}");
-            }
-
-            await Task.Delay(RetryPause);
-        }
     }
 }

@@ -91,7 +91,7 @@ internal static class TriggerWorkloads
     private static async Task<long> ChooseStartAsync(Target target, int count)
     {
         var (sampleCount, watch) = (Math.Min(count, SampleJobsMax), Stopwatch.StartNew());
-        await target.StoreAsync(sampleCount, static _ => JobText.Later());
+        await target.StoreAsync(sampleCount, static _ => JobText.LaterSpec());
         return JobText.NowMs + 2_000 + (2 * watch.ElapsedMilliseconds * count / sampleCount);
     }
 
@@ -99,7 +99,7 @@ internal static class TriggerWorkloads
     {
         var recipient = new Recipient(target.Options.Listen, count);
         await target.PutRouteAsync(route, recipient.Url);
-        await target.StoreAsync(count, i => JobText.Of(route, firstMs + (i * 1_000L / perSecond), i + 1));
+        await target.StoreAsync(count, i => JobText.SpecOf(route, firstMs + (i * 1_000L / perSecond), i + 1));
         return recipient;
     }
 

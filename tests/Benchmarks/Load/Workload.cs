@@ -16,6 +16,7 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
         new("create-one", CreateWorkloads.OneClientAsync),
         new("create", CreateWorkloads.ManyClientsAsync),
         new("create-open", CreateWorkloads.OpenAsync),
+        new("client", CreateWorkloads.ClientAsync),
         new("orleans", CreateWorkloads.OrleansAsync) { NeedsOwnCluster = true },
         new("bulk", CreateWorkloads.BulkAsync),
         new("overload", CreateWorkloads.OverloadAsync),

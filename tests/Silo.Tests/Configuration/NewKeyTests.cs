@@ -10,13 +10,12 @@ public sealed class NewKeyTests
     {
         using var output = new StringWriter();
 
-        var status = NewKey.Run(["new-key"], output);
+        NewKey.Print(output);
 
         var lines = output.ToString().Split(
             '\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         using var setting = JsonDocument.Parse(lines[^1]);
         var hash = setting.RootElement.GetProperty("Sha256").GetString()!;
-        Assert.Equal(0, status);
         Assert.Equal(NewKey.HashOf(lines[0]["key: ".Length..]), hash);
         Assert.DoesNotContain(lines[0]["key: ".Length..], lines[^1], StringComparison.Ordinal);
         var settings = SettingsReader.Read(
@@ -31,8 +30,8 @@ public sealed class NewKeyTests
         using var first = new StringWriter();
         using var second = new StringWriter();
 
-        NewKey.Run(["new-key"], first);
-        NewKey.Run(["new-key"], second);
+        NewKey.Print(first);
+        NewKey.Print(second);
 
         Assert.NotEqual(first.ToString(), second.ToString());
     }

@@ -37,7 +37,7 @@ public sealed class ClusterTests : IDisposable
         }
 
         AssertPrivate(_data);
-        AssertSays("does not respond", await RunAsync("check-health.sh", 1));
+        AssertSays("did not respond", await RunAsync("check-health.sh", 1));
         Assert.All(
             Nodes,
             node => Assert.Contains(

@@ -1,5 +1,5 @@
-using System.Text.Json.Nodes;
-using TimeMachine.Demo;
+using TimeMachine.Cli.Local;
+using TimeMachine.Client;
 
 namespace TimeMachine.Silo.Tests.Deploy;
 
@@ -31,16 +31,6 @@ public sealed class DemoTests
     }
 
     [Theory]
-    [InlineData(new[] { "--jobs", "0" }, "--jobs '0' is refused. Allowed: 1 to 10,000.")]
-    [InlineData(new[] { "--within-seconds", "1" }, "--within-seconds '1' is refused. Allowed: 2 to 3,600.")]
-    [InlineData(new[] { "--jobs" }, "--jobs has no value.")]
-    [InlineData(new[] { "--colour", "red" }, "--colour is not known. Known are --url, --jobs, --within-seconds.")]
-    public void A_bad_option_is_named(string[] args, string problem)
-    {
-        Assert.Equal(problem, Assert.Throws<FormatException>(() => DemoOptions.Parse(args)).Message);
-    }
-
-    [Theory]
     [InlineData("node1", 3, 3, true)]
     [InlineData(null, 3, 3, false)]
     [InlineData("node1", 2, 2, false)]
@@ -48,46 +38,22 @@ public sealed class DemoTests
     public void A_cluster_is_whole_when_each_vnode_is_led_and_has_its_replicas(
         string? leader, int replicaCount, int voterCount, bool isWhole)
     {
-        var cluster = new ClusterPicture(3, NodesOf(3), [new VNodeRow(leader, replicaCount, voterCount)]);
+        var cluster = ClusterOf(3, leader, replicaCount, voterCount);
 
-        Assert.Equal(isWhole, cluster.IsWhole);
+        Assert.Equal(isWhole, cluster.IsComplete);
     }
 
     [Fact]
     public void On_two_nodes_a_vnode_has_one_replica()
     {
-        Assert.True(new ClusterPicture(3, NodesOf(2), [new VNodeRow("node1", 1, 1)]).IsWhole);
+        Assert.True(ClusterOf(2, "node1", 1, 1).IsComplete);
     }
 
-    [Fact]
-    public void The_answer_of_the_REST_interface_is_read()
-    {
-        var answer = (JsonObject)JsonNode.Parse("""
-            {
-              "vnode_count": 1, "replica_target": 3, "system_leader": "node1",
-              "nodes": [ { "node_id": "node1", "number": 1, "address": "127.0.0.1:11111", "rest_address": null,
-                "alive": true, "planned": true, "ready": false, "leaders": 1, "replicas": 2 } ],
-              "vnodes": [ { "number": 0, "leader": "node1",
-                "replicas": [ { "node": "node1", "voter": true, "lag_entries": 7 },
-                  { "node": "node2", "voter": false, "lag_entries": 9 } ] } ]
-            }
-            """)!;
-
-        var cluster = ClusterPicture.Read(answer);
-
-        Assert.Equal(
-            new NodeRow("node1", IsAlive: true, IsPlanned: true, IsReady: false, 1, 2, 7),
-            Assert.Single(cluster.Nodes));
-        Assert.Equal(new VNodeRow("node1", 2, 1), Assert.Single(cluster.VNodes));
-        answer.Remove("vnodes");
-        Assert.Throws<InvalidDataException>(() => ClusterPicture.Read(answer));
-    }
-
-    private static List<NodeRow> NodesOf(int count) =>
-    [
-        .. Enumerable.Range(1, count).Select(
-            number => new NodeRow($"node{number}", IsAlive: true, IsPlanned: true, IsReady: true, 1, 1, 0)),
-    ];
+    private static ClusterStatus ClusterOf(int nodeCount, string? leader, int replicaCount, int voterCount) => new(
+        ReplicaTarget: 3,
+        FeatureLevel: 0,
+        [.. Enumerable.Repeat(new NodeStatus("node", IsAlive: true, IsPlanned: true, IsReady: true, 1, 1), nodeCount)],
+        [new(leader, [.. Enumerable.Range(0, replicaCount).Select(i => new ReplicaStatus("n", i < voterCount, 0))])]);
 
     private static string Printed(DemoResult result)
     {

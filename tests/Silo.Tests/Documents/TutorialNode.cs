@@ -2,7 +2,7 @@ using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Documents;
 
-/// <summary>A node for all tests of the tutorial.</summary>
+/// <summary>A node that the tests of one class share.</summary>
 public sealed class TutorialNode : IAsyncLifetime
 {
     private readonly NodePlace _place = new();
@@ -15,7 +15,7 @@ public sealed class TutorialNode : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _node = new RunningNode(_place, "--Webhooks:AllowLoopback=true");
-        await _node.WaitUntilReadyAsync();
+        await _node.WaitForNewestLevelAsync();
     }
 
     /// <inheritdoc/>

@@ -23,16 +23,18 @@ internal sealed partial class TutorialRecipient : IDisposable
 
     /// <summary>The reminders that it has printed.</summary>
     public IEnumerable<string> Reminders => _process.Output.Split('\n')
-        .Where(line => line.StartsWith("send a reminder: ", StringComparison.Ordinal));
+        .Where(line => line.StartsWith("remind ", StringComparison.Ordinal));
 
     /// <summary>Starts the recipient that this program runs. Without the program the test is skipped.</summary>
     public static async Task<TutorialRecipient> StartAsync(string tutorial, string program)
     {
         var command = Command().Matches(tutorial).Single(match => match.Groups["program"].Value == program);
-        var path = Environment.GetEnvironmentVariable("PATH") ?? "";
-        Assert.SkipUnless(
-            path.Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, program))),
-            $"{program} is not installed.");
+        Programs.Require(program);
+        if (program == "node")
+        {
+            Programs.RequireTypeScriptClient();
+        }
+
         var (port, secret) = (FreePorts.First(), command.Groups["secret"].Value);
         var variables = new Dictionary<string, string>
         {
@@ -40,16 +42,16 @@ internal sealed partial class TutorialRecipient : IDisposable
             ["PORT"] = port.ToString(CultureInfo.InvariantCulture),
         };
         var file = Path.Combine(Repository.Root, command.Groups["file"].Value);
-        string[] args = program == "dotnet" ? ["run", file] : [file];
+        string[] args = [program == "dotnet" ? Programs.Built(Path.GetFileNameWithoutExtension(file)) : file];
         var recipient = new TutorialRecipient(new ChildProcess(program, args, variables), port, secret);
         await recipient._process.WaitForOutputAsync("listening on ");
         return recipient;
     }
 
-    public Task WaitForReminderAsync(string meta) => _process.WaitForOutputAsync($"send a reminder: {meta}\n");
+    public Task WaitForReminderAsync(string customer) => _process.WaitForOutputAsync($"remind {customer} of cart");
 
     public void Dispose() => _process.Dispose();
 
-    [GeneratedRegex("`WEBHOOK_SECRET=(?<secret>[^ ]+) (?<program>[a-z0-9]+)( run)? (?<file>[^`]+)`")]
+    [GeneratedRegex("`WEBHOOK_SECRET=(?<secret>[^ ]+) (?<program>[a-z0-9]+)( run --project)? (?<file>[^`]+)`")]
     private static partial Regex Command();
 }

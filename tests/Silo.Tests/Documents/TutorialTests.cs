@@ -1,10 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using TimeMachine.Api.Tests.Documents;
 using TimeMachine.Grains.Delivery;
+using TimeMachine.Silo.Tests.Cli;
 
 namespace TimeMachine.Silo.Tests.Documents;
 
@@ -12,9 +11,6 @@ namespace TimeMachine.Silo.Tests.Documents;
 public sealed partial class TutorialTests(TutorialNode node) : IClassFixture<TutorialNode>
 {
     private const string TutorialUrl = "http://127.0.0.1:9100/carts";
-
-    /// <summary>Fields of responses that differ from run to run.</summary>
-    private static readonly string[] Varying = ["version", "offset", "trigger_time"];
 
     private static readonly string Tutorial = File.ReadAllText(Path.Combine(Repository.Root, "docs", "tutorial.md"));
 
@@ -25,25 +21,19 @@ public sealed partial class TutorialTests(TutorialNode node) : IClassFixture<Tut
     public async Task The_commands_of_the_tutorial_bring_one_reminder_to_the_screen(string program)
     {
         using var recipient = await TutorialRecipient.StartAsync(Tutorial, program);
-        using var http = new HttpClient { BaseAddress = node.Url };
+        using var tm = new TmShell(node.Url);
         var examples = Example().Matches(Tutorial);
 
         foreach (Match example in examples)
         {
-            var command = CurlCommand.Parse(example.Groups["command"].Value);
-            var path = command.Path.Replace("/shop/", $"/shop-{program}/", StringComparison.Ordinal);
-            using var request = new HttpRequestMessage(new HttpMethod(command.Method), path);
-            var body = command.Body?.Replace(TutorialUrl, recipient.Url, StringComparison.Ordinal);
-            request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json");
-            using var response = await http.SendAsync(request, TestContext.Current.CancellationToken);
-            var text = await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+            var output = await tm.OutputAsync(example.Groups["command"].Value
+                .Replace(" shop ", $" shop-{program} ", StringComparison.Ordinal)
+                .Replace(TutorialUrl, recipient.Url, StringComparison.Ordinal));
 
-            Assert.Equal(example.Groups["status"].Value, $"{(int)response.StatusCode}");
-            Assert.True(
-                JsonNode.DeepEquals(Steady(example.Groups["response"].Value), Steady(text)), $"{command}\n{text}");
+            Assert.Equal(Varying().Replace(example.Groups["output"].Value, ""), Varying().Replace(output, ""));
         }
 
-        await recipient.WaitForReminderAsync("""{"cart":42,"customer":"Ada"}""");
+        await recipient.WaitForReminderAsync("Ada");
         Assert.Contains(Assert.Single(recipient.Reminders), Tutorial, StringComparison.Ordinal);
         Assert.Equal(5, examples.Count);
     }
@@ -65,15 +55,19 @@ public sealed partial class TutorialTests(TutorialNode node) : IClassFixture<Tut
         Assert.Equal(HttpStatusCode.NoContent, await SendAsync(recipient.Url, key, "last", now));
 
         await recipient.WaitForReminderAsync("last");
-        Assert.Equal(["send a reminder: first", "send a reminder: last"], recipient.Reminders);
+        Assert.Equal(["remind first of cart 1", "remind last of cart 1"], recipient.Reminders);
     }
 
-    /// <summary>Sends a webhook whose body is its id, signed as the nodes do it.</summary>
+    /// <summary>Sends a webhook whose customer is its id, signed as the nodes do it.</summary>
     private static async Task<HttpStatusCode> SendAsync(string url, byte[] key, string id, long signedAt)
     {
-        var body = Encoding.UTF8.GetBytes(id);
+        var body = Encoding.UTF8.GetBytes($$"""{"cart":1,"customer":"{{id}}"}""");
         using var http = new HttpClient();
         using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(body) };
+        request.Headers.Add("Time-Machine-Collection", "carts");
+        request.Headers.Add("Time-Machine-Attempt", "1");
+        request.Headers.Add("Time-Machine-Trigger-Time", "1");
+        request.Headers.Add("Time-Machine-Fence", "1");
         request.Headers.Add("webhook-id", id);
         request.Headers.Add("webhook-timestamp", signedAt.ToString(CultureInfo.InvariantCulture));
         request.Headers.Add("webhook-signature", "v1,b3RoZXI= " + WebhookSignature.Of([key], id, signedAt, body));
@@ -81,13 +75,10 @@ public sealed partial class TutorialTests(TutorialNode node) : IClassFixture<Tut
         return response.StatusCode;
     }
 
-    private static JsonObject Steady(string response)
-    {
-        var json = JsonNode.Parse(response)!.AsObject();
-        return new JsonObject(json.Where(field => !Varying.Contains(field.Key))
-            .Select(field => KeyValuePair.Create(field.Key, field.Value?.DeepClone())));
-    }
+    /// <summary>The values that differ from run to run.</summary>
+    [GeneratedRegex("(?<=^(version|trigger_time) +)[^ ]+$", RegexOptions.Multiline)]
+    private static partial Regex Varying();
 
-    [GeneratedRegex(@"```\n(?<command>curl [^`]*)```\n\n```json (?<status>\d+)\n(?<response>[^`]*)```")]
+    [GeneratedRegex(@"```\ndeploy/tm (?<command>[^`]*)```\n\n```text\n(?<output>[^`]*)```")]
     private static partial Regex Example();
 }

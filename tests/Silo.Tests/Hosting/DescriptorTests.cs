@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using TimeMachine.Demo;
+using TimeMachine.Cli.Local;
 
 namespace TimeMachine.Silo.Tests.Hosting;
 
@@ -14,7 +14,7 @@ public sealed class DescriptorTests
     public async Task Idle_connections_to_all_ports_do_not_stop_creates_and_deliveries()
     {
         using var place = new NodePlace();
-        using var probe = new HttpProbe(place.Url);
+        using var probe = new NodeProbe(place.Url);
         var delivered = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var recipient = await Recipient.StartAsync((_, job) => delivered.TrySetResult(job));
         var dll = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.dll");

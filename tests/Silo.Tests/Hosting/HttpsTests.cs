@@ -27,9 +27,8 @@ public sealed class HttpsTests : IDisposable
             $"--Api:CertificateFile={files.CertificateFile}",
             $"--Api:KeyFile={files.KeyFile}");
         var secure = new Uri(place.Url.Replace("http:", "https:", StringComparison.Ordinal));
-        using var client = Client();
-        client.BaseAddress = secure;
-        using var probe = new HttpProbe(client);
+        using var handler = Handler();
+        using var probe = new NodeProbe(secure.ToString(), handler);
 
         await probe.WaitForAsync("/readyz", static () => false);
         var (status, cluster) = await probe.GetAsync("/cluster");
@@ -37,7 +36,7 @@ public sealed class HttpsTests : IDisposable
         Assert.Equal(HttpStatusCode.OK, status);
         Assert.Contains(secure.GetLeftPart(UriPartial.Authority), cluster, StringComparison.Ordinal);
         Assert.Equal("CN=node", _shown);
-        await Assert.ThrowsAsync<HttpRequestException>(() => node.Probe.GetAsync("/readyz"));
+        Assert.Contains("did not respond", (await node.Probe.GetAsync("/readyz")).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -82,11 +81,11 @@ public sealed class HttpsTests : IDisposable
 
     private async Task AskAsync(Uri address)
     {
-        using var client = Client();
+        using var client = new HttpClient(Handler());
         Assert.Equal("here", await client.GetStringAsync(address, TestContext.Current.CancellationToken));
     }
 
-    private HttpClient Client() => new(new SocketsHttpHandler
+    private SocketsHttpHandler Handler() => new()
     {
         SslOptions = new SslClientAuthenticationOptions
         {
@@ -96,5 +95,5 @@ public sealed class HttpsTests : IDisposable
                 return certificate.Issuer == "CN=cluster";
             },
         },
-    });
+    };
 }

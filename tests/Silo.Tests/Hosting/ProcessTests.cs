@@ -12,7 +12,7 @@ public sealed class ProcessTests
     public async Task A_killed_node_starts_again_on_its_disk_and_a_signal_stops_it_in_good_order()
     {
         using var place = new NodePlace();
-        using var probe = new HttpProbe(place.Url);
+        using var probe = new NodeProbe(place.Url);
         using (var node = new ChildProcess(Dll, place.Args()))
         {
             await probe.WaitForAsync("/readyz", () => node.HasEnded);
@@ -74,7 +74,7 @@ public sealed class ProcessTests
     public async Task A_disk_without_room_ends_a_start_with_status_5_and_the_next_goes_on_once_there_is_some()
     {
         using var place = new NodePlace();
-        using var probe = new HttpProbe(place.Url);
+        using var probe = new NodeProbe(place.Url);
         var full = Path.Combine(place.DataDirectory, "identity.new");
         Directory.CreateDirectory(place.DataDirectory);
         File.CreateSymbolicLink(full, "/dev/full");
@@ -92,14 +92,11 @@ public sealed class ProcessTests
     }
 
     [Fact]
-    public async Task The_help_names_the_commands()
+    public async Task The_help_names_the_options()
     {
         using var help = new ChildProcess(Dll, ["--help"]);
 
         Assert.Equal(0, await help.StatusAsync());
-        foreach (var command in new[] { "--config FILE", "new-key", "inspect DIRECTORY", "verify DIRECTORY" })
-        {
-            Assert.Contains(command, help.Output, StringComparison.Ordinal);
-        }
+        Assert.Contains("--config FILE", help.Output, StringComparison.Ordinal);
     }
 }

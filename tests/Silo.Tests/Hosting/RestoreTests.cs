@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using TimeMachine.Demo;
+using TimeMachine.Cli.Local;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Silo.Hosting;
 using TimeMachine.Silo.Tests.Links;

@@ -33,13 +33,13 @@ internal sealed class RunningApi : IAsyncDisposable
         ];
         _app = ApiProcess.TryBuild(args, out var problem) ?? throw new ArgumentException(problem, nameof(tls));
         _app.Services.GetRequiredService<ILoggerFactory>().AddProvider(Log);
-        Probe = new HttpProbe(place.Url);
+        Probe = new NodeProbe(place.Url);
         _run = ApiProcess.RunAsync(_app);
     }
 
     public AwaitedLines Log { get; } = new();
 
-    public HttpProbe Probe { get; }
+    public NodeProbe Probe { get; }
 
     /// <summary>Waits until it is ready.</summary>
     public Task WaitUntilReadyAsync() => Probe.WaitForAsync("/readyz", () => _run.IsCompleted);

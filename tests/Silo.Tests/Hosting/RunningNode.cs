@@ -13,13 +13,13 @@ internal sealed class RunningNode : IAsyncDisposable
     public RunningNode(NodePlace place, params string[] more)
     {
         var settings = SettingsReader.Read(place.Args(more), new Dictionary<string, string>());
-        Probe = new HttpProbe(place.Url);
+        Probe = new NodeProbe(place.Url);
         _run = Task.Run(() => new SiloProcess(settings, Log, TimeProvider.System).RunAsync(_stop));
     }
 
     public LoggedLines Log { get; } = new();
 
-    public HttpProbe Probe { get; }
+    public NodeProbe Probe { get; }
 
     /// <summary>Waits until it is ready.</summary>
     public Task WaitUntilReadyAsync() => Probe.WaitForAsync("/readyz", () => _run.IsCompleted);

@@ -11,7 +11,7 @@ public sealed partial class ClientAuditTests
     public async Task Each_change_has_one_line_whether_it_comes_by_Orleans_or_by_REST()
     {
         using var place = new NodePlace();
-        using var probe = new HttpProbe(place.Url);
+        using var probe = new NodeProbe(place.Url);
         using var node = new ChildProcess("TimeMachine.Silo.dll", place.Args());
         await probe.WaitForAsync("/readyz", () => node.HasEnded);
         await using (var client = new TestClient(place.Ports[1], key: null))

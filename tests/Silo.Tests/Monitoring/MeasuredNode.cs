@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
-using TimeMachine.Demo;
+using TimeMachine.Cli.Local;
 using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Monitoring;

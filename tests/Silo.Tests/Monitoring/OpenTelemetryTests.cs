@@ -1,5 +1,5 @@
 using System.Text;
-using TimeMachine.Demo;
+using TimeMachine.Cli.Local;
 using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Monitoring;
@@ -21,7 +21,7 @@ public sealed class OpenTelemetryTests
             }
         });
         using var place = new NodePlace();
-        using var probe = new HttpProbe(place.Url);
+        using var probe = new NodeProbe(place.Url);
         using var node = new ChildProcess(
             "dotnet",
             [Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.dll"), .. place.Args()],

@@ -1,0 +1,20 @@
+namespace TimeMachine.AspNetCore;
+
+/// <summary>Handles the due jobs of one type. It is resolved from the services of each webhook's request.</summary>
+public interface IJobHandler<in T>
+{
+    /// <summary>Handles one job. If it throws, the cluster tries the job again after the route's backoff.</summary>
+    /// <param name="job">The object that was scheduled.</param>
+    /// <param name="context">The job's id and attempt.</param>
+    /// <param name="cancellationToken">Canceled when the cluster stops waiting, after the route's timeout.</param>
+    public Task<JobResult> HandleAsync(T job, WebhookContext context, CancellationToken cancellationToken);
+}
+
+/// <summary>Describes a webhook. Of these values, the signature covers only <paramref name="WebhookId"/>.</summary>
+/// <param name="WebhookId">The same for all attempts of one version of a job, and different for any other job.</param>
+/// <param name="JobId">The id with which the job was scheduled.</param>
+/// <param name="Attempt">The number of the attempt, from 1.</param>
+/// <param name="TriggerTime">When the job was due.</param>
+/// <param name="Fence">Of two overlapping attempts, the later one has the higher number.</param>
+public sealed record WebhookContext(
+    string WebhookId, string JobId, int Attempt, DateTimeOffset TriggerTime, long Fence);

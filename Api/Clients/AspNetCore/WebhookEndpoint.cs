@@ -1,0 +1,160 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+
+namespace TimeMachine.AspNetCore;
+
+/// <summary>Handles webhooks. A job that this application cannot handle gets a status that makes the cluster try again,
+/// because the next deployment may be able to.</summary>
+internal sealed partial class WebhookEndpoint(WebhookVerifier verifier, JobTypes types, ILogger<WebhookEndpoint> log)
+{
+    private const int BodyBytesMax = 256 * 1024;
+    private static readonly JobResult InProgress = JobResult.RetryAfter(TimeSpan.FromSeconds(5));
+    private readonly MemoryWebhookStore _memory = new();
+
+    public async Task HandleAsync(HttpContext http)
+    {
+        if (await ReadBodyAsync(http).ConfigureAwait(false) is not { } body)
+        {
+            http.Response.StatusCode = StatusCodes.Status413PayloadTooLarge;
+            return;
+        }
+
+        var headers = http.Request.Headers;
+        if (verifier.Verify(headers, body) is not SignatureCheck.Valid and var check)
+        {
+            LogRefused(check);
+            http.Response.StatusCode = StatusCodes.Status401Unauthorized;
+            return;
+        }
+
+        var collection = Uri.UnescapeDataString(headers["Time-Machine-Collection"].ToString());
+        if (ContextOf(headers) is not { } context)
+        {
+            http.Response.StatusCode = StatusCodes.Status400BadRequest;
+        }
+        else if (IsRouteTest(context.WebhookId))
+        {
+            Respond(http, JobResult.Done);
+        }
+        else if (types.Find(collection) is { } type)
+        {
+            await type.Accept(new Request(this, http, context, body)).ConfigureAwait(false);
+        }
+        else
+        {
+            RefuseJob(http, collection, context, "no job type has this collection");
+        }
+    }
+
+    private async Task HandleAsync<T>(JobType<T> type, HttpContext http, WebhookContext context, byte[] body)
+    {
+        if (http.RequestServices.GetService<IJobHandler<T>>() is not { } handler)
+        {
+            RefuseJob(http, type.Collection, context, $"no IJobHandler<{typeof(T).Name}> is registered");
+            return;
+        }
+
+        T job;
+        try
+        {
+            job = JsonSerializer.Deserialize(body, type.Json) ?? throw new JsonException("It is null.");
+        }
+        catch (JsonException error)
+        {
+            RefuseJob(http, type.Collection, context, $"its meta is not a {typeof(T).Name}. {error.Message}");
+            return;
+        }
+
+        var store = http.RequestServices.GetService<IWebhookStore>() ?? _memory;
+        Respond(http, await store.BeginAsync(context.WebhookId, http.RequestAborted).ConfigureAwait(false) switch
+        {
+            WebhookState.New => await RunAsync(handler, job, context, store, http.RequestAborted).ConfigureAwait(false),
+            WebhookState.InProgress => InProgress,
+            WebhookState.Completed => JobResult.Done,
+            var state => throw new InvalidOperationException($"The store returned the unknown state {state}."),
+        });
+    }
+
+    private static async Task<JobResult> RunAsync<T>(
+        IJobHandler<T> handler, T job, WebhookContext context, IWebhookStore store, CancellationToken aborted)
+    {
+        var isCompleted = false;
+        try
+        {
+            var result = await handler.HandleAsync(job, context, aborted).ConfigureAwait(false);
+            if (result == JobResult.Done)
+            {
+                await store.CompleteAsync(context.WebhookId).ConfigureAwait(false);
+                isCompleted = true;
+            }
+
+            return result;
+        }
+        finally
+        {
+            if (!isCompleted)
+            {
+                await store.AbandonAsync(context.WebhookId).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static void Respond(HttpContext http, JobResult result)
+    {
+        http.Response.StatusCode = result.Status;
+        if (result.Delay is { } delay)
+        {
+            http.Response.Headers.RetryAfter = Math.Ceiling(delay.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+        }
+    }
+
+    private void RefuseJob(HttpContext http, string collection, WebhookContext context, string reason)
+    {
+        LogUnhandled(collection, context.JobId, reason);
+        http.Response.StatusCode = StatusCodes.Status422UnprocessableEntity;
+    }
+
+    /// <returns>Null if the body is larger than any job.</returns>
+    private static async Task<byte[]?> ReadBodyAsync(HttpContext http)
+    {
+        var reader = http.Request.BodyReader;
+        var read = await reader.ReadAtLeastAsync(BodyBytesMax + 1, http.RequestAborted).ConfigureAwait(false);
+        var body = read.Buffer.Length > BodyBytesMax ? null : read.Buffer.ToArray();
+        reader.AdvanceTo(read.Buffer.End);
+        return body;
+    }
+
+    private static WebhookContext? ContextOf(IHeaderDictionary headers)
+    {
+        var invariant = CultureInfo.InvariantCulture;
+        return int.TryParse(headers["Time-Machine-Attempt"], invariant, out var attempt)
+            && long.TryParse(headers["Time-Machine-Fence"], invariant, out var fence)
+            && long.TryParse(headers["Time-Machine-Trigger-Time"], invariant, out var triggerMs)
+            && triggerMs >= 0 && triggerMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? new WebhookContext(
+                headers["webhook-id"].ToString(),
+                Uri.UnescapeDataString(headers["Time-Machine-Job"].ToString()),
+                attempt,
+                DateTimeOffset.FromUnixTimeMilliseconds(triggerMs),
+                fence)
+            : null;
+    }
+
+    /// <summary>The id of a test request has 4096 in the place of the vnode's number, which no vnode has.</summary>
+    private static bool IsRouteTest(string webhookId) => webhookId.Split('_') is [_, .., "4096", _, _];
+
+    [LoggerMessage(
+        LogLevel.Warning, "A webhook was refused. Its signature is {Check}. Check the route's secrets and the clock.")]
+    private partial void LogRefused(SignatureCheck check);
+
+    [LoggerMessage(LogLevel.Error, "The job {Collection}/{JobId} cannot be handled: {Reason}")]
+    private partial void LogUnhandled(string collection, string jobId, string reason);
+
+    private sealed class Request(WebhookEndpoint endpoint, HttpContext http, WebhookContext context, byte[] body)
+        : IJobTypeVisitor<Task>
+    {
+        Task IJobTypeVisitor<Task>.Visit<T>(JobType<T> type) => endpoint.HandleAsync(type, http, context, body);
+    }
+}

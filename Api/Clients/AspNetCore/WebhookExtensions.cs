@@ -1,0 +1,43 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace TimeMachine.AspNetCore;
+
+/// <summary>Lets an application receive its jobs.</summary>
+public static class WebhookExtensions
+{
+    /// <summary>Registers the handler of a job type as a scoped service.</summary>
+    public static TimeMachineBuilder AddHandler<
+        TJob, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
+        this TimeMachineBuilder builder)
+        where THandler : class, IJobHandler<TJob>
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Services.AddScoped<IJobHandler<TJob>, THandler>();
+        return builder;
+    }
+
+    /// <summary>Maps the endpoint for webhooks. It verifies each request with
+    /// <see cref="TimeMachineOptions.WebhookSecrets"/>, drops duplicates, and calls the job's
+    /// <see cref="IJobHandler{T}"/>. The signature is its authentication, so it allows anonymous requests.</summary>
+    /// <exception cref="InvalidOperationException"><c>AddTimeMachine</c> was not called.</exception>
+    /// <exception cref="ArgumentException">There is no secret, or one is malformed.</exception>
+    public static IEndpointConventionBuilder MapTimeMachineWebhooks(
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        var services = endpoints.ServiceProvider;
+        var types = services.GetService<JobTypes>()
+            ?? throw new InvalidOperationException("Call AddTimeMachine(...) on the application's services first.");
+        var verifier = new WebhookVerifier(
+            services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.WebhookSecrets,
+            services.GetService<TimeProvider>() ?? TimeProvider.System);
+        var endpoint = new WebhookEndpoint(verifier, types, services.GetRequiredService<ILogger<WebhookEndpoint>>());
+        RequestDelegate handle = endpoint.HandleAsync;
+        return endpoints.MapMethods(pattern, [HttpMethods.Post, HttpMethods.Put, HttpMethods.Patch], handle)
+            .AllowAnonymous().DisableAntiforgery().ExcludeFromDescription();
+    }
+}

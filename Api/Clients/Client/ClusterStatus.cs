@@ -1,0 +1,68 @@
+namespace TimeMachine.Client;
+
+/// <summary>The nodes and vnodes of a cluster.</summary>
+/// <param name="ReplicaTarget">The number of replicas that each vnode gets if there are enough nodes.</param>
+/// <param name="FeatureLevel">The feature level at which all nodes work.</param>
+/// <param name="Nodes">All nodes, including removed ones.</param>
+/// <param name="VNodes">All vnodes, by number.</param>
+public sealed record ClusterStatus(
+    int ReplicaTarget,
+    int FeatureLevel,
+    IReadOnlyList<NodeStatus> Nodes,
+    [property: JsonPropertyName("vnodes")] IReadOnlyList<VNodeStatus> VNodes)
+{
+    /// <summary>The number of vnodes without a leader.</summary>
+    public int LeaderlessCount => VNodes.Count(static vnode => vnode.Leader is null);
+
+    /// <summary>The number of replicas that each vnode should have now. With fewer nodes than the target, it is the
+    /// highest odd number that fits.</summary>
+    public int ReplicasWanted
+    {
+        get
+        {
+            var planned = Nodes.Count(static node => node.IsPlanned);
+            return planned >= ReplicaTarget ? ReplicaTarget : planned - (planned % 2 == 0 ? 1 : 0);
+        }
+    }
+
+    /// <summary>The number of vnodes that have more or fewer replicas than they should, or one that cannot vote yet.
+    /// </summary>
+    public int IncompleteCount => VNodes.Count(vnode =>
+        vnode.Replicas.Count != ReplicasWanted || !vnode.Replicas.All(static replica => replica.IsVoter));
+
+    /// <summary>Whether every vnode has a leader and all its replicas.</summary>
+    public bool IsComplete => VNodes.Count > 0 && LeaderlessCount == 0 && IncompleteCount == 0;
+
+    /// <summary>Returns the node with this name; null if there is none.</summary>
+    public NodeStatus? Find(string node) => Nodes.FirstOrDefault(found => found.Name == node);
+
+    /// <summary>Returns how many log entries all replicas of a node together are behind their leaders.</summary>
+    public long LagEntriesOf(string node) => VNodes.SelectMany(static vnode => vnode.Replicas)
+        .Where(replica => replica.Node == node).Sum(static replica => replica.LagEntries);
+}
+
+/// <summary>A node of a cluster.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="IsAlive">Whether it responds.</param>
+/// <param name="IsPlanned">Whether it is meant to hold replicas. False after it was removed.</param>
+/// <param name="IsReady">Whether it can send the jobs of all vnodes that it leads.</param>
+/// <param name="LeaderCount">The number of vnodes that it leads.</param>
+/// <param name="ReplicaCount">The number of its replicas.</param>
+public sealed record NodeStatus(
+    [property: JsonPropertyName("node_id")] string Name,
+    [property: JsonPropertyName("alive")] bool IsAlive,
+    [property: JsonPropertyName("planned")] bool IsPlanned,
+    [property: JsonPropertyName("ready")] bool IsReady,
+    [property: JsonPropertyName("leaders")] int LeaderCount,
+    [property: JsonPropertyName("replicas")] int ReplicaCount);
+
+/// <summary>A vnode of a cluster.</summary>
+/// <param name="Leader">The name of the node that leads it; null if none does.</param>
+/// <param name="Replicas">Its replicas.</param>
+public sealed record VNodeStatus(string? Leader, IReadOnlyList<ReplicaStatus> Replicas);
+
+/// <summary>A replica of a vnode.</summary>
+/// <param name="Node">The name of its node.</param>
+/// <param name="IsVoter">False while it is still being filled.</param>
+/// <param name="LagEntries">The number of log entries by which it is behind the leader.</param>
+public sealed record ReplicaStatus(string Node, [property: JsonPropertyName("voter")] bool IsVoter, long LagEntries);

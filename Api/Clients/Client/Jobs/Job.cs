@@ -1,0 +1,86 @@
+namespace TimeMachine.Client;
+
+/// <summary>A stored job.</summary>
+public sealed record Job
+{
+    /// <summary>Unique in its collection.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>The job's current state.</summary>
+    public required JobState State { get; init; }
+
+    /// <summary>Changes when the job is replaced or moved. See <see cref="ChangeOptions.IfVersion"/>.</summary>
+    public required long Version { get; init; }
+
+    /// <summary>When the job is or was due.</summary>
+    public required DateTimeOffset TriggerTime { get; init; }
+
+    /// <summary>The id of its route.</summary>
+    public required string Route { get; init; }
+
+    /// <summary>The JSON text of its meta; null after it was delivered, cancelled or has expired.</summary>
+    [JsonConverter(typeof(RawJsonConverter))]
+    public string? Meta { get; init; }
+
+    /// <summary>When this version was stored.</summary>
+    public required DateTimeOffset CreatedAt { get; init; }
+
+    /// <summary>The number of attempts, including one in progress. Attempts without a connection do not count.
+    /// </summary>
+    public required int AttemptCount { get; init; }
+
+    /// <summary>The last 16 attempts of an unfinished, dead or unknown job; otherwise null.</summary>
+    public IReadOnlyList<JobAttempt>? Attempts { get; init; }
+
+    /// <summary>When a waiting job is due next; otherwise null.</summary>
+    public DateTimeOffset? NextAttemptAt { get; init; }
+}
+
+/// <summary>One attempt to deliver a job.</summary>
+/// <param name="Number">Counts from 1.</param>
+/// <param name="At">When it began.</param>
+/// <param name="Duration">How long it took.</param>
+/// <param name="Status">The recipient's HTTP status; null if there was no response.</param>
+/// <param name="Error">Why it failed, such as <c>timeout</c>; null if it did not.</param>
+public sealed record JobAttempt(
+    [property: JsonPropertyName("n")] int Number,
+    DateTimeOffset At,
+    [property: JsonPropertyName("ms")] TimeSpan Duration,
+    int? Status = null,
+    string? Error = null);
+
+/// <summary>A stored job with its deserialized meta.</summary>
+/// <param name="Data">The meta; the type's default after the job was delivered, cancelled or has expired.</param>
+/// <param name="Details">Its id, state and attempts.</param>
+public sealed record Job<T>(T? Data, Job Details);
+
+/// <summary>The job after a successful change.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Version">Its version.</param>
+/// <param name="State">Its state.</param>
+/// <param name="TriggerTime">When it is due.</param>
+/// <param name="IsCreated">False if the job existed before.</param>
+public sealed record JobChange(
+    string Id,
+    long Version,
+    JobState State,
+    DateTimeOffset TriggerTime,
+    [property: JsonPropertyName("created")] bool IsCreated);
+
+/// <summary>Selects jobs of a list. A property that is null does not restrict it.</summary>
+public sealed record JobFilter
+{
+    /// <summary>Only jobs in this state.</summary>
+    public JobState? State { get; init; }
+
+    /// <summary>Only jobs of the route with this id.</summary>
+    public string? Route { get; init; }
+
+    /// <summary>Only jobs with this trigger time or a later one.</summary>
+    public DateTimeOffset? From { get; init; }
+
+    /// <summary>Only jobs with an earlier trigger time.</summary>
+    public DateTimeOffset? To { get; init; }
+}
+
+internal sealed record JobPage(IReadOnlyList<Job> Jobs, string? Cursor);

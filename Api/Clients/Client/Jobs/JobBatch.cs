@@ -1,0 +1,136 @@
+using System.Text;
+
+namespace TimeMachine.Client;
+
+/// <summary>One request that creates many jobs.</summary>
+/// <remarks>If some jobs fail temporarily, the whole request is repeated: the idempotency key applies to each job by
+/// its position, so the jobs must keep their positions.</remarks>
+internal sealed class JobBatch
+{
+    private const int JobsMax = 1_000;
+    private const int BytesMax = 1_000_000;
+    private static readonly TimeSpan ExtraTime = TimeSpan.FromMinutes(2);
+    private readonly List<string> _jobs;
+    private readonly BatchResult?[] _results;
+
+    private JobBatch(List<string> jobs) => (_jobs, _results) = (jobs, new BatchResult?[jobs.Count]);
+
+    /// <summary>Sends jobs, each as JSON, in batches. Stops when a request fails as a whole.</summary>
+    public static async Task<IReadOnlyList<JobChange>> CreateAllAsync(
+        TimeMachineClient client, string path, List<string> jobs, CancellationToken cancellationToken)
+    {
+        var results = new List<BatchResult>(jobs.Count);
+        foreach (var batch in Split(jobs))
+        {
+            var failure = await batch.SendAsync(client, path, cancellationToken).ConfigureAwait(false);
+            results.AddRange(batch._results.OfType<BatchResult>());
+            if (failure is not null)
+            {
+                var unsent = new BatchResult(null, failure with { MayHaveTakenEffect = false }) { IsSent = false };
+                results.AddRange(Enumerable.Repeat(unsent, jobs.Count - results.Count));
+                break;
+            }
+        }
+
+        return results.Exists(static result => result.Error is not null)
+            ? throw new JobBatchException(results)
+            : results.ConvertAll(static result => result.Job!);
+    }
+
+    private static IEnumerable<JobBatch> Split(List<string> jobs)
+    {
+        var (batch, bytes) = (new List<string>(), 0);
+        foreach (var job in jobs)
+        {
+            var jobBytes = Encoding.UTF8.GetByteCount(job) + 1;
+            if (batch.Count == JobsMax || (batch.Count > 0 && bytes + jobBytes > BytesMax))
+            {
+                yield return new JobBatch(batch);
+                (batch, bytes) = ([], 0);
+            }
+
+            batch.Add(job);
+            bytes += jobBytes;
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return new JobBatch(batch);
+        }
+    }
+
+    /// <summary>Sets the result of each job.</summary>
+    /// <returns>The error that ended the retries; null if each job was created or refused for good.</returns>
+    private async Task<RequestError?> SendAsync(TimeMachineClient client, string path, CancellationToken token)
+    {
+        var request = new RestRequest(HttpMethod.Post, path, $"[{string.Join(',', _jobs)}]")
+        {
+            ExtraTime = ExtraTime,
+            FindError = TakeResults,
+        };
+        try
+        {
+            await client.SendAsync(request, token).ConfigureAwait(false);
+            return null;
+        }
+        catch (TimeMachineException failure)
+        {
+            for (var i = 0; i < _results.Length; i++)
+            {
+                _results[i] ??= new BatchResult(null, failure.Error);
+            }
+
+            return failure.Error;
+        }
+    }
+
+    /// <summary>Keeps the final results of a response.</summary>
+    /// <returns>A temporary error, preferably one with an unknown outcome; null if there is none.</returns>
+    private RequestError? TakeResults(RestResponse response, bool isUncertain)
+    {
+        var items = response.Read(ClientJson.Default.BatchResponse).Results;
+        RequestError? transient = null;
+        for (var i = 0; i < _results.Length; i++)
+        {
+            if (_results[i] is not null)
+            {
+                continue;
+            }
+
+            var result = items[i].ToResult(response.Url);
+            if (result.Error is not { } error)
+            {
+                _results[i] = result;
+            }
+            else if (error.IsTransient)
+            {
+                transient = transient is { MayHaveTakenEffect: true } ? transient : error;
+            }
+            else
+            {
+                _results[i] = new(null, error with { MayHaveTakenEffect = isUncertain && !error.IsConclusive });
+            }
+        }
+
+        return transient;
+    }
+}
+
+internal sealed record BatchResponse(IReadOnlyList<BatchItem> Results);
+
+/// <summary>One result of a batch. It has the fields of a change or those of an error.</summary>
+internal sealed record BatchItem(
+    int Status,
+    string? Id = null,
+    long Version = 0,
+    JobState State = default,
+    DateTimeOffset TriggerTime = default,
+    bool Created = false,
+    string? Error = null,
+    string? Code = null,
+    ErrorDetails? Details = null)
+{
+    public BatchResult ToResult(string url) => Code is null
+        ? new(new JobChange(Id!, Version, State, TriggerTime, Created), null)
+        : new(null, RequestError.Of(Status, new Problem(Error!, Code, Details), url));
+}

@@ -1,0 +1,22 @@
+namespace TimeMachine.Client;
+
+/// <summary>The JSON of the REST interface. Unknown fields are ignored, so newer nodes can add some.</summary>
+/// <remarks>The depth is that of a job's meta, 64 levels, plus the levels of a page around it.</remarks>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectRequiredConstructorParameters = true,
+    RespectNullableAnnotations = true,
+    MaxDepth = 72,
+    Converters = [typeof(TimeConverter), typeof(DurationConverter)])]
+[JsonSerializable(typeof(BatchResponse))]
+[JsonSerializable(typeof(CancelResponse))]
+[JsonSerializable(typeof(ClusterStatus))]
+[JsonSerializable(typeof(JobChange))]
+[JsonSerializable(typeof(JobMove))]
+[JsonSerializable(typeof(JobPage))]
+[JsonSerializable(typeof(JobSpec))]
+[JsonSerializable(typeof(Problem))]
+[JsonSerializable(typeof(RouteChange))]
+[JsonSerializable(typeof(RouteSpec))]
+internal sealed partial class ClientJson : JsonSerializerContext;

@@ -1,0 +1,105 @@
+namespace TimeMachine.Client;
+
+/// <summary>One call: repeats its request until it succeeds, fails for good, or runs out of time.</summary>
+internal sealed class RestCall(RestConnection connection, RestRequest request)
+{
+    private const int TooManyRequests = 429;
+    private const int BackoffMinMs = 50;
+    private const int BackoffMaxMs = 2_000;
+
+    /// <summary>The cluster remembers a key for a minute. The rest of that minute is left for the last try.</summary>
+    private static readonly TimeSpan KeyLifetime = TimeSpan.FromSeconds(45);
+
+    private readonly long _begun = connection.Time.GetTimestamp();
+    private readonly string? _key =
+        request.IsChange ? request.Options?.IdempotencyKey ?? Guid.NewGuid().ToString("N") : null;
+
+    /// <summary>For each node, the time since the start of the call before which it must not be tried.</summary>
+    private readonly TimeSpan[] _notBefore = new TimeSpan[connection.Nodes.Count];
+
+    /// <summary>Set once a try may have taken effect. A later try could make the change twice.</summary>
+    private TimeSpan? _safeUntil;
+
+    private int _failureCount;
+
+    private TimeSpan Elapsed => connection.Time.GetElapsedTime(_begun);
+
+    public async Task<RestResponse> RunAsync(CancellationToken cancellationToken)
+    {
+        for (var start = TimeSpan.Zero; ;)
+        {
+            var node = connection.Nodes.Choose(node => MayTry(node, start));
+            var sentAt = Elapsed;
+            var (response, error) = await connection.TryAsync(connection.Nodes[node], request, _key, cancellationToken)
+                .ConfigureAwait(false);
+            NoteHealth(node, error, Elapsed - sentAt);
+            error ??= request.FindError?.Invoke(response!, _safeUntil is not null);
+            if (error is null)
+            {
+                return response!;
+            }
+
+            NoteError(node, error, sentAt);
+            start = Max(_notBefore.Min(), Elapsed);
+            if (!error.IsTransient || start >= _safeUntil || !_notBefore.Index().Any(next => MayTry(next.Index, start)))
+            {
+                throw Failure(error);
+            }
+
+            await Task.Delay(Max(start - Elapsed, TimeSpan.Zero), connection.Time, cancellationToken)
+                .ConfigureAwait(false);
+
+            // The process may have been suspended for longer than the cluster remembers the key.
+            if (Elapsed > _safeUntil)
+            {
+                throw Failure(error);
+            }
+        }
+    }
+
+    /// <summary>A node that has not failed yet is tried even after the time limit. Otherwise one node that hangs could
+    /// use up the time of every call.</summary>
+    private bool MayTry(int node, TimeSpan at) => _notBefore[node] == TimeSpan.Zero
+        ? _failureCount == 0 || connection.RetryFor > TimeSpan.Zero
+        : _notBefore[node] <= at && at < connection.RetryFor;
+
+    private void NoteHealth(int node, RequestError? error, TimeSpan cost)
+    {
+        if (error is { Status: null or (>= 502 and <= 504) })
+        {
+            connection.Nodes.NoteFailure(node, cost);
+        }
+        else
+        {
+            connection.Nodes.NoteResponse(node);
+        }
+    }
+
+    private void NoteError(int node, RequestError error, TimeSpan sentAt)
+    {
+        if (error.MayHaveTakenEffect && request.IsChange)
+        {
+            _safeUntil ??= request.IsRepeatable ? sentAt + KeyLifetime : TimeSpan.Zero;
+        }
+
+        // The pause doubles after each round over all nodes. Its random part spreads the retries of many clients.
+        var round = Math.Min(_failureCount++ / _notBefore.Length, 10);
+        var backoffMs = Math.Min(BackoffMinMs << round, BackoffMaxMs) * (1 + Random.Shared.NextDouble()) / 2;
+        var again = Elapsed + Max(error.RetryAfter ?? TimeSpan.Zero, TimeSpan.Zero)
+            + TimeSpan.FromMilliseconds(backoffMs);
+
+        // An overload concerns the whole cluster. Other errors concern one node, so the next one is tried at once.
+        for (var other = 0; other < _notBefore.Length; other++)
+        {
+            if (other == node || error.Status == TooManyRequests)
+            {
+                _notBefore[other] = Max(_notBefore[other], again);
+            }
+        }
+    }
+
+    private TimeMachineException Failure(RequestError last) =>
+        new(last with { MayHaveTakenEffect = _safeUntil is not null && !last.IsConclusive });
+
+    private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
+}

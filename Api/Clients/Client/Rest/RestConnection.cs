@@ -1,0 +1,140 @@
+using System.Diagnostics;
+using System.Net.Http.Headers;
+using System.Text;
+
+namespace TimeMachine.Client;
+
+/// <summary>Sends single tries to the nodes. <see cref="RestCall"/> decides about retries.</summary>
+internal sealed class RestConnection : IDisposable
+{
+    private const int ResponseBytesMax = 128 * 1024 * 1024;
+    private readonly HttpClient _http;
+    private readonly TimeSpan _tryTimeout;
+
+    public RestConnection(TimeMachineOptions options)
+    {
+        (Time, RetryFor, _tryTimeout) = (options.RetryClock, options.RetryFor, options.TryTimeout);
+        Nodes = new NodeAddresses(options.Urls, Time);
+        _http = new HttpClient(options.Handler ?? DefaultHandler(), disposeHandler: options.Handler is null)
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+            MaxResponseContentBufferSize = ResponseBytesMax,
+        };
+        if (options.BearerToken is { } token)
+        {
+            _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        }
+    }
+
+    public NodeAddresses Nodes { get; }
+
+    public TimeProvider Time { get; }
+
+    public TimeSpan RetryFor { get; }
+
+    /// <summary>Sends a request to one node.</summary>
+    /// <returns>Either a successful response or an error.</returns>
+    public async Task<(RestResponse? Response, RequestError? Error)> TryAsync(
+        string url, RestRequest request, string? key, CancellationToken cancellationToken)
+    {
+        var limit = _tryTimeout + request.ExtraTime;
+        using var timeout = new CancellationTokenSource(limit, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var message = MessageOf(url, request, key);
+        try
+        {
+            using var response = await _http.SendAsync(message, either.Token).ConfigureAwait(false);
+            var body = Encoding.UTF8.GetString(
+                await response.Content.ReadAsByteArrayAsync(either.Token).ConfigureAwait(false));
+            var status = (int)response.StatusCode;
+            return response.IsSuccessStatusCode
+                ? (new RestResponse(status, body, url) { IsOfChange = request.IsChange }, null)
+                : (null, RequestError.Of(status, ProblemOf(body), url) with { RetryAfter = RetryAfterOf(response) });
+        }
+        catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Without the timeout, the handler's own limit for connecting has ended the try.
+            return (null, !timeout.IsCancellationRequested && error.InnerException is TimeoutException
+                ? NoResponse(url, "no connection in time", error) with { MayHaveTakenEffect = false }
+                : NoResponse(url, $"timed out after {limit.TotalSeconds} s", error));
+        }
+        catch (HttpRequestException error)
+        {
+            var isUnsent = error.HttpRequestError is HttpRequestError.NameResolutionError
+                or HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError;
+            return (null, NoResponse(url, error.GetBaseException().Message, error) with
+            {
+                MayHaveTakenEffect = !isUnsent,
+            });
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static SocketsHttpHandler DefaultHandler() => new()
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        ConnectTimeout = TimeSpan.FromSeconds(3),
+
+        // New connections look the host name up again.
+        PooledConnectionLifetime = TimeSpan.FromMinutes(2),
+    };
+
+    private static HttpRequestMessage MessageOf(string url, RestRequest request, string? key)
+    {
+        var message = new HttpRequestMessage(request.Method, url + request.Path);
+        if (request.Json is { } json)
+        {
+            message.Content = new StringContent(json, Encoding.UTF8, "application/json");
+        }
+        else if (request.IsChange)
+        {
+            // .NET silently repeats a request without content if its connection closes. If that second connection were
+            // refused, the change would look as if it had never been sent.
+            message.Content = new ByteArrayContent([]);
+        }
+
+        var current = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
+        Add("Idempotency-Key", key);
+        Add("If-Match", request.Options?.IfVersion is { } version ? $"\"{version}\"" : null);
+        Add("If-None-Match", request.Options is { IfAbsent: true } ? "*" : null);
+        Add("traceparent", request.Options?.TraceParent ?? current);
+        return message;
+
+        void Add(string name, string? value)
+        {
+            if (value is null)
+            {
+                return;
+            }
+
+            if (value.Any(static character => character is < ' ' or > '~'))
+            {
+                throw new ArgumentException($"The header {name} may contain only printable ASCII characters.");
+            }
+
+            message.Headers.TryAddWithoutValidation(name, value);
+        }
+    }
+
+    private static RequestError NoResponse(string url, string reason, Exception cause) =>
+        new() { Message = $"{url} did not respond: {reason.TrimEnd('.')}.", MayHaveTakenEffect = true, Cause = cause };
+
+    private static Problem? ProblemOf(string body)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(body, ClientJson.Default.Problem);
+        }
+        catch (JsonException)
+        {
+            // The response is not from a node. The caller reports its status.
+            return null;
+        }
+    }
+
+    private TimeSpan? RetryAfterOf(HttpResponseMessage response) => response.Headers.RetryAfter is { } header
+        ? header.Delta ?? header.Date - (response.Headers.Date ?? Time.GetUtcNow())
+        : null;
+}

@@ -1,0 +1,41 @@
+namespace TimeMachine.Client;
+
+/// <summary>A request of the REST interface.</summary>
+/// <param name="Method">The HTTP method.</param>
+/// <param name="Path">The percent-encoded path and query, starting with a slash. See <see cref="RestPath"/>.</param>
+/// <param name="Json">The body; null for none.</param>
+public sealed record RestRequest(HttpMethod Method, string Path, string? Json = null)
+{
+    /// <summary>Preconditions and other headers.</summary>
+    public ChangeOptions? Options { get; init; }
+
+    /// <summary>How much longer than <see cref="TimeMachineOptions.TryTimeout"/> a node may need.</summary>
+    public TimeSpan ExtraTime { get; init; }
+
+    /// <summary>Set it to false for operations that ignore idempotency keys, such as creating an API key. The request
+    /// is then repeated only if it certainly had no effect.</summary>
+    public bool IsRepeatable { get; init; } = true;
+
+    /// <summary>Finds an error inside a successful response, such as a refused job of a batch. Its second
+    /// argument is whether an earlier try may have taken effect.</summary>
+    internal Func<RestResponse, bool, RequestError?>? FindError { get; init; }
+
+    internal bool IsChange => Method != HttpMethod.Get;
+}
+
+/// <summary>Optional conditions and headers of a change.</summary>
+public sealed record ChangeOptions
+{
+    /// <summary>Makes the change only if the job or route has this version. Otherwise it fails with E004.</summary>
+    public long? IfVersion { get; init; }
+
+    /// <summary>Makes the change only if the job or route does not exist. Otherwise it fails with E004.</summary>
+    public bool IfAbsent { get; init; }
+
+    /// <summary>1 to 256 ASCII characters. By default, each call gets a random key. Set one if your own code repeats
+    /// the call within a minute.</summary>
+    public string? IdempotencyKey { get; init; }
+
+    /// <summary>The W3C trace that the job's webhook continues. By default, that of the current activity.</summary>
+    public string? TraceParent { get; init; }
+}

@@ -1,0 +1,59 @@
+namespace TimeMachine.Client;
+
+/// <summary>A route to create or replace. A property that is null gets the cluster's default, except where its summary
+/// says otherwise.</summary>
+public sealed record RouteSpec
+{
+    /// <summary>The recipient's address: http or https, at most 2,048 bytes.</summary>
+    public required string WebhookUrl { get; init; }
+
+    /// <summary>One or two signing secrets, each <c>whsec_</c> and base64. Null keeps the stored ones.</summary>
+    public IReadOnlyList<string>? Secrets { get; init; }
+
+    /// <summary>At most 32 headers for each request. Null keeps the stored ones.</summary>
+    public IReadOnlyList<RouteHeader>? Headers { get; init; }
+
+    /// <summary>The mode of jobs that do not set one.</summary>
+    public DeliveryMode? Mode { get; init; }
+
+    /// <summary>How long the recipient may take to respond: 1 ms to 60 s.</summary>
+    [JsonPropertyName("timeout_ms")]
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>A job is dead after this number of failures: 1 to 1,000.</summary>
+    public int? AttemptsMax { get; init; }
+
+    /// <summary>How long a failing job is tried: 1 ms to 30 days.</summary>
+    [JsonPropertyName("retry_for_ms")]
+    public TimeSpan? RetryFor { get; init; }
+
+    /// <summary>The longest pause after a job's first failure: 1 ms to 1 day. It doubles after each failure.</summary>
+    [JsonPropertyName("backoff_initial_ms")]
+    public TimeSpan? BackoffInitial { get; init; }
+
+    /// <summary>The longest pause between attempts: 1 ms to 1 day.</summary>
+    [JsonPropertyName("backoff_max_ms")]
+    public TimeSpan? BackoffMax { get; init; }
+
+    /// <summary>The most open requests in the whole cluster: 1 to 65,535.</summary>
+    public int? Concurrency { get; init; }
+
+    /// <summary>The most requests in any second in the whole cluster: 1 to 100,000.</summary>
+    [JsonPropertyName("rate_per_s")]
+    public int? RatePerSecond { get; init; }
+
+    /// <summary>Whether the jobs wait. Null keeps the stored value.</summary>
+    [JsonPropertyName("paused")]
+    public bool? IsPaused { get; init; }
+}
+
+/// <summary>A header that a route adds to each request.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Value">Its value; null keeps the stored one.</param>
+public sealed record RouteHeader(string Name, string? Value);
+
+/// <summary>The route after a successful change.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Version">Its version.</param>
+/// <param name="Warning">A problem that did not prevent the change, such as an unknown host name; or null.</param>
+public sealed record RouteChange(string Id, long Version, string? Warning = null);

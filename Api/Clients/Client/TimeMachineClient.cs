@@ -1,0 +1,52 @@
+namespace TimeMachine.Client;
+
+/// <summary>A client of a cluster's REST interface. It is thread-safe: create one for the whole application.</summary>
+/// <remarks>A request that fails temporarily is repeated on the other nodes, with the same idempotency key. Requests
+/// that fail for good throw <see cref="TimeMachineException"/>. If you cancel a call, its change may still take effect.
+/// </remarks>
+public sealed class TimeMachineClient : IDisposable
+{
+    private readonly RestConnection _connection;
+
+    /// <summary>Creates a client. It connects at the first request.</summary>
+    /// <exception cref="ArgumentException">A setting is invalid.</exception>
+    public TimeMachineClient(TimeMachineOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        if (options.FindProblem() is { } problem)
+        {
+            throw new ArgumentException(problem);
+        }
+
+        (_connection, Database) = (new RestConnection(options), options.Database);
+    }
+
+    /// <summary>The database that is used if a call names none.</summary>
+    public string Database { get; }
+
+    /// <summary>Returns the operations on a collection's jobs. <see cref="IJobScheduler"/> offers them with types.
+    /// </summary>
+    public JobsClient Jobs(string collection, string? database = null) => new(this, database ?? Database, collection);
+
+    /// <summary>Returns the operations on a database's routes.</summary>
+    public RoutesClient Routes(string? database = null) => new(this, database ?? Database);
+
+    /// <summary>Reads the nodes and vnodes of the cluster. Needs the scope <c>cluster:read</c>.</summary>
+    public async Task<ClusterStatus> GetClusterAsync(CancellationToken cancellationToken = default) =>
+        (await SendAsync(new RestRequest(HttpMethod.Get, "/cluster"), cancellationToken).ConfigureAwait(false))
+        .Read(ClientJson.Default.ClusterStatus);
+
+    /// <summary>Sends any request of the REST interface, with the same retries as the other methods.</summary>
+    /// <returns>A response with a status from 200 to 299.</returns>
+    /// <exception cref="TimeMachineException">The request was refused, or no node responded in time.</exception>
+    public Task<RestResponse> SendAsync(RestRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return request.Path.StartsWith('/')
+            ? new RestCall(_connection, request).RunAsync(cancellationToken)
+            : throw new ArgumentException("The path must start with a slash.", nameof(request));
+    }
+
+    /// <summary>Closes the connections.</summary>
+    public void Dispose() => _connection.Dispose();
+}

@@ -1,0 +1,106 @@
+using Microsoft.Extensions.Configuration;
+
+namespace TimeMachine.Client;
+
+/// <summary>The settings of a <see cref="TimeMachineClient"/>.</summary>
+public sealed class TimeMachineOptions
+{
+    private static readonly TimeSpan DurationMax = TimeSpan.FromDays(1);
+
+    /// <summary>The REST addresses of the nodes, or of a load balancer: at least one. They may contain a path.
+    /// </summary>
+    public IList<string> Urls { get; } = [];
+
+    /// <summary>The API key, or the content of a key file such as <c>data/key</c>; null for none.</summary>
+    public string? ApiKey { get; set; }
+
+    /// <summary>The database of the application's jobs and routes.</summary>
+    public string Database { get; set; } = "default";
+
+    /// <summary>The secrets with which the application verifies webhooks, each <c>whsec_</c> and base64. List two while
+    /// you replace one.</summary>
+    public IList<string> WebhookSecrets { get; } = [];
+
+    /// <summary>How long a failing request is repeated: 0 to 1 day, 30 s by default. With 0 it is sent once.
+    /// Otherwise each address is tried at least once, even if that takes longer.</summary>
+    /// <remarks>A change that may already have taken effect is repeated for at most 45 s, because the cluster
+    /// remembers its idempotency key for a minute.</remarks>
+    public TimeSpan RetryFor { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long to wait for one node before trying the next: 1 ms to 1 day, 10 s by default. Slow operations,
+    /// such as batches, get more time.</summary>
+    public TimeSpan TryTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Replaces the HTTP handler, for example to set a proxy or to trust a private certificate authority. It
+    /// must not repeat requests. The client does not dispose of it.</summary>
+    public HttpMessageHandler? Handler { get; set; }
+
+    /// <summary>The clock for timeouts and for the pauses between tries. It has no effect on trigger times.</summary>
+    public TimeProvider RetryClock { get; set; } = TimeProvider.System;
+
+    /// <summary>The key without the name and the scheme of its header; null for none.</summary>
+    internal string? BearerToken => string.IsNullOrWhiteSpace(ApiKey) ? null : ApiKey.Trim().Split(' ')[^1];
+
+    /// <summary>Reads the settings that a section contains. A list may be one text, separated by commas.</summary>
+    /// <exception cref="FormatException">A duration is not of the form <c>00:00:30</c>.</exception>
+    internal void Read(IConfiguration section)
+    {
+        AddAll(Urls, section.GetSection(nameof(Urls)));
+        AddAll(WebhookSecrets, section.GetSection(nameof(WebhookSecrets)));
+        ApiKey = section[nameof(ApiKey)] ?? ApiKey;
+        Database = section[nameof(Database)] ?? Database;
+        RetryFor = DurationOf(section.GetSection(nameof(RetryFor))) ?? RetryFor;
+        TryTimeout = DurationOf(section.GetSection(nameof(TryTimeout))) ?? TryTimeout;
+    }
+
+    /// <summary>Describes the first invalid setting; null if all are valid.</summary>
+    internal string? FindProblem()
+    {
+        if (Urls.Count == 0)
+        {
+            return "Urls is empty. Add the address of a node, such as http://localhost:8001.";
+        }
+
+        if (Urls.FirstOrDefault(static url => !IsAddress(url)) is { } wrong)
+        {
+            // The part before an @ may be a password.
+            return $"'{wrong.Split('@')[^1]}' is not the address of a node. Write it like http://localhost:8001, "
+                + "without a user or a password.";
+        }
+
+        if (BearerToken?.Any(static character => character is <= ' ' or > '~') == true)
+        {
+            return "The API key may contain only printable ASCII characters.";
+        }
+
+        if (!RestPath.IsName(Database))
+        {
+            return $"'{Database}' is not the name of a database.";
+        }
+
+        var areInRange = RetryFor >= TimeSpan.Zero && RetryFor <= DurationMax
+            && TryTimeout >= TimeSpan.FromMilliseconds(1) && TryTimeout <= DurationMax;
+        return areInRange ? null : "RetryFor must be 0 to 1 day, and TryTimeout 1 ms to 1 day.";
+    }
+
+    private static bool IsAddress(string url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed)
+        && parsed is { Scheme: "http" or "https", Query: "", Fragment: "", UserInfo: "" };
+
+    private static void AddAll(IList<string> list, IConfigurationSection section)
+    {
+        const StringSplitOptions Trimmed = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+        var texts = section.GetChildren().Select(static item => item.Value).Prepend(section.Value);
+        foreach (var item in texts.SelectMany(static text => text?.Split(',', Trimmed) ?? []))
+        {
+            list.Add(item);
+        }
+    }
+
+    // The exact form is required because TimeSpan.Parse reads "30" as 30 days.
+    private static TimeSpan? DurationOf(IConfigurationSection setting) => setting.Value switch
+    {
+        null => null,
+        var text when text.Contains(':') && TimeSpan.TryParseExact(text, "c", null, out var duration) => duration,
+        var text => throw new FormatException($"{setting.Path} is '{text}'. Write a duration like 00:00:30."),
+    };
+}

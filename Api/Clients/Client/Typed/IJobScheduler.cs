@@ -1,0 +1,62 @@
+namespace TimeMachine.Client;
+
+/// <summary>Schedules objects as jobs. Each type must be registered with <c>AddJob</c>, which gives it a collection
+/// and a route. An id is unique within its type.</summary>
+/// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails, and
+/// <see cref="InvalidOperationException"/> if the type is not registered. A negative delay means now.</remarks>
+public interface IJobScheduler
+{
+    /// <summary>Schedules a job that is due after a delay. If <paramref name="id"/> is null, the cluster chooses one.
+    /// Succeeds without a change if the same job is already waiting. Fails with E003 if the id belongs to a different
+    /// job, or to a finished one.</summary>
+    public Task<JobChange> ScheduleAsync<T>(
+        T job, TimeSpan after, string? id = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Schedules a job that is due at a time. The rules for the id are those of the overload with a delay.
+    /// </summary>
+    public Task<JobChange> ScheduleAsync<T>(
+        T job, DateTimeOffset at, string? id = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Schedules any number of jobs, in batches. Each job is created or refused by itself.</summary>
+    /// <exception cref="JobBatchException">Some jobs were not created. It lists the result of each job.</exception>
+    public Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
+        IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken = default);
+
+    /// <summary>Schedules a job that is due after a delay, and replaces a waiting or finished job with the same id.
+    /// Fails with E005 if an attempt has begun.</summary>
+    public Task<JobChange> ReplaceAsync<T>(
+        T job, TimeSpan after, string id, CancellationToken cancellationToken = default);
+
+    /// <summary>Schedules a job that is due at a time, and replaces a waiting or finished job with the same id. Fails
+    /// with E005 if an attempt has begun.</summary>
+    public Task<JobChange> ReplaceAsync<T>(
+        T job, DateTimeOffset at, string id, CancellationToken cancellationToken = default);
+
+    /// <summary>Cancels a job, and returns whether that was in time.</summary>
+    public Task<CancelOutcome> CancelAsync<T>(string id, CancellationToken cancellationToken = default);
+
+    /// <summary>Makes a job due after a delay from now. Fails with E005 or E006 if the job was already sent.</summary>
+    public Task<JobChange> MoveAsync<T>(string id, TimeSpan after, CancellationToken cancellationToken = default);
+
+    /// <summary>Changes the trigger time of a job. Fails with E005 or E006 if the job was already sent.</summary>
+    public Task<JobChange> MoveAsync<T>(string id, DateTimeOffset at, CancellationToken cancellationToken = default);
+
+    /// <summary>Makes a waiting job due now.</summary>
+    public Task<JobChange> RunAsync<T>(string id, CancellationToken cancellationToken = default);
+
+    /// <summary>Sends a dead or unknown job again.</summary>
+    public Task<JobChange> RedriveAsync<T>(string id, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads a job; null if none has this id.</summary>
+    public Task<Job<T>?> GetAsync<T>(string id, CancellationToken cancellationToken = default);
+
+    /// <summary>Lists the jobs of a type, in no particular order. Pages are read as the caller proceeds.</summary>
+    public IAsyncEnumerable<Job<T>> ListAsync<T>(
+        JobFilter? filter = null, CancellationToken cancellationToken = default);
+}
+
+/// <summary>One job of a batch.</summary>
+/// <param name="Data">The object that the handler gets.</param>
+/// <param name="At">When the job is due.</param>
+/// <param name="Id">Null lets the cluster choose an id.</param>
+public sealed record NewJob<T>(T Data, DateTimeOffset At, string? Id = null);

@@ -1,0 +1,51 @@
+namespace TimeMachine.Client;
+
+internal sealed class JobScheduler(TimeMachineClient client, JobTypes types) : IJobScheduler
+{
+    public Task<JobChange> ScheduleAsync<T>(T job, TimeSpan after, string? id, CancellationToken cancellationToken) =>
+        Of<T>().CreateAsync(SpecOf(job, id) with { Delay = NotNegative(after) }, null, cancellationToken);
+
+    public Task<JobChange> ScheduleAsync<T>(
+        T job, DateTimeOffset at, string? id, CancellationToken cancellationToken) =>
+        Of<T>().CreateAsync(SpecOf(job, id) with { TriggerTime = at }, null, cancellationToken);
+
+    public Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
+        IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken) => Of<T>().CreateManyAsync(
+        jobs.Select(job => SpecOf(job.Data, job.Id) with { TriggerTime = job.At }), cancellationToken);
+
+    public Task<JobChange> ReplaceAsync<T>(T job, TimeSpan after, string id, CancellationToken cancellationToken) =>
+        Of<T>().PutAsync(SpecOf(job, id) with { Delay = NotNegative(after) }, null, cancellationToken);
+
+    public Task<JobChange> ReplaceAsync<T>(T job, DateTimeOffset at, string id, CancellationToken cancellationToken) =>
+        Of<T>().PutAsync(SpecOf(job, id) with { TriggerTime = at }, null, cancellationToken);
+
+    public Task<CancelOutcome> CancelAsync<T>(string id, CancellationToken cancellationToken) =>
+        Of<T>().CancelAsync(id, null, cancellationToken);
+
+    public Task<JobChange> MoveAsync<T>(string id, TimeSpan after, CancellationToken cancellationToken) =>
+        Of<T>().MoveAsync(id, NotNegative(after), null, cancellationToken);
+
+    public Task<JobChange> MoveAsync<T>(string id, DateTimeOffset at, CancellationToken cancellationToken) =>
+        Of<T>().MoveAsync(id, at, null, cancellationToken);
+
+    public Task<JobChange> RunAsync<T>(string id, CancellationToken cancellationToken) =>
+        Of<T>().RunAsync(id, null, cancellationToken);
+
+    public Task<JobChange> RedriveAsync<T>(string id, CancellationToken cancellationToken) =>
+        Of<T>().RedriveAsync(id, null, cancellationToken);
+
+    public async Task<Job<T>?> GetAsync<T>(string id, CancellationToken cancellationToken) =>
+        await Of<T>().GetAsync(id, cancellationToken).ConfigureAwait(false) is { } job ? Typed<T>(job) : null;
+
+    public IAsyncEnumerable<Job<T>> ListAsync<T>(JobFilter? filter, CancellationToken cancellationToken) =>
+        Of<T>().ListAsync(filter, cancellationToken).Select(Typed<T>);
+
+    private JobsClient Of<T>() => client.Jobs(types.Of<T>().Collection);
+
+    private JobSpec SpecOf<T>(T job, string? id) => types.Of<T>().SpecOf(job) with { Id = id };
+
+    private Job<T> Typed<T>(Job job) =>
+        new(job.Meta is null ? default : JsonSerializer.Deserialize(job.Meta, types.Of<T>().Json), job);
+
+    private static TimeSpan NotNegative(TimeSpan delay) => delay > TimeSpan.Zero ? delay : TimeSpan.Zero;
+}

@@ -1,0 +1,30 @@
+using System.Text.Json.Serialization.Metadata;
+
+namespace TimeMachine.Client;
+
+/// <inheritdoc/>
+public sealed class JobType<T> : JobType
+{
+    internal JobType(string collection, string route, JsonTypeInfo<T> json)
+        : base(collection, route) => Json = json;
+
+    /// <summary>Converts an object to the job's meta, and back.</summary>
+    public JsonTypeInfo<T> Json { get; }
+
+    /// <inheritdoc/>
+    public override Type DataType => typeof(T);
+
+    /// <inheritdoc/>
+    public override TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor)
+    {
+        ArgumentNullException.ThrowIfNull(visitor);
+        return visitor.Visit(this);
+    }
+
+    /// <summary>Returns a job with this type's route and the object as its meta, without an id or a time.</summary>
+    public JobSpec SpecOf(T data)
+    {
+        ArgumentNullException.ThrowIfNull(data);
+        return new JobSpec { Route = Route, Meta = JsonSerializer.Serialize(data, Json) };
+    }
+}

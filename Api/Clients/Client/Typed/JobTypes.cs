@@ -1,0 +1,27 @@
+namespace TimeMachine.Client;
+
+/// <summary>The job types that an application has registered. It is a singleton service.</summary>
+public sealed class JobTypes
+{
+    private readonly Dictionary<Type, JobType> _byType;
+    private readonly Dictionary<string, JobType> _byCollection;
+
+    internal JobTypes(IEnumerable<JobType> types)
+    {
+        All = [.. types];
+        _byType = All.ToDictionary(static type => type.DataType);
+        _byCollection = All.ToDictionary(static type => type.Collection, StringComparer.Ordinal);
+    }
+
+    /// <summary>All types, in the order of their registration.</summary>
+    public IReadOnlyList<JobType> All { get; }
+
+    /// <summary>Returns the registration of a type.</summary>
+    /// <exception cref="InvalidOperationException">The type is not registered.</exception>
+    public JobType<T> Of<T>() => (JobType<T>?)_byType.GetValueOrDefault(typeof(T))
+        ?? throw new InvalidOperationException(
+            $"{typeof(T).Name} is not a job type. Call AddJob<{typeof(T).Name}>(...) after AddTimeMachine(...).");
+
+    /// <summary>Returns the type whose jobs are in a collection; null if there is none.</summary>
+    public JobType? Find(string collection) => _byCollection.GetValueOrDefault(collection);
+}

@@ -1,0 +1,50 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace TimeMachine.Client;
+
+/// <summary>Registers job types and extensions after <c>AddTimeMachine</c>.</summary>
+public sealed class TimeMachineBuilder
+{
+    private const string UsesReflection = "It serializes by reflection. Use the overload with a JsonTypeInfo.";
+
+    internal TimeMachineBuilder(IServiceCollection services) => Services = services;
+
+    /// <summary>The application's services.</summary>
+    public IServiceCollection Services { get; }
+
+    /// <summary>Registers a job type, which is serialized with the web defaults of System.Text.Json.</summary>
+    /// <param name="collection">The collection of its jobs. Stored jobs depend on it, so do not change it.</param>
+    /// <param name="route">The id of the route that leads to its handler.</param>
+    /// <exception cref="ArgumentException">The type or the collection is already registered.</exception>
+    [RequiresUnreferencedCode(UsesReflection)]
+    [RequiresDynamicCode(UsesReflection)]
+    public TimeMachineBuilder AddJob<T>(string collection, string route) =>
+        AddJob(collection, route, (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T)));
+
+    /// <summary>Registers a job type with its own serialization. This overload works with trimming and Native AOT.
+    /// </summary>
+    /// <param name="collection">The collection of its jobs. Stored jobs depend on it, so do not change it.</param>
+    /// <param name="route">The id of the route that leads to its handler.</param>
+    /// <param name="json">Converts an object to the job's meta, and back.</param>
+    /// <exception cref="ArgumentException">The type or the collection is already registered.</exception>
+    public TimeMachineBuilder AddJob<T>(string collection, string route, JsonTypeInfo<T> json)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(collection);
+        ArgumentException.ThrowIfNullOrEmpty(route);
+        ArgumentNullException.ThrowIfNull(json);
+        var taken = Services.Where(static service => service.ServiceType == typeof(JobType))
+            .Select(static service => service.ImplementationInstance).OfType<JobType>()
+            .FirstOrDefault(type => type.Collection == collection || type.DataType == typeof(T));
+        if (taken is not null)
+        {
+            throw new ArgumentException(
+                $"{taken.DataType.Name} is already registered with the collection '{taken.Collection}'. "
+                + "Each job type needs exactly one collection, which it does not share.");
+        }
+
+        Services.AddSingleton<JobType>(new JobType<T>(collection, route, json));
+        return this;
+    }
+}

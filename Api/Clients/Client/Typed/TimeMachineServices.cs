@@ -1,0 +1,41 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
+
+namespace TimeMachine.Client;
+
+/// <summary>Adds <see cref="IJobScheduler"/> and <see cref="TimeMachineClient"/> to an application, as singletons.
+/// </summary>
+/// <remarks>Invalid settings stop the application's start. An unreachable cluster does not.</remarks>
+public static class TimeMachineServices
+{
+    /// <summary>Adds the client with settings from code.</summary>
+    public static TimeMachineBuilder AddTimeMachine(
+        this IServiceCollection services, Action<TimeMachineOptions> configure)
+    {
+        services.AddOptions<TimeMachineOptions>().Configure(configure).ValidateOnStart();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TimeMachineOptions>, Validator>());
+        services.TryAddSingleton(static provider =>
+            new TimeMachineClient(provider.GetRequiredService<IOptions<TimeMachineOptions>>().Value));
+        services.TryAddSingleton(static provider => new JobTypes(provider.GetServices<JobType>()));
+        services.TryAddSingleton<IJobScheduler, JobScheduler>();
+        return new TimeMachineBuilder(services);
+    }
+
+    /// <summary>Adds the client with settings from a section of the configuration: <c>Urls</c>, <c>ApiKey</c>,
+    /// <c>Database</c>, <c>WebhookSecrets</c>, <c>RetryFor</c> and <c>TryTimeout</c>.</summary>
+    public static TimeMachineBuilder AddTimeMachine(this IServiceCollection services, IConfiguration section)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        return services.AddTimeMachine(options => options.Read(section));
+    }
+
+    private sealed class Validator : IValidateOptions<TimeMachineOptions>
+    {
+        public ValidateOptionsResult Validate(string? name, TimeMachineOptions options) =>
+            options.FindProblem() is { } problem
+                ? ValidateOptionsResult.Fail($"The settings of Time Machine DB are invalid. {problem}")
+                : ValidateOptionsResult.Success;
+    }
+}

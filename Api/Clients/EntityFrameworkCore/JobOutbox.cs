@@ -1,0 +1,71 @@
+using System.Diagnostics;
+
+namespace TimeMachine.EntityFrameworkCore;
+
+/// <summary>Schedules and cancels jobs together with the other changes of a context. Nothing happens until the context
+/// is saved and its transaction is committed. It is a scoped service.</summary>
+/// <remarks>The changes of one job take effect in order. A schedule replaces an earlier job with the same id.</remarks>
+public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimeProvider time)
+    where TContext : DbContext
+{
+    private const int MetaBytesMax = 256 * 1024;
+    private static readonly DateTimeOffset Earliest = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly TimeSpan AheadMax = TimeSpan.FromDays(36_500);
+    private readonly Dictionary<(string Collection, string JobId), OutboxEntry> _latest = [];
+
+    /// <summary>Schedules a job that is due after a delay from now, by this application's clock.</summary>
+    /// <returns>The job's id; a new one if <paramref name="id"/> is null.</returns>
+    /// <exception cref="ArgumentException">The cluster would refuse the id, the time or the size.</exception>
+    public string Schedule<T>(T job, TimeSpan after, string? id = null) => Schedule(job, time.GetUtcNow() + after, id);
+
+    /// <summary>Schedules a job that is due at a time.</summary>
+    /// <returns>The job's id; a new one if <paramref name="id"/> is null.</returns>
+    /// <exception cref="ArgumentException">The cluster would refuse the id, the time or the size.</exception>
+    public string Schedule<T>(T job, DateTimeOffset at, string? id = null)
+    {
+        var type = types.Of<T>();
+        var meta = type.SpecOf(job).Meta;
+
+        // The cluster's refusal would come after the commit, when the caller cannot react any more.
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(at, time.GetUtcNow() + AheadMax);
+        ArgumentOutOfRangeException.ThrowIfLessThan(at, Earliest);
+        if (System.Text.Encoding.UTF8.GetByteCount(meta) > MetaBytesMax)
+        {
+            throw new ArgumentException("The job is larger than 256 KiB as JSON.", nameof(job));
+        }
+
+        return Add(new OutboxEntry
+        {
+            Collection = type.Collection,
+            JobId = id ?? Guid.CreateVersion7().ToString("N"),
+            Route = type.Route,
+            Meta = meta,
+            TriggerTimeMs = at.AddTicks(TimeSpan.TicksPerMillisecond - 1).ToUnixTimeMilliseconds(),
+            TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null,
+        });
+    }
+
+    /// <summary>Cancels a job. The cancel reaches the cluster after the commit, so it can be too late. The job's
+    /// handler must check whether the job is still wanted.</summary>
+    /// <exception cref="ArgumentException">The cluster would refuse the id.</exception>
+    public void Cancel<T>(string id) => Add(new OutboxEntry { Collection = types.Of<T>().Collection, JobId = id });
+
+    private string Add(OutboxEntry entry)
+    {
+        _ = RestPath.Of(entry.JobId);
+        if (entry.JobId.Length > OutboxEntry.NameLengthMax || entry.JobId.Any(char.IsControl))
+        {
+            throw new ArgumentException("An id has at most 256 characters, and no control characters.");
+        }
+
+        // EF Core does not promise to insert rows in the order in which they were added. Only the last change counts.
+        var job = (entry.Collection, entry.JobId);
+        if (_latest.TryGetValue(job, out var earlier) && context.Entry(earlier).State == EntityState.Added)
+        {
+            context.Remove(earlier);
+        }
+
+        context.Add(_latest[job] = entry);
+        return entry.JobId;
+    }
+}

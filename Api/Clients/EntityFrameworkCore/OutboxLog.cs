@@ -1,0 +1,19 @@
+using Microsoft.Extensions.Logging;
+
+namespace TimeMachine.EntityFrameworkCore;
+
+internal static partial class OutboxLog
+{
+    [LoggerMessage(LogLevel.Error, "The outbox could not be flushed. It is tried again.")]
+    public static partial void FlushFailed(ILogger logger, Exception error);
+
+    [LoggerMessage("The change of the job {Collection}/{JobId} stays in the outbox. {Reason}")]
+    public static partial void Kept(ILogger logger, LogLevel level, string collection, string jobId, string reason);
+
+    [LoggerMessage(
+        LogLevel.Warning, "A schedule of the job {Collection}/{JobId} is skipped for a later change. {Reason}")]
+    public static partial void Dropped(ILogger logger, string collection, string jobId, string reason);
+
+    [LoggerMessage(LogLevel.Information, "The job {Collection}/{JobId} was cancelled too late: {Outcome}.")]
+    public static partial void TooLate(ILogger logger, string collection, string jobId, CancelOutcome outcome);
+}

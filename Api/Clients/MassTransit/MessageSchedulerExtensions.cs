@@ -1,0 +1,58 @@
+using MassTransit.Context;
+using MassTransit.DependencyInjection;
+using MassTransit.Scheduling;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace TimeMachine.MassTransit;
+
+/// <summary>Makes Time Machine DB the message scheduler of MassTransit.</summary>
+public static class MessageSchedulerExtensions
+{
+    /// <summary>Registers <see cref="IMessageScheduler"/>, and the handler that sends due messages to the bus. The
+    /// application must also call <c>MapTimeMachineWebhooks</c>.</summary>
+    /// <param name="builder">The result of <c>AddTimeMachine</c>.</param>
+    /// <param name="route">The id of the route that leads to this application.</param>
+    /// <param name="collection">The collection of the scheduled messages.</param>
+    public static TimeMachineBuilder AddMessageScheduler(
+        this TimeMachineBuilder builder, string route, string collection = "masstransit")
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Services.AddLogging().AddScoped<IMessageScheduler>(static services => SchedulerOf(
+            services,
+            services.GetService<IScopedConsumeContextProvider>() is { HasContext: true } scope
+                ? scope.GetContext()
+                : null));
+        return builder.AddJob<StoredMessage>(collection, route).AddHandler<StoredMessage, StoredMessageHandler>();
+    }
+
+    /// <summary>Lets consumers, sagas and scheduled redelivery use the scheduler.</summary>
+    /// <param name="bus">The bus that is being configured.</param>
+    /// <param name="services">The registration context that MassTransit passes with it.</param>
+    public static void UseTimeMachineScheduler(this IBusFactoryConfigurator bus, IServiceProvider services)
+    {
+        ArgumentNullException.ThrowIfNull(bus);
+        bus.AddPrePipeSpecification(new global::MassTransit.Configuration.DelegatePipeSpecification<ConsumeContext>(
+            context => context.GetOrAddPayload<MessageSchedulerContext>(
+                () => new ConsumeMessageSchedulerContext(context, consuming => SchedulerOf(services, consuming)))));
+    }
+
+    /// <summary>Cancels a scheduled message, and returns whether that was in time. MassTransit's own methods cancel it
+    /// too, but have no result.</summary>
+    /// <param name="jobs">The application's scheduler.</param>
+    /// <param name="tokenId">The token of the <see cref="ScheduledMessage"/>.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public static Task<CancelOutcome> CancelMessageAsync(
+        this IJobScheduler jobs, Guid tokenId, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(jobs);
+        return jobs.CancelAsync<StoredMessage>(MessageJobs.IdOf(tokenId), cancellationToken);
+    }
+
+    private static MessageScheduler SchedulerOf(IServiceProvider services, ConsumeContext? consuming)
+    {
+        var (bus, jobs) = (services.GetRequiredService<IBus>(), services.GetRequiredService<IJobScheduler>());
+        var log = services.GetRequiredService<ILogger<MessageJobs>>();
+        return new MessageScheduler(new MessageJobs(bus, consuming, jobs, log), bus.Topology);
+    }
+}

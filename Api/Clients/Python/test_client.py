@@ -1,0 +1,112 @@
+"""Run with: python3 -m unittest"""
+import json
+import threading
+import unittest
+from datetime import UTC, datetime, timedelta
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from unittest import mock
+
+from time_machine_client import BatchError, TimeMachine, TimeMachineError
+
+BREAKS = None
+HANGS = ()
+CREATED = (201, {"id": "a", "version": 1})
+DOWN = "http://127.0.0.1:9"
+
+
+def refuses(status, code, retry_after=0, **details):
+    return status, {"error": "No.", "code": code, "details": details}, retry_after
+
+
+class ClientTests(unittest.TestCase):
+    def connect(self, *script, **options):
+        """Returns a client with two addresses, which give the prepared responses. Pauses take no real time."""
+        self.now, self.seen = 0, []
+        test = self
+
+        class Node(BaseHTTPRequestHandler):
+            def do_POST(self):
+                body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                test.seen.append({"path": self.path, "headers": self.headers, "body": body, "at": test.now})
+                test.now += options.get("retry_for", 0) * 2 * (script[0] is HANGS and len(test.seen) == 1)
+                if response := script[min(len(test.seen), len(script)) - 1]:
+                    self.send_response_only(response[0])
+                    self.send_header("Retry-After", str(response[2] if response[2:] else 0))
+                    self.end_headers()
+                    self.wfile.write(json.dumps(response[1]).encode())
+
+            do_DELETE = do_POST
+
+        server = HTTPServer(("127.0.0.1", 0), Node)
+        threading.Thread(target=server.serve_forever, args=[0.01]).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        clock = mock.Mock(monotonic=lambda: self.now, sleep=lambda seconds: setattr(self, "now", self.now + seconds))
+        self.enterContext(mock.patch("time_machine_client.retries.time", clock))
+        urls = [f"http://127.0.0.1:{server.server_port}/{node}" for node in "ab"]
+        return TimeMachine(options.pop("urls", urls), try_timeout=300, **options)
+
+    def error_of(self, call):
+        with self.assertRaises(TimeMachineError) as caught:
+            call()
+        return caught.exception
+
+    @staticmethod
+    def schedule(client):
+        return client.schedule("c", 1, route="hook", after=timedelta())
+
+    def test_an_unknown_outcome_is_repeated_on_the_other_node_with_the_same_key(self):
+        client = self.connect(BREAKS, refuses(503, "E017"), (504, "proxy"), CREATED, traceparent=lambda: "the-trace")
+        self.schedule(client)
+        self.schedule(client)
+        keys = [request["headers"]["Idempotency-Key"] for request in self.seen]
+        self.assertEqual([key == keys[0] for key in keys], [True, True, True, True, False])
+        self.assertNotEqual(self.seen[0]["path"], self.seen[1]["path"])
+        self.assertEqual(self.seen[0]["headers"]["traceparent"], "the-trace")
+
+    def test_an_overloaded_cluster_gets_no_request_before_its_retry_after(self):
+        self.schedule(self.connect(refuses(429, "E015", 7), CREATED))
+        self.assertEqual(int(self.seen[1]["at"]), 7)
+
+    def test_a_change_that_may_have_happened_is_not_repeated_after_the_cluster_forgets_its_key(self):
+        client = self.connect(BREAKS, refuses(503, "E018", 5), retry_for=600)
+        self.assertTrue(self.error_of(lambda: self.schedule(client)).may_have_taken_effect)
+        self.assertTrue(35 < self.seen[-1]["at"] <= 45)
+
+    def test_a_missing_route_after_a_lost_response_does_not_prove_that_nothing_was_changed(self):
+        client = self.connect(BREAKS, refuses(404, "E010"))
+        self.assertTrue(self.error_of(lambda: self.schedule(client)).may_have_taken_effect)
+
+    def test_a_change_that_was_never_sent_is_reported_as_such(self):
+        client = self.connect(urls=DOWN)
+        self.assertFalse(self.error_of(lambda: self.schedule(client)).may_have_taken_effect)
+
+    def test_a_node_that_hangs_for_the_whole_time_does_not_keep_the_other_one_from_being_tried(self):
+        self.assertEqual(self.schedule(self.connect(HANGS, CREATED, retry_for=5))["id"], "a")
+
+    def test_a_key_is_not_created_twice(self):
+        client = self.connect(refuses(503, "E018"), BREAKS, CREATED)
+        self.error_of(lambda: client.api.create_key({"name": "a", "scopes": []}))
+        self.assertEqual(len(self.seen), 2)
+
+    def test_a_response_that_is_not_from_a_node_is_never_a_result(self):
+        client = self.connect((404, "not found"), (200, {"status": "ok"}))
+        self.assertIsNone(self.error_of(lambda: client.cancel("c", "a")).code)
+        self.assertTrue(self.error_of(lambda: client.cancel("c", "a")).may_have_taken_effect)
+
+    def test_a_cancel_that_is_too_late_has_an_outcome(self):
+        client = self.connect(refuses(409, "E006", state="delivered"), refuses(404, "E002"))
+        self.assertEqual([client.cancel("c", "a/b"), client.cancel("c", "a")], ["delivered", "not_found"])
+        self.assertTrue(self.seen[0]["path"].endswith("/job/default/c/a%2Fb"))
+
+    def test_a_refused_job_of_a_batch_is_an_error(self):
+        client = self.connect((200, {"results": [{"status": 201}, {"status": 400, "code": "E001"}]}))
+        error = self.error_of(lambda: client.schedule_many("c", [{}, {}]))
+        self.assertEqual((type(error), error.may_have_taken_effect), (BatchError, True))
+
+    def test_a_time_is_rounded_up_and_needs_a_zone(self):
+        client = self.connect(CREATED)
+        client.move("c", "a", at=datetime(2030, 1, 1, 0, 0, 0, 1, UTC))
+        self.assertEqual(self.seen[0]["body"], b'{"trigger_time":1893456000001}')
+        self.assertRaises(ValueError, client.move, "c", "a", at=datetime(2030, 1, 1))
+        self.assertRaises(ValueError, client.cancel, "c", "..")

@@ -1,0 +1,1224 @@
+"""The types and operations of the REST interface. Written by generate.py: do not edit."""
+from collections.abc import Callable
+from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, cast
+
+
+class Attempt(TypedDict):
+    """An attempt."""
+    n: 'int'
+    """The number of the attempt, from 1."""
+    at: 'int'
+    """When it was sent, in milliseconds since 1970."""
+    status: NotRequired['int | None']
+    """The recipient's HTTP status. Absent if there was no response."""
+    error: NotRequired['str | None']
+    """Why the attempt failed. Absent if it succeeded."""
+    ms: 'int'
+    """The time from sending to the outcome, in milliseconds."""
+
+
+class BackupPage(TypedDict):
+    """A page of a backup."""
+    kind: 'Literal["jobs", "databases", "keys", "routes"]'
+    """The kind of records in the page."""
+    count: 'int'
+    """The number of records."""
+    offset: 'int'
+    """The highest offset of the vnode or the routes."""
+    due: 'list[int]'
+    """When each unfinished job is due, in milliseconds since 1970."""
+    active_routes: 'list[RouteName]'
+    """The routes of the page that are not paused."""
+    data: 'str'
+    """The content."""
+    cursor: 'str | None'
+    """Send it as `cursor` to get the next page. `null` on the last page."""
+
+
+class BatchResult(TypedDict):
+    """The result of one job of a batch: the fields of a change, or those of an error."""
+    index: 'int'
+    """The position of the job in the batch, from 0."""
+    status: 'int'
+    """The HTTP status that a request for this job alone would return."""
+    id: NotRequired['str | None']
+    """The id of the job."""
+    version: NotRequired['int | None']
+    """The current version of the job."""
+    offset: NotRequired['int | None']
+    """The log index of the change."""
+    state: NotRequired['Literal["scheduled", "claimed", "retrying", "delivered", "dead", "unknown", "cancelled", "expired"] | None']
+    """The state of the job."""
+    created: NotRequired['bool | None']
+    """True if the request created the job, false if a job with this id existed."""
+    trigger_time: NotRequired['int | None']
+    """The trigger time, in milliseconds since 1970."""
+    earlier_attempts: NotRequired['int | None']
+    """How many requests of the replaced version were sent. They may have arrived, with another `webhook-id`. Absent
+    if there were none."""
+    error: NotRequired['str | None']
+    """The error message."""
+    code: NotRequired['str | None']
+    """The stable code of the error."""
+    details: NotRequired['ErrorDetails | None']
+    """More about the error, such as the field and its limit, or the current version."""
+
+
+class BatchResults(TypedDict):
+    """The results of a batch."""
+    results: 'list[BatchResult]'
+    """In the order of the jobs."""
+
+
+class Certificate(TypedDict):
+    """A certificate."""
+    subject: 'str'
+    """The subject."""
+    expires_at: 'int'
+    """When it expires, in milliseconds since 1970."""
+
+
+class Cluster(TypedDict):
+    """The cluster."""
+    vnode_count: 'int'
+    """The number of vnodes."""
+    replica_target: 'int'
+    """The number of replicas of each vnode."""
+    system_leader: 'str | None'
+    """The node that leads the system group."""
+    feature_level: 'int'
+    """The feature level of the cluster."""
+    feature_level_held_by: 'list[str]'
+    """The nodes that do not support a higher feature level yet."""
+    nodes: 'list[Node]'
+    """Ordered by number."""
+    vnodes: 'list[VNode]'
+    """Ordered by number."""
+
+
+class ClusterConfiguration(TypedDict):
+    """The configuration of the cluster."""
+    vnodes: 'int'
+    """The number of vnodes. It never changes."""
+    replicas: 'int'
+    """The number of replicas of each vnode."""
+
+
+class CreatedKey(TypedDict):
+    """A new API key."""
+    id: 'str'
+    """The id of the key."""
+    name: 'str'
+    """The name of the key. The audit log shows it."""
+    scopes: 'list[str]'
+    """What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and
+    `cluster:admin`. No scope includes another one."""
+    source: 'Literal["cluster", "settings"]'
+    """Where the key is stored: in the cluster, or in the settings of the node."""
+    created_at: 'int'
+    """When it was created, in milliseconds since 1970."""
+    expires_at: NotRequired['int | None']
+    """When the key expires, in milliseconds since 1970. Absent if it never expires."""
+    key: 'str'
+    """The key. Send it as `Authorization: Bearer KEY`. It is never shown again."""
+
+
+class Database(TypedDict):
+    """A database: the limits that were set for it, the limits in force, and how much of them is used."""
+    routes_max: NotRequired['int | None']
+    """The highest number of routes. A route of more than 4 KiB counts as several."""
+    jobs_max: NotRequired['int | None']
+    """The highest number of unfinished jobs."""
+    job_bytes_max: NotRequired['int | None']
+    """The highest number of bytes of stored jobs, including finished jobs that are still readable."""
+    claims_max: NotRequired['int | None']
+    """The highest number of open deliveries on each node."""
+    request_bytes_max: NotRequired['int | None']
+    """The memory for request bodies on each node, in bytes."""
+    allow_networks: NotRequired['list[str] | None']
+    """The private networks, addresses and host names that webhooks may reach. Each must be in the setting
+    `Webhooks:AllowNetworks`. Absent: all of that setting."""
+    finished_retention_ms: NotRequired['int | None']
+    """How long delivered, cancelled and expired jobs stay readable, in milliseconds."""
+    dead_retention_ms: NotRequired['int | None']
+    """How long dead and unknown jobs stay readable, in milliseconds."""
+    db: 'str'
+    """The name of the database."""
+    effective: 'DatabaseLimits'
+    """The limits in force."""
+    usage: 'Usage'
+    """The present usage."""
+    version: 'int'
+    """The version of the limits. Each change increases it. 0 if no limits were set."""
+
+
+class DatabaseChange(TypedDict):
+    """The result of a change."""
+    status: 'str'
+    """Always `ok`."""
+    db: 'str'
+    """The name of the database."""
+    version: 'int'
+    """The current version of the limits."""
+
+
+class DatabaseLimits(TypedDict):
+    """The limits of a database."""
+    routes_max: NotRequired['int | None']
+    """The highest number of routes. A route of more than 4 KiB counts as several."""
+    jobs_max: NotRequired['int | None']
+    """The highest number of unfinished jobs."""
+    job_bytes_max: NotRequired['int | None']
+    """The highest number of bytes of stored jobs, including finished jobs that are still readable."""
+    claims_max: NotRequired['int | None']
+    """The highest number of open deliveries on each node."""
+    request_bytes_max: NotRequired['int | None']
+    """The memory for request bodies on each node, in bytes."""
+    allow_networks: NotRequired['list[str] | None']
+    """The private networks, addresses and host names that webhooks may reach. Each must be in the setting
+    `Webhooks:AllowNetworks`. Absent: all of that setting."""
+    finished_retention_ms: NotRequired['int | None']
+    """How long delivered, cancelled and expired jobs stay readable, in milliseconds."""
+    dead_retention_ms: NotRequired['int | None']
+    """How long dead and unknown jobs stay readable, in milliseconds."""
+
+
+class DatabasePage(TypedDict):
+    """A page of databases."""
+    databases: 'list[Database]'
+    """Ordered by name."""
+    cursor: 'str | None'
+    """Send it as `cursor` to get the next page. `null` on the last page."""
+
+
+class DatabaseSpec(TypedDict):
+    """The limits of a database. Absent limits are reset to the defaults of the settings."""
+    routes_max: NotRequired['int | None']
+    """The highest number of routes. A route of more than 4 KiB counts as several."""
+    jobs_max: NotRequired['int | None']
+    """The highest number of unfinished jobs."""
+    job_bytes_max: NotRequired['int | None']
+    """The highest number of bytes of stored jobs, including finished jobs that are still readable."""
+    claims_max: NotRequired['int | None']
+    """The highest number of open deliveries on each node."""
+    request_bytes_max: NotRequired['int | None']
+    """The memory for request bodies on each node, in bytes."""
+    allow_networks: NotRequired['list[str] | None']
+    """The private networks, addresses and host names that webhooks may reach. Each must be in the setting
+    `Webhooks:AllowNetworks`. Absent: all of that setting."""
+    finished_retention_ms: NotRequired['int | None']
+    """How long delivered, cancelled and expired jobs stay readable, in milliseconds."""
+    dead_retention_ms: NotRequired['int | None']
+    """How long dead and unknown jobs stay readable, in milliseconds."""
+
+
+class Done(TypedDict):
+    """The change was made."""
+    status: 'str'
+    """Always `ok`."""
+
+
+class ErrorDetails(TypedDict):
+    """More about the error, such as the field and its limit, or the current version."""
+    version: NotRequired['int | None']
+    """The current version of the job or route."""
+    created_at: NotRequired['int | None']
+    """After a create: when the existing job was created, in milliseconds since 1970."""
+    same_content: NotRequired['bool | None']
+    """After a create: true if the existing job has the content of the request."""
+    unfinished: NotRequired['int | None']
+    """After a delete of a route: its number of unfinished jobs."""
+
+
+class HeaderName(TypedDict):
+    """A header."""
+    name: 'str'
+    """The name."""
+
+
+class Health(TypedDict):
+    """The state of this process."""
+    status: 'str'
+    """Always `ok`."""
+    reason: 'str'
+    """The reason."""
+
+
+class Job(TypedDict):
+    """A job."""
+    id: 'str'
+    """The id of the job."""
+    db: 'str'
+    """The database of the job."""
+    collection: 'str'
+    """The collection of the job."""
+    state: 'JobState'
+    """The state of the job."""
+    version: 'int'
+    """The version of the job. Each change increases it."""
+    trigger_time: 'int'
+    """The trigger time, in milliseconds since 1970."""
+    route: 'str'
+    """The route that the job is sent to."""
+    mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
+    """How often the job may be sent. Absent if the route defines it."""
+    expire_after_ms: NotRequired['int | None']
+    """If the job is later than this number of milliseconds, it expires. Absent if it never expires."""
+    meta: NotRequired['Any']
+    """The data to send. Absent after it was deleted."""
+    created_at: 'int'
+    """When the job was created, in milliseconds since 1970."""
+    attempt_count: 'int'
+    """The number of attempts, including one under way."""
+    attempts: NotRequired['list[Attempt] | None']
+    """The newest attempts of an unfinished, dead or unknown job. The entry `route_deleted` or an entry for a failed
+    connection may stand for no attempt: `attempt_count` has the exact number."""
+    last_status: NotRequired['int | None']
+    """The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it."""
+    lateness_ms: NotRequired['int | None']
+    """How many milliseconds late the last attempt was sent."""
+    next_attempt_at: NotRequired['int | None']
+    """When the next attempt of a waiting job is due, in milliseconds since 1970."""
+    stopped: NotRequired['bool | None']
+    """True if the job was deleted during an attempt."""
+
+
+class JobChange(TypedDict):
+    """The result of a change."""
+    status: 'str'
+    """Always `ok`."""
+    id: 'str'
+    """The id of the job."""
+    version: 'int'
+    """The current version of the job. Each change increases it."""
+    offset: 'int'
+    """The log index of the change."""
+    state: 'JobState'
+    """The state of the job."""
+    created: 'bool'
+    """True if the request created the job, false if a job with this id existed."""
+    trigger_time: 'int'
+    """The trigger time, in milliseconds since 1970."""
+    earlier_attempts: NotRequired['int | None']
+    """How many requests of the replaced version were sent. They may have arrived, with another `webhook-id`. Absent
+    if there were none."""
+
+
+class JobDeletion(TypedDict):
+    """The result of a delete."""
+    status: 'str'
+    """Always `ok`."""
+    id: 'str'
+    """The id of the job."""
+    version: 'int'
+    """The version of the job."""
+    outcome: 'Literal["won", "stopped", "erased"]'
+    """`won`: the job was never attempted. `stopped`: it was attempted. `erased`: it was dead or unknown."""
+    attempts: 'int'
+    """The number of attempts, including one under way."""
+
+
+class JobMove(TypedDict):
+    """A new trigger time. Set either `trigger_time` or `delay_ms`."""
+    trigger_time: NotRequired['int | None | str']
+    """When to send the job: milliseconds since 1970, or an RFC 3339 time. A job with a past time is sent
+    immediately. At most 100 years ahead."""
+    delay_ms: NotRequired['int | None']
+    """Send the job after this number of milliseconds. At most 100 years."""
+
+
+class JobPage(TypedDict):
+    """A page of jobs."""
+    jobs: 'list[Job]'
+    """The jobs."""
+    cursor: 'str | None'
+    """Send it as `cursor` to get the next page. `null` on the last page."""
+
+
+class JobSpec(TypedDict):
+    """A job to create. Set either `trigger_time` or `delay_ms`. Unknown fields are refused."""
+    id: NotRequired['str | None']
+    """The id of the job. If it is absent, the cluster chooses one. 1 to 256 code points, no control characters, not
+    one or two dots alone."""
+    trigger_time: NotRequired['int | None | str']
+    """When to send the job: milliseconds since 1970, or an RFC 3339 time. A job with a past time is sent
+    immediately. At most 100 years ahead."""
+    delay_ms: NotRequired['int | None']
+    """Send the job after this number of milliseconds. At most 100 years."""
+    route: 'str'
+    """The route that the job is sent to. It belongs to the same database. 1 to 256 code points, no control
+    characters, not one or two dots alone."""
+    meta: 'Any'
+    """The data to send, byte for byte: any JSON value of at most 256 KiB and 64 levels."""
+    mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
+    """How often the job may be sent. Default: the `mode` of the route."""
+    expire_after_ms: NotRequired['int | None']
+    """If the job is later than this, it is not sent, but `expired`. Milliseconds. Default: it never expires."""
+
+
+class JoiningNode(TypedDict):
+    """A node."""
+    node_id: 'str'
+    """The name of the node. 1 to 256 code points, no control characters, not one or two dots alone."""
+    raft_address: NotRequired['str | None']
+    """Ignored: the nodes know each other's addresses."""
+
+
+class Key(TypedDict):
+    """An API key, without the key itself."""
+    id: 'str'
+    """The id of the key."""
+    name: 'str'
+    """The name of the key. The audit log shows it."""
+    scopes: 'list[str]'
+    """What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and
+    `cluster:admin`. No scope includes another one."""
+    source: 'Literal["cluster", "settings"]'
+    """Where the key is stored: in the cluster, or in the settings of the node."""
+    created_at: NotRequired['int | None']
+    """When it was created, in milliseconds since 1970. Absent for keys in the settings."""
+    expires_at: NotRequired['int | None']
+    """When the key expires, in milliseconds since 1970. Absent if it never expires."""
+
+
+class KeyDeletion(TypedDict):
+    """The key is no longer accepted."""
+    status: 'str'
+    """Always `ok`."""
+    id: 'str'
+    """The id."""
+
+
+class KeySpec(TypedDict):
+    """An API key to create."""
+    name: 'str'
+    """The name of the key. No other key may have it. 1 to 256 code points, no control characters, not one or two
+    dots alone."""
+    scopes: 'list[str]'
+    """What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and
+    `cluster:admin`. No scope includes another one."""
+    expires_at: NotRequired['int | None']
+    """When the key expires, in milliseconds since 1970. Absent if it never expires. An RFC 3339 time is also
+    accepted."""
+
+
+class Keys(TypedDict):
+    """All keys."""
+    keys: 'list[Key]'
+    """The stored keys ordered by name, then those in the settings."""
+
+
+class Node(TypedDict):
+    """A node."""
+    node_id: 'str'
+    """The name."""
+    number: 'int'
+    """The number of the node. 0 if it never joined the cluster."""
+    address: 'str | None'
+    """The address for other nodes. `null` if the node does not run."""
+    rest_address: 'str | None'
+    """The address of its REST interface. `null` if it has none."""
+    alive: 'bool'
+    """True if the node responds."""
+    planned: 'bool'
+    """True if the node has joined the cluster."""
+    ready: 'bool'
+    """True if the jobs of all vnodes that it leads can be sent."""
+    leaders: 'int'
+    """The number of vnodes that it leads."""
+    replicas: 'int'
+    """The number of replicas that it has."""
+
+
+class Nodes(TypedDict):
+    """The nodes."""
+    nodes: 'list[Node]'
+    """Ordered by number."""
+
+
+class Problem(TypedDict):
+    """An error, with the members of RFC 9457 (Problem Details)."""
+    error: 'str'
+    """The error message."""
+    code: 'str'
+    """The stable code."""
+    details: 'ErrorDetails'
+    """More about the error, such as the field and its limit, or the current version."""
+    type: 'str'
+    """The path of the code's page."""
+    title: 'str'
+    """The name of the code."""
+    status: 'int'
+    """The HTTP status."""
+    detail: 'str'
+    """The same text as `error`."""
+
+
+class RemovedNode(TypedDict):
+    """A node."""
+    node_id: 'str'
+    """The name of the node. 1 to 256 code points, no control characters, not one or two dots alone."""
+
+
+class Replica(TypedDict):
+    """A replica."""
+    node: 'str'
+    """The node of the replica."""
+    voter: 'bool'
+    """True if the replica votes. If not, it is still catching up."""
+    lag_entries: 'int'
+    """The number of log entries that it has not confirmed."""
+
+
+class RestorePage(TypedDict):
+    """A page to restore."""
+    data: NotRequired['str | None']
+    """The `data` of the page. If it is absent, nothing is restored, but new versions will be higher than those in
+    the backup."""
+    offset: 'int'
+    """The highest offset of all pages of the backup."""
+    expire_before: NotRequired['str | None']
+    """Jobs that were due before this time expire: milliseconds since 1970, or RFC 3339. If it is absent, all
+    overdue jobs are sent when their routes are resumed."""
+    restore_cancelled: NotRequired['bool | None']
+    """True to restore jobs that were cancelled in this cluster after the backup."""
+    db: NotRequired['str | None']
+    """Restore only this database."""
+
+
+class RestoreResult(TypedDict):
+    """The result."""
+    restored: 'int'
+    """The number of records that were written."""
+    skipped: 'int'
+    """The number of records that existed already or were too old."""
+
+
+class Route(TypedDict):
+    """A route."""
+    id: 'str'
+    """The id of the route."""
+    db: 'str'
+    """The database of the route."""
+    type: 'Literal["REST"]'
+    """The kind of route."""
+    webhook_url: 'str'
+    """The address of the recipient."""
+    mode: 'Literal["at_least_once", "at_most_once"]'
+    """How often a job without its own `mode` may be sent."""
+    timeout_ms: 'int'
+    """How long to wait for a response, in milliseconds."""
+    attempts_max: 'int'
+    """A job is dead after this number of failures that the recipient caused."""
+    retry_for_ms: 'int'
+    """How long a job is retried after its first attempt, in milliseconds."""
+    backoff_initial_ms: 'int'
+    """The pause after the first failure, in milliseconds."""
+    backoff_max_ms: 'int'
+    """The longest pause between two attempts, in milliseconds."""
+    concurrency: NotRequired['int | None']
+    """The highest number of open requests. Absent if there is no limit."""
+    rate_per_s: NotRequired['int | None']
+    """The highest number of requests per second. Absent if there is no limit."""
+    paused: 'bool'
+    """True if nothing is sent for now."""
+    deleting: NotRequired['bool | None']
+    """True while the route is being deleted."""
+    prefer_new: 'bool'
+    """True if jobs that have just become due are sent before the backlog."""
+    method: 'str'
+    """The HTTP method."""
+    headers: NotRequired['list[HeaderName] | None']
+    """The headers that are added to each request, without their values."""
+    authorities: NotRequired['list[Certificate] | None']
+    """The authorities that may issue the recipient's certificate. Absent if the route has none."""
+    client_certificate: NotRequired['Certificate | None']
+    """The certificate to show to the recipient. Absent if there is none."""
+    secret_count: 'int'
+    """The number of signing secrets."""
+    version: 'int'
+    """The version of the route. Each change increases it."""
+
+
+class RouteChange(TypedDict):
+    """The result of a change."""
+    status: 'str'
+    """Always `ok`."""
+    id: 'str'
+    """The id of the route."""
+    version: 'int'
+    """The current version of the route."""
+    warning: NotRequired['str | None']
+    """The change was made, but deliveries will probably fail for this reason."""
+
+
+class RouteHeader(TypedDict):
+    """A header."""
+    name: 'str'
+    """The name."""
+    value: NotRequired['str | None']
+    """The value."""
+
+
+class RouteName(TypedDict):
+    """A route."""
+    db: 'str'
+    """The database."""
+    id: 'str'
+    """The id."""
+
+
+class RoutePage(TypedDict):
+    """A page of the routes of a database."""
+    routes: 'list[Route]'
+    """Ordered by id."""
+    cursor: 'str | None'
+    """Send it as `cursor` to get the next page. `null` on the last page."""
+
+
+class RoutePatch(TypedDict):
+    """The fields of a route to change. `null` resets a field to its default."""
+    id: NotRequired['str | None']
+    """The id of the route. PUT takes it from the path. 1 to 256 code points, no control characters, not one or two
+    dots alone."""
+    type: NotRequired['Literal["REST"] | None']
+    """The kind of route."""
+    webhook_url: NotRequired['str']
+    """The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment."""
+    mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
+    """How often a job without its own `mode` may be sent. Default: `at_least_once`."""
+    timeout_ms: NotRequired['int | None']
+    """How long to wait for a response, in milliseconds. Default: 10000."""
+    attempts_max: NotRequired['int | None']
+    """A job is dead after this number of failures that the recipient caused. Default: 1000."""
+    retry_for_ms: NotRequired['int | None']
+    """How long a job is retried after its first attempt, in milliseconds. Default: 3 days."""
+    backoff_initial_ms: NotRequired['int | None']
+    """The pause after the first failure, in milliseconds. It doubles after each further failure. Default: 1000."""
+    backoff_max_ms: NotRequired['int | None']
+    """The longest pause between two attempts, in milliseconds. Default: 600000."""
+    concurrency: NotRequired['int | None']
+    """The highest number of open requests in the cluster. Default: no limit."""
+    rate_per_s: NotRequired['int | None']
+    """The highest number of requests per second in the cluster. Default: no limit."""
+    paused: NotRequired['bool | None']
+    """True to send nothing for now. Default: false."""
+    prefer_new: NotRequired['bool | None']
+    """True to send jobs that have just become due before the backlog. Default: false."""
+    method: NotRequired['Literal["POST", "PUT", "PATCH"] | None']
+    """The HTTP method. Default: `POST`."""
+    headers: NotRequired['list[RouteHeader] | None']
+    """Headers to add to each request. Their values are never shown again. An entry without `value` keeps the
+    current value."""
+    authorities: NotRequired['str | None']
+    """Certificates of the authorities that may issue the recipient's certificate. Default: the authorities that the
+    nodes trust. In PEM format; an empty text removes it."""
+    client_certificate: NotRequired['str | None']
+    """A certificate to show to the recipient, and its private key. It is never shown again. In PEM format; an empty
+    text removes it."""
+    secrets: NotRequired['list[str | None] | None']
+    """The secrets that sign the requests: one, or two during a change. Each is `whsec_` and base64 of 24 to 64
+    bytes. They are never shown again. `null` keeps the next current secret."""
+
+
+class RouteSpec(TypedDict):
+    """A route to create. Unknown fields are refused. PUT also accepts the fields that only GET returns, and ignores
+    them."""
+    id: NotRequired['str | None']
+    """The id of the route. PUT takes it from the path. 1 to 256 code points, no control characters, not one or two
+    dots alone."""
+    type: NotRequired['Literal["REST"] | None']
+    """The kind of route."""
+    webhook_url: 'str'
+    """The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment."""
+    mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
+    """How often a job without its own `mode` may be sent. Default: `at_least_once`."""
+    timeout_ms: NotRequired['int | None']
+    """How long to wait for a response, in milliseconds. Default: 10000."""
+    attempts_max: NotRequired['int | None']
+    """A job is dead after this number of failures that the recipient caused. Default: 1000."""
+    retry_for_ms: NotRequired['int | None']
+    """How long a job is retried after its first attempt, in milliseconds. Default: 3 days."""
+    backoff_initial_ms: NotRequired['int | None']
+    """The pause after the first failure, in milliseconds. It doubles after each further failure. Default: 1000."""
+    backoff_max_ms: NotRequired['int | None']
+    """The longest pause between two attempts, in milliseconds. Default: 600000."""
+    concurrency: NotRequired['int | None']
+    """The highest number of open requests in the cluster. Default: no limit."""
+    rate_per_s: NotRequired['int | None']
+    """The highest number of requests per second in the cluster. Default: no limit."""
+    paused: NotRequired['bool | None']
+    """True to send nothing for now. Default: false."""
+    prefer_new: NotRequired['bool | None']
+    """True to send jobs that have just become due before the backlog. Default: false."""
+    method: NotRequired['Literal["POST", "PUT", "PATCH"] | None']
+    """The HTTP method. Default: `POST`."""
+    headers: NotRequired['list[RouteHeader] | None']
+    """Headers to add to each request. Their values are never shown again. An entry without `value` keeps the
+    current value."""
+    authorities: NotRequired['str | None']
+    """Certificates of the authorities that may issue the recipient's certificate. Default: the authorities that the
+    nodes trust. In PEM format; an empty text removes it."""
+    client_certificate: NotRequired['str | None']
+    """A certificate to show to the recipient, and its private key. It is never shown again. In PEM format; an empty
+    text removes it."""
+    secrets: NotRequired['list[str | None] | None']
+    """The secrets that sign the requests: one, or two during a change. Each is `whsec_` and base64 of 24 to 64
+    bytes. They are never shown again. `null` keeps the next current secret."""
+
+
+class RouteTest(TypedDict):
+    """A test of a route."""
+    meta: NotRequired['Any']
+    """The body to send. Default: `{}`."""
+
+
+class RouteTestResult(TypedDict):
+    """The result of a test."""
+    ms: 'int'
+    """The time from sending to the outcome, in milliseconds."""
+    status: NotRequired['int | None']
+    """The recipient's HTTP status. Absent if there was no response."""
+    error: NotRequired['str | None']
+    """Why the test failed. Absent if the recipient accepted the request."""
+
+
+class Usage(TypedDict):
+    """The present usage."""
+    routes: 'int'
+    """The number of routes. A route of more than 4 KiB counts as several."""
+    jobs: NotRequired['int | None']
+    """The number of unfinished jobs. Absent in lists."""
+    job_bytes: NotRequired['int | None']
+    """The bytes of stored jobs. Absent in lists."""
+
+
+class VNode(TypedDict):
+    """A vnode."""
+    number: 'int'
+    """The number of the vnode, from 0."""
+    leader: 'str | None'
+    """The node that leads the vnode. `null` if there is no leader."""
+    replicas: 'list[Replica]'
+    """The replicas."""
+
+
+JobBatch: TypeAlias = list[JobSpec]
+
+
+JobState: TypeAlias = Literal["scheduled", "claimed", "retrying", "delivered", "dead", "unknown", "cancelled", "expired"]
+
+
+class Api:
+    """One method for each operation."""
+
+    def __init__(self, send: Callable[..., Any]) -> None:
+        self._send = send
+
+    def create_job(
+        self,
+        db: str,
+        collection: str,
+        body: JobSpec,
+        *,
+        idempotency_key: str | None = None,
+    ) -> JobChange:
+        """Create a job"""
+        return cast("JobChange", self._send(
+            "POST", "/job/{db}/{collection}",
+            {"db": db, "collection": collection},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
+
+    def list_jobs(
+        self,
+        db: str,
+        collection: str,
+        *,
+        state: Literal["scheduled", "claimed", "retrying", "delivered", "dead", "unknown", "cancelled", "expired"] | None = None,
+        route: str | None = None,
+        from_: str | None = None,
+        to: str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> JobPage:
+        """List jobs"""
+        return cast("JobPage", self._send(
+            "GET", "/job/{db}/{collection}",
+            {"db": db, "collection": collection},
+            {"state": state, "route": route, "from": from_, "to": to, "limit": limit, "cursor": cursor},
+            {},
+            None))
+
+    def create_jobs(
+        self,
+        db: str,
+        collection: str,
+        body: JobBatch,
+        *,
+        idempotency_key: str | None = None,
+    ) -> BatchResults:
+        """Create up to 10,000 jobs"""
+        return cast("BatchResults", self._send(
+            "POST", "/job/{db}/{collection}/batch",
+            {"db": db, "collection": collection},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
+
+    def get_job(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+    ) -> Job:
+        """Read a job"""
+        return cast("Job", self._send(
+            "GET", "/job/{db}/{collection}/{id}",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {},
+            None))
+
+    def put_job(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        body: JobSpec,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> JobChange:
+        """Create or replace a job"""
+        return cast("JobChange", self._send(
+            "PUT", "/job/{db}/{collection}/{id}",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            body))
+
+    def delete_job(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> JobDeletion:
+        """Cancel a job"""
+        return cast("JobDeletion", self._send(
+            "DELETE", "/job/{db}/{collection}/{id}",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def move_job(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        body: JobMove,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> JobChange:
+        """Change the trigger time of a job"""
+        return cast("JobChange", self._send(
+            "POST", "/job/{db}/{collection}/{id}/move",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            body))
+
+    def run_job(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> JobChange:
+        """Send a waiting job now"""
+        return cast("JobChange", self._send(
+            "POST", "/job/{db}/{collection}/{id}/run",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def redrive_job(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> JobChange:
+        """Send a dead or unknown job again"""
+        return cast("JobChange", self._send(
+            "POST", "/job/{db}/{collection}/{id}/redrive",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def create_route(
+        self,
+        db: str,
+        body: RouteSpec,
+        *,
+        idempotency_key: str | None = None,
+    ) -> RouteChange:
+        """Create a route"""
+        return cast("RouteChange", self._send(
+            "POST", "/route/{db}",
+            {"db": db},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
+
+    def list_routes(
+        self,
+        db: str,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> RoutePage:
+        """List the routes of a database"""
+        return cast("RoutePage", self._send(
+            "GET", "/route/{db}",
+            {"db": db},
+            {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
+    def get_route(
+        self,
+        db: str,
+        id: str,
+    ) -> Route:
+        """Read a route"""
+        return cast("Route", self._send(
+            "GET", "/route/{db}/{id}",
+            {"db": db, "id": id},
+            {},
+            {},
+            None))
+
+    def put_route(
+        self,
+        db: str,
+        id: str,
+        body: RouteSpec,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> RouteChange:
+        """Create or replace a route"""
+        return cast("RouteChange", self._send(
+            "PUT", "/route/{db}/{id}",
+            {"db": db, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            body))
+
+    def patch_route(
+        self,
+        db: str,
+        id: str,
+        body: RoutePatch,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> RouteChange:
+        """Change some fields of a route"""
+        return cast("RouteChange", self._send(
+            "PATCH", "/route/{db}/{id}",
+            {"db": db, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            body))
+
+    def delete_route(
+        self,
+        db: str,
+        id: str,
+        *,
+        force: bool | None = None,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> RouteChange:
+        """Delete a route"""
+        return cast("RouteChange", self._send(
+            "DELETE", "/route/{db}/{id}",
+            {"db": db, "id": id},
+            {"force": force},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def test_route(
+        self,
+        db: str,
+        id: str,
+        body: RouteTest,
+        *,
+        idempotency_key: str | None = None,
+    ) -> RouteTestResult:
+        """Send a test request"""
+        return cast("RouteTestResult", self._send(
+            "POST", "/route/{db}/{id}/test",
+            {"db": db, "id": id},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
+
+    def pause_route(
+        self,
+        db: str,
+        id: str,
+        *,
+        idempotency_key: str | None = None,
+    ) -> RouteChange:
+        """Pause a route"""
+        return cast("RouteChange", self._send(
+            "POST", "/route/{db}/{id}/pause",
+            {"db": db, "id": id},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            None))
+
+    def resume_route(
+        self,
+        db: str,
+        id: str,
+        *,
+        idempotency_key: str | None = None,
+    ) -> RouteChange:
+        """Resume a route"""
+        return cast("RouteChange", self._send(
+            "POST", "/route/{db}/{id}/resume",
+            {"db": db, "id": id},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            None))
+
+    def list_databases(
+        self,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> DatabasePage:
+        """List the databases"""
+        return cast("DatabasePage", self._send(
+            "GET", "/database",
+            {},
+            {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
+    def get_database(
+        self,
+        db: str,
+    ) -> Database:
+        """Read the limits of a database"""
+        return cast("Database", self._send(
+            "GET", "/database/{db}",
+            {"db": db},
+            {},
+            {},
+            None))
+
+    def put_database(
+        self,
+        db: str,
+        body: DatabaseSpec,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> DatabaseChange:
+        """Set the limits of a database"""
+        return cast("DatabaseChange", self._send(
+            "PUT", "/database/{db}",
+            {"db": db},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            body))
+
+    def create_key(
+        self,
+        body: KeySpec,
+    ) -> CreatedKey:
+        """Create a key"""
+        return cast("CreatedKey", self._send(
+            "POST", "/key",
+            {},
+            {},
+            {},
+            body))
+
+    def list_keys(
+        self,
+    ) -> Keys:
+        """List the keys"""
+        return cast("Keys", self._send(
+            "GET", "/key",
+            {},
+            {},
+            {},
+            None))
+
+    def get_key(
+        self,
+        id: str,
+    ) -> Key:
+        """Read the scopes of a key"""
+        return cast("Key", self._send(
+            "GET", "/key/{id}",
+            {"id": id},
+            {},
+            {},
+            None))
+
+    def delete_key(
+        self,
+        id: str,
+    ) -> KeyDeletion:
+        """Revoke a key"""
+        return cast("KeyDeletion", self._send(
+            "DELETE", "/key/{id}",
+            {"id": id},
+            {},
+            {},
+            None))
+
+    def describe_cluster(
+        self,
+    ) -> Cluster:
+        """Show the cluster"""
+        return cast("Cluster", self._send(
+            "GET", "/cluster",
+            {},
+            {},
+            {},
+            None))
+
+    def list_nodes(
+        self,
+    ) -> Nodes:
+        """Show the nodes"""
+        return cast("Nodes", self._send(
+            "GET", "/cluster/nodes",
+            {},
+            {},
+            {},
+            None))
+
+    def configure_cluster(
+        self,
+        body: ClusterConfiguration,
+    ) -> Done:
+        """Set the number of replicas"""
+        return cast("Done", self._send(
+            "POST", "/cluster/configure",
+            {},
+            {},
+            {},
+            body))
+
+    def join_cluster(
+        self,
+        body: JoiningNode,
+    ) -> Done:
+        """Add a node to the cluster"""
+        return cast("Done", self._send(
+            "POST", "/cluster/join",
+            {},
+            {},
+            {},
+            body))
+
+    def remove_from_cluster(
+        self,
+        body: RemovedNode,
+    ) -> Done:
+        """Remove a node from the cluster"""
+        return cast("Done", self._send(
+            "POST", "/cluster/remove",
+            {},
+            {},
+            {},
+            body))
+
+    def read_backup(
+        self,
+        *,
+        db: str | None = None,
+        cursor: str | None = None,
+    ) -> BackupPage:
+        """Read a page of a backup"""
+        return cast("BackupPage", self._send(
+            "GET", "/backup",
+            {},
+            {"db": db, "cursor": cursor},
+            {},
+            None))
+
+    def restore_backup(
+        self,
+        body: RestorePage,
+    ) -> RestoreResult:
+        """Restore a page of a backup"""
+        return cast("RestoreResult", self._send(
+            "POST", "/restore",
+            {},
+            {},
+            {},
+            body))
+
+    def health(
+        self,
+    ) -> Health:
+        """Is the process ready for requests?"""
+        return cast("Health", self._send(
+            "GET", "/health",
+            {},
+            {},
+            {},
+            None))
+
+    def live(
+        self,
+    ) -> Health:
+        """Is the process alive?"""
+        return cast("Health", self._send(
+            "GET", "/livez",
+            {},
+            {},
+            {},
+            None))
+
+    def ready(
+        self,
+    ) -> Health:
+        """Is the process ready for requests?"""
+        return cast("Health", self._send(
+            "GET", "/readyz",
+            {},
+            {},
+            {},
+            None))

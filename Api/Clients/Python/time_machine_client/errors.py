@@ -1,0 +1,42 @@
+from typing import Any
+
+from .api import BatchResult
+
+
+class TimeMachineError(Exception):
+    """The cluster refused a request, or did not respond in time."""
+
+    status: int | None = None
+    """The HTTP status; None if no response arrived."""
+    code: str | None = None
+    """The stable code, such as E003; None if the error did not come from a node."""
+    retry_after: float = 0
+    """How many seconds the cluster asked the client to wait."""
+    may_have_taken_effect = False
+    """True if the change may have been made, or may still be made. False if it certainly was not."""
+
+    def __init__(self, message: str) -> None:
+        super().__init__(message)
+        self.details: dict[str, Any] = {}
+        """More about the error, such as the job's state or version."""
+
+    @property
+    def is_transient(self) -> bool:
+        """Whether the same request may succeed later."""
+        return self.status in (None, 408, 429, 502, 503, 504) or self.code == "E011"
+
+
+class BatchError(TimeMachineError):
+    """Some jobs of a batch were not created."""
+
+    def __init__(self, results: list[BatchResult]) -> None:
+        failed = [result for result in results if result.get("code")]
+        super().__init__(f"{len(failed)} of {len(results)} jobs have failed. The first error: {failed[0].get('error')}")
+        self.results = results
+        """One result for each job, in order. Those that failed have a code."""
+        self.status, self.code = failed[0]["status"], failed[0]["code"]
+        self.may_have_taken_effect = True  # Other jobs were created, or an earlier try may have created these.
+
+
+class WebhookError(Exception):
+    """A webhook is forged, changed or more than five minutes old. Respond with 401."""

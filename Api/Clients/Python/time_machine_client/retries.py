@@ -1,0 +1,152 @@
+import http.client
+import json
+import math
+import random
+import ssl
+import time
+import uuid
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import quote, urlencode, urlsplit
+
+from .errors import TimeMachineError
+
+KEY_LIFETIME = 45
+"""The cluster remembers an idempotency key for a minute. The rest of that minute is left for the last try."""
+UNREPEATABLE_PATHS = ("/key", "/key/{id}", "/route/{db}/{id}/test")
+"""These operations ignore idempotency keys."""
+CONCLUSIVE_CODES = ("E002", "E003", "E004", "E005", "E006", "E008")
+"""A node returns these codes only after it has looked for the key. So no earlier try has succeeded."""
+KNOWN_FIELDS = {"version", "cursor", "results", "ms", "scopes", "keys", "nodes", "restored", "reason"}
+"""Each successful response of a node has one of these fields."""
+CONNECT_TIMEOUT = 3
+
+
+@dataclass(frozen=True)
+class Request:
+    method: str
+    target: str
+    headers: dict[str, str]
+    body: bytes | None
+    timeout: float
+
+
+@dataclass
+class Retries:
+    """Repeats requests on the cluster's nodes. It stays with one node until that node fails. Times are in seconds."""
+
+    urls: Sequence[str]
+    headers: Callable[[], dict[str, str | None]]
+    retry_for: float
+    try_timeout: float
+    tls: ssl.SSLContext | None
+
+    def __post_init__(self) -> None:
+        parts = [urlsplit(url) for url in self.urls]
+        if not parts or not all(url.scheme in ("http", "https") and url.hostname and not url.query for url in parts):
+            raise ValueError("urls must list addresses like http://localhost:8001.")
+        if any(url.scheme == "https" for url in parts):
+            self.tls = self.tls or ssl.create_default_context()
+        self._node = random.randrange(len(parts))
+
+    def send(
+        self, method: str, template: str, names: dict[str, str], query: dict[str, Any], headers: dict[str, Any], body: Any
+    ) -> Any:
+        """Sends a request, and returns the body of its response. `template` is its path in the OpenAPI document."""
+        request = self._request_of(method, template, names, query, headers, body)
+        not_before = [-math.inf] * len(self.urls)
+        deadline = time.monotonic() + self.retry_for
+        safe_until = math.inf  # Set once a try may have taken effect. A later try could make the change twice.
+        node, failure_count = self._node, 0
+        while True:
+            sent_at = time.monotonic()
+            try:
+                return self._try(self.urls[node], request)
+            except TimeMachineError as error:
+                if method != "GET" and error.may_have_taken_effect:
+                    safe_until = min(safe_until, sent_at + (0 if template in UNREPEATABLE_PATHS else KEY_LIFETIME))
+                error.may_have_taken_effect = safe_until < math.inf and error.code not in CONCLUSIVE_CODES
+                if not error.is_transient:
+                    raise
+
+                # An overload concerns the whole cluster. Other errors concern one node, so the next one is tried at once.
+                backoff = min(0.05 * 2 ** min(failure_count // len(self.urls), 10), 2) * random.uniform(0.5, 1)
+                again = time.monotonic() + error.retry_after + backoff
+                for other in range(len(self.urls)) if error.status == 429 else [node]:
+                    not_before[other] = max(not_before[other], again)
+                node = self._node = not_before.index(min(not_before))
+                failure_count += 1
+                # A node that has not failed yet is tried even after the deadline, because another one may have hung.
+                is_untried = not_before[node] == -math.inf and self.retry_for > 0
+                if max(not_before[node], time.monotonic()) >= min(safe_until, math.inf if is_untried else deadline):
+                    raise
+                time.sleep(max(0, not_before[node] - time.monotonic()))
+                if time.monotonic() > safe_until:
+                    raise
+
+    def _request_of(
+        self, method: str, template: str, names: dict[str, str], query: dict[str, Any], headers: dict[str, Any], body: Any
+    ) -> Request:
+        # Such a name would change the path, and the request would reach another operation.
+        if any(name in ("", ".", "..") for name in names.values()):
+            raise ValueError("A name must not be empty, '.' or '..'.")
+        path = template.format(**{place: quote(name, safe="") for place, name in names.items()})
+        given = {name: str(value).lower() if isinstance(value, bool) else value
+                 for name, value in query.items() if value is not None}
+        is_change = method != "GET"
+        defaults = {"Idempotency-Key": uuid.uuid4().hex if is_change else None,
+                    "Content-Type": None if body is None else "application/json", **self.headers()}
+        slow = 120 if template.endswith(("/batch", "/test")) else 0 if template.startswith("/job/") else 20
+        return Request(
+            method,
+            path + ("?" + urlencode(given, quote_via=quote) if given else ""),
+            {name: value for name, value in [*defaults.items(), *headers.items()] if value is not None},
+            None if body is None else json.dumps(body, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode(),
+            self.try_timeout + (slow if is_change else 0))
+
+    def _try(self, url: str, request: Request) -> Any:
+        address = urlsplit(url)
+        connection = (http.client.HTTPSConnection(address.netloc, timeout=CONNECT_TIMEOUT, context=self.tls)
+                      if address.scheme == "https" else http.client.HTTPConnection(address.netloc, timeout=CONNECT_TIMEOUT))
+        is_connected = False
+        try:
+            connection.connect()
+            is_connected = True
+            connection.sock.settimeout(request.timeout)
+            connection.request(request.method, address.path.rstrip("/") + request.target, request.body, request.headers)
+            response = connection.getresponse()
+            body = _object_of(response.read())
+        except (OSError, http.client.HTTPException) as cause:
+            error = TimeMachineError(f"{url} did not respond: {cause}")
+            error.may_have_taken_effect = is_connected
+            raise error from cause
+        finally:
+            connection.close()
+        # Changes of keys and of the cluster return only a status.
+        is_status = body.get("status") == "ok" and request.target.startswith(("/key", "/cluster"))
+        if response.status // 100 == 2 and (KNOWN_FIELDS & body.keys() or is_status):
+            return body
+        raise _error_of(url, response.status, response.getheader("Retry-After", ""), body)
+
+
+def _object_of(text: bytes) -> dict[str, Any]:
+    try:
+        body = json.loads(text)
+    except ValueError:
+        return {}  # The caller reports that the response is not from a node.
+    return body if isinstance(body, dict) else {}
+
+
+def _error_of(url: str, status: int, retry_after: str, body: dict[str, Any]) -> TimeMachineError:
+    if isinstance(body.get("code"), str) and "error" in body:
+        error = TimeMachineError(f"{body['error']} ({body['code']})")
+        error.code, error.details = body["code"], body.get("details") or {}
+        error.may_have_taken_effect = error.code == "E017"
+    else:
+        # It comes from a proxy, which may have passed the request on.
+        error = TimeMachineError(
+            f"{url} returned the status {status}, but not a response of a node. Check the address and any proxy.")
+        error.may_have_taken_effect = status // 100 in (2, 5)
+    error.status, error.retry_after = status, int(retry_after) if retry_after.isdecimal() else 0
+    return error

@@ -1,0 +1,34 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Delivery;
+using TimeMachine.Grains.Front;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Sealing;
+
+namespace TimeMachine.Testing.Node;
+
+/// <summary>An <see cref="IGrainFactory"/> that returns the product's grains as plain objects.</summary>
+[SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it at run time.")]
+internal class LocalGrains : DispatchProxy
+{
+    private Func<Type, string, object> _create = null!;
+
+    public static IGrainFactory Create(SteppedNode node, IRouteSender sender, RouteSeal seal, TimeProvider time)
+    {
+        var (jobs, tests) = (new NodeJobs(node, time), new RouteTests(time));
+        var options = new NodeServiceOptions { Node = new NodeSettings() };
+        var factory = Create<IGrainFactory, LocalGrains>();
+        ((LocalGrains)factory)._create = (type, key) => type.Name switch
+        {
+            nameof(IJobsGrain) => new JobsGrain(jobs) { Jobs = jobs.Of(CollectionName.Parse(key)) },
+            nameof(IRoutesGrain) => new RoutesGrain(node, sender, tests, seal, time) { Database = key },
+            nameof(IDatabasesGrain) => new DatabasesGrain(node, options),
+            _ => throw new NotSupportedException($"The test server has no {type.Name}."),
+        };
+        return factory;
+    }
+
+    protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
+        _create(targetMethod!.ReturnType, args![0] as string ?? "");
+}

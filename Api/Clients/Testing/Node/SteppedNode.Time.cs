@@ -1,0 +1,62 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Loop;
+using TimeMachine.Core.Triggering;
+
+namespace TimeMachine.Testing.Node;
+
+/// <content>Decides how far the clock may jump. A node has timers every few milliseconds, and a year of them would take
+/// hours. So the clock skips all time in which no job is due. To the node, that looks like a paused process.</content>
+internal sealed partial class SteppedNode
+{
+    /// <summary>A jump ends this long before a job is due, so that the job is claimed as usual.</summary>
+    private const int LeadMs = 32;
+
+    /// <summary>After this time, the engine has counted a waiting job as late, and knows the reason.</summary>
+    private const int LateAfterMs = 1_500;
+
+    private const int ScanRowsMax = 4;
+    private MonoMs _lastActivity;
+
+    /// <summary>Caches the result of a scan until the jobs change.</summary>
+    private UnixMs _nextDue;
+
+    /// <summary>The next time at which something can happen to a job.</summary>
+    public DateTimeOffset NextEvent => Read(loop =>
+    {
+        var (now, wall) = _clock.Sample();
+        _nextDue = _nextDue > wall ? _nextDue : NextDue(loop, wall);
+        var due = now + (_nextDue - wall);
+        if (due - now <= LeadMs)
+        {
+            _lastActivity = due;
+            return _clock.TimeOf(MonoMs.Min(due, loop.NextDeadline));
+        }
+
+        return _clock.TimeOf(IsBusy(loop) ? MonoMs.Min(due + -LeadMs, loop.NextDeadline) : due + -LeadMs);
+    });
+
+    /// <summary>Returns a future time before which no job becomes due.</summary>
+    private static UnixMs NextDue(NodeLoop loop, UnixMs now)
+    {
+        var jobs = (JobStateMachine)loop.Core.Find(VNode)!.Machine;
+        var found = new List<DueJob>();
+        var from = new DuePosition(now + 1, default);
+        var end = jobs.ScanDue(from, now + CenturyMs, ScanRowsMax, found, out _);
+        return found.Count > 0 ? found[0].Due : end.Due;
+    }
+
+    /// <summary>Whether a job is due that the passing of time can release. A paused route is not released by time.
+    /// </summary>
+    private bool IsBusy(NodeLoop loop)
+    {
+        var trigger = loop.Core.Trigger;
+        if (trigger.ClaimCount > 0 || trigger.QueuedCount == 0)
+        {
+            return trigger.ClaimCount > 0;
+        }
+
+        var late = trigger.FindLate();
+        return loop.Now - _lastActivity < LateAfterMs || late.CountOf(LateReason.Paused) == 0
+            || Enum.GetValues<LateReason>().Any(reason => reason != LateReason.Paused && late.CountOf(reason) > 0);
+    }
+}

@@ -1,0 +1,161 @@
+using System.Net;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
+using TimeMachine.Client;
+using TimeMachine.Grains.Sealing;
+using TimeMachine.Testing.Node;
+
+namespace TimeMachine.Testing;
+
+/// <summary>A node for tests. It runs the product's own log, state machines, triggering and REST interface in memory.
+/// Its time passes, and it sends jobs, only during <see cref="AdvanceAsync"/>.</summary>
+public sealed class TimeMachineTestServer : IAsyncDisposable
+{
+    private readonly SemaphoreSlim _advancing = new(1);
+    private readonly SteppedNode _node;
+    private readonly RecordingSender _sender;
+    private readonly WebApplication _rest;
+
+    private TimeMachineTestServer(FakeTimeProvider time, SteppedNode node, RecordingSender sender, WebApplication rest)
+    {
+        (Time, _node, _sender, _rest) = (time, node, sender, rest);
+        Url = rest.Urls.Single();
+        Client = new TimeMachineClient(Configure(new TimeMachineOptions()));
+    }
+
+    /// <summary>The clock. Give it to the application too. If you advance it directly, jobs become late: they are sent
+    /// during the next <see cref="AdvanceAsync"/>.</summary>
+    public FakeTimeProvider Time { get; }
+
+    /// <summary>The address of the REST interface, on a free port of this machine. It needs no API key.</summary>
+    public string Url { get; }
+
+    /// <summary>A client of this test server.</summary>
+    public TimeMachineClient Client { get; }
+
+    /// <summary>A copy of the list of all webhooks so far, in order. It includes failed attempts.</summary>
+    public IReadOnlyList<Delivery> Deliveries => _sender.Deliveries;
+
+    /// <summary>Starts a test server. Until you set a recipient, it accepts each webhook itself.</summary>
+    /// <param name="time">The clock, which must not advance by itself. It is moved to a whole millisecond. By
+    /// default, it shows 2030-01-01 in UTC.</param>
+    /// <exception cref="ArgumentException">The clock advances by itself.</exception>
+    public static async Task<TimeMachineTestServer> StartAsync(FakeTimeProvider? time = null)
+    {
+        time ??= new FakeTimeProvider(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        if (time.AutoAdvanceAmount != TimeSpan.Zero)
+        {
+            throw new ArgumentException("AutoAdvanceAmount must be zero.", nameof(time));
+        }
+
+        // Trigger times are rounded up to whole milliseconds. Between two, an advance would end just before its job.
+        var justBeforeNext = time.GetUtcNow().AddTicks(TimeSpan.TicksPerMillisecond - 1);
+        time.SetUtcNow(DateTimeOffset.FromUnixTimeMilliseconds(justBeforeNext.ToUnixTimeMilliseconds()));
+        var node = new SteppedNode(time);
+        var seal = new RouteSeal([new byte[32]]);
+        var sender = new RecordingSender(seal, time);
+        var rest = await RestHost.StartAsync(LocalGrains.Create(node, sender, seal, time), time).ConfigureAwait(false);
+        return new TimeMachineTestServer(time, node, sender, rest);
+    }
+
+    /// <summary>Makes an application use this test server and its clock. Call it after <c>AddTimeMachine</c>. An
+    /// application without a webhook secret gets one.</summary>
+    public void AddTo(IServiceCollection services) => services
+        .Replace(ServiceDescriptor.Singleton<TimeProvider>(Time))
+        .PostConfigure<TimeMachineOptions>(options => Configure(options));
+
+    /// <summary>Sends webhooks to an application, and creates the routes of its job types with its secrets.</summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="http">A client of the application, with its base address.</param>
+    /// <param name="path">The path of <c>MapTimeMachineWebhooks</c>.</param>
+    public async Task ConnectAsync(IServiceProvider services, HttpClient http, string path)
+    {
+        ArgumentNullException.ThrowIfNull(http?.BaseAddress);
+        var options = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value;
+        var route = new RouteSpec
+        {
+            WebhookUrl = new Uri(http.BaseAddress, path).AbsoluteUri,
+            Secrets = [.. options.WebhookSecrets],
+        };
+        foreach (var id in services.GetRequiredService<JobTypes>().All.Select(static type => type.Route).Distinct())
+        {
+            await Client.Routes(options.Database).PutAsync(id, route).ConfigureAwait(false);
+        }
+
+        DeliverTo(http.SendAsync);
+    }
+
+    /// <summary>Passes all further webhooks to a function, whatever the address of their route.</summary>
+    public void DeliverTo(Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> recipient) =>
+        _sender.Recipient = recipient ?? throw new ArgumentNullException(nameof(recipient));
+
+    /// <summary>Responds to all further webhooks with a status, for example to test an outage.</summary>
+    public void RespondWith(HttpStatusCode status) =>
+        DeliverTo((_, _) => Task.FromResult(new HttpResponseMessage(status)));
+
+    /// <summary>Advances the clock. It stops at each due job, sends it, and waits for the response. So handlers run one
+    /// after the other, see the time at which their job is sent, and may schedule further jobs.</summary>
+    /// <remarks>The clock stands still while a handler runs. A handler that waits for this clock never ends.</remarks>
+    /// <exception cref="InvalidOperationException">Another call is still running.</exception>
+    public async Task AdvanceAsync(TimeSpan by, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(by, TimeSpan.Zero);
+        if (!await _advancing.WaitAsync(0, cancellationToken).ConfigureAwait(false))
+        {
+            throw new InvalidOperationException("The clock is already being advanced.");
+        }
+
+        try
+        {
+            var end = Time.GetUtcNow() + by;
+            await SendDueAsync(cancellationToken).ConfigureAwait(false);
+            while (Time.GetUtcNow() < end)
+            {
+                Time.SetUtcNow(_node.NextEvent is var next && next < end ? next : end);
+                await SendDueAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            _advancing.Release();
+        }
+    }
+
+    /// <summary>Stops the test server. Its jobs are lost.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Client.Dispose();
+        await _rest.DisposeAsync().ConfigureAwait(false);
+        _node.Dispose();
+        _advancing.Dispose();
+    }
+
+    private async Task SendDueAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        while (_node.TakeAttempt() is { } attempt)
+        {
+            _node.End(attempt, await _sender.SendAsync(attempt.Request, cancellationToken).ConfigureAwait(false));
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <summary>Switches retries off: no time passes during a call, so a retry would get the same response.</summary>
+    private TimeMachineOptions Configure(TimeMachineOptions options)
+    {
+        options.Urls.Clear();
+        options.Urls.Add(Url);
+        if (options.WebhookSecrets.Count == 0)
+        {
+            options.WebhookSecrets.Add("whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));
+        }
+
+        (options.ApiKey, options.Handler) = (null, null);
+        (options.RetryFor, options.TryTimeout) = (TimeSpan.Zero, TimeSpan.FromHours(1));
+        return options;
+    }
+}

@@ -1,0 +1,5 @@
+export { TimeMachine, type CancelOutcome, type Job, type JobChange, type JobFilter, type JobSpec } from './client.js';
+export { BatchError, TimeMachineError, WebhookError } from './errors.js';
+export type { Options } from './retries.js';
+export type { components, operations, paths } from './schema.js';
+export { verifyWebhook, type Webhook } from './webhooks.js';

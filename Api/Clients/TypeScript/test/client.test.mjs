@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { BatchError, TimeMachine } from '../dist/index.js';
+
+const job = { route: 'hook', delay_ms: 0, meta: 1 };
+const responds = (status, body, headers) => () => new Response(JSON.stringify(body), { status, headers });
+const refuses = (status, code, headers) => responds(status, { error: 'No.', code, details: {} }, headers);
+const fails = (code) => () => Promise.reject(new TypeError('fetch failed', { cause: { code } }));
+const created = responds(201, { id: 'a', version: 1 });
+
+/** Returns a client whose nodes give the prepared responses, and whose pauses take no real time. */
+function connect(t, script, options = {}) {
+  const seen = [];
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  t.mock.method(globalThis, 'setTimeout', (run, ms) => ms < 10_000 && setImmediate(() => ((now += ms), run())) && 0);
+  const fetch = async (url, init) => {
+    seen.push({ host: new URL(url).host, key: init.headers.get('idempotency-key'), headers: init.headers, at: now });
+    return script[Math.min(seen.length, script.length) - 1]();
+  };
+  return [new TimeMachine({ urls: 'http://a, http://b', fetch, ...options }), seen];
+}
+
+test('an unknown outcome is repeated on the other node with the same key', async (t) => {
+  const script = [fails('ECONNRESET'), refuses(503, 'E017'), responds(504, 'proxy'), created];
+  const [client, seen] = connect(t, script, { traceparent: () => 'the-trace' });
+  await client.schedule('c', job);
+  await client.schedule('c', job);
+  assert.notEqual(seen[0].host, seen[1].host);
+  assert.deepEqual(seen.map((request) => request.key === seen[0].key), [true, true, true, true, false]);
+  assert.equal(seen[0].headers.get('traceparent'), 'the-trace');
+});
+
+test('an overloaded cluster gets no request before its Retry-After', async (t) => {
+  const [client, seen] = connect(t, [refuses(429, 'E015', { 'retry-after': '7' }), created]);
+  await client.schedule('c', job);
+  assert.equal(Math.floor(seen[1].at / 1_000), 7);
+});
+
+test('a change that may have happened is not repeated after the cluster forgets its key', async (t) => {
+  const [client, seen] = connect(t, [fails('ECONNRESET'), fails('ECONNREFUSED')], { retryForMs: 600_000 });
+  await assert.rejects(client.schedule('c', job), { mayHaveTakenEffect: true });
+  assert.ok(seen.at(-1).at > 40_000 && seen.at(-1).at <= 45_000);
+});
+
+test('a missing route after a lost response does not prove that nothing was changed', async (t) => {
+  const [client] = connect(t, [fails('ECONNRESET'), refuses(404, 'E010')]);
+  await assert.rejects(client.schedule('c', job), { code: 'E010', mayHaveTakenEffect: true });
+});
+
+test('a change that was never sent is reported as such', async (t) => {
+  const [client] = connect(t, [fails('ECONNREFUSED')]);
+  await assert.rejects(client.schedule('c', job), { name: 'TimeMachineError', mayHaveTakenEffect: false });
+});
+
+test('a node that hangs for the whole time does not keep the other one from being tried', async (t) => {
+  const hangs = () => new Promise((resolve) => setTimeout(resolve, 9_000)).then(fails('UND_ERR_CONNECT_TIMEOUT'));
+  const [client] = connect(t, [hangs, created], { retryForMs: 1_000 });
+  assert.equal((await client.schedule('c', job)).id, 'a');
+});
+
+test('a key is not created twice', async (t) => {
+  const [client, seen] = connect(t, [fails('ECONNREFUSED'), fails('ECONNRESET'), created]);
+  await assert.rejects(client.api.POST('/key', { body: { name: 'a', scopes: [] } }), { mayHaveTakenEffect: true });
+  assert.equal(seen.length, 2);
+});
+
+test('a response that is not from a node is never a result', async (t) => {
+  const [client] = connect(t, [responds(404, 'not found'), responds(200, { status: 'ok' })]);
+  await assert.rejects(client.cancel('c', 'a'), { status: 404, code: undefined });
+  await assert.rejects(client.cancel('c', 'a'), { status: 200, mayHaveTakenEffect: true });
+});
+
+test('a cancel that is too late has an outcome', async (t) => {
+  const late = responds(409, { error: 'No.', code: 'E006', details: { state: 'delivered' } });
+  const [client] = connect(t, [late, refuses(404, 'E002')]);
+  assert.deepEqual([await client.cancel('c', 'a'), await client.cancel('c', 'a')], ['delivered', 'not_found']);
+});
+
+test('a refused job of a batch is an error', async (t) => {
+  const [client] = connect(t, [responds(200, { results: [{ status: 201 }, { status: 400, code: 'E001' }] })]);
+  await assert.rejects(client.scheduleMany('c', [job, job]), (error) => error instanceof BatchError && error.mayHaveTakenEffect);
+});
+
+test('an id that would change the path is refused', async (t) => {
+  const [client, seen] = connect(t, [created]);
+  for (const id of ['', '.', '..', undefined]) await assert.rejects(client.cancel('c', id), TypeError);
+  assert.equal(seen.length, 0);
+});

@@ -1,0 +1,88 @@
+using System.Text.Json.Nodes;
+
+namespace TimeMachine.Cli.Backups;
+
+/// <summary>Writes the jobs, routes, API keys and database limits of a running cluster to a file or to the standard
+/// output.</summary>
+internal sealed class BackupRun(Session session, TimeMachineClient client)
+{
+    /// <summary>The time that a node may need for one page, beyond the usual timeout.</summary>
+    public static readonly TimeSpan PageTime = TimeSpan.FromSeconds(20);
+
+    private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal)
+    {
+        ["databases"] = 0,
+        ["jobs"] = 0,
+        ["keys"] = 0,
+        ["routes"] = 0,
+    };
+
+    private long _offset;
+
+    /// <summary>Writes a file that is complete, or none.</summary>
+    public async Task<int> RunAsync(string path, string? database)
+    {
+        if (path == "-")
+        {
+            await using var output = Console.OpenStandardOutput();
+            await WriteAsync(output, database);
+        }
+        else
+        {
+            using var file = new PrivateFile(path);
+            await WriteAsync(file.Stream, database);
+            file.Commit();
+        }
+
+        session.Note($"backup: {_counts["jobs"]} jobs, {_counts["routes"]} routes");
+        return ExitStatus.Done;
+    }
+
+    private async Task WriteAsync(Stream output, string? database)
+    {
+        var file = new BackupWriter(output);
+        await file.WriteAsync(new JsonObject
+        {
+            ["format"] = BackupWriter.Format,
+            ["begun_at"] = Now(),
+            ["db"] = database,
+        });
+        await Progress.ShowAsync(session, "jobs", null, report => WritePagesAsync(file, database, report));
+        if (database is not null && _counts.Values.Sum() == 0)
+        {
+            throw new InvalidDataException($"There is nothing in a database '{database}'.");
+        }
+
+        await file.EndAsync(new JsonObject
+        {
+            ["ended_at"] = Now(),
+            ["offset"] = _offset,
+            ["jobs"] = _counts["jobs"],
+            ["databases"] = _counts["databases"],
+            ["keys"] = _counts["keys"],
+            ["routes"] = _counts["routes"],
+        });
+    }
+
+    private async Task WritePagesAsync(BackupWriter file, string? database, Action<long> report)
+    {
+        string? cursor = null;
+        do
+        {
+            var path = "/backup" + RestPath.QueryOf(("db", database), ("cursor", cursor));
+            var response = await client.SendAsync(new(HttpMethod.Get, path) { ExtraTime = PageTime }, session.Token);
+            var page = response.Read(CliJson.Default.JsonObject);
+            cursor = (string?)page["cursor"];
+            page.Remove("cursor");
+            var (kind, count) = ((string)page["kind"]!, (long)page["count"]!);
+            _counts[kind] += count;
+            _offset = Math.Max(_offset, (long)page["offset"]!);
+            await file.WriteAsync(page);
+            report(kind == "jobs" ? count : 0);
+        }
+        while (cursor is not null);
+    }
+
+    private static string Now() =>
+        TimeProvider.System.GetUtcNow().ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
+}

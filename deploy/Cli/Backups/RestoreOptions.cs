@@ -1,0 +1,31 @@
+namespace TimeMachine.Cli.Backups;
+
+/// <param name="Path">The backup.</param>
+/// <param name="Database">The only database to restore; null for all.</param>
+internal sealed record RestoreOptions(string Path, string? Database)
+{
+    /// <summary>What becomes of overdue jobs; null to ask.</summary>
+    public string? Overdue { get; init; }
+
+    /// <summary>Whether the cluster may have databases already.</summary>
+    public bool MayMerge { get; init; }
+
+    /// <summary>Whether jobs come back that were cancelled after the backup.</summary>
+    public bool RestoresCancelled { get; init; }
+
+    public bool IsDryRun { get; init; }
+
+    public string ResumeCommand => $"tm backup resume {Path}" + (Database is null ? "" : $" --db {Database}");
+
+    /// <summary>Returns the time before which due jobs expire; null for none.</summary>
+    /// <exception cref="FormatException">The text is not a valid choice.</exception>
+    public static long? ExpireBefore(string? choice, long nowMs) => choice?.Trim() switch
+    {
+        "send" => null,
+        "expire" => nowMs + 1,
+        [>= '0' and <= '9' or '-', ..] time => Values.TimeMsOf(time),
+        _ => throw new FormatException(
+            "Give --overdue send, --overdue expire, or a time such as --overdue 2027-01-31T18:00Z. "
+            + "Nothing was restored."),
+    };
+}

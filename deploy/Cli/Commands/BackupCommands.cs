@@ -1,0 +1,55 @@
+using TimeMachine.Cli.Backups;
+
+namespace TimeMachine.Cli.Commands;
+
+internal static class BackupCommands
+{
+    public static Command Create(Session session)
+    {
+        var database = new Option<string>("--db") { Description = "Only this database", HelpName = "database" };
+        var target = new Argument<string>("file") { Description = "The file to write, or - for the standard output" };
+        var source = new Argument<string>("file") { Description = "The backup" };
+        var overdue = new Option<string>("--overdue")
+        {
+            Description = "Send all overdue jobs, none, or those due after a time such as -2h. Without it, tm asks",
+            HelpName = "send|expire|time",
+        };
+        var merge = new Option<bool>("--merge")
+        {
+            Description = "Restores into a cluster that is not empty. Existing jobs are kept, and routes are replaced",
+        };
+        var cancelled = new Option<bool>("--cancelled")
+        {
+            Description = "Also restores jobs that were cancelled after the backup",
+        };
+        var dryRun = new Symbols(session).DryRun;
+        return Symbols.Group(
+            "backup",
+            "Back up a running cluster, and restore it",
+            session.Command(
+                "create",
+                "Write the jobs, routes, keys and limits to a file\n\nThe file is replaced only when the new one is "
+                    + "complete.\nIf routes have secrets or headers, also keep the output of 'tm node encryption-key'.",
+                [target, database],
+                async () => await new BackupRun(session, await session.PatientClientAsync())
+                    .RunAsync(session.Get(target), session.Get(database))),
+            session.Command(
+                "restore",
+                "Restore a backup. The restored routes are paused until 'tm backup resume'",
+                [source, database, overdue, merge, cancelled, dryRun],
+                () => new RestoreRun(session, Options()).RunAsync()),
+            session.Command(
+                "resume",
+                "Resume the routes that were active when the backup was made",
+                [source, database],
+                () => new RestoreRun(session, Options()).ResumeAsync()));
+
+        RestoreOptions Options() => new(session.Get(source), session.Get(database))
+        {
+            Overdue = session.Get(overdue),
+            MayMerge = session.Get(merge),
+            RestoresCancelled = session.Get(cancelled),
+            IsDryRun = session.Get(dryRun),
+        };
+    }
+}

@@ -1,0 +1,139 @@
+using System.Text.Json.Nodes;
+
+namespace TimeMachine.Cli.Commands;
+
+internal sealed class ClusterCommands(Session session)
+{
+    private static readonly string[] NodeColumns =
+        ["node_id", "rest_address", "alive", "planned", "ready", "leaders", "replicas"];
+
+    private readonly Argument<string> _node = new("node") { Description = "The node's name, such as node4" };
+    private readonly Option<TimeSpan> _timeout = new("--timeout")
+    {
+        Description = "How long to wait. Default: 3m",
+        HelpName = "duration",
+        CustomParser = Values.Parser(Values.DurationOf),
+    };
+
+    private ClusterWait Waiting => new(
+        session,
+        session.Connect(session.Target.Urls, TimeSpan.Zero),
+        session.Get(_timeout) is { Ticks: > 0 } timeout ? timeout : ClusterWait.DefaultTimeout);
+
+    public static Command Create(Session session)
+    {
+        var cluster = new ClusterCommands(session);
+        return Symbols.Group(
+            "cluster",
+            "Check the nodes, add and remove them",
+            session.Command(
+                "status",
+                "Show the nodes. The exit status is 0 only if all are ready and each vnode has its replicas",
+                [],
+                cluster.ShowStatusAsync),
+            session.Command("nodes", "List the nodes", [], async () =>
+            {
+                var nodes = await session.SendAsync(new(HttpMethod.Get, "/cluster/nodes"));
+                await session.Output.WriteListAsync(nodes.GetProperty("nodes"), NodeColumns);
+                return ExitStatus.Done;
+            }),
+            cluster.Health(),
+            cluster.Wait(),
+            cluster.Join(),
+            cluster.Remove(),
+            cluster.Configure());
+    }
+
+    private async Task<int> ShowStatusAsync()
+    {
+        var whole = await session.SendAsync(new(HttpMethod.Get, "/cluster"));
+        var cluster = await session.Client.GetClusterAsync(session.Token);
+        if (session.Output.IsTable)
+        {
+            await session.Output.WriteListAsync(whole.GetProperty("nodes"), NodeColumns);
+        }
+
+        session.Output.WriteResult(ClusterWait.SummaryOf(cluster), whole);
+        var isGood = cluster.IsComplete && cluster.Nodes.All(static node => node.IsReady || !node.IsPlanned);
+        return isGood ? ExitStatus.Done : ExitStatus.Refused;
+    }
+
+    private Command Health()
+    {
+        var probe = new Option<string>("--probe")
+        {
+            Description = "livez: the process works. readyz and health: it should get requests",
+            DefaultValueFactory = static _ => "readyz",
+        }.AcceptOnlyFromAmong("readyz", "livez", "health");
+        return session.Command("health", "Ask each address whether it is ready, and why not", [probe], async () =>
+        {
+            var rows = await Task.WhenAll(session.Target.Urls.Select(url => ProbeAsync(url, session.Get(probe)!)));
+            await session.Output.WriteListAsync(
+                rows.Select(Output.ElementOf).ToAsyncEnumerable(), "url", "ok", "reason");
+            return Array.TrueForAll(rows, static row => (bool)row["ok"]!) ? ExitStatus.Done : ExitStatus.Refused;
+        });
+    }
+
+    private async Task<JsonObject> ProbeAsync(string url, string probe)
+    {
+        try
+        {
+            var health =
+                await session.SendAsync(new(HttpMethod.Get, "/" + probe), session.Connect([url], TimeSpan.Zero));
+            var reason = health.GetProperty("reason").GetString();
+            return new JsonObject { ["url"] = url, ["ok"] = true, ["reason"] = reason };
+        }
+        catch (Exception failure) when (failure is TimeMachineException or InvalidDataException)
+        {
+            return new JsonObject { ["url"] = url, ["ok"] = false, ["reason"] = failure.Message };
+        }
+    }
+
+    private Command Wait()
+    {
+        var count = Values.Count("--nodes", "The number of nodes that must be ready", 1, 1, 256);
+        return session.Command(
+            "wait",
+            "Wait until enough nodes are ready and each vnode has its replicas",
+            [count, _timeout],
+            () => Waiting.ForNodesAsync(session.Get(count)));
+    }
+
+    private Command Join() => session.Command(
+        "join", "Add a running node, and wait until it has its replicas", [_node, _timeout], async () =>
+        {
+            var node = await ChangeNodeAsync("/cluster/join");
+            return await Waiting.UntilAsync(
+                $"{node} has its replicas",
+                cluster => cluster.Find(node) is { IsPlanned: true, IsReady: true, ReplicaCount: > 0 });
+        });
+
+    private Command Remove() => session.Command(
+        "remove", "Remove a node, and wait until the others have its replicas", [_node, _timeout], async () =>
+        {
+            var node = await ChangeNodeAsync("/cluster/remove");
+            return await Waiting.UntilAsync(
+                $"{node} has no replicas",
+                cluster => cluster.Find(node) is null or { IsPlanned: false, ReplicaCount: 0 });
+        });
+
+    private async Task<string> ChangeNodeAsync(string path)
+    {
+        var node = session.Get(_node);
+        await session.SendAsync(new(HttpMethod.Post, path, $$"""{"node_id":{{Values.Quoted(node)}}}"""));
+        return node;
+    }
+
+    private Command Configure()
+    {
+        var replicas = Field.Number("--replicas", "replicas", "The replicas of each vnode: 1 to 7").AsRequired();
+        return session.Command("configure", "Change the number of replicas", [replicas], async () =>
+        {
+            var body = Field.Read(session, [replicas]);
+            body["vnodes"] = $"{(await session.Client.GetClusterAsync(session.Token)).VNodes.Count}";
+            await session.SendAsync(new(HttpMethod.Post, "/cluster/configure", Field.ObjectOf(body)));
+            session.Note("The replicas move in the background. 'tm cluster wait' waits until they are in place.");
+            return ExitStatus.Done;
+        });
+    }
+}

@@ -1,0 +1,133 @@
+namespace TimeMachine.Cli.Commands;
+
+internal sealed class JobCommands(Session session)
+{
+    private const string Times = """
+        A duration is written like 30s, 15m or 1h30m. A time needs its zone: 2030-01-31T18:00Z, or
+        '2030-01-31 19:00 Europe/Berlin'.
+        """;
+
+    private readonly Symbols _shared = new(session);
+    private readonly Argument<string> _collection = new("collection") { Description = "A collection, such as orders" };
+    private readonly Argument<string> _id = new("id") { Description = "The job's id" };
+    private readonly Field[] _when =
+    [
+        Field.Duration("--in", "delay_ms", "The job is due after this time, counted from now"),
+        Field.Time("--at", "trigger_time", "The job is due at this time"),
+    ];
+
+    private readonly Field[] _content =
+    [
+        Field.Text("--route", "route", "id", "The route that the job is sent to").AsRequired(),
+        Field.Json("--meta", "meta", "The body of the webhook. Default: {}"),
+        Field.Choice("--mode", "mode", "Default: the mode of the route", "at_least_once", "at_most_once"),
+        Field.Duration("--expire-after", "expire_after_ms", "The job is not sent if it would be later than this"),
+    ];
+
+    private string CollectionPath => RestPath.Of("job", session.Get(_shared.Database), session.Get(_collection));
+
+    private string JobPath => CollectionPath + RestPath.Of(session.Get(_id));
+
+    public static Command Create(Session session)
+    {
+        var jobs = new JobCommands(session);
+        var selection = new JobSelection(session, jobs._shared, jobs._collection);
+        return Symbols.Group(
+            "job",
+            "Schedule, find, change and cancel jobs",
+            [
+                jobs.CreateJob(), jobs.Get(), selection.List(), jobs.Move(), jobs.Replace(), .. selection.Actions(),
+                new JobImport(session, jobs._shared, jobs._collection).Create(),
+            ]);
+    }
+
+    private Command CreateJob()
+    {
+        var id = Field.Text("--id", "id", "id", "The id, with which you can cancel the job. Default: a random one");
+        return session.Command(
+            "create",
+            $$"""
+            Schedule a job
+
+              tm job create shop orders --id order-42 --route hook --in 15m --meta '{"order":42}'
+
+            {{Times}}
+            """,
+            [_shared.Database, _collection, id, .. _when, .. _content, _shared.IdempotencyKey],
+            () => session.ShowAsync(new(HttpMethod.Post, CollectionPath, BodyOf([id, .. _content], hasMeta: true))
+            {
+                Options = _shared.Change,
+            }));
+    }
+
+    private Command Replace() => session.Command(
+        "replace",
+        $"Schedule a job, and replace a waiting or finished one with the same id\n\n{Times}",
+        [_shared.Database, _collection, _id, .. _when, .. _content, _shared.IfVersion, _shared.IdempotencyKey],
+        () => session.ShowAsync(
+            new(HttpMethod.Put, JobPath, BodyOf(_content, hasMeta: true)) { Options = _shared.Change }));
+
+    private Command Get() => session.Command(
+        "get",
+        "Show a job with its state, and why its attempts have failed",
+        [_shared.Database, _collection, _id],
+        async () =>
+        {
+            var job = await session.SendAsync(new(HttpMethod.Get, JobPath));
+            session.Output.WriteObject(job);
+            if (job.TryGetProperty("next_attempt_at", out _)
+                && Output.LastErrorOf(job)?.Split(':')[0] is "connect" or "dns" or "proxy" or "target_forbidden")
+            {
+                session.Note("The recipient cannot be reached. The job waits for it, and loses no attempts.");
+            }
+
+            return ExitStatus.Done;
+        });
+
+    private Command Move()
+    {
+        var by = Field.Duration("--by", "by", "Postpones the job by this time");
+        return session.Command(
+            "move",
+            $"Change the trigger time of a job\n\n{Times}",
+            [_shared.Database, _collection, _id, .. _when, by, _shared.IfVersion, _shared.IdempotencyKey],
+            () => by.JsonIn(session) is { } ms
+                ? PostponeAsync(Values.NumberOf(ms))
+                : MoveAsync(BodyOf([], hasMeta: false), _shared.Change));
+    }
+
+    private async Task<int> PostponeAsync(long byMs)
+    {
+        if (Field.Read(session, _when).Count > 0)
+        {
+            throw new FormatException("Give only one of --in, --at and --by.");
+        }
+
+        // With a version, the cluster would also replace a job that may already have arrived.
+        var job = await session.SendAsync(new(HttpMethod.Get, JobPath));
+        var isWaiting = job.GetProperty("state").ValueEquals("scheduled");
+        var version = _shared.Change.IfVersion ?? (isWaiting ? job.GetProperty("version").GetInt64() : null);
+        return await MoveAsync(
+            $$"""{"trigger_time":{{job.GetProperty("trigger_time").GetInt64() + byMs}}}""",
+            _shared.Change with { IfVersion = version });
+    }
+
+    private Task<int> MoveAsync(string body, ChangeOptions options) =>
+        session.ShowAsync(new(HttpMethod.Post, JobPath + "/move", body) { Options = options });
+
+    private string BodyOf(Field[] fields, bool hasMeta)
+    {
+        if (Field.Read(session, _when).Count != 1)
+        {
+            throw new FormatException("Give either --in or --at, such as --in 15m or --at 2030-01-31T18:00Z.");
+        }
+
+        var body = Field.Read(session, [.. _when, .. fields]);
+        if (hasMeta)
+        {
+            body.TryAdd("meta", "{}");
+        }
+
+        return Field.ObjectOf(body);
+    }
+}

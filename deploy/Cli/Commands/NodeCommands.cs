@@ -1,0 +1,34 @@
+using TimeMachine.Grains.Offline;
+using TimeMachine.Silo.Hosting;
+
+namespace TimeMachine.Cli.Commands;
+
+internal static class NodeCommands
+{
+    public static Command Create(Session session)
+    {
+        var log = new Argument<string>("directory") { Description = "The node's log directory, such as node1/raft" };
+        var config = new Option<string>("--config") { Description = "The node's settings file", HelpName = "file" };
+        return Symbols.Group(
+            "node",
+            "Read the files of a node on this machine. The node need not run, and nothing is changed",
+            session.Command(
+                "inspect",
+                "Print the segments and groups of a node's log",
+                [log],
+                () => Task.FromResult(LogCommands.Inspect(session.Get(log), session.Terminal.Out))),
+            session.Command(
+                "verify",
+                "Check every byte of a node's log. The exit status is 1 if it is damaged",
+                [log],
+                () => Task.FromResult(LogCommands.Verify(session.Get(log), session.Terminal.Out))),
+            session.Command(
+                "encryption-key",
+                "Print the keys that decrypt the credentials of routes. A restore into a new cluster needs them",
+                [config],
+                () => RouteKeyCommand.RunAsync(
+                    session.Get(config) is { } file ? ["--config", file] : [],
+                    session.Terminal.Out,
+                    session.Terminal.Error)));
+    }
+}

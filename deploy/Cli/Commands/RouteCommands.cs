@@ -1,0 +1,179 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+
+namespace TimeMachine.Cli.Commands;
+
+internal sealed class RouteCommands(Session session)
+{
+    /// <summary>A change waits for all nodes.</summary>
+    private static readonly TimeSpan ExtraTime = TimeSpan.FromSeconds(20);
+
+    /// <summary>A test waits for the recipient.</summary>
+    private static readonly TimeSpan TestTime = TimeSpan.FromSeconds(70);
+
+    private readonly Symbols _shared = new(session);
+    private readonly Argument<string> _id = new("route") { Description = "The route's id, such as hook" };
+    private readonly Field[] _settings =
+    [
+        Field.List(
+            "--secret",
+            "secrets",
+            "whsec_...|keep|@file",
+            "Signs the requests. 'tm route new-secret' makes one. To replace one, give the new one and then 'keep'",
+            static (text, session) => text == "keep" ? "null" : Values.Quoted(Input.TextOf(text, session).Trim())),
+        Field.List("--header", "headers", "'Name: value'", "A header of each request. May be repeated", HeaderOf),
+        Field.Choice("--method", "method", "Default: POST", "POST", "PUT", "PATCH"),
+        Field.Choice("--mode", "mode", "Default: at_least_once", "at_least_once", "at_most_once"),
+        Field.Duration("--timeout", "timeout_ms", "How long the recipient may take. Default: 10s"),
+        Field.Number(
+            "--attempts-max",
+            "attempts_max",
+            "A job is dead after this number of failed requests. Failures to connect do not count. Default: 1000"),
+        Field.Duration("--give-up-after", "retry_for_ms", "How long a failing job is tried. Default: 3d"),
+        Field.Duration("--backoff-initial", "backoff_initial_ms", "The pause after the first failure. Default: 1s"),
+        Field.Duration("--backoff-max", "backoff_max_ms", "The longest pause between attempts. Default: 10m"),
+        Field.Number("--concurrency", "concurrency", "The most open requests. Default: no limit"),
+        Field.Number("--rate", "rate_per_s", "The most requests in any second. Default: no limit"),
+        Field.Switch("--paused", "paused", "Whether the jobs wait"),
+        Field.Switch("--prefer-new", "prefer_new", "Whether new jobs go first after an interruption"),
+        Field.File("--authorities", "authorities", "The certificate authorities to trust (PEM)"),
+        Field.File("--client-certificate", "client_certificate", "A client certificate with its private key (PEM)"),
+    ];
+
+    private string Routes => RestPath.Of("route", session.Get(_shared.Database));
+
+    private string Path => Routes + RestPath.Of(session.Get(_id));
+
+    public static Command Create(Session session)
+    {
+        var routes = new RouteCommands(session);
+        return Symbols.Group(
+            "route",
+            "Say where jobs are sent, and how fast",
+            routes.Set(),
+            routes.CreateRoute(),
+            routes.Update(),
+            routes.Get(),
+            routes.List(),
+            routes.Test(),
+            routes.Switch("pause", "Stop sending the jobs of a route. They wait"),
+            routes.Switch("resume", "Send the jobs of a paused route again"),
+            routes.Delete(),
+            routes.NewSecret());
+    }
+
+    public static string DrawSecret() => "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+
+    private static Field Address() => Field.Text("--webhook-url", "webhook_url", "url", "The recipient's address");
+
+    private Command Set()
+    {
+        Field[] fields = [Address().AsRequired(), .. _settings];
+        return session.Command(
+            "set",
+            """
+            Create a route, or replace its settings
+
+              tm route set shop hook --webhook-url https://shop.example/hook --secret whsec_...
+
+            Settings that you leave out get their defaults. Secrets, headers, certificates and a pause are kept.
+            """,
+            [_shared.Database, _id, .. fields, _shared.IfVersion],
+            () => ChangeAsync(HttpMethod.Put, Path, Field.BodyOf(session, fields)));
+    }
+
+    private Command CreateRoute()
+    {
+        Field[] fields = [Address().AsRequired(), .. _settings];
+        return session.Command(
+            "create",
+            "Create a route. Fails if a different one has this id",
+            [_shared.Database, _id, .. fields],
+            () => ChangeAsync(HttpMethod.Post, Routes, Field.ObjectOf(
+                Field.Read(session, fields).Append(new("id", Values.Quoted(session.Get(_id)))))));
+    }
+
+    private Command Update()
+    {
+        Field[] fields = [Address(), .. _settings];
+        var reset = Symbols.Reset(_settings);
+        return session.Command(
+            "update",
+            "Change some settings of a route, and keep the others",
+            [_shared.Database, _id, .. fields, reset, _shared.IfVersion],
+            () =>
+            {
+                var body = Field.Read(session, fields);
+                foreach (var field in _settings.Where(field => session.Get(reset)!.Contains(field.Name[2..])))
+                {
+                    body.TryAdd(field.JsonName, "null");
+                }
+
+                return body.Count > 0
+                    ? ChangeAsync(HttpMethod.Patch, Path, Field.ObjectOf(body))
+                    : throw new FormatException("Give a setting to change. See 'tm route update --help'.");
+            });
+    }
+
+    private Command Get() => session.Command(
+        "get",
+        "Show a route, without its credentials",
+        [_shared.Database, _id],
+        () => session.ShowAsync(new(HttpMethod.Get, Path)));
+
+    private Command List() => session.Command(
+        "list",
+        "List the routes of a database",
+        [_shared.Database, _shared.Limit],
+        () => _shared.ListAsync(
+            session.ListAsync(Routes, "routes"), "id", "webhook_url", "paused", "mode", "concurrency", "rate_per_s"));
+
+    private Command Test()
+    {
+        var meta = Field.Json("--meta", "meta", "The body of the request. Default: {}");
+        return session.Command(
+            "test",
+            "Send one request through a route now, and show the status of the response",
+            [_shared.Database, _id, meta],
+            async () =>
+            {
+                var request = new RestRequest(HttpMethod.Post, Path + "/test", Field.BodyOf(session, [meta]));
+                var result = await session.SendAsync(request with { ExtraTime = TestTime, IsRepeatable = false });
+                session.Output.WriteObject(result);
+                var isAccepted = result.TryGetProperty("status", out var status) && status.GetRawText()[0] == '2';
+                session.Note(isAccepted ? null : "The test has failed.");
+                return isAccepted ? ExitStatus.Done : ExitStatus.Refused;
+            });
+    }
+
+    private Command Switch(string name, string description) => session.Command(
+        name, description, [_shared.Database, _id], () => ChangeAsync(HttpMethod.Post, $"{Path}/{name}", null));
+
+    private Command Delete()
+    {
+        var force = new Option<bool>("--force")
+        {
+            Description = "Deletes the route even if it has unfinished jobs. They become dead",
+        };
+        return session.Command(
+            "delete",
+            "Delete a route",
+            [_shared.Database, _id, force, _shared.IfVersion],
+            () => ChangeAsync(HttpMethod.Delete, Path + (session.Get(force) ? "?force=true" : ""), null));
+    }
+
+    private Command NewSecret() => session.Command("new-secret", "Print a random secret for --secret", [], () =>
+    {
+        var secret = DrawSecret();
+        session.Output.WriteResult(secret, Output.ElementOf(new JsonObject { ["secret"] = secret }));
+        return Task.FromResult(ExitStatus.Done);
+    });
+
+    private Task<int> ChangeAsync(HttpMethod method, string path, string? body) =>
+        session.ShowAsync(new(method, path, body) { Options = _shared.Change, ExtraTime = ExtraTime });
+
+    private static string HeaderOf(string text, Session session) =>
+        Input.TextOf(text, session).Split(':', 2, StringSplitOptions.TrimEntries) is [var name, var value]
+            ? $$"""{"name":{{Values.Quoted(name)}},"value":{{Values.Quoted(value)}}}"""
+            : throw new FormatException("Write a header like 'Authorization: Bearer abc', or give @ and a file.");
+}

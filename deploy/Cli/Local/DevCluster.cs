@@ -1,0 +1,196 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using TimeMachine.Cli.Commands;
+using TimeMachine.Silo.Configuration;
+
+namespace TimeMachine.Cli.Local;
+
+/// <summary>Runs nodes as child processes, and restarts those that end.</summary>
+internal sealed class DevCluster(Session session, int nodeCount, int firstPort) : IAsyncDisposable
+{
+    private const string ProfileName = "dev";
+    private const string EncryptionKeyFile = "encryption.key";
+    private static readonly string[] Scopes = ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"];
+    private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
+    private readonly List<Task> _nodes = [];
+    private string? _temporary;
+
+    private List<string> Urls => [.. Enumerable.Range(firstPort, nodeCount).Select(port => $"http://127.0.0.1:{port}")];
+
+    /// <summary>Runs until the command is interrupted.</summary>
+    /// <param name="data">The directory to keep; null for a temporary one.</param>
+    /// <param name="catcherUrl">The address that prints webhooks.</param>
+    public async Task<int> RunAsync(string? data, string catcherUrl)
+    {
+        CheckPorts();
+        var key = SaveProfile();
+        var directory = data is null
+            ? _temporary = Directory.CreateTempSubdirectory("time-machine-dev-").FullName
+            : Directory.CreateDirectory(data).FullName;
+
+        // The encryption key follows the API key, so that a backup of one run can be restored in the next.
+        using (var file = new PrivateFile(Path.Combine(directory, EncryptionKeyFile)))
+        {
+            var bytes = SHA256.HashData(Encoding.UTF8.GetBytes("encryption " + key));
+            await file.Stream.WriteAsync(Encoding.ASCII.GetBytes(Convert.ToBase64String(bytes)), session.Token);
+            file.Commit();
+        }
+
+        session.Note($"Starting {nodeCount} {(nodeCount == 1 ? "node" : "nodes")}. The logs are in {directory}.");
+        _nodes.AddRange(Enumerable.Range(0, nodeCount).Select(node => SuperviseAsync(node, directory, key)));
+        try
+        {
+            await await Task.WhenAny([PrepareAsync(key, catcherUrl), .. _nodes]);
+            await await Task.WhenAny(_nodes);
+        }
+        catch (OperationCanceledException) when (session.Token.IsCancellationRequested)
+        {
+            session.Note("Stopping.");
+        }
+
+        return ExitStatus.Done;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Task.WhenAll(_nodes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+        if (_temporary is not null)
+        {
+            Directory.Delete(_temporary, recursive: true);
+        }
+    }
+
+    private async Task PrepareAsync(string key, string catcherUrl)
+    {
+        var waiting = new ClusterWait(session, session.Connect(Urls, TimeSpan.Zero, key), ClusterWait.DefaultTimeout)
+        {
+            QuietFor = TimeSpan.FromSeconds(30),
+        };
+        await waiting.ForNodesAsync(nodeCount);
+        await session.Connect(Urls, ClusterWait.DefaultTimeout, key).Routes("dev")
+            .PutAsync("catcher", new RouteSpec { WebhookUrl = catcherUrl }, session.Token);
+        var profile = session.Profiles.Read().Current == ProfileName ? "" : $" --profile {ProfileName}";
+        session.Note($$"""
+            The cluster is ready. Ctrl+C stops it.
+
+              Address  {{string.Join(',', Urls)}}
+              API key  {{key}} (saved in the profile '{{ProfileName}}')
+              Swagger  {{Urls[0]}}/swagger
+              Catcher  {{catcherUrl}} (webhooks to this address are printed here)
+
+            Try this in another terminal:
+
+              tm job create dev orders --route catcher --in 5s --meta '{"order":42}'{{profile}}
+
+            """);
+    }
+
+    /// <summary>Returns the key. It is kept between runs, so that applications need no new settings.</summary>
+    private string SaveProfile()
+    {
+        var saved = session.Profiles.Read().Profiles.GetValueOrDefault(ProfileName);
+        if (saved is { IsLocal: false })
+        {
+            throw new InvalidDataException(
+                $"'tm dev' needs the profile '{ProfileName}', but you have saved a cluster under this name. "
+                + $"Save that cluster under another name, and run 'tm profile delete {ProfileName}'.");
+        }
+
+        var key = saved?.Key ?? NewKey.Draw();
+        session.Profiles.Set(ProfileName, new Profile(Urls, key, IsLocal: true));
+        return key;
+    }
+
+    private void CheckPorts()
+    {
+        foreach (var port in Enumerable.Range(firstPort, 3 * nodeCount))
+        {
+            try
+            {
+                using var listener = new TcpListener(IPAddress.Loopback, port);
+                listener.Start();
+            }
+            catch (SocketException error)
+            {
+                throw new IOException($"Port {port} is in use. Stop its program, or choose another --port.", error);
+            }
+        }
+    }
+
+    /// <exception cref="InvalidDataException">The node has ended with a status after which a restart is useless.
+    /// </exception>
+    private async Task SuperviseAsync(int node, string directory, string key)
+    {
+        var logPath = Path.Combine(directory, $"node{node + 1}.log");
+        while (true)
+        {
+            var status = await RunNodeAsync(ArgumentsOf(node, directory, key), logPath);
+            await Task.Delay(TimeSpan.FromSeconds(1), _stop.Token);
+            if (status is >= 1 and <= 5)
+            {
+                var last = string.Join('\n', (await File.ReadAllLinesAsync(logPath, _stop.Token)).TakeLast(5)
+                    .Select(static line => line[..Math.Min(line.Length, 400)]));
+                throw new InvalidDataException($"node{node + 1} has ended with status {status}:\n{last}");
+            }
+
+            session.Note($"node{node + 1} has ended with status {status}, and is started again.");
+        }
+    }
+
+    private async Task<int> RunNodeAsync(List<string> arguments, string logPath)
+    {
+        // A self-contained release has the node as a program. Otherwise the runtime that runs tm runs the node too.
+        var (home, suffix) = (AppContext.BaseDirectory, OperatingSystem.IsWindows() ? ".exe" : "");
+        var runtime = RuntimeEnvironment.GetRuntimeDirectory();
+        var start = File.Exists(Path.Combine(home, "System.Private.CoreLib.dll"))
+            ? new ProcessStartInfo(Path.Combine(home, "TimeMachine.Silo" + suffix), arguments)
+            : new ProcessStartInfo(
+                Path.GetFullPath(Path.Combine(runtime, "..", "..", "..", "dotnet" + suffix)),
+                [Path.Combine(home, "TimeMachine.Silo.dll"), .. arguments]);
+        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
+        start.Environment["DOTNET_TieredPGO"] = "0";
+
+        // A developer's variables may name the SQL database of a real cluster.
+        start.Environment.Keys.Where(static name => name.StartsWith("TIMEMACHINE_", StringComparison.OrdinalIgnoreCase))
+            .ToList().ForEach(name => start.Environment.Remove(name));
+        await using var log = TextWriter.Synchronized(new StreamWriter(logPath, append: true) { AutoFlush = true });
+        using var process = Process.Start(start)!;
+        process.OutputDataReceived += Write;
+        process.ErrorDataReceived += Write;
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+
+        // A kill is safe, because all acknowledged changes are on disk.
+        await using (_stop.Token.Register(process.Kill))
+        {
+            await process.WaitForExitAsync(CancellationToken.None);
+        }
+
+        return process.ExitCode;
+
+        void Write(object sender, DataReceivedEventArgs line) => log.Write(line.Data is null ? "" : line.Data + "\n");
+    }
+
+    private List<string> ArgumentsOf(int node, string directory, string key) =>
+    [
+        $"--Node:Name=node{node + 1}",
+        $"--Node:DataDirectory={Path.Combine(directory, $"node{node + 1}", "data")}",
+        $"--Node:LogDirectory={Path.Combine(directory, $"node{node + 1}", "raft")}",
+        $"--Sql:ConnectionString=Data Source=\"{Path.Combine(directory, "cluster.db")}\"",
+        $"--Encryption:KeyFile={Path.Combine(directory, EncryptionKeyFile)}",
+        $"--Listen:RestPort={firstPort + node}",
+        $"--Listen:SiloPort={firstPort + nodeCount + node}",
+        $"--Listen:GatewayPort={firstPort + (2 * nodeCount) + node}",
+        $"--Api:Keys:0:Name={ProfileName}",
+        $"--Api:Keys:0:Sha256={NewKey.HashOf(key)}",
+        .. Scopes.Select(static (scope, index) => $"--Api:Keys:0:Scopes:{index}={scope}"),
+        "--Node:VNodes=8", "--Log:SegmentMib=16", "--Log:SegmentsMax=192", "--Log:ReserveMib=32",
+        "--Webhooks:AllowLoopback=true",
+    ];
+}

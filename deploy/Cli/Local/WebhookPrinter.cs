@@ -1,0 +1,130 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using TimeMachine.AspNetCore;
+
+namespace TimeMachine.Cli.Local;
+
+/// <summary>Prints one line for each webhook, and accepts it or passes it on.</summary>
+/// <param name="session">The running command.</param>
+/// <param name="verifier">Null if signatures are not checked.</param>
+/// <param name="forward">Null if the webhooks are not passed on.</param>
+/// <param name="log">A file that gets the lines too; or null.</param>
+internal sealed class WebhookPrinter(Session session, WebhookVerifier? verifier, Uri? forward, string? log)
+    : IDisposable
+{
+    private const int BodyCharactersMax = 200;
+    private static readonly string[] OfConnection = ["Host", "Connection", "Content-Length", "Transfer-Encoding"];
+    private readonly Lock _gate = new();
+    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
+
+    public void Announce(string url)
+    {
+        var text = $"listening on {url}";
+        AppendToLog(text);
+        session.Note(
+            log is null ? $"{text}\nTo send jobs here: tm route set DATABASE ROUTE --webhook-url {url}" : null);
+    }
+
+    public async Task HandleAsync(HttpContext http)
+    {
+        var arrivedMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        using var buffer = new MemoryStream();
+        await http.Request.Body.CopyToAsync(buffer, http.RequestAborted);
+        var webhook = Describe(http.Request.Headers, buffer.ToArray(), arrivedMs);
+        http.Response.StatusCode = StatusCodes.Status204NoContent;
+        if (forward is not null)
+        {
+            webhook["forwarded"] = await ForwardAsync(http, buffer.ToArray());
+        }
+
+        lock (_gate)
+        {
+            AppendToLog(LineOf(webhook));
+            try
+            {
+                session.Output.WriteResult(LineOf(webhook), Output.ElementOf(webhook));
+            }
+            catch (IOException) when (log is not null)
+            {
+                // The terminal was closed. The log has the line.
+                return;
+            }
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private JsonObject Describe(IHeaderDictionary headers, byte[] body, long arrivedMs) => new()
+    {
+        ["db"] = NameIn(headers, "Database"),
+        ["collection"] = NameIn(headers, "Collection"),
+        ["id"] = NameIn(headers, "Job"),
+        ["webhook_id"] = headers["webhook-id"].ToString(),
+        ["attempt"] = NumberIn(headers, "Attempt"),
+        ["lateness_ms"] = arrivedMs - NumberIn(headers, "Trigger-Time"),
+        ["signature"] = verifier?.Verify(headers, body) switch
+        {
+            SignatureCheck.Valid => "valid",
+            SignatureCheck.Invalid => "INVALID",
+            SignatureCheck.Expired => "too old",
+            _ => headers.ContainsKey("webhook-signature") ? "not checked" : "missing",
+        },
+        ["body"] = Encoding.UTF8.GetString(body),
+    };
+
+    private static string LineOf(JsonObject webhook)
+    {
+        var body = (string)webhook["body"]!;
+        string?[] parts =
+        [
+            $"webhook: job {webhook["db"]}/{webhook["collection"]}/{webhook["id"]}",
+            (long?)webhook["attempt"] is > 1 and var attempt ? $"attempt {attempt}" : null,
+            webhook["lateness_ms"] is { } late ? $"{late} ms late" : null,
+            $"signature {webhook["signature"]}",
+            webhook["forwarded"] is { } result ? $"forwarded: {result}" : null,
+            $"body {(body.Length <= BodyCharactersMax ? body : body[..BodyCharactersMax] + "...")}",
+        ];
+        return Output.Printable(string.Join(", ", parts.OfType<string>()));
+    }
+
+    /// <summary>Sends the request on, and copies the response's status and <c>Retry-After</c>.</summary>
+    /// <returns>The status, or why there is none.</returns>
+    private async Task<string> ForwardAsync(HttpContext http, byte[] body)
+    {
+        using var request = new HttpRequestMessage(new HttpMethod(http.Request.Method), forward);
+        request.Content = new ByteArrayContent(body);
+        foreach (var (name, values) in http.Request.Headers.ExceptBy(OfConnection, static header => header.Key))
+        {
+            _ = request.Headers.TryAddWithoutValidation(name, [.. values])
+                || request.Content.Headers.TryAddWithoutValidation(name, [.. values]);
+        }
+
+        try
+        {
+            using var response = await _http.SendAsync(request, http.RequestAborted);
+            http.Response.StatusCode = (int)response.StatusCode;
+            http.Response.Headers.RetryAfter = response.Headers.RetryAfter?.ToString();
+            return $"{http.Response.StatusCode}";
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        {
+            http.Response.StatusCode = StatusCodes.Status502BadGateway;
+            return error is HttpRequestException ? error.Message : "no response in time";
+        }
+    }
+
+    private void AppendToLog(string line)
+    {
+        if (log is not null)
+        {
+            File.AppendAllLines(log, [line]);
+        }
+    }
+
+    private static string NameIn(IHeaderDictionary headers, string name) =>
+        Uri.UnescapeDataString(headers["Time-Machine-" + name].ToString());
+
+    private static long? NumberIn(IHeaderDictionary headers, string name) =>
+        long.TryParse(headers["Time-Machine-" + name], CultureInfo.InvariantCulture, out var number) ? number : null;
+}

@@ -1,0 +1,87 @@
+namespace TimeMachine.Cli.Shell;
+
+/// <summary>An option that sets one field of a request.</summary>
+internal sealed class Field : Option<string[]>
+{
+    private readonly Func<string[], Session, string> _toJson;
+
+    private Field(string name, string json, string helpName, string help, Func<string[], Session, string> toJson)
+        : base(name)
+    {
+        (JsonName, HelpName, Description, Arity, _toJson) = (json, helpName, help, ArgumentArity.ExactlyOne, toJson);
+        CustomParser = static result => [.. result.Tokens.Select(static token => token.Value)];
+    }
+
+    /// <summary>The field's name in the REST interface.</summary>
+    public string JsonName { get; }
+
+    public static Field Text(string name, string json, string helpName, string help) =>
+        new(name, json, helpName, help, static (texts, _) => Values.Quoted(texts[0]));
+
+    /// <summary>A text that may come from a file.</summary>
+    public static Field File(string name, string json, string help) =>
+        new(name, json, "@file", help, static (texts, session) => Values.Quoted(Input.TextOf(texts[0], session)));
+
+    public static Field Json(string name, string json, string help) => new(
+        name, json, "json|@file", help, static (texts, session) => Values.JsonOf(Input.TextOf(texts[0], session)));
+
+    public static Field Number(string name, string json, string help) =>
+        new(name, json, "number", help, static (texts, _) => $"{Values.NumberOf(texts[0])}");
+
+    public static Field Duration(string name, string json, string help) =>
+        new(name, json, "duration", help, static (
+            texts, _) => $"{(long)Values.DurationOf(texts[0]).TotalMilliseconds}");
+
+    public static Field Time(string name, string json, string help) =>
+        new(name, json, "time", help, static (texts, _) => $"{Values.TimeMsOf(texts[0])}");
+
+    public static Field Choice(string name, string json, string help, params string[] choices) =>
+        (Field)Text(name, json, string.Join('|', choices), help).AcceptOnlyFromAmong(choices);
+
+    public static Field Switch(string name, string json, string help) =>
+        (Field)new Field(name, json, "true|false", help, static (texts, _) => texts[0])
+            .AcceptOnlyFromAmong("true", "false");
+
+    /// <summary>An option that may be repeated. <paramref name="toJson"/> converts one item.</summary>
+    public static Field List(
+        string name, string json, string helpName, string help, Func<string, Session, string>? toJson = null) => new(
+        name,
+        json,
+        helpName,
+        help,
+        (texts, session) =>
+            $"[{string.Join(',', texts.Select(text => toJson?.Invoke(text, session) ?? Values.Quoted(text)))}]")
+        {
+            Arity = ArgumentArity.OneOrMore,
+        };
+
+    public Field AsRequired()
+    {
+        Required = true;
+        return this;
+    }
+
+    /// <summary>Returns the field's value as JSON; null if the option was not given.</summary>
+    public string? JsonIn(Session session)
+    {
+        try
+        {
+            return session.Get(this) is { Length: > 0 } texts ? _toJson(texts, session) : null;
+        }
+        catch (FormatException error)
+        {
+            throw new FormatException($"{Name}: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Returns the JSON of the fields that were given, by their names.</summary>
+    public static Dictionary<string, string> Read(Session session, IEnumerable<Field> fields) => fields
+        .Select(field => (field.JsonName, Json: field.JsonIn(session))).Where(static field => field.Json is not null)
+        .ToDictionary(static field => field.JsonName, static field => field.Json!);
+
+    /// <summary>Joins fields to an object. Their text is kept, so that a meta arrives byte for byte.</summary>
+    public static string ObjectOf(IEnumerable<KeyValuePair<string, string>> fields) =>
+        $"{{{string.Join(',', fields.Select(static field => $"{Values.Quoted(field.Key)}:{field.Value}"))}}}";
+
+    public static string BodyOf(Session session, IEnumerable<Field> fields) => ObjectOf(Read(session, fields));
+}

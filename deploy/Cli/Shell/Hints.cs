@@ -1,0 +1,27 @@
+namespace TimeMachine.Cli.Shell;
+
+/// <summary>Says what to do about an error, in the terms of <c>tm</c>.</summary>
+internal static class Hints
+{
+    /// <returns>Null if the error's own message says enough.</returns>
+    public static string? For(RequestError error, Session session) => error switch
+    {
+        { MayHaveTakenEffect: true } => "Check the current state before you repeat the command.",
+        { Status: null } => "Start a cluster with 'tm dev', or choose another one with --url or --profile.",
+        { Code: "E024" } => "Give a valid API key with --key, $TIME_MACHINE_KEY or 'tm profile set'.",
+        { Code: "E001", Details.Field: { } field } when session.OptionFor(field) is { } option =>
+            $"The option {option} sets {field}.",
+        { Code: "E002" } => "'tm job list DATABASE COLLECTION' shows the jobs. Finished jobs disappear after a day.",
+        { Code: "E003" } => "'tm job replace' replaces the job, and 'tm job move' changes its time.",
+        { Code: "E005", Details.Version: { } version, Details.State: JobState.Retrying } =>
+            $"To change it anyway, add --if-version {version}. The recipient then gets it as a new job.",
+        { Code: "E005" or "E006" or "E008", Details.State: { } state } =>
+            $"The job is {state.ToString().ToLowerInvariant()}.",
+        { Code: "E010" } => "'tm route list DATABASE' shows the routes, and 'tm route set' creates one.",
+        { Code: "E012", Details.Unfinished: { } count } =>
+            $"Cancel its {count:N0} unfinished jobs with 'tm job cancel', or add --force to make them dead.",
+        { Code: "E031" } => "'tm route update' changes it.",
+        { Code: { } code } => $"More: {session.Target.Urls[0].TrimEnd('/')}/errors/{code}",
+        _ => null,
+    };
+}

@@ -1,0 +1,48 @@
+namespace TimeMachine.Cli.Shell;
+
+/// <summary>Writes a file that only its owner can read. It appears under its name only when it is complete.</summary>
+internal sealed class PrivateFile : IDisposable
+{
+    private readonly string _path;
+    private readonly string _partial;
+
+    public PrivateFile(string path)
+    {
+        // The file is new and has a unique name: an existing one could be readable by others, or belong to another run.
+        (_path, _partial) = (path, $"{path}.{Path.GetRandomFileName()}.partial");
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+
+            // Each write reports an error of the disk. A later flush would hide it.
+            Options = FileOptions.WriteThrough,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        Stream = new FileStream(_partial, options);
+    }
+
+    public Stream Stream { get; }
+
+    public void Commit()
+    {
+        Stream.Dispose();
+        File.Move(_partial, _path, overwrite: true);
+    }
+
+    public void Dispose()
+    {
+        try
+        {
+            Stream.Dispose();
+        }
+        finally
+        {
+            File.Delete(_partial);
+        }
+    }
+}

@@ -1,0 +1,193 @@
+namespace TimeMachine.Cli.Shell;
+
+/// <summary>One run of a command: its arguments, its connection to the cluster, and its output.</summary>
+internal sealed class Session(Terminal terminal) : IDisposable
+{
+    public const string DefaultUrl = "http://127.0.0.1:8001";
+
+    /// <summary>Long work continues through the restart of a node.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    private readonly Option<string[]> _urls = Global<string[]>(
+        "--url", "url", $"Addresses of nodes, with commas between. Default: $TIME_MACHINE_URLS, then {DefaultUrl}");
+
+    private readonly Option<string> _key = Global<string>(
+        "--key", "key|@file", "The API key, or @ and a file that contains it. Default: $TIME_MACHINE_KEY");
+
+    private readonly Option<string> _profile = Global<string>(
+        "--profile", "name", "Saved addresses and key. Default: $TIME_MACHINE_PROFILE, then the current profile");
+
+    private readonly Option<TimeSpan?> _retryFor = new("--retry-for")
+    {
+        Description = "How long to repeat a request while the cluster is unavailable. Default: 3s",
+        HelpName = "duration",
+        Recursive = true,
+        CustomParser = Values.Parser(static text => (TimeSpan?)Values.DurationOf(text)),
+    };
+
+    private readonly Option<string> _format = new Option<string>("--output", "-o")
+    {
+        Description = "The format of results",
+        Recursive = true,
+        DefaultValueFactory = static _ => Output.Table,
+    }.AcceptOnlyFromAmong(Output.Table, Output.Json, Output.Ndjson);
+
+    private readonly List<TimeMachineClient> _clients = [];
+    private ParseResult _parsed = null!;
+
+    public IEnumerable<Option> Options => [_urls, _key, _profile, _retryFor, _format];
+
+    public Terminal Terminal => terminal;
+
+    public CancellationToken Token { get; private set; }
+
+    public Output Output => field ??= new Output(terminal.Out, Get(_format)!);
+
+    public Profiles Profiles => field ??= new Profiles(terminal);
+
+    public TimeMachineClient Client =>
+        field ??= Connect(Target.Urls, Get(_retryFor) ?? TimeSpan.FromSeconds(3));
+
+    /// <summary>The addresses and the key that the command line gives; empty and null if it gives none.</summary>
+    /// <exception cref="FormatException">An address is empty, as that of a variable that is not set.</exception>
+    public Profile Given => new(
+        [.. (Get(_urls) ?? []).SelectMany(static text =>
+            Split(text) is { Length: > 0 } urls ? urls : throw new FormatException("--url is empty."))],
+        Get(_key) is { } key ? Input.TextOf(key, this).Trim() : null);
+
+    /// <summary>The cluster to use. Options override a named profile, which overrides variables. A profile's key is
+    /// sent to other addresses only if the command line names both.</summary>
+    public Profile Target => field ??= FindTarget();
+
+    /// <summary>Creates a command.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="description">Its help text.</param>
+    /// <param name="symbols">Its arguments and options.</param>
+    /// <param name="run">Runs it, and returns the exit status.</param>
+    public Command Command(string name, string description, IEnumerable<Symbol> symbols, Func<Task<int>> run)
+    {
+        var command = new Command(name, description);
+        var all = symbols.ToList();
+        all.OfType<Argument>().ToList().ForEach(command.Add);
+        all.OfType<Option>().ToList().ForEach(command.Add);
+        command.SetAction((parsed, token) =>
+        {
+            (_parsed, Token) = (parsed, token);
+            return run();
+        });
+        return command;
+    }
+
+    public T? Get<T>(Option<T> option) => _parsed.GetValue(option);
+
+    public T Get<T>(Argument<T> argument) => _parsed.GetValue(argument)!;
+
+    /// <summary>Returns the option of the running command that sets a field of the request; null if none does.
+    /// </summary>
+    public string? OptionFor(string field) =>
+        _parsed.CommandResult.Command.Options.OfType<Field>().FirstOrDefault(option => option.JsonName == field)?.Name;
+
+    /// <summary>Returns a client for long work. First it checks that the cluster can be reached at all.</summary>
+    public async Task<TimeMachineClient> PatientClientAsync()
+    {
+        await Client.SendAsync(new RestRequest(HttpMethod.Get, "/livez"), Token);
+        return Connect(Target.Urls, Get(_retryFor) ?? Patience);
+    }
+
+    public TimeMachineClient Connect(IEnumerable<string> urls, TimeSpan retryFor, string? key = null)
+    {
+        var options = new TimeMachineOptions
+        {
+            ApiKey = key ?? Target.Key,
+            RetryFor = retryFor,
+            Handler = terminal.Handler,
+        };
+        urls.ToList().ForEach(options.Urls.Add);
+        _clients.Add(new TimeMachineClient(options));
+        return _clients[^1];
+    }
+
+    /// <exception cref="InvalidDataException">The response is not that of a node.</exception>
+    public async Task<JsonElement> SendAsync(RestRequest request, TimeMachineClient? client = null)
+    {
+        var response = await (client ?? Client).SendAsync(request, Token);
+        var body = response.Read(CliJson.Default.JsonElement);
+        string[] fields = (request.Path.Split('/', '?')[1], request.Method == HttpMethod.Get) switch
+        {
+            ("job" or "route" or "database", _) => ["version", "cursor", "ms"],
+            ("key", true) => ["scopes", "keys"],
+            ("key", false) => ["id"],
+            ("cluster", true) => ["nodes"],
+            ("restore", _) => ["restored"],
+            (_, true) => ["reason"],
+            _ => ["status"],
+        };
+        return body.ValueKind == JsonValueKind.Object && fields.Any(name => body.TryGetProperty(name, out _))
+            ? body
+            : throw new InvalidDataException($"{response.Url} is not the address of a node: its response is unknown.");
+    }
+
+    /// <summary>Sends a request, and prints its response.</summary>
+    public async Task<int> ShowAsync(RestRequest request)
+    {
+        Output.WriteObject(await SendAsync(request));
+        return ExitStatus.Done;
+    }
+
+    /// <summary>Reads the items of a list, page by page.</summary>
+    /// <param name="path">The list's path, without a query.</param>
+    /// <param name="itemsName">The name of the array in each page.</param>
+    /// <param name="filter">More parameters of the query.</param>
+    public async IAsyncEnumerable<JsonElement> ListAsync(
+        string path, string itemsName, params IReadOnlyList<(string, string?)> filter)
+    {
+        string? cursor = null;
+        do
+        {
+            var query = RestPath.QueryOf([.. filter, ("limit", "1000"), ("cursor", cursor)]);
+            var page = await SendAsync(new RestRequest(HttpMethod.Get, path + query));
+            foreach (var item in page.GetProperty(itemsName).EnumerateArray())
+            {
+                yield return item;
+            }
+
+            cursor = page.GetProperty("cursor").GetString();
+        }
+        while (cursor is not null);
+    }
+
+    /// <summary>Prints a message for people. It goes to the standard error, so that it never mixes with results.
+    /// </summary>
+    public void Note(string? message)
+    {
+        if (message is not null)
+        {
+            terminal.Error.WriteLine(string.Join(Environment.NewLine, message.Split('\n').Select(Output.Printable)));
+        }
+    }
+
+    public void Dispose() => _clients.ForEach(static client => client.Dispose());
+
+    private Profile FindTarget()
+    {
+        var given = Given;
+        var ofVariables = new Profile(
+            Split(terminal.Variable("TIME_MACHINE_URLS") ?? ""), terminal.Variable("TIME_MACHINE_KEY"));
+        var fallback = (Get(_profile), terminal.Variable("TIME_MACHINE_PROFILE")) switch
+        {
+            ({ } name, _) => Profiles.Get(name),
+            _ when given.Urls.Count > 0 => ofVariables,
+            (_, { } name) => Profiles.Get(name),
+            _ when ofVariables.Urls.Count > 0 => ofVariables,
+            _ when Profiles.Current is { } current => current with { Key = ofVariables.Key ?? current.Key },
+            _ => ofVariables with { Urls = [DefaultUrl] },
+        };
+        return new Profile(given.Urls.Count > 0 ? given.Urls : fallback.Urls, given.Key ?? fallback.Key);
+    }
+
+    private static string[] Split(string urls) => [.. urls.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)
+        .Select(static url => url.Contains("://", StringComparison.Ordinal) ? url : "http://" + url)];
+
+    private static Option<T> Global<T>(string name, string helpName, string description) =>
+        new(name) { Description = description, HelpName = helpName, Recursive = true };
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+
+namespace TimeMachine.Chaos;
+
+/// <summary>The routes of a run and its jobs, which are in one collection.</summary>
+internal sealed class RunJobs(ChaosCluster cluster, string collection, string database = "chaos")
+{
+    private const int BatchJobs = 1_000;
+    private const int TriesMax = 6;
+
+    public JobsClient Jobs => cluster.Client.Jobs(collection, database);
+
+    public RoutesClient Routes => cluster.Client.Routes(database);
+
+    public Task PutRouteAsync(string route, string url) => Routes.PutAsync(route, new RouteSpec { WebhookUrl = url });
+
+    /// <summary>Stores jobs, many at once, and notes them.</summary>
+    public async Task StoreAsync(string route, IEnumerable<(string Id, long TriggerMs)> jobs, Ledger ledger)
+    {
+        foreach (var batch in jobs.Chunk(BatchJobs))
+        {
+            Array.ForEach(batch, job => ledger.NoteAsked(job.Id, job.TriggerMs));
+            await Jobs.CreateManyAsync(batch.Select(job => JobOf(job.Id, job.TriggerMs, route)));
+            Array.ForEach(batch, job => ledger.NoteAccepted(job.Id));
+        }
+    }
+
+    /// <summary>Creates one job, also through an outage that is longer than the client's own retries.</summary>
+    /// <returns>Null, or why the job was not created.</returns>
+    public async Task<RequestError?> CreateAsync(string route, string id, long triggerMs)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            try
+            {
+                await Jobs.CreateAsync(JobOf(id, triggerMs, route), new ChangeOptions { IdempotencyKey = id });
+                return null;
+            }
+            catch (TimeMachineException failure)
+            {
+                if (!failure.Error.IsTransient || tries == TriesMax)
+                {
+                    return tries > 1 && failure.Error.Details is { SameContent: true } ? null : failure.Error;
+                }
+            }
+        }
+    }
+
+    public async Task<int> CountAsync(JobState state) => await Jobs.ListAsync(new() { State = state }).CountAsync();
+
+    public async Task<Job> ReadAsync(string id) =>
+        await Jobs.GetAsync(id) ?? throw new InvalidOperationException($"The job {id} is lost.");
+
+    /// <summary>Returns a job's id.</summary>
+    /// <param name="kind">A letter for the kind of job, so that ids of different kinds differ.</param>
+    /// <param name="number">Its number.</param>
+    public static string NameOf(char kind, int number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{kind}{number}");
+
+    private static JobSpec JobOf(string id, long triggerMs, string route) => new()
+    {
+        Id = id,
+        TriggerTime = DateTimeOffset.FromUnixTimeMilliseconds(triggerMs),
+        Route = route,
+        Meta = $$"""{"order":"{{id}}","say":"the payment is overdue"}""",
+    };
+}

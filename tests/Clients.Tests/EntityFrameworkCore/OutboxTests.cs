@@ -1,0 +1,273 @@
+using Microsoft.EntityFrameworkCore;
+using TimeMachine.EntityFrameworkCore;
+
+namespace TimeMachine.Clients.Tests.EntityFrameworkCore;
+
+public sealed class OutboxTests : IAsyncLifetime
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+    private readonly string _directory = Directory.CreateTempSubdirectory("time-machine-outbox-").FullName;
+    private readonly Interceptor _network = new();
+    private TestApplication _app = null!;
+
+    private OutboxRelay<ShopDb> Relay => _app.Services.GetRequiredService<OutboxRelay<ShopDb>>();
+
+    private IEnumerable<string> Sent => _app.Cluster.Deliveries.Select(delivery => delivery.Meta);
+
+    public async ValueTask InitializeAsync()
+    {
+        _app = await TestApplication.StartAsync(builder => builder
+            .AddJob<PaymentTimeout>("payment-timeouts", route: "shop")
+            .AddOutbox<ShopDb>(pollEvery: Timeout.InfiniteTimeSpan)
+            .Services.AddDbContext<ShopDb>(db => db.UseSqlite($"Data Source={_directory}/shop.db;Pooling=false"))
+            .AddSingleton(_ => new TimeMachineClient(new()
+            {
+                Urls = { _app.Cluster.Url },
+                Handler = _network,
+                RetryFor = TimeSpan.Zero,
+                TryTimeout = Hour,
+            })));
+        _app.Cluster.RespondWith(HttpStatusCode.OK);
+        await UseAsync((db, _) => db.Database.EnsureCreatedAsync());
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _app.DisposeAsync();
+        _network.Dispose();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_job_exists_only_if_its_transaction_is_committed()
+    {
+        await UseAsync(async (db, outbox) =>
+        {
+            db.Orders.Add(new Order { Id = 42 });
+            outbox.Schedule(new PaymentTimeout(42), after: TimeSpan.FromMinutes(15), id: "order-42");
+            await db.SaveChangesAsync();
+        });
+        await UseAsync(async (db, outbox) =>
+        {
+            await using var rolledBack = await db.Database.BeginTransactionAsync();
+            outbox.Cancel<PaymentTimeout>("order-42");
+            outbox.Schedule(new PaymentTimeout(43), Hour);
+            await db.SaveChangesAsync();
+        });
+
+        await FlushAndAdvanceAsync();
+
+        Assert.Equal(["""{"order":42}"""], Sent);
+        Assert.Empty(await EntriesAsync());
+    }
+
+    [Theory]
+    [InlineData("1 cancel", "")]
+    [InlineData("1 2", "2")]
+    [InlineData("1 cancel 1", "1")]
+    [InlineData("cancel 1 cancel 2 cancel", "")]
+    public async Task The_changes_of_a_job_take_effect_in_order(string changes, string sent)
+    {
+        await SaveAsync(changes);
+
+        await FlushAndAdvanceAsync();
+
+        Assert.Equal(sent, string.Concat(Sent.Select(meta => meta[^2])));
+    }
+
+    [Fact]
+    public async Task A_schedule_whose_response_was_lost_is_not_sent_twice_even_after_its_delivery()
+    {
+        await SaveAsync("1");
+        _network.After = () => throw new HttpRequestException(HttpRequestError.ResponseEnded, "lost");
+        await FlushAndAdvanceAsync();
+        Assert.Contains("lost", Assert.Single(await EntriesAsync()).LastError, StringComparison.Ordinal);
+
+        await FlushAndAdvanceAsync();
+
+        Assert.Single(Sent);
+        Assert.Empty(await EntriesAsync());
+    }
+
+    /// <summary>One relay pauses before one of its requests. Meanwhile its lease ends, and another does all the work.
+    /// </summary>
+    [Theory]
+    [InlineData("1 cancel", 1, "")]
+    [InlineData("1 2", 1, "2")]
+    [InlineData("1 cancel 2", 2, "2")]
+    [InlineData("1 cancel 2", 3, "2")]
+    [InlineData("1 2 3", 3, "3")]
+    [InlineData("1 2 cancel", 3, "")]
+    public async Task A_relay_that_was_paused_cannot_undo_later_changes(string changes, int request, string sent)
+    {
+        await SaveAsync(changes);
+        _network.Before[request] = async () =>
+        {
+            await _app.Cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+            await Relay.FlushAsync();
+            Assert.Empty(await EntriesAsync());
+        };
+
+        await FlushAndAdvanceAsync();
+
+        Assert.Empty(_network.Before);
+        Assert.Equal(sent, string.Concat(Sent.Select(meta => meta[^2])));
+    }
+
+    [Fact]
+    public async Task A_refused_job_stays_until_its_route_exists_and_blocks_no_other_entry()
+    {
+        await _app.Cluster.Client.Routes().DeleteAsync("shop");
+        await SaveAsync("1 cancel");
+        await SaveAsync("2", id: "other");
+        await FlushAndAdvanceAsync();
+        Assert.Contains("E010", Assert.Single(await EntriesAsync()).LastError, StringComparison.Ordinal);
+
+        await _app.Cluster.Client.Routes().PutAsync("shop", new RouteSpec { WebhookUrl = "https://shop.example" });
+        await FlushAndAdvanceAsync();
+
+        Assert.Equal(["""{"order":2}"""], Sent);
+    }
+
+    [Fact]
+    public async Task A_flush_ends_although_entries_keep_arriving()
+    {
+        await SaveAsync("1");
+        _network.Before[1] = () => SaveAsync("2", id: "newer");
+
+        Assert.Equal(1, await Relay.FlushAsync());
+        Assert.Equal(1, await Relay.FlushAsync());
+    }
+
+    [Fact]
+    public async Task A_job_that_is_cancelled_during_an_attempt_and_scheduled_again_is_sent()
+    {
+        var at = _app.Cluster.Time.GetUtcNow() + Hour;
+        await ScheduleAsync();
+        _app.Cluster.DeliverTo(async (_, _) =>
+        {
+            _app.Cluster.RespondWith(HttpStatusCode.OK);
+            await SaveAsync("cancel");
+            await ScheduleAsync();
+            await Relay.FlushAsync(CancellationToken.None);
+            return new HttpResponseMessage(HttpStatusCode.InternalServerError);
+        });
+
+        await FlushAndAdvanceAsync();
+        await FlushAndAdvanceAsync();
+        await FlushAndAdvanceAsync();
+
+        Assert.Equal([500, 200], _app.Cluster.Deliveries.Select(delivery => delivery.Status));
+
+        Task ScheduleAsync() => UseAsync((db, outbox) =>
+        {
+            outbox.Schedule(new PaymentTimeout(1), at, "a");
+            return db.SaveChangesAsync();
+        });
+    }
+
+    [Fact]
+    public Task A_job_that_the_cluster_would_refuse_fails_before_the_commit() => UseAsync((_, outbox) =>
+    {
+        Assert.ThrowsAny<ArgumentException>(() => outbox.Schedule(new PaymentTimeout(1), Hour, ".."));
+        Assert.ThrowsAny<ArgumentException>(() => outbox.Schedule(new PaymentTimeout(1), Hour, new string('x', 257)));
+        Assert.ThrowsAny<ArgumentException>(() => outbox.Schedule(new PaymentTimeout(1), DateTimeOffset.MaxValue));
+        Assert.ThrowsAny<ArgumentException>(() => outbox.Cancel<PaymentTimeout>("a\nb"));
+        return Task.CompletedTask;
+    });
+
+    [Fact]
+    public async Task The_background_service_flushes_by_itself()
+    {
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _network.After = arrived.SetResult;
+        await SaveAsync("1");
+        var services = new ServiceCollection();
+        services.AddTimeMachine(_ => { }).AddOutbox<ShopDb>(pollEvery: TimeSpan.FromMilliseconds(1));
+        await using var provider = services.AddSingleton(Relay).BuildServiceProvider();
+        var service = provider.GetRequiredService<Microsoft.Extensions.Hosting.IHostedService>();
+
+        await service.StartAsync(default);
+        await arrived.Task.WaitAsync(TimeSpan.FromMinutes(5));
+        await service.StopAsync(default);
+
+        Assert.NotNull(await _app.Jobs.GetAsync<PaymentTimeout>("a"));
+    }
+
+    /// <summary>Saves each change in a transaction: "cancel", or the number of an order.</summary>
+    private async Task SaveAsync(string changes, string id = "a")
+    {
+        foreach (var change in changes.Split(' '))
+        {
+            await UseAsync((db, outbox) =>
+            {
+                if (change == "cancel")
+                {
+                    outbox.Cancel<PaymentTimeout>(id);
+                }
+                else
+                {
+                    outbox.Schedule(new PaymentTimeout(change[0] - '0'), Hour, id);
+                }
+
+                return db.SaveChangesAsync();
+            });
+        }
+    }
+
+    private async Task FlushAndAdvanceAsync()
+    {
+        await Relay.FlushAsync();
+        await _app.Cluster.AdvanceAsync(Hour);
+    }
+
+    private async Task<List<OutboxEntry>> EntriesAsync()
+    {
+        List<OutboxEntry> entries = [];
+        await UseAsync(async (db, _) => entries = await db.Set<OutboxEntry>().ToListAsync());
+        return entries;
+    }
+
+    private async Task UseAsync(Func<ShopDb, JobOutbox<ShopDb>, Task> use)
+    {
+        using var scope = _app.Services.CreateScope();
+        var services = scope.ServiceProvider;
+        await use(services.GetRequiredService<ShopDb>(), services.GetRequiredService<JobOutbox<ShopDb>>());
+    }
+
+    private sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
+    {
+        public DbSet<Order> Orders => Set<Order>();
+
+        protected override void OnModelCreating(ModelBuilder model) => model.AddTimeMachineOutbox();
+    }
+
+    private sealed class Order
+    {
+        public int Id { get; init; }
+    }
+
+    /// <summary>Runs code once: before the request with some number, or after the next response.</summary>
+    private sealed class Interceptor() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        private int _count;
+
+        public Dictionary<int, Func<Task>> Before { get; } = [];
+
+        public Action? After { get; set; }
+
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken token)
+        {
+            if (Before.Count > 0 && Before.Remove(++_count, out var before))
+            {
+                await before();
+            }
+
+            var response = await base.SendAsync(request, token);
+            (var after, After) = (After, null);
+            after?.Invoke();
+            return response;
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using System.Web;
+using TimeMachine.Silo.Tests.Documents;
+using TimeMachine.Silo.Tests.Hosting;
+
+namespace TimeMachine.Silo.Tests.Cli;
+
+/// <summary>Runs the commands against a node, and compares their requests with the node's OpenAPI document.</summary>
+public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNode>
+{
+    private const string Job = "--route hook --meta 1 --mode at_most_once --expire-after 1h";
+    private const string Route = """
+        --webhook-url http://127.0.0.1:9/ --secret whsec_dHV0b3JpYWwtc2VjcmV0LTI0LWJ5dGVz --header 'A: b' --method PUT
+        --mode at_least_once --timeout 5s --attempts-max 3 --give-up-after 1d --backoff-initial 1s --backoff-max 1m
+        --concurrency 5 --rate 9 --paused true --prefer-new true --authorities '' --client-certificate ''
+        """;
+
+    /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing.
+    /// </summary>
+    private static readonly string[] NotNeeded =
+    [
+        "putJob id", "putRoute id", "patchRoute id", "createRoute type", "putRoute type", "patchRoute type",
+        "joinCluster raft_address",
+    ];
+
+    private static readonly (int Status, string Line)[] Script =
+    [
+        (0, $"route create shop hook {Route}"), (0, $"route set shop hook {Route}"),
+        (0, $"route update shop hook {Route}"), (0, "route update shop hook --reset rate --secret keep"),
+        (0, "route get shop hook"), (0, "route list shop"), (1, "route test shop hook --meta 1"),
+        (0, "route resume shop hook"), (0, "route pause shop hook"),
+        (0, $"job create shop c --id a --in 1h {Job}"), (0, $"job create shop c --at +1h {Job}"),
+        (0, $"job replace shop c a --in 2h {Job}"), (0, $"job replace shop c a --at +2h {Job}"),
+        (0, "job move shop c a --in 3h"), (0, "job move shop c a --at 2090-01-01T00:00+01:00"),
+        (0, "job get shop c a"), (0, "job list shop c --state scheduled --route hook --from -1d --to +1d"),
+        (0, "job import shop c ~/jobs.ndjson"), (0, "job list shop c --limit 1500"), (0, "job run shop c a"),
+        (1, "job redrive shop c a"), (0, "job cancel shop c a"),
+        (0, """
+            database set shop --routes-max 9 --jobs-max 9999 --job-bytes-max 99999999 --claims-max 9
+            --request-bytes-max 9999999 --allow-network 127.0.0.1 --finished-retention 1h --dead-retention 1d
+            """),
+        (0, "database get shop"), (0, "database list"),
+        (0, "key create till --scope read:shop --expires +1d"), (0, "key list"), (1, "key get 0123456789abcdef"),
+        (1, "key revoke 0123456789abcdef"),
+        (0, "backup create ~/backup --db shop"), (0, "backup restore ~/backup --db shop --overdue expire --cancelled"),
+        (0, "cluster wait"), (0, "cluster nodes"), (0, "cluster configure --replicas 1"),
+        (1, "cluster join nobody"), (1, "cluster remove node1"), (0, "cluster health --probe livez"),
+        (0, "route delete shop hook --force"),
+    ];
+
+    [Fact]
+    public async Task Each_operation_with_each_field_and_parameter_is_sent_by_some_command()
+    {
+        var requests = new Recorder();
+        using var tm = new TmShell(node.Url) { Handler = requests };
+        var jobs = Enumerable.Repeat("""{"route":"hook","delay_ms":3600000}""", 1_001);
+        await File.WriteAllLinesAsync(
+            Path.Combine(tm.Directory, "jobs.ndjson"), jobs, TestContext.Current.CancellationToken);
+        foreach (var (status, line) in Script)
+        {
+            var result = await tm.RunAsync(line);
+            Assert.True(result.Status == status, $"{line}\n{result}");
+        }
+
+        // A busy machine can make the node unready for a moment, so either status is right.
+        foreach (var line in (string[])["cluster health", "cluster health --probe health", "cluster status"])
+        {
+            Assert.InRange((await tm.RunAsync(line)).Status, 0, 1);
+        }
+
+        using var probe = new NodeProbe(node.Url.ToString());
+        var document = JsonNode.Parse((await probe.GetAsync("/swagger/v1/swagger.json")).Text)!;
+        var missing = Operations(document).SelectMany(operation => Missing(document, operation, requests.Seen));
+        Assert.Equal(
+            NotNeeded.Concat(["listRoutes cursor", "listDatabases cursor"]).Order(StringComparer.Ordinal),
+            missing.Order(StringComparer.Ordinal));
+    }
+
+    private static IEnumerable<(string Method, string Path, JsonNode Node)> Operations(JsonNode document) =>
+        from path in document["paths"]!.AsObject()
+        from operation in path.Value!.AsObject()
+        select (operation.Key.ToUpperInvariant(), path.Key, operation.Value!);
+
+    private static IEnumerable<string> Missing(
+        JsonNode document, (string Method, string Path, JsonNode Node) operation, List<Seen> seen)
+    {
+        var pattern = "^" + Regex.Replace(operation.Path, @"\{\w+\}", "[^/]+") + "$";
+        var sent = seen.FindAll(request => request.Method == operation.Method && Regex.IsMatch(request.Path, pattern));
+        var parameters = operation.Node["parameters"]?.AsArray()
+            .Where(parameter => (string?)parameter!["in"] == "query")
+            .Select(parameter => (string)parameter!["name"]!) ?? [];
+        var body = (string?)operation.Node["requestBody"]?["content"]?["application/json"]?["schema"]?["$ref"];
+        var fields = body is null ? null : document["components"]!["schemas"]![body.Split('/')[^1]]!["properties"];
+        var names = parameters.Concat(fields?.AsObject().Select(field => field.Key) ?? []);
+        return (sent.Count == 0 ? ["is never sent"] : names.Except(sent.SelectMany(request => request.Names)))
+            .Select(name => $"{operation.Node["operationId"]} {name}");
+    }
+
+    private sealed record Seen(string Method, string Path, List<string> Names);
+
+    private sealed class Recorder() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        public List<Seen> Seen { get; } = [];
+
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken token)
+        {
+            var text = request.Content is null ? "" : await request.Content.ReadAsStringAsync(token);
+            var fields = text.StartsWith('{') ? JsonNode.Parse(text)!.AsObject().Select(field => field.Key) : [];
+            var parameters = HttpUtility.ParseQueryString(request.RequestUri!.Query).AllKeys.OfType<string>();
+            lock (Seen)
+            {
+                Seen.Add(new Seen(request.Method.Method, request.RequestUri.AbsolutePath, [.. fields, .. parameters]));
+            }
+
+            return await base.SendAsync(request, token);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+using System.Text.Json.Nodes;
+using TimeMachine.Chaos.Tests;
+using TimeMachine.Silo.Tests.Documents;
+using TimeMachine.Silo.Tests.Hosting;
+
+namespace TimeMachine.Silo.Tests.Cli;
+
+public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, IAsyncLifetime
+{
+    private const string Secret = "whsec_dHV0b3JpYWwtc2VjcmV0LTI0LWJ5dGVz";
+    private readonly TmShell _tm = new(node.Url);
+
+    public async ValueTask InitializeAsync()
+    {
+        await _tm.OutputAsync("route set shop one --webhook-url http://127.0.0.1:9/");
+        await _tm.OutputAsync("route set shop two --webhook-url http://127.0.0.1:9/");
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _tm.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    [Fact]
+    public async Task Many_jobs_are_changed_only_after_a_confirmation_and_only_if_they_match()
+    {
+        await ImportAsync("bulk", JobOf("a", "one"), JobOf("b", "one"), JobOf("c", "two"));
+
+        var dryRun = await _tm.RunAsync("job cancel shop bulk --route one --dry-run --yes");
+        var unasked = await _tm.RunAsync("job cancel shop bulk --route one");
+        var declined = await _tm.RunAsync("job cancel shop bulk --route one", typed: "no");
+        Assert.Equal(["a", "b", "c"], await WaitingAsync("bulk"));
+        var confirmed = await _tm.RunAsync("job cancel shop bulk --route one -o json", typed: "yes");
+
+        Assert.Equal((0, 2, 1, 0), (dryRun.Status, unasked.Status, declined.Status, confirmed.Status));
+        Assert.Contains("would cancel 2 jobs", dryRun.Errors, StringComparison.Ordinal);
+        Assert.Equal(2, (int)JsonNode.Parse(confirmed.Output)!["won"]!);
+        Assert.Equal(["c"], await WaitingAsync("bulk"));
+    }
+
+    [Fact]
+    public async Task An_import_names_the_lines_that_fail_and_can_be_repeated()
+    {
+        var malformed = await ImportAsync("import", JobOf("a", "one"), "", """{"id":"b","rout":"one"}""");
+        Assert.Empty(await WaitingAsync("import"));
+        var refused = await ImportAsync("import", JobOf("a", "one"), JobOf("b", "none"));
+        var repeated = await ImportAsync("import", JobOf("a", "one"), JobOf("b", "one"));
+        await _tm.OutputAsync("job cancel shop import a");
+        var cancelled = await ImportAsync("import", JobOf("a", "one"));
+
+        Assert.Equal((1, 1, 0, 1), (malformed.Status, refused.Status, repeated.Status, cancelled.Status));
+        Assert.Contains("It is cancelled.", cancelled.Errors, StringComparison.Ordinal);
+        Assert.StartsWith("line 3: rout is not a field", malformed.Errors, StringComparison.Ordinal);
+        Assert.Contains("line 2: ", refused.Errors, StringComparison.Ordinal);
+        Assert.Matches("created +1\nexisting +1\nfailed +0", repeated.Output);
+    }
+
+    [Fact]
+    public async Task Each_format_shows_the_meta_byte_for_byte()
+    {
+        const string Meta = """{ "price": 1.50 }""";
+        await _tm.OutputAsync(
+            $"job create shop formats --id a --route one --at 2090-01-31T19:00+01:00 --meta '{Meta}'");
+
+        await _tm.OutputAsync("job move shop formats a --by 1d");
+        var table = await _tm.OutputAsync("job get shop formats a");
+        var lines = await _tm.OutputAsync("job list shop formats -o ndjson");
+
+        Assert.Matches("\ntrigger_time +2090-02-01T18:00:00Z\n", table);
+        Assert.All([table, lines], text => Assert.Contains(Meta, text, StringComparison.Ordinal));
+        Assert.Equal("a", (string?)JsonNode.Parse(lines)!["id"]);
+    }
+
+    [Fact]
+    public async Task A_limit_of_a_database_is_set_without_resetting_the_others()
+    {
+        await _tm.OutputAsync("database set limits --jobs-max 7 --routes-max 8");
+        await _tm.OutputAsync("database set limits --claims-max 9 --reset routes-max");
+
+        var limits = JsonNode.Parse(await _tm.OutputAsync("database get limits -o json"))!;
+
+        Assert.Equal((7, null, 9), ((int?)limits["jobs_max"], (int?)limits["routes_max"], (int?)limits["claims_max"]));
+    }
+
+    [Fact]
+    public async Task The_published_tool_runs_a_cluster_and_a_listener_checks_its_webhooks()
+    {
+        string[] publish =
+        [
+            "publish", Path.Combine(Repository.Root, "deploy", "Cli"), "-c", Programs.Configuration, "--no-build",
+            "--disable-build-servers", "-m:1", "-o", _tm.Directory,
+        ];
+        using var publishing = new ChildProcess("dotnet", publish, new Dictionary<string, string>());
+        Assert.True(await publishing.StatusAsync() == 0, publishing.Output);
+        var (port, listenPort) = (FreePorts.First(), FreePorts.First());
+        string[] dev =
+            ["dev", "--port", $"{port + 1}", "--listen-port", $"{port}", "--forward", $"http://127.0.0.1:{listenPort}"];
+        using var listener = Start("listen", "--port", $"{listenPort}", "--secret", Secret);
+        using var cluster = Start(dev);
+        await listener.WaitForOutputAsync("listening on");
+        await cluster.WaitForOutputAsync("Try this");
+
+        await _tm.OutputAsync($"route update dev catcher --secret {Secret} --profile dev");
+        await _tm.OutputAsync("job create dev orders --id a/b --route catcher --in 0s --meta 42 --profile dev");
+        await cluster.WaitForOutputAsync("signature not checked, forwarded: 204, body 42");
+        await listener.WaitForOutputAsync("signature valid, body 42");
+        await cluster.TerminateAsync();
+
+        Assert.Equal(0, await cluster.StatusAsync());
+        Assert.Contains("webhook: job dev/orders/a/b, ", listener.Output, StringComparison.Ordinal);
+        Assert.Equal(3, (await _tm.RunAsync("route list dev --profile dev --retry-for 0s")).Status);
+    }
+
+    private ChildProcess Start(params string[] args) => new(
+        "dotnet",
+        [Path.Combine(_tm.Directory, "TimeMachine.Cli.dll"), .. args],
+        new Dictionary<string, string> { ["TIME_MACHINE_PROFILES"] = _tm.Variables["TIME_MACHINE_PROFILES"]! });
+
+    private static string JobOf(string id, string route) =>
+        $$"""{"id":"{{id}}","route":"{{route}}","delay_ms":9000000}""";
+
+    private Task<TmResult> ImportAsync(string collection, params string[] lines) =>
+        _tm.RunAsync($"job import shop {collection} -", string.Join('\n', lines));
+
+    private async Task<IEnumerable<string>> WaitingAsync(string collection) =>
+        JsonNode.Parse(await _tm.OutputAsync($"job list shop {collection} --state scheduled -o json"))!.AsArray()
+            .Select(job => (string)job!["id"]!).Order(StringComparer.Ordinal);
+}

@@ -1,0 +1,60 @@
+using System.Text.RegularExpressions;
+using TimeMachine.Cli;
+using TimeMachine.Cli.Shell;
+
+namespace TimeMachine.Silo.Tests.Cli;
+
+/// <summary>Runs <c>tm</c> in this process, with its own variables and profiles.</summary>
+internal sealed partial class TmShell : IDisposable
+{
+    public TmShell(Uri? cluster = null)
+    {
+        Variables["TIME_MACHINE_PROFILES"] = Path.Combine(Directory, "profiles.json");
+        Variables["TIME_MACHINE_URLS"] = cluster?.ToString();
+    }
+
+    public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("time-machine-tm-").FullName;
+
+    public Dictionary<string, string?> Variables { get; } = [];
+
+    public HttpMessageHandler? Handler { get; init; }
+
+    /// <summary>Runs a command line without its first word. Single quotes join words, and ~ is the directory.</summary>
+    /// <param name="line">The command line.</param>
+    /// <param name="typed">What a person types; null if the standard input is not a terminal.</param>
+    public async Task<TmResult> RunAsync(string line, string? typed = null)
+    {
+        using StringWriter output = new() { NewLine = "\n" }, errors = new() { NewLine = "\n" };
+        var terminal = new Terminal(new StringReader(typed ?? ""), output, errors, Variables.GetValueOrDefault)
+        {
+            IsInteractive = typed is not null,
+            Handler = Handler,
+        };
+        var words = Word().Matches(line.Replace("~", Directory, StringComparison.Ordinal))
+            .Select(static word => word.Value.Trim('\'')).ToList();
+
+        // A busy machine must not turn a delay into a failure.
+        string[] patience = words.Contains("--retry-for") || words is [['[', ..], ..] ? [] : ["--retry-for", "5m"];
+        var status = await Tm.RunAsync([.. words, .. patience], terminal, TestContext.Current.CancellationToken);
+        return new TmResult(status, output.ToString(), errors.ToString());
+    }
+
+    /// <summary>Runs a command that must succeed, and returns its output.</summary>
+    public async Task<string> OutputAsync(string line)
+    {
+        var result = await RunAsync(line);
+        Assert.True(result.Status == 0, $"{line}\n{result}");
+        return result.Output;
+    }
+
+    public void Dispose()
+    {
+        Handler?.Dispose();
+        System.IO.Directory.Delete(Directory, recursive: true);
+    }
+
+    [GeneratedRegex(@"'[^']*'|[^\s\\]+")]
+    private static partial Regex Word();
+}
+
+internal sealed record TmResult(int Status, string Output, string Errors);

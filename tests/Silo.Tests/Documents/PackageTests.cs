@@ -1,0 +1,134 @@
+using TimeMachine.Chaos.Tests;
+using TimeMachine.Silo.Tests.Cli;
+using TimeMachine.Silo.Tests.Hosting;
+
+namespace TimeMachine.Silo.Tests.Documents;
+
+/// <summary>The first program of each guide works in a new project outside the repository, with a real node.</summary>
+public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode>, IDisposable
+{
+    private const string Secret = "whsec_dHV0b3JpYWwtc2VjcmV0LTI0LWJ5dGVz";
+    private const string ShopProject = """
+        <Project Sdk="Microsoft.NET.Sdk.Web">
+          <PropertyGroup>
+            <TargetFramework>net10.0</TargetFramework>
+            <ImplicitUsings>enable</ImplicitUsings>
+          </PropertyGroup>
+          <ItemGroup>
+            <PackageReference Include="TimeMachine.AspNetCore" Version="*-*" />
+          </ItemGroup>
+        </Project>
+        """;
+
+    private static readonly string Clients = Path.Combine(Repository.Root, "Api", "Clients");
+    private static readonly string TypeScript = Path.Combine(Clients, "TypeScript");
+    private static readonly string Python = Path.Combine(Clients, "Python");
+    private readonly TmShell _tm = new(node.Url);
+    private readonly int _port = FreePorts.First();
+
+    private string Project => _tm.Directory;
+
+    public void Dispose() => _tm.Dispose();
+
+    [Fact]
+    public async Task An_ASP_NET_project_schedules_cancels_and_receives_with_the_packed_packages()
+    {
+        CopySample("Program.cs", linesMax: 30);
+        await RunAsync($"""
+            echo '{ShopProject}' > Shop.csproj
+            echo '<Solution><Project Path="{Clients}/Client/TimeMachine.Client.csproj" />
+                <Project Path="{Clients}/AspNetCore/TimeMachine.AspNetCore.csproj" /></Solution>' > packages.slnx
+            dotnet pack packages.slnx -c {Programs.Configuration} --no-build --disable-build-servers -m:1 -o packages
+            dotnet build Shop.csproj --source "$PWD/packages" --packages cache --disable-build-servers -o out
+            """);
+        var url = $"http://127.0.0.1:{_port}";
+        await _tm.OutputAsync($"route set default shop --webhook-url {url}/hook --secret {Secret}");
+
+        using var shop = Start(
+            $"dotnet out/Shop.dll --urls {url} --TimeMachine:Urls={node.Url} --TimeMachine:WebhookSecrets={Secret}");
+        await shop.WaitForOutputAsync("Application started");
+        using var customer = new NodeProbe(url);
+        await customer.SendAsync(HttpMethod.Post, "/orders/41", null);
+        await customer.SendAsync(HttpMethod.Post, "/orders/42", null);
+        var payment = await customer.SendAsync(HttpMethod.Post, "/orders/41/pay", null);
+        await _tm.OutputAsync("job run default payment-timeouts --all --yes");
+        await shop.WaitForOutputAsync("order 42 was not paid");
+
+        Assert.Equal("cancel of the timeout: Won", payment.Text);
+        Assert.DoesNotContain("order 41 was", shop.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_TypeScript_project_schedules_cancels_and_receives_with_the_packed_package()
+    {
+        Programs.RequireTypeScriptClient();
+        CopySample("shop.ts", linesMax: 25);
+        await RunAsync($$"""
+            echo '{"type":"module"}' > package.json
+            mkdir -p node_modules/time-machine-client
+            npm pack '{{TypeScript}}' --ignore-scripts
+            tar -xf time-machine-client-*.tgz -C node_modules/time-machine-client --strip-components 1
+            ln -s '{{TypeScript}}'/node_modules/* node_modules
+            node node_modules/typescript/bin/tsc --strict --skipLibCheck --module nodenext --target es2022 shop.ts
+            """);
+
+        await AssertShopWorksAsync("node shop.js");
+    }
+
+    [Fact]
+    public async Task A_Python_project_schedules_cancels_and_receives()
+    {
+        Programs.Require("python3");
+        CopySample("shop.py", linesMax: 25);
+
+        await AssertShopWorksAsync($"env PYTHONPATH='{Python}' python3 shop.py");
+    }
+
+    [Fact]
+    public Task The_TypeScript_client_matches_the_OpenAPI_document_and_passes_its_tests()
+    {
+        Programs.RequireTypeScriptClient();
+        return RunAsync($"cd '{TypeScript}'\nnpm run generate -- --check\nnpm test");
+    }
+
+    [Fact]
+    public Task The_Python_client_matches_the_OpenAPI_document_and_passes_its_tests()
+    {
+        Programs.Require("python3");
+        return RunAsync($"cd '{Python}'\npython3 generate.py --check\npython3 -m unittest");
+    }
+
+    private async Task AssertShopWorksAsync(string command)
+    {
+        using var shop = Start(command);
+
+        await shop.WaitForOutputAsync("order 42 was not paid");
+
+        Assert.Contains("cancel: won", shop.Output, StringComparison.Ordinal);
+    }
+
+    private void CopySample(string name, int linesMax)
+    {
+        var lines = File.ReadAllLines(Path.Combine(Repository.Root, "docs", "clients", name));
+        Assert.InRange(lines.Length, 1, linesMax);
+        File.WriteAllLines(Path.Combine(Project, name), lines);
+    }
+
+    private async Task RunAsync(string script)
+    {
+        using var shell = Shell(script);
+        Assert.True(await shell.StatusAsync() == 0, shell.Output);
+    }
+
+    private ChildProcess Start(string command) => Shell("exec " + command);
+
+    private ChildProcess Shell(string script) => new(
+        "bash",
+        ["-ec", $"cd '{Project}'\n{script}"],
+        new Dictionary<string, string>
+        {
+            ["TIME_MACHINE_URLS"] = node.Url.ToString(),
+            ["WEBHOOK_SECRET"] = Secret,
+            ["PORT"] = $"{_port}",
+        });
+}

@@ -1,0 +1,45 @@
+using System.Diagnostics;
+using System.Net;
+using TimeMachine.Client;
+
+namespace TimeMachine.Silo.Tests.Hosting;
+
+/// <summary>Sends single requests to one node, without retries, so that a test sees each refusal.</summary>
+internal sealed class NodeProbe(string url, HttpMessageHandler? handler = null) : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private readonly TimeMachineClient _client =
+        new(new() { Urls = { url }, Handler = handler, RetryFor = TimeSpan.Zero, TryTimeout = Patience });
+
+    public Task<(HttpStatusCode Status, string Text)> GetAsync(string path) => SendAsync(HttpMethod.Get, path, null);
+
+    /// <returns>The status, or 0 without a response; and the body or the error.</returns>
+    public async Task<(HttpStatusCode Status, string Text)> SendAsync(HttpMethod method, string path, string? json)
+    {
+        try
+        {
+            var response = await _client.SendAsync(new RestRequest(method, path, json));
+            return ((HttpStatusCode)response.Status, response.Body);
+        }
+        catch (TimeMachineException failure)
+        {
+            return ((HttpStatusCode)(failure.Error.Status ?? 0), failure.Message);
+        }
+    }
+
+    /// <summary>Repeats a GET until it returns 200 and contains a text. Fails if the node has ended.</summary>
+    public async Task WaitForAsync(string path, Func<bool> hasEnded, string part = "")
+    {
+        using var timer = new PeriodicTimer(Pause);
+        var watch = Stopwatch.StartNew();
+        while (await GetAsync(path) is var (status, text)
+            && (status != HttpStatusCode.OK || !text.Contains(part, StringComparison.Ordinal)))
+        {
+            Assert.False(hasEnded() || watch.Elapsed > Patience, $"The last response of {path} was {status}: {text}");
+            await timer.WaitForNextTickAsync();
+        }
+    }
+
+    public void Dispose() => _client.Dispose();
+}
