@@ -1,0 +1,75 @@
+#!/usr/bin/env bash
+# usage: oci.sh PROGRAMS VERSION FILE
+#
+# Builds a container image without a registry or a container engine, and writes it as an OCI archive. It contains a
+# self-contained node and tm from the directory PROGRAMS, and the libraries that they need from this machine's
+# distribution. It has no shell. Its settings are those of deploy/container/Dockerfile.
+# https://github.com/opencontainers/image-spec/blob/v1.1.0/image-layout.md
+
+set -euo pipefail
+# shellcheck source=deploy/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+
+[[ $# -eq 3 && -x $1/TimeMachine.Silo ]] || usage
+programs=$(realpath "$1") version=$2 file=$(realpath "$3") user=1654
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+mkdir -p files/{etc/ssl/certs,tmp} volume/data layout/blobs/sha256
+
+ssl=$(dpkg-query -S libssl.so.3 | head -n 1 | cut -d : -f 1)
+apt-get download -qq libc6 libgcc-s1 libstdc++6 zlib1g "$ssl" ca-certificates
+for package in *.deb; do
+    dpkg-deb -x "$package" files
+done
+for folder in lib lib64; do
+    [[ -e files/$folder || ! -d files/usr/$folder ]] || ln -s "usr/$folder" "files/$folder"
+done
+cat files/usr/share/ca-certificates/mozilla/*.crt > files/etc/ssl/certs/ca-certificates.crt
+echo "app:x:$user:$user::/data:/nonexistent" > files/etc/passwd
+cp -r "$programs" files/app
+chmod -R a+rX files
+chmod 1777 files/tmp
+tar -C files --sort name --numeric-owner --owner 0 --group 0 -cf layer.tar .
+tar -C volume --numeric-owner --owner "$user" --group "$user" -rf layer.tar ./data
+content=$(sha256sum < layer.tar)
+gzip -n layer.tar
+
+# store FILE MEDIA_TYPE: moves a file into the layout, and prints the fields of its descriptor.
+store() {
+    local hash
+    hash=$(sha256sum < "$1")
+    printf '"mediaType":"application/vnd.oci.image.%s","digest":"sha256:%s","size":%s' "$2" "${hash%% *}" "$(wc -c < "$1")"
+    mv "$1" "layout/blobs/sha256/${hash%% *}"
+}
+
+cat > config << JSON
+{
+  "architecture": "$(dpkg --print-architecture)",
+  "os": "linux",
+  "config": {
+    "User": "$user:$user",
+    "WorkingDir": "/data",
+    "Entrypoint": ["/app/TimeMachine.Silo"],
+    "Env": [
+      "PATH=/app",
+      "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt",
+      "TIMEMACHINE_NODE__DATADIRECTORY=/data/data",
+      "TIMEMACHINE_NODE__LOGDIRECTORY=/data/raft",
+      "TIMEMACHINE_LISTEN__LINKPORT=12111"
+    ],
+    "ExposedPorts": { "8001/tcp": {}, "11111/tcp": {}, "12111/tcp": {}, "30001/tcp": {} },
+    "Volumes": { "/data": {} },
+    "StopSignal": "SIGTERM",
+    "Labels": { "org.opencontainers.image.version": "$version", "org.opencontainers.image.licenses": "MIT" }
+  },
+  "rootfs": { "type": "layers", "diff_ids": ["sha256:${content%% *}"] }
+}
+JSON
+config=$(store config config.v1+json)
+layer=$(store layer.tar.gz layer.v1.tar+gzip)
+echo "{\"schemaVersion\":2,\"mediaType\":\"application/vnd.oci.image.manifest.v1+json\",\"config\":{$config},\"layers\":[{$layer}]}" > manifest
+manifest=$(store manifest manifest.v1+json)
+echo "{\"schemaVersion\":2,\"manifests\":[{$manifest,\"annotations\":{\"org.opencontainers.image.ref.name\":\"$version\"}}]}" > layout/index.json
+echo '{"imageLayoutVersion":"1.0.0"}' > layout/oci-layout
+tar -C layout --owner 0 --group 0 -cf "$file" .

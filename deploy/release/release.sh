@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# usage: release.sh VERSION
+#
+# Builds everything of a release into artifacts/release/VERSION, and publishes nothing:
+#   nuget/     the .NET packages and the tool tm, with their symbols
+#   npm/       the TypeScript client
+#   python/    the Python client
+#   archives/  the node and tm for Linux x64, Linux arm64 and Windows x64. They need no installed .NET
+#   oci/       a container image for this machine's architecture
+#
+# It runs on Debian or Ubuntu, and needs the .NET 10 SDK, npm, zip, and Python with build, setuptools and wheel.
+# PYTHON names another interpreter than python3.
+
+set -euo pipefail
+# shellcheck source=deploy/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+
+[[ $# -eq 1 && $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+(-(alpha|beta|rc)\.[0-9]+)?$ ]] || usage 'give a version such as 0.1.0 or 0.1.0-rc.1'
+version=$1 python=${PYTHON:-python3} out=$root/artifacts/release/$1
+for program in dotnet npm zip apt-get "$python"; do
+    command -v "$program" > /dev/null || fail "$program is not installed"
+done
+"$python" -c 'import build, setuptools, wheel' || fail 'Python lacks a package'
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+rm -rf "$out"
+mkdir -p "$out"/{nuget,npm,python,archives,oci}
+cd "$root"
+
+# The lock files contain the development version, so the restore must not know the release's.
+build=("-p:ArtifactsPath=$root/artifacts/release/build" -p:ContinuousIntegrationBuild=true --nologo -v quiet)
+echo 'NuGet packages'
+for project in Grains/Core Grains/Storage Grains.Interfaces Grains Api Api/Clients/*/*.csproj deploy/Cli; do
+    dotnet restore "$project" --locked-mode "${build[@]}"
+    dotnet pack "$project" --no-restore -c Release "-p:Version=$version" -o "$out/nuget" "${build[@]}"
+done
+
+for platform in linux-x64 linux-arm64 win-x64; do
+    echo "archive for $platform"
+    name=time-machine-$version-$platform
+    dotnet publish deploy/Cli -c Release -r "$platform" --self-contained -p:PublishReadyToRun=true \
+        "-p:Version=$version" -o "$work/$name" "${build[@]}"
+    cp LICENSE README.md CHANGELOG.md "$work/$name"
+    if [[ $platform == win-* ]]; then
+        mv "$work/$name/TimeMachine.Cli.exe" "$work/$name/tm.exe"
+        (cd "$work" && zip -qr "$out/archives/$name.zip" "$name")
+    else
+        mv "$work/$name/TimeMachine.Cli" "$work/$name/tm"
+        tar -C "$work" --owner 0 --group 0 -czf "$out/archives/$name.tar.gz" "$name"
+    fi
+done
+
+echo 'container image'
+architecture=$(dpkg --print-architecture)
+deploy/release/oci.sh "$work/time-machine-$version-linux-${architecture/amd64/x64}" "$version" \
+    "$out/oci/time-machine-$version-$architecture.oci.tar"
+
+echo 'TypeScript and Python clients'
+git ls-files -z Api/Clients/{TypeScript,Python} | xargs -0 cp --parents -t "$work"
+cp LICENSE "$work/Api/Clients/TypeScript"
+cp LICENSE "$work/Api/Clients/Python"
+cd "$work/Api/Clients/TypeScript"
+npm ci --silent --no-audit --no-fund
+npm version --silent --no-git-tag-version "$version"
+npm pack --silent --pack-destination "$out/npm"
+cd ../Python
+sed -i "s/^version = .*/version = \"$version\"/" pyproject.toml
+"$python" -m build --no-isolation --outdir "$out/python" > "$work/python.log" || fail "$(< "$work/python.log")"
+
+cd "$out"
+find nuget npm python archives oci -type f | sort | xargs sha256sum > SHA256SUMS
+echo "$(wc -l < SHA256SUMS) files are in $out"
