@@ -21,7 +21,8 @@ public sealed partial class SettingNamesTests
     {
         var text = File.ReadAllText(Path.Combine(Repository.Root, path));
 
-        Assert.DoesNotContain(NamesIn(text), name => !IsSetting(name));
+        var isOfClient = path.StartsWith(Path.Combine("Api", "Clients"), StringComparison.Ordinal);
+        Assert.DoesNotContain(NamesIn(text), name => isOfClient ? !IsClientOption(name) : !IsSetting(name));
     }
 
     [Fact]
@@ -51,6 +52,8 @@ public sealed partial class SettingNamesTests
         .Concat(Full().Matches(text).Concat(Argument().Matches(text)).Concat(Short().Matches(text))
             .Select(found => found.Groups["name"].Value))
         .Where(name => name is not "CONFIG");
+
+    private static bool IsClientOption(string name) => typeof(Client.TimeMachineOptions).GetProperty(name) is not null;
 
     private static bool IsSetting(string name)
     {
