@@ -12,6 +12,7 @@ using TimeMachine.Api.Endpoints.Health;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
 using TimeMachine.Api.Endpoints.Routes;
+using TimeMachine.Api.Endpoints.Schedules;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Api.Http;
 
@@ -95,6 +96,7 @@ public static class TimeMachineApi
         var services = endpoints.ServiceProvider;
         var api = endpoints.MapGroup("");
         Create<JobEndpoints>().Map(api.MapGroup("").WithTags("Jobs"));
+        Create<ScheduleEndpoints>().Map(api.MapGroup("").WithTags("Schedules"));
         Create<RouteEndpoints>().Map(api.MapGroup("").WithTags("Routes"));
         Create<DatabaseEndpoints>().Map(api.MapGroup("").WithTags("Databases"));
         Create<KeyEndpoints>().Map(api.MapGroup("").WithTags("Keys"));

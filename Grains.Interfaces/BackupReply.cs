@@ -8,7 +8,7 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.backup-reply")]
 public sealed record BackupReply : Reply
 {
-    /// <summary>The kind of records in the page: <c>jobs</c>, <c>databases</c>, <c>keys</c> or <c>routes</c>.</summary>
+    /// <summary>The kind of records in the page: schedules, jobs, databases, keys or routes.</summary>
     [Id(0)]
     public string Kind { get; init; } = "";
 

@@ -137,4 +137,13 @@ public static class ErrorCodes
 
     /// <summary>The address sent too many keys that are not known.</summary>
     public const string TooManyWrongKeys = "E064";
+
+    /// <summary>No such schedule.</summary>
+    public const string ScheduleNotFound = "E070";
+
+    /// <summary>A schedule with this id and a different definition exists.</summary>
+    public const string ScheduleExists = "E071";
+
+    /// <summary>The schedule no longer knows which times of a range have had their jobs.</summary>
+    public const string RangeForgotten = "E072";
 }

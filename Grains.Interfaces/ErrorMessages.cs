@@ -31,7 +31,7 @@ public static class ErrorMessages
             (429, "The job was changed too often within a minute by requests with an Idempotency-Key."),
         [ErrorCodes.RouteNotFound] = (404, "There is no such route."),
         [ErrorCodes.RouteDeleted] = (409, "The route was deleted."),
-        [ErrorCodes.RouteInUse] = (409, "The route has unfinished jobs."),
+        [ErrorCodes.RouteInUse] = (409, "The route has unfinished jobs or schedules."),
         [ErrorCodes.VNodeFull] = (507, "A limit of the store is reached."),
         [ErrorCodes.NotLeader] = (503, "The job's vnode has no leader at the moment. Nothing was done."),
         [ErrorCodes.Overloaded] = (429, "A queue is at its limit. Nothing was done."),
@@ -75,6 +75,10 @@ public static class ErrorMessages
         [ErrorCodes.ApiKeyOfSettings] =
             (409, "The key is in the settings: remove it there, on all nodes, and restart them one after the other."),
         [ErrorCodes.TooManyWrongKeys] = (429, "Too many unknown keys came from this address. The key was not checked."),
+        [ErrorCodes.ScheduleNotFound] = (404, "There is no such schedule."),
+        [ErrorCodes.ScheduleExists] = (409, "A schedule with this id and a different definition exists."),
+        [ErrorCodes.RangeForgotten] =
+            (409, "The schedule no longer knows which times of this range have had their jobs. Choose a later range."),
     };
 
     /// <summary>Returns the default message of an error code.</summary>

@@ -75,4 +75,8 @@ public sealed record Job
     /// <summary>When the next attempt is due, in ms since 1970; valid only for a waiting job.</summary>
     [Id(16)]
     public long DueMs { get; init; }
+
+    /// <summary>For the job of a schedule: the time that it stands for, in ms since 1970. Otherwise null.</summary>
+    [Id(17)]
+    public long? NominalTimeMs { get; init; }
 }

@@ -13,6 +13,13 @@ public static class JobsExtensions
         return grains.GetGrain<IJobsGrain>(new CollectionName(database, collection).ToKey());
     }
 
+    /// <summary>Returns the grain for the recurring schedules of a collection.</summary>
+    public static ISchedulesGrain Schedules(this IGrainFactory grains, string database, string collection)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return grains.GetGrain<ISchedulesGrain>(new CollectionName(database, collection).ToKey());
+    }
+
     /// <summary>Sets a job's trigger time; see <see cref="IJobsGrain.MoveAsync"/>.</summary>
     public static Task<JobReply> MoveToAsync(
         this IJobsGrain jobs, string id, DateTimeOffset triggerTime, RequestOptions? options = null)

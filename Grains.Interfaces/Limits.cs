@@ -30,6 +30,30 @@ public static class Limits
     /// <summary>How far ahead a trigger time may be, in ms: 100 years of 365.25 days.</summary>
     public const long HorizonMs = 3_155_760_000_000;
 
+    /// <summary>The maximum length of a schedule's id, in code points.</summary>
+    public const int ScheduleIdCodePointsMax = 200;
+
+    /// <summary>The shortest interval of a schedule, in ms.</summary>
+    public const long EveryMsMin = 1_000;
+
+    /// <summary>The maximum number of a schedule's dates, and of its excluded dates.</summary>
+    public const int ScheduleDatesMax = 1_000;
+
+    /// <summary>The maximum jitter of a schedule, in ms: a day.</summary>
+    public const long JitterMsMax = 86_400_000;
+
+    /// <summary>The default window for a schedule's missed times, in ms: a day.</summary>
+    public const long MissedWindowMsDefault = 86_400_000;
+
+    /// <summary>The default number of finished jobs that a schedule keeps.</summary>
+    public const int KeepLastDefault = 10;
+
+    /// <summary>The maximum number of finished jobs that a schedule keeps.</summary>
+    public const int KeepLastMax = 1_000;
+
+    /// <summary>The maximum number of times in the range of one backfill.</summary>
+    public const int BackfillTimesMax = 1_000;
+
     /// <summary>The maximum nesting depth of a job's meta.</summary>
     public const int MetaDepthMax = 64;
 

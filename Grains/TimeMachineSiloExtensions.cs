@@ -29,6 +29,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton(options.Webhooks);
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton(new RouteSeal(options.RouteKeys));
+        services.AddSingleton(options.TimeZones);
         services.AddSingleton<Senders>();
         services.AddSingleton<IRouteSender>(provider => provider.GetRequiredService<Senders>());
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeMetrics>(provider, options.Node));

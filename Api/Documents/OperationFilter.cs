@@ -56,12 +56,13 @@ internal sealed class OperationFilter : IOperationFilter
                 ("db", _) => ("The database.", rules.IsOfCluster ? "swagger" : "demo"),
                 ("collection", _) => ("The collection.", "orders"),
                 ("id", "Jobs") => ("The job.", id),
+                ("id", "Schedules") => ("The schedule. Its id has no braces, and at most 200 code points.", id),
                 ("id", "Routes") => ("The route.", rules.IsChange ? id : "hook"),
                 ("id", "Keys") => ("The id of the key.", "settings:first"),
                 _ => throw new InvalidOperationException($"The path parameter {parameter.Name} has no description."),
             };
             parameter.Example = example;
-            if (tag != "Keys")
+            if (tag != "Keys" && (parameter.Name, tag) != ("id", "Schedules"))
             {
                 SchemaFilter.DescribeName(schema);
             }

@@ -19,8 +19,8 @@ internal static class SwaggerSetup
         Time Machine DB stores jobs. At its trigger time, it sends a job's `meta` to the job's route in an HTTP request.
 
         **Try it out.** *Authorize* takes the API key. The examples use the database `demo` with the route `hook`, which
-        the README creates. Sent unchanged, they create jobs, routes and limits called `swagger`, and change nothing
-        else.
+        the README creates. Sent unchanged, they create jobs, schedules, routes and limits called `swagger`, and change
+        nothing else.
 
         - Names in paths are percent-encoded once: `a/b` is `a%2Fb`.
         - Times are milliseconds since 1970.
@@ -110,6 +110,7 @@ internal static class SwaggerSetup
             swaggerDoc.Tags = new HashSet<OpenApiTag>
             {
                 new() { Name = "Jobs", Description = "Create, read, change and cancel jobs." },
+                new() { Name = "Schedules", Description = "Create jobs again and again." },
                 new() { Name = "Routes", Description = "Define where jobs are sent." },
                 new() { Name = "Databases", Description = "Limit what each database may use." },
                 new() { Name = "Keys", Description = "Create and revoke API keys." },

@@ -8,12 +8,15 @@ using TimeMachine.Api.Endpoints.Health;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
 using TimeMachine.Api.Endpoints.Routes;
+using TimeMachine.Api.Endpoints.Schedules;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Json;
 
 /// <summary>The JSON contract. List the request and response types of each handler here.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(BackfillRequest))]
+[JsonSerializable(typeof(BackfillResultResponse))]
 [JsonSerializable(typeof(BackupPageResponse))]
 [JsonSerializable(typeof(BatchResultsResponse))]
 [JsonSerializable(typeof(ClusterConfigurationRequest))]
@@ -48,6 +51,12 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(RouteSpecRequest))]
 [JsonSerializable(typeof(RouteTestRequest))]
 [JsonSerializable(typeof(RouteTestResultResponse))]
+[JsonSerializable(typeof(ScheduleDeletionResponse))]
+[JsonSerializable(typeof(SchedulePageResponse))]
+[JsonSerializable(typeof(SchedulePreviewRequest))]
+[JsonSerializable(typeof(ScheduleResponse))]
+[JsonSerializable(typeof(ScheduleSpecRequest))]
+[JsonSerializable(typeof(ScheduleTimesResponse))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {
     /// <summary>Strict: unknown and repeated fields, numbers in strings and names in another case are refused.

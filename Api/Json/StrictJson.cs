@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using System.Text.Unicode;
+using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Http;
 
@@ -24,7 +25,7 @@ internal static class StrictJson
     /// <summary>Reads one JSON object. Returns null and a refusal if it does not fit the type.</summary>
     public static object? Read(ReadOnlySpan<byte> json, Type type, out ErrorReply? refusal)
     {
-        refusal = !Utf8.IsValid(json) ? NotUtf8 : type.IsAssignableTo(typeof(IHasMeta)) ? null : CheckLists(json);
+        refusal = !Utf8.IsValid(json) ? NotUtf8 : type == typeof(JobSpecRequest) ? null : CheckLists(json);
         if (refusal is not null)
         {
             return null;
@@ -56,7 +57,8 @@ internal static class StrictJson
             $"is not valid JSON at line {error.LineNumber + 1}, byte {error.BytePositionInLine + 1}"));
 
     /// <summary>The serializer would create all entries of a list before they are counted, and the body's budget does
-    /// not cover that memory. Syntax errors are left to the serializer.</summary>
+    /// not cover that memory. A meta is not a list, and a job has none. Syntax errors are left to the serializer.
+    /// </summary>
     private static ErrorReply? CheckLists(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
@@ -66,6 +68,11 @@ internal static class StrictJson
             while (tokens <= ListTokensMax && reader.Read())
             {
                 tokens = reader.CurrentDepth > 1 ? tokens + 1 : 0;
+                if (reader is { CurrentDepth: 1, TokenType: JsonTokenType.PropertyName }
+                    && reader.ValueSpan.SequenceEqual("meta"u8))
+                {
+                    reader.Skip();
+                }
             }
 
             return tokens > ListTokensMax ? InvalidField.Because("body", "has a list with too many entries") : null;

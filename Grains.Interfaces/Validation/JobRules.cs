@@ -24,7 +24,7 @@ public static class JobRules
     public static ErrorReply? CheckFields(JobSpec job, long nowMs)
     {
         ArgumentNullException.ThrowIfNull(job);
-        return (job.Id is null ? null : NameRules.Check("id", job.Id))
+        return (job.Id is null ? null : NameRules.Check("id", job.Id) ?? CheckNotReserved(job.Id))
             ?? CheckTime(job.TriggerTimeMs, job.DelayMs, nowMs)
             ?? NameRules.Check("route", job.Route)
             ?? MetaRules.CheckLength(job.Meta.Length)
@@ -60,6 +60,17 @@ public static class JobRules
             : null;
     }
 
+    /// <summary>The jobs of schedules have ids like <c>{report}@2027-01-05T09:00:00</c> and <c>{report}@run-7</c>.
+    /// </summary>
+    private static ErrorReply? CheckNotReserved(string id)
+    {
+        var name = id[0] == '{' ? id.AsSpan(id.IndexOf('}', StringComparison.Ordinal) + 1) : [];
+        var isDate = name is ['@', _, _, _, _, '-', ..] && !name[1..5].ContainsAnyExceptInRange('0', '9');
+        return isDate || name.StartsWith("@run-", StringComparison.Ordinal)
+            ? InvalidField.Because("id", "must not begin like {name}@2027- or {name}@run-: schedules use these ids")
+            : null;
+    }
+
     private static ErrorReply? CheckTime(long? triggerTimeMs, long? delayMs, long nowMs) =>
         (triggerTimeMs, delayMs) switch
         {
@@ -75,7 +86,7 @@ public static class JobRules
         };
 
     /// <summary>A time in the wrong unit would silently pass as a time long ago or far ahead.</summary>
-    private static ErrorReply? CheckUnit(string field, long? ms) => ms switch
+    internal static ErrorReply? CheckUnit(string field, long? ms) => ms switch
     {
         > 0 and < TimeMsMin => InvalidField.Because(
             field, "must be in milliseconds since 1970, after March 1973: this number looks like seconds"),
@@ -84,11 +95,11 @@ public static class JobRules
         _ => null,
     };
 
-    private static ErrorReply? CheckMode(Delivery mode) => Enum.IsDefined(mode)
+    internal static ErrorReply? CheckMode(Delivery mode) => Enum.IsDefined(mode)
         ? null
         : InvalidField.Because("mode", "must be at_least_once or at_most_once", "at_least_once, at_most_once");
 
-    private static ErrorReply? CheckExpiry(long? expireAfterMs) => expireAfterMs switch
+    internal static ErrorReply? CheckExpiry(long? expireAfterMs) => expireAfterMs switch
     {
         < 1 => InvalidField.Because("expire_after_ms", "must be at least 1", "1"),
         > Limits.HorizonMs => InvalidField.Because("expire_after_ms", "must be at most 100 years", Horizon),

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Hosting;
@@ -21,6 +22,12 @@ internal sealed record NodeFigures
     public IReadOnlyList<double> Values { get; init; } = new double[NodeInstrument.All.Count];
 
     public LateJobs Late { get; init; } = new();
+
+    /// <summary>The times that schedules have skipped since the start, indexed by <see cref="SkipReason"/>.</summary>
+    public IReadOnlyList<long> Skipped { get; init; } = [];
+
+    /// <summary>The first events of schedules since the previous sample that an operator should read.</summary>
+    public ScheduleEvent[] ScheduleEvents { get; init; } = [];
 
     /// <summary>At most 1,000 of the held routes.</summary>
     public IReadOnlyList<HeldRoute> Held { get; init; } = [];

@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Front;
 using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Cluster;
@@ -41,6 +43,8 @@ internal sealed class NodeMetrics
             static (late, reason) => late.CountOf(reason));
         LateGauge("late_oldest_seconds", "Lateness of the oldest late job, by cause.",
             static (late, reason) => late.OldestMsOf(reason) / MsPerSecond);
+        _meter.CreateObservableCounter(
+            "schedule_skipped_total", MeasureSkipped, description: "Times of schedules that got no job, by cause.");
         foreach (var (index, instrument) in NodeInstrument.All.Index())
         {
             if (instrument.IsCounter)
@@ -99,6 +103,11 @@ internal sealed class NodeMetrics
 
         return measurements;
     }
+
+    private IEnumerable<Measurement<long>> MeasureSkipped() => Enum.GetValues<SkipReason>().Select(reason =>
+        new Measurement<long>(
+            _figures.Skipped.ElementAtOrDefault((int)reason),
+            new KeyValuePair<string, object?>("reason", ScheduleForms.NameOf(reason))));
 
     private static string NameOf(LateReason reason) => reason switch
     {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Cluster;
 
@@ -41,6 +42,16 @@ internal sealed partial class NodeService
 
     [LoggerMessage(LogLevel.Debug, "Node {Node} did not report its state: {Reason}")]
     private partial void LogNoReport(string node, string reason);
+
+    [LoggerMessage(LogLevel.Information, "Schedules use the time-zone data {Version}.")]
+    private partial void LogTimeZones(string version);
+
+    [LoggerMessage(LogLevel.Warning, "Time-zone data {Version} moved schedule {Schedule} from {Before} to {After}.")]
+    private partial void LogMoved(string version, JobKey schedule, string before, string after);
+
+    [LoggerMessage(
+        LogLevel.Error, "Time-zone data {Version} lacks the zone of schedule {Schedule}. It waits for newer data.")]
+    private partial void LogZoneUnknown(string version, JobKey schedule);
 
     [LoggerMessage(LogLevel.Critical, "A fatal error occurred. The process ends.")]
     private partial void LogFailed(Exception error);

@@ -1,3 +1,6 @@
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Timetables;
+
 namespace TimeMachine.Grains.Cluster;
 
 /// <content>Samples the node's readiness and metrics periodically.</content>
@@ -36,7 +39,22 @@ internal sealed partial class NodeService
             _notReady = isRemoved ? "the node was removed from the cluster: POST /cluster/join adds it again" : reason;
             _metrics.Show(figures with { IsReady = reason.Length == 0 }, host.Routes);
             _troubles.Look(figures);
+            Array.ForEach(figures.ScheduleEvents, LogSchedule);
         }
         while (await timer.WaitForNextTickAsync(_stopping.Token));
+    }
+
+    private void LogSchedule(ScheduleEvent happened)
+    {
+        if (happened.Kind == ScheduleEventKind.Moved)
+        {
+            LogMoved(_options.TimeZones.Version, happened.Key, TextOf(happened.Before), TextOf(happened.Nominal));
+        }
+        else
+        {
+            LogZoneUnknown(_options.TimeZones.Version, happened.Key);
+        }
+
+        static string TextOf(UnixMs time) => time == default ? "never" : new LocalMs(time.Value).ToString() + "Z";
     }
 }

@@ -233,6 +233,7 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
         _startingSince = _time.GetTimestamp();
         _notReady = "the node waits for the cluster";
         LogOpened(Name, self.Id, plan.Revision);
+        LogTimeZones(_options.TimeZones.Version);
     }
 
     /// <summary>Checks that the plan has all nodes of this disk's groups. If one is missing, the plan was lost, and the
@@ -339,6 +340,7 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
             {
                 VNodeCount = plan.VNodeCount,
                 Databases = _options.DatabaseDefaults.ToDefaults(_options.DatabaseMaxima),
+                TimeZones = _options.TimeZones,
                 Checkpoints = _options.Checkpoints.ToOptions(),
                 Trigger = new TriggerOptions
                 {

@@ -1,5 +1,6 @@
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Links;
+using TimeMachine.Grains.Zones;
 using TimeMachine.Storage.JobStore;
 using TimeMachine.Storage.RaftLog;
 
@@ -46,4 +47,7 @@ public sealed record NodeServiceOptions
     /// <summary>Called once, on any thread, if the node cannot start. It receives the message for the operator, and
     /// must end the process. If null, the process ends at once.</summary>
     public Action<NodeStartProblem, string>? CannotStart { get; init; }
+
+    /// <summary>It is read once, so that the grains and the node's thread use the same data.</summary>
+    internal TimeZoneData TimeZones => field ??= TimeZoneData.Load(Node.TimeZoneFile);
 }

@@ -1,12 +1,12 @@
 using System.ComponentModel.DataAnnotations;
 using TimeMachine.Core.Routing;
+using TimeMachine.Grains.Zones;
 
 namespace TimeMachine.Grains.Cluster;
 
 /// <summary>A node's name, its directories, and how it forms or joins a cluster.</summary>
 public sealed class NodeSettings
 {
-    /// <summary>The section of the configuration.</summary>
     /// <summary>The node's stable name, 1 to 64 letters, digits, hyphens, dots and underscores. No two nodes of a
     /// cluster share one.</summary>
     [Required]
@@ -48,4 +48,10 @@ public sealed class NodeSettings
     /// <c>route="other"</c>. Each route has 12 series on each node.</summary>
     [Range(0, 100_000)]
     public int RouteMetricsMax { get; set; } = 1_000;
+
+    /// <summary>A file with newer time-zone data for schedules, in Noda Time's format NZD. If it is empty, the node
+    /// uses
+    /// its built-in data.</summary>
+    [TimeZoneFile]
+    public string TimeZoneFile { get; set; } = "";
 }

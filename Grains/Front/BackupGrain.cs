@@ -38,14 +38,14 @@ internal sealed class BackupGrain(
             return new BackupReply { Error = error };
         }
 
-        if (BackupCursor.Decode(cursor, vnodeCount) is not { } position)
+        if (BackupCursor.Decode(cursor, vnodeCount, vnodes.Level >= FeatureLevel.Schedules) is not { } position)
         {
             return new BackupReply { Error = PageRules.BadCursor };
         }
 
-        if (position.VNode < vnodeCount)
+        if (position.VNode < vnodeCount || position.VNode >= BackupCursor.FirstOfSchedules(vnodeCount))
         {
-            return await ReadJobsAsync(database ?? "", position);
+            return await ReadVNodeAsync(database ?? "", position);
         }
 
         if (await systemGroup.RoutesAsync() is not { } routes)
@@ -77,6 +77,7 @@ internal sealed class BackupGrain(
             Numbered = new LogIndex(page.Offset),
             VNodeCount = router.VNodeCount,
             Routes = routes,
+            Level = vnodes.Level,
         };
         if (!restore.IsNumbered)
         {
@@ -93,6 +94,8 @@ internal sealed class BackupGrain(
         {
             ErrorCode.None when content!.Kind == BackupKind.Jobs =>
                 await WriteJobsAsync(router, restore.RequestsFor(content), content.CountJobs(page.Database)),
+            ErrorCode.None when content.Kind == BackupKind.Schedules =>
+                await WriteSchedulesAsync(router, restore.RequestsForSchedules(content)),
             ErrorCode.None => await WriteAllAsync(content!, restore, page.KeysExpireAtMs),
             ErrorCode.UnsupportedFormat => Damaged("was made by a newer version"),
             _ => Damaged("is no page of a backup, or was changed"),
@@ -103,7 +106,7 @@ internal sealed class BackupGrain(
 
     private static RestoreReply Damaged(string reason) => new() { Error = InvalidField.Because("data", reason) };
 
-    private async Task<BackupReply> ReadJobsAsync(string database, BackupCursor position)
+    private async Task<BackupReply> ReadVNodeAsync(string database, BackupCursor position)
     {
         var after = default(JobKey);
         if (!position.After.IsEmpty && !JobKey.TryDecode(position.After.Span, out after))
@@ -111,11 +114,14 @@ internal sealed class BackupGrain(
             return new BackupReply { Error = PageRules.BadCursor };
         }
 
-        var answer = await vnodes.ListAsync(new VNodeId(position.VNode), new JobListRequest
+        var isOfSchedules = position.VNode >= vnodes.Count;
+        var vnode = position.VNode - (isOfSchedules ? BackupCursor.FirstOfSchedules(vnodes.Count) : 0);
+        var answer = await vnodes.ListAsync(new VNodeId(vnode), new JobListRequest
         {
             Database = database,
             Collection = "",
             IsBackup = true,
+            IsOfSchedules = isOfSchedules,
             After = after,
             RowsMax = JobListRequest.RowsMaxMax,
             JobsMax = JobListRequest.RowsMaxMax,
@@ -126,15 +132,15 @@ internal sealed class BackupGrain(
         }
 
         var next = page.Next.IsEmpty
-            ? new BackupCursor(position.VNode + 1, default)
+            ? new BackupCursor(isOfSchedules && vnode == vnodes.Count - 1 ? 0 : position.VNode + 1, default)
             : position with { After = page.Next.Bytes.ToArray() };
         return new BackupReply
         {
-            Kind = "jobs",
+            Kind = isOfSchedules ? "schedules" : "jobs",
             Count = page.Jobs.Count,
-            Data = BackupPage.Encode(page.Jobs),
+            Data = isOfSchedules ? BackupPage.EncodeSchedules(page.Jobs) : BackupPage.Encode(page.Jobs),
             Offset = answer.Offset.Value,
-            DueMs = [.. page.Jobs.Where(IsUnfinished).Select(static job => job.Due.Value)],
+            DueMs = isOfSchedules ? [] : [.. page.Jobs.Where(IsUnfinished).Select(static job => job.Due.Value)],
             Cursor = next.Encode(),
         };
     }
@@ -220,6 +226,11 @@ internal sealed class BackupGrain(
     /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
     private const string FirstId = "\u0001";
 
+    private Task<RestoreReply> WriteSchedulesAsync(JobRouter router, IReadOnlyList<JobRequest> requests) =>
+        requests.Count > 0 && SchedulesGrain.CheckLevel(vnodes) is { } error
+            ? Task.FromResult(new RestoreReply { Error = error })
+            : WriteJobsAsync(router, requests, requests.Count);
+
     private static async Task<RestoreReply> WriteJobsAsync(
         JobRouter router, IReadOnlyList<JobRequest> requests, int jobCount)
     {
@@ -231,7 +242,7 @@ internal sealed class BackupGrain(
 
         var answers = await router.AskAllAsync(
             [.. requests.Select(static request => request with { RequestId = RequestIds.RequestIdOf(null, 0, 0) })]);
-        var restored = answers.Sum(static answer => answer.RestoredCount);
+        var restored = answers.Sum(static answer => answer.RestoredCount + (answer.IsNew ? 1 : 0));
         var failed = Array.FindIndex(answers, static answer => !answer.IsOk);
         return new RestoreReply
         {

@@ -104,6 +104,7 @@ internal static class Replies
         LatenessMs = view.AttemptCount > 0 ? view.LatenessMs : null,
         IsStopped = view.IsStopped,
         DueMs = view.Due.Value,
+        NominalTimeMs = TimingForms.OrNull(view.Content.Nominal.Value),
     };
 
     private static Attempt AttemptOf(AttemptRecord attempt) => new(

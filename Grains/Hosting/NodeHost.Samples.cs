@@ -80,6 +80,8 @@ public sealed partial class NodeHost
             LevelMissing = core.Engine.LevelMissing.Value,
             Values = [.. NodeInstrument.All.Select(instrument => instrument.Read(loop))],
             Late = late,
+            Skipped = core.Tally.CopySkipped(),
+            ScheduleEvents = core.Tally.TakeNotable(),
             Held = late.Held,
             Pending = PendingOf(core, databases),
             Undelivered = undelivered,

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Raft;
 
@@ -38,9 +39,21 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
             loop => loop.Core.Trigger.Counters.SendsReleased),
         new("jobs_created_total", "Jobs created.", loop => loop.Core.Tally.CreatedCount),
         new("jobs_expired_total", "Jobs that expired.", loop => loop.Core.Trigger.Counters.JobsExpired),
+        new("schedules", "Schedules in the vnodes that the node leads.",
+            loop => LedVNodes(loop).Sum(vnode => vnode.ScheduleCount)),
+        new("schedule_lag_seconds", "How long the most urgent schedule has waited for the node.",
+            loop => Math.Max(0, LedVNodes(loop).Max(vnode => loop.Core.Clock.Own(loop.Now) - vnode.NextWake) ?? 0)
+                / 1_000.0),
+        new("schedule_jobs_total", "Jobs that schedules have created.", loop => loop.Core.Tally.OccurrenceCount),
+        new("schedules_moved_total", "Next times that new time-zone data has changed.",
+            loop => loop.Core.Tally.MovedCount),
         new("messages_refused_total", "Messages of other nodes that were malformed or of an unknown version.",
             loop => loop.Refused),
     ];
 
     public bool IsCounter => Name.EndsWith("_total", StringComparison.Ordinal);
+
+    private static IEnumerable<JobStateMachine> LedVNodes(NodeLoop loop) => loop.Core.Replicas
+        .Where(static replica => replica.ArmedTerm != default)
+        .Select(static replica => replica.Machine).OfType<JobStateMachine>();
 }

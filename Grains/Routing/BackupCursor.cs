@@ -3,27 +3,34 @@ using System.Globalization;
 
 namespace TimeMachine.Grains.Routing;
 
-/// <summary>The position in a backup: the jobs of each vnode, then databases, API keys and routes.</summary>
-/// <param name="VNode">The vnode to read. The three numbers after the last one mean databases, keys and routes.</param>
+/// <summary>The position in a backup: the schedules of each vnode, the jobs of each vnode, then databases, API keys
+/// and routes.</summary>
+/// <param name="VNode">The vnode whose jobs are read. The three numbers after the last one mean databases, keys and
+/// routes. The numbers after those mean the schedules of each vnode.</param>
 /// <param name="After">The key at which reading resumes; empty at the beginning.</param>
-/// <remarks>Routes are read last, so the backup has the route of each job, unless the route was deleted.</remarks>
+/// <remarks>Schedules are read first, so the backup has each job that its schedules count as created. Routes are read
+/// last, so the backup has the route of each job, unless the route was deleted.</remarks>
 internal sealed record BackupCursor(int VNode, ReadOnlyMemory<byte> After)
 {
+    /// <summary>Returns the number for the schedules of the first vnode.</summary>
+    public static int FirstOfSchedules(int vnodeCount) => vnodeCount + 3;
+
     public string Encode() => string.Create(
         CultureInfo.InvariantCulture, $"{VNode}.{Base64Url.EncodeToString(After.Span)}");
 
     /// <summary>Decodes a client's cursor; null if it is invalid.</summary>
-    public static BackupCursor? Decode(string? text, int vnodeCount)
+    public static BackupCursor? Decode(string? text, int vnodeCount, bool hasSchedules)
     {
+        var count = FirstOfSchedules(vnodeCount) + (hasSchedules ? vnodeCount : 0);
         if (text is null)
         {
-            return new BackupCursor(0, default);
+            return new BackupCursor(hasSchedules ? FirstOfSchedules(vnodeCount) : 0, default);
         }
 
         var cut = text.IndexOf('.', StringComparison.Ordinal);
         var number = text.AsSpan(0, Math.Max(0, cut));
         var isNumber = int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var vnode);
-        return isNumber && vnode <= vnodeCount + 2 && Base64Url.IsValid(text.AsSpan(cut + 1))
+        return isNumber && vnode < count && Base64Url.IsValid(text.AsSpan(cut + 1))
             ? new BackupCursor(vnode, Base64Url.DecodeFromChars(text.AsSpan(cut + 1)))
             : null;
     }

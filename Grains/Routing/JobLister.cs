@@ -40,7 +40,7 @@ internal sealed class JobLister(IVNodes vnodes)
                 jobs.AddRange(page.Jobs.Take(taken));
                 var next = taken < page.Jobs.Count ? jobs[^1].Key : page.Next;
                 rowsLeft -= next.IsEmpty ? request.RowsMax / 4 : request.RowsMax;
-                bytesLeft -= page.Jobs.Sum(static job => (long)job.Content.Meta.Length);
+                bytesLeft -= page.Jobs.Sum(static job => (long)job.Content.Meta.Length + job.Row.Length);
                 if (jobs.Count >= limit || rowsLeft <= 0 || bytesLeft <= 0)
                 {
                     return new ListedPage(jobs, NextOf(vnode, next, vnodeCount), ErrorCode.None);

@@ -70,6 +70,6 @@ internal static class SettingsChecks
         MinLengthAttribute least => string.Create(CultureInfo.InvariantCulture, $"at least {least.Length:N0} items"),
         MaxLengthAttribute most => string.Create(CultureInfo.InvariantCulture, $"at most {most.Length:N0} items"),
         RequiredAttribute => "not empty",
-        _ => null,
+        _ => rule.ErrorMessage,
     };
 }

@@ -30,10 +30,10 @@ internal static class Tm
         session.Options.ToList().ForEach(root.Add);
         Command[] commands =
         [
-            JobCommands.Create(session), RouteCommands.Create(session), DatabaseCommands.Create(session),
-            KeyCommands.Create(session), BackupCommands.Create(session), ClusterCommands.Create(session),
-            .. LocalCommands.Create(session), NodeCommands.Create(session), ProfileCommands.Create(session),
-            CompletionCommand.Create(session),
+            JobCommands.Create(session), ScheduleCommands.Create(session), RouteCommands.Create(session),
+            DatabaseCommands.Create(session), KeyCommands.Create(session), BackupCommands.Create(session),
+            ClusterCommands.Create(session), .. LocalCommands.Create(session), NodeCommands.Create(session),
+            ProfileCommands.Create(session), CompletionCommand.Create(session),
         ];
         Array.ForEach(commands, root.Add);
 

@@ -16,7 +16,7 @@ internal static class ProjectArrows
             ["TimeMachine.Grains.Interfaces"] = ([], ["Microsoft.Orleans.Sdk"]),
             ["TimeMachine.Grains"] = (
                 ["TimeMachine.Core", "TimeMachine.Storage", "TimeMachine.Grains.Interfaces"],
-                ["Microsoft.Orleans.", "Microsoft.Extensions."]),
+                ["Microsoft.Orleans.", "Microsoft.Extensions.", "NodaTime"]),
             ["TimeMachine.Api"] = (
                 ["TimeMachine.Grains.Interfaces"],
                 [

@@ -7,6 +7,24 @@ public sealed class ChaosTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("time-machine-chaos-").FullName;
 
+    [Fact]
+    public async Task Schedules_lose_and_double_nothing_when_a_leader_is_killed()
+    {
+        using var output = new StringWriter();
+        var options = new ChaosOptions
+        {
+            VNodes = 12,
+            Jobs = 24,
+            Seconds = 6,
+            FirstPort = FreePorts.First(),
+            Directory = _directory,
+        };
+
+        var isGood = await Runs.All[SchedulesRun.Name](options, output);
+
+        Assert.True(isGood, output.ToString());
+    }
+
     [Theory]
     [InlineData("kill")]
     [InlineData("all")]

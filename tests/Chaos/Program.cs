@@ -25,6 +25,7 @@ const string Usage = """
       slow     of 12,000 due jobs whose recipient needs 2 s for each
       silent   of a healthy load, while 200 routes of another database have a silent recipient
       away     of 1,000 jobs whose recipient refuses connections for ten minutes, and is overloaded for ten more
+      schedules  kills leaders while 1,000 schedules (--jobs) run every second
       clocks   when all clocks step an hour forward, and back (needs a C compiler)
       logs     after all nodes were started without their logs, and the logs are back
       backup   after 1,000,000 jobs were backed up under load and restored into a larger cluster

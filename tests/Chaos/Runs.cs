@@ -18,6 +18,8 @@ internal static class Runs
                 AloneAsync(options, cluster => new SilentRun(Lighter(options), cluster, output).RunAsync()),
             [AwayRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new AwayRun(options, cluster, output).RunAsync()),
+            [SchedulesRun.Name] = static (options, output) =>
+                AloneAsync(options, cluster => new SchedulesRun(options, cluster, output).RunAsync()),
             [BusyRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new BusyRun(options, cluster, output).RunAsync()),
             [ClocksRun.Name] = static (options, output) =>

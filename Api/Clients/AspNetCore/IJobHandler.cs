@@ -17,4 +17,9 @@ public interface IJobHandler<in T>
 /// <param name="TriggerTime">When the job was due.</param>
 /// <param name="Fence">Of two overlapping attempts, the later one has the higher number.</param>
 public sealed record WebhookContext(
-    string WebhookId, string JobId, int Attempt, DateTimeOffset TriggerTime, long Fence);
+    string WebhookId, string JobId, int Attempt, DateTimeOffset TriggerTime, long Fence)
+{
+    /// <summary>For the job of a schedule: the time that it stands for, however late it arrives. Otherwise null.
+    /// </summary>
+    public DateTimeOffset? NominalTime { get; init; }
+}

@@ -131,16 +131,24 @@ internal sealed partial class WebhookEndpoint(WebhookVerifier verifier, JobTypes
         var invariant = CultureInfo.InvariantCulture;
         return int.TryParse(headers["Time-Machine-Attempt"], invariant, out var attempt)
             && long.TryParse(headers["Time-Machine-Fence"], invariant, out var fence)
-            && long.TryParse(headers["Time-Machine-Trigger-Time"], invariant, out var triggerMs)
-            && triggerMs >= 0 && triggerMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            && TimeOf(headers["Time-Machine-Trigger-Time"]) is { } triggerTime
             ? new WebhookContext(
                 headers["webhook-id"].ToString(),
                 Uri.UnescapeDataString(headers["Time-Machine-Job"].ToString()),
                 attempt,
-                DateTimeOffset.FromUnixTimeMilliseconds(triggerMs),
+                triggerTime,
                 fence)
+            {
+                NominalTime = TimeOf(headers["Time-Machine-Nominal-Time"]),
+            }
             : null;
     }
+
+    private static DateTimeOffset? TimeOf(string? text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out var ms)
+        && ms >= 0 && ms <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
+            : null;
 
     /// <summary>The id of a test request has 4096 in the place of the vnode's number, which no vnode has.</summary>
     private static bool IsRouteTest(string webhookId) => webhookId.Split('_') is [_, .., "4096", _, _];

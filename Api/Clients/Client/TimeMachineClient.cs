@@ -28,6 +28,10 @@ public sealed class TimeMachineClient : IDisposable
     /// </summary>
     public JobsClient Jobs(string collection, string? database = null) => new(this, database ?? Database, collection);
 
+    /// <summary>Returns the operations on a collection's recurring schedules.</summary>
+    public SchedulesClient Schedules(string collection, string? database = null) =>
+        new(this, database ?? Database, collection);
+
     /// <summary>Returns the operations on a database's routes.</summary>
     public RoutesClient Routes(string? database = null) => new(this, database ?? Database);
 

@@ -4,7 +4,7 @@ namespace TimeMachine.Api.Endpoints.Backups;
 internal readonly struct BackupPageResponse(BackupReply page)
 {
     /// <summary>The kind of records in the page.</summary>
-    [AllowedValues("jobs", "databases", "keys", "routes")]
+    [AllowedValues("schedules", "jobs", "databases", "keys", "routes")]
     public string Kind => page.Kind;
 
     /// <summary>The number of records.</summary>

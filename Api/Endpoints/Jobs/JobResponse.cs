@@ -28,6 +28,9 @@ internal readonly struct JobResponse(Job job) : IVersioned
     /// <example>1893456000000</example>
     public long TriggerTime => job.TriggerTimeMs;
 
+    /// <summary>For the job of a schedule: the time that it stands for, in milliseconds since 1970.</summary>
+    public long? NominalTime => job.NominalTimeMs;
+
     /// <summary>The route that the job is sent to.</summary>
     /// <example>hook</example>
     public string Route => job.Route;

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs;
@@ -10,6 +11,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public JobOptions Options => options;
 
     public JobTable Jobs { get; } = new(store, options);
+
+    public ScheduleTable Schedules => field ??= new ScheduleTable(store, Jobs);
 
     public RouteFences Fences { get; } = new();
 
@@ -73,6 +76,11 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
             var last = row.Attempts.Count > 0 ? row.Attempts[^1] : default;
             Output.Undelivered.Add(new UndeliveredJob(row.Route, state, last.Error, last.HttpStatus));
         }
+
+        if (row.Content.Nominal != default)
+        {
+            OccurrenceJobs.OnFinished(this, key, state);
+        }
     }
 
     /// <summary>Returns the time from which a job's retention counts. It is never below the floor.</summary>
@@ -91,6 +99,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     }
 
     public void Emit(in JobEffect effect) => Output.Effects.Add(effect);
+
+    public void Emit(in ScheduleEvent happened) => Output.ScheduleEvents.Add(happened);
 
     public void EmitArmed(JobKey key, JobRow row) => Emit(JobEffect.Of(JobEffectKind.Armed, key, row));
 

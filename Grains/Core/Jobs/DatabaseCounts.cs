@@ -17,13 +17,7 @@ internal sealed class DatabaseCounts
     /// <summary>Adds a job (sign 1), or removes it (sign -1, bytes negative).</summary>
     public void Add(JobKey key, JobRow row, int sign, long bytes)
     {
-        var name = key.Bytes[..key.Bytes.IndexOf((byte)0)];
-        if (!_byName.TryGetValue(name, out var counts))
-        {
-            counts = new Counts();
-            _byName[name] = counts;
-        }
-
+        var counts = CountsOf(key);
         counts.Use += new DatabaseUse(row.IsUnfinished ? sign : 0, bytes);
         if (!row.IsUnfinished)
         {
@@ -32,6 +26,9 @@ internal sealed class DatabaseCounts
             hours[hour] = hours.GetValueOrDefault(hour) + bytes;
         }
     }
+
+    /// <summary>Adds the use of a row that no retention ends.</summary>
+    public void Add(JobKey key, DatabaseUse use) => CountsOf(key).Use += use;
 
     public void DropBelow(UnixMs doneFloor, UnixMs keptFloor)
     {
@@ -85,6 +82,18 @@ internal sealed class DatabaseCounts
             Read(ref reader, counts.Kept);
             _databases[name] = counts;
         }
+    }
+
+    private Counts CountsOf(JobKey key)
+    {
+        var name = key.PartBytes(0);
+        if (!_byName.TryGetValue(name, out var counts))
+        {
+            counts = new Counts();
+            _byName[name] = counts;
+        }
+
+        return counts;
     }
 
     private static void Write(ByteWriter writer, SortedList<long, long> hours)

@@ -21,6 +21,14 @@ public enum JobCommandKind : byte
     FenceRoute = 13,
     Move = 14,
     Restore = 15,
+    PutSchedule = 16,
+    DeleteSchedule = 17,
+    PauseSchedule = 18,
+    ResumeSchedule = 19,
+    RunSchedule = 20,
+    BackfillSchedule = 21,
+    RestoreSchedule = 22,
+    AdvanceSchedule = 23,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -81,6 +89,14 @@ public abstract record JobCommand
             JobCommandKind.FenceRoute => FenceRoute.Read(head, ref reader),
             JobCommandKind.Move => RescheduleJob.Read<MoveJob>(head, ref reader),
             JobCommandKind.Restore => RestoreJobs.Read(head, payload, ref reader),
+            JobCommandKind.PutSchedule => PutSchedule.Read(head, payload, ref reader),
+            JobCommandKind.DeleteSchedule => DeleteSchedule.Read(head, ref reader),
+            JobCommandKind.PauseSchedule => PauseSchedule.Read(head, ref reader),
+            JobCommandKind.ResumeSchedule => ResumeSchedule.Read(head, ref reader),
+            JobCommandKind.RunSchedule => RunSchedule.Read(head, ref reader),
+            JobCommandKind.BackfillSchedule => BackfillSchedule.Read(head, ref reader),
+            JobCommandKind.RestoreSchedule => RestoreSchedule.Read(head, payload, ref reader),
+            JobCommandKind.AdvanceSchedule => AdvanceSchedule.Read(head, ref reader),
             _ => null,
         };
         return reader.Failed ? null : command;

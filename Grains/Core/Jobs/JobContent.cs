@@ -10,6 +10,7 @@ public sealed record JobContent
     public const int MetaBytesMax = 1024 * 1024;
 
     private const int TraceFlag = 0x80;
+    private const int NominalFlag = 0x40;
 
     /// <summary>The content of requests that write no job.</summary>
     public static JobContent None { get; } = new();
@@ -28,11 +29,18 @@ public sealed record JobContent
     /// <summary>The time from the trigger time until the job expires, in ms; 0 for never.</summary>
     public long ExpireAfterMs { get; init; }
 
+    /// <summary>For the job of a schedule, the time that it stands for; otherwise 0.</summary>
+    public UnixMs Nominal { get; init; }
+
     /// <summary>The lowest feature level at which other nodes can read this content.</summary>
-    public FeatureLevel LevelNeeded => Trace.IsNone ? FeatureLevel.First : FeatureLevel.Traces;
+    public FeatureLevel LevelNeeded => Nominal != default ? FeatureLevel.Schedules
+        : Trace.IsNone ? FeatureLevel.First
+        : FeatureLevel.Traces;
 
     /// <summary>Returns the content without the fields that a cluster at this level cannot read.</summary>
-    public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded ? this : this with { Trace = default };
+    public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded
+        ? this
+        : this with { Nominal = default, Trace = level >= FeatureLevel.Traces ? Trace : default };
 
     /// <summary>Returns the part that remains when a job can no longer be sent.</summary>
     public JobContent WithoutBody() => this with { Meta = default, Trace = default };
@@ -70,27 +78,47 @@ public sealed record JobContent
     /// new field belongs here: without it, a job keeps the bytes that older nodes can read.</summary>
     internal void WriteOptions(ByteWriter writer)
     {
-        writer.U8((byte)((byte)Mode | (Trace.IsNone ? 0 : TraceFlag)));
+        writer.U8((byte)((byte)Mode | (Trace.IsNone ? 0 : TraceFlag) | (Nominal == default ? 0 : NominalFlag)));
         if (!Trace.IsNone)
         {
             Trace.Write(writer);
+        }
+
+        if (Nominal != default)
+        {
+            writer.VarI64(Nominal.Value);
         }
     }
 
     internal static Options ReadOptions(ref ByteReader reader)
     {
         var flags = reader.U8();
-        var mode = (DeliveryMode)(flags & ~TraceFlag);
+        var mode = (DeliveryMode)(flags & ~(TraceFlag | NominalFlag));
         if (mode > DeliveryMode.AtMostOnce)
         {
             reader.Fail();
         }
 
-        return new Options(mode, (flags & TraceFlag) == 0 ? default : TraceContext.Read(ref reader));
+        var trace = (flags & TraceFlag) == 0 ? default : TraceContext.Read(ref reader);
+        var nominal = (flags & NominalFlag) == 0 ? default : reader.Time();
+        if ((flags & NominalFlag) != 0 && !JobRow.IsTriggerTime(nominal))
+        {
+            reader.Fail();
+        }
+
+        return new Options(mode, trace, nominal);
     }
 
     internal static JobContent Of(RouteKey route, in Options options, ReadOnlyMemory<byte> meta, long expireAfterMs) =>
-        new() { Route = route, Mode = options.Mode, Trace = options.Trace, Meta = meta, ExpireAfterMs = expireAfterMs };
+        new()
+        {
+            Route = route,
+            Mode = options.Mode,
+            Trace = options.Trace,
+            Nominal = options.Nominal,
+            Meta = meta,
+            ExpireAfterMs = expireAfterMs,
+        };
 
-    internal readonly record struct Options(DeliveryMode Mode, TraceContext Trace);
+    internal readonly record struct Options(DeliveryMode Mode, TraceContext Trace, UnixMs Nominal);
 }

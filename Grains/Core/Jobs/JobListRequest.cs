@@ -10,6 +10,9 @@ public sealed record JobListRequest
 
     public const byte FormatVersion = 1;
 
+    private const byte BackupFlag = 1;
+    private const byte SchedulesFlag = 2;
+
     /// <summary>The database's name. In a backup, empty means all.</summary>
     public required string Database { get; init; }
 
@@ -18,6 +21,10 @@ public sealed record JobListRequest
 
     /// <summary>Whether each job comes as its <see cref="JobView.Row"/>, without most other fields.</summary>
     public bool IsBackup { get; init; }
+
+    /// <summary>Whether the list has schedules instead of jobs. It needs <see cref="FeatureLevel.Schedules"/>.
+    /// </summary>
+    public bool IsOfSchedules { get; init; }
 
     /// <summary>The page begins after this job; empty for the first page.</summary>
     public JobKey After { get; init; }
@@ -64,7 +71,7 @@ public sealed record JobListRequest
         writer.VarInt(RowsMax);
         writer.VarInt(JobsMax);
         writer.VarInt(BytesMax);
-        writer.Bool(IsBackup);
+        writer.U8((byte)((IsBackup ? BackupFlag : 0) | (IsOfSchedules ? SchedulesFlag : 0)));
     }
 
     /// <summary>Reads the binary form.</summary>
@@ -90,8 +97,9 @@ public sealed record JobListRequest
             RowsMax = reader.VarInt(RowsMaxMax),
             JobsMax = reader.VarInt(),
             BytesMax = reader.VarInt(),
-            IsBackup = reader.Bool(),
         };
+        var flags = reader.Closed(0, BackupFlag | SchedulesFlag);
+        read = read with { IsBackup = (flags & BackupFlag) != 0, IsOfSchedules = (flags & SchedulesFlag) != 0 };
         var isNamed = read.Collection.Length > 0 ? read.Database.Length > 0 : read.IsBackup;
         if (!reader.AtEnd || !isNamed || read.RowsMax == 0 || read.JobsMax == 0)
         {

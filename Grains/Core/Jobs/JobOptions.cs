@@ -52,6 +52,10 @@ public sealed record JobOptions
     /// <summary>The longest time from a claim's command to its job's due time, in ms.</summary>
     public int ClaimLeadMs { get; init; } = 32;
 
+    /// <summary>The pause or delete of a schedule waits for a claimed job that is due within this time, in ms. It
+    /// cancels one that is due later.</summary>
+    public int StopWaitMs { get; init; } = 250;
+
     /// <summary>Describes the first option that is out of range; null if all are valid.</summary>
     public string? Check() => this switch
     {

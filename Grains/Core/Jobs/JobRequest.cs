@@ -4,7 +4,7 @@ using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>The operations on one job. Numbers are stable and append-only.</summary>
+/// <summary>The operations on one job or schedule. Numbers are stable and append-only.</summary>
 public enum JobRequestKind : byte
 {
     Create = 1,
@@ -24,6 +24,12 @@ public enum JobRequestKind : byte
 
     /// <summary>See <see cref="RestoreJobs"/>. The content's meta is the block of jobs.</summary>
     Restore = 8,
+
+    /// <summary>Reads the schedule with the request's key. It needs no command.</summary>
+    GetSchedule = 9,
+
+    /// <summary>The content's meta is an encoded <see cref="ScheduleCommand"/>.</summary>
+    ChangeSchedule = 10,
 }
 
 /// <summary>A validated request on its way to the leader of its job's vnode.</summary>
@@ -57,9 +63,14 @@ public sealed record JobRequest
 
     /// <summary>The lowest feature level at which the request may be sent to another node.</summary>
     /// <exception cref="InvariantViolationException">The kind has no level.</exception>
-    public FeatureLevel LevelNeeded => Kind is >= JobRequestKind.Create and <= JobRequestKind.Restore
-        ? Content.LevelNeeded
-        : throw new InvariantViolationException($"{Kind} has no level.");
+    public FeatureLevel LevelNeeded => Kind switch
+    {
+        >= JobRequestKind.Create and <= JobRequestKind.Restore => Content.LevelNeeded,
+        JobRequestKind.GetSchedule or JobRequestKind.ChangeSchedule => FeatureLevel.Schedules,
+        _ => throw new InvariantViolationException($"{Kind} has no level."),
+    };
+
+    public bool IsRead => Kind is JobRequestKind.Get or JobRequestKind.GetSchedule;
 
     /// <summary>Returns a hash of the fields as the client sent them. Two creates with the same hash are equal.
     /// </summary>
@@ -74,7 +85,7 @@ public sealed record JobRequest
     /// <summary>Makes the command for the log.</summary>
     /// <param name="time">The proposer's due clock.</param>
     /// <param name="salt">A random number that no other command gets.</param>
-    /// <exception cref="InvariantViolationException">The request is a read.</exception>
+    /// <exception cref="InvariantViolationException">The request is a read, or concerns a schedule.</exception>
     public JobCommand ToCommand(UnixMs time, ulong salt)
     {
         var head = new CommandHead(RequestId, default, time);
@@ -114,7 +125,7 @@ public sealed record JobRequest
             return reader.Failed ? ErrorCode.MalformedFormat : ErrorCode.UnsupportedFormat;
         }
 
-        var kind = (JobRequestKind)reader.Closed((byte)JobRequestKind.Create, (byte)JobRequestKind.Restore);
+        var kind = (JobRequestKind)reader.Closed((byte)JobRequestKind.Create, (byte)JobRequestKind.ChangeSchedule);
         var (key, requestId) = (reader.Key(), new RequestId(reader.U128()));
         var (isTriggerTime, time) = (reader.Bool(), reader.VarI64());
         var read = new JobRequest

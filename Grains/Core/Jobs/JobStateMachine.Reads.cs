@@ -18,7 +18,7 @@ public sealed partial class JobStateMachine
     /// <summary>The routes that have a backlog, sorted.</summary>
     public IReadOnlyList<RouteKey> RoutesWithBacklog => Jobs.RoutesWithBacklog();
 
-    /// <summary>Returns the number of a route's unfinished jobs, claimed ones included.</summary>
+    /// <summary>Returns the number of a route's schedules and unfinished jobs, claimed ones included.</summary>
     public long UnfinishedByRoute(RouteKey route) => Jobs.UnfinishedByRoute(route);
 
     /// <summary>Returns the jobs and bytes of a database, by its name in UTF-8.</summary>
@@ -46,11 +46,12 @@ public sealed partial class JobStateMachine
         IsStopped = Jobs.ClaimOf(key) is { IsStopped: true },
     };
 
-    /// <summary>Reads a page of a collection's jobs, in the order of their ids.</summary>
+    /// <summary>Reads a page of a collection's jobs or schedules, in the order of their ids.</summary>
     public JobListPage List(JobListRequest request)
     {
-        var prefix = RowKeys.CollectionPrefix(request.Database, request.Collection);
-        byte[] from = request.After.IsEmpty ? prefix : [RowSpace.Jobs, .. JobKey.After(request.After).Bytes];
+        var space = request.IsOfSchedules ? RowSpace.Schedules : RowSpace.Jobs;
+        var prefix = RowKeys.CollectionPrefix(space, request.Database, request.Collection);
+        byte[] from = request.After.IsEmpty ? prefix : [space, .. JobKey.After(request.After).Bytes];
         var rows = new List<StoredRow>();
         _store.Scan(from, RowKeys.After(prefix), request.RowsMax, rows);
         var jobs = new List<JobView>();
@@ -58,7 +59,7 @@ public sealed partial class JobStateMachine
         foreach (var stored in rows)
         {
             var key = KeyOf(stored);
-            var found = request.IsBackup ? GetForBackup(key) : Get(key);
+            var found = request.IsOfSchedules ? GetSchedule(key) : request.IsBackup ? GetForBackup(key) : Get(key);
             if (found is not { } job || !request.Wants(job))
             {
                 continue;

@@ -18,7 +18,7 @@ public sealed partial class JobStateMachine : IStateMachine
 
     public LogIndex Applied => _vnode.Applied;
 
-    public UInt128 ContentHash => Jobs.Hash + HashOfFloors();
+    public UInt128 ContentHash => Jobs.Hash + Schedules.Hash + HashOfFloors();
 
     /// <summary>The offset that is added to an entry's log index to form its command numbers. It is 0 unless jobs
     /// were restored from a backup.</summary>
@@ -57,6 +57,7 @@ public sealed partial class JobStateMachine : IStateMachine
         if (store.TryGet(RowKeys.Meta, out var meta))
         {
             machine.ReadMeta(meta.Span);
+            machine.Schedules.Load();
         }
 
         return machine;
@@ -96,12 +97,13 @@ public sealed partial class JobStateMachine : IStateMachine
         Jobs.WriteClaims(writer);
         Jobs.Databases.Write(writer);
         _store.Put(RowKeys.Meta, writer.Written);
+        Schedules.WriteCheckpoint();
     }
 
     /// <summary>Computes <see cref="ContentHash"/> from all rows, and checks that ids and due rows agree.</summary>
     public UInt128 RecomputeContentHash()
     {
-        var (sum, waitingCount) = (HashOfFloors(), 0L);
+        var (sum, waitingCount) = (HashOfFloors() + RecomputeScheduleHash(), 0L);
         foreach (var stored in AllRows(RowSpace.Jobs))
         {
             var key = KeyOf(stored);

@@ -142,6 +142,30 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         }
     }
 
+    /// <summary>Removes a job that is not claimed, as if it had never existed.</summary>
+    public void Remove(JobKey key, JobRow row)
+    {
+        Invariant.Require(!IsClaimed(key));
+        Count(key, row, Encode(row), sign: -1);
+        if (row.IsUnfinished)
+        {
+            store.Delete(JobPlace.Of(row).WriteKey(_keyWriter, key));
+        }
+
+        store.Delete(RowKeys.WriteJob(_keyWriter, key));
+    }
+
+    /// <summary>A schedule counts as one unfinished job of its route and its database. So it prevents the deletion of
+    /// the route, and the limits of the database bound the number of schedules.</summary>
+    public void CountSchedule(JobKey key, RouteKey route, int sign, long bytes)
+    {
+        if (sign != 0)
+        {
+            Databases.Add(key, new DatabaseUse(sign, bytes));
+            CountByRoute(route, sign, isInBacklog: false);
+        }
+    }
+
     public void PutClaim(OpenClaim claim)
     {
         DropClaim(claim.Key);
@@ -240,14 +264,19 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         _liveHash += hash;
         _liveBytes += bytes;
         LiveCount += sign;
-        var (unfinished, inBacklog) = _routes.GetValueOrDefault(row.Route);
+        CountByRoute(row.Route, sign, row.InBacklog);
+    }
+
+    private void CountByRoute(RouteKey route, int sign, bool isInBacklog)
+    {
+        var (unfinished, inBacklog) = _routes.GetValueOrDefault(route);
         if (unfinished + sign == 0)
         {
-            _routes.Remove(row.Route);
+            _routes.Remove(route);
         }
         else
         {
-            _routes[row.Route] = (unfinished + sign, inBacklog + (row.InBacklog ? sign : 0));
+            _routes[route] = (unfinished + sign, inBacklog + (isInBacklog ? sign : 0));
         }
     }
 }

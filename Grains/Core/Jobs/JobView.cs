@@ -1,4 +1,5 @@
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Jobs;
 
@@ -44,8 +45,19 @@ public sealed record JobView
     /// <summary>Whether the job was cancelled during its open attempt.</summary>
     public bool IsStopped { get; init; }
 
-    /// <summary>For a backup, the job's encoded row; otherwise empty.</summary>
+    /// <summary>For a backup, the job's encoded row. For a schedule, its encoded row. Otherwise empty.</summary>
     public ReadOnlyMemory<byte> Row { get; init; }
+
+    /// <summary>Wraps a schedule, so that answers and lists can carry it. Only the key, the version, the route and
+    /// <see cref="Row"/> have a meaning.</summary>
+    internal static JobView OfSchedule(JobKey key, ScheduleRow row, ReadOnlyMemory<byte> encoded) => new()
+    {
+        Key = key,
+        State = JobState.Scheduled,
+        Version = row.Version,
+        Content = new JobContent { Route = row.Definition.Content.Route },
+        Row = encoded,
+    };
 
     internal void Write(ByteWriter writer)
     {

@@ -39,8 +39,8 @@ internal static class RowKeys
     }
 
     /// <summary>Returns the prefix of a collection's ids. An empty name stands for all.</summary>
-    public static byte[] CollectionPrefix(string database, string collection) =>
-        [RowSpace.Jobs, .. Part(database), .. Part(collection)];
+    public static byte[] CollectionPrefix(byte space, string database, string collection) =>
+        [space, .. Part(database), .. Part(collection)];
 
     private static byte[] Part(string name) =>
         name.Length == 0 ? [] : [.. System.Text.Encoding.UTF8.GetBytes(name), 0];

@@ -15,4 +15,10 @@ public static class RowSpace
 
     /// <summary>Unfinished jobs of blocked routes, by route and due time.</summary>
     public const byte Backlog = 0x03;
+
+    /// <summary>Schedules, by id.</summary>
+    public const byte Schedules = 0x04;
+
+    /// <summary>The ids of schedules, by the time at which the leader must look at them.</summary>
+    public const byte Wakes = 0x05;
 }

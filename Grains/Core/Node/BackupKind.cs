@@ -14,4 +14,7 @@ public enum BackupKind : byte
 
     /// <summary>API keys, by their hashes.</summary>
     Keys = 4,
+
+    /// <summary>Schedules of one vnode.</summary>
+    Schedules = 5,
 }

@@ -1,6 +1,8 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Routes;
+using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Node;
 
@@ -28,6 +30,9 @@ public sealed record BackupPage
     /// <summary>Empty unless the kind is <see cref="BackupKind.Keys"/>.</summary>
     public IReadOnlyList<ApiKey> Keys { get; init; } = [];
 
+    /// <summary>Encoded rows. Empty unless the kind is <see cref="BackupKind.Schedules"/>.</summary>
+    public IReadOnlyList<(JobKey Key, ReadOnlyMemory<byte> Row)> Schedules { get; init; } = [];
+
     /// <summary>Counts the jobs of a database, or all jobs if it is null.</summary>
     public int CountJobs(string? database)
     {
@@ -48,6 +53,13 @@ public sealed record BackupPage
             writer.Bytes(job.Key.Bytes);
             writer.Bool(job.State == JobState.Claimed);
             writer.Bytes(job.Row.Span);
+        });
+
+    public static byte[] EncodeSchedules(IReadOnlyList<JobView> schedules) =>
+        Encode(BackupKind.Schedules, schedules, static (writer, schedule) =>
+        {
+            writer.Bytes(schedule.Key.Bytes);
+            writer.Bytes(schedule.Row.Span);
         });
 
     public static byte[] Encode(IReadOnlyList<Route> routes) => Encode(BackupKind.Routes, routes, RouteCodec.Write);
@@ -116,6 +128,8 @@ public sealed record BackupPage
                 return new BackupPage { Kind = kind, Databases = ReadAll(count, DatabaseCodec.Read, ref reader) };
             case BackupKind.Keys:
                 return new BackupPage { Kind = kind, Keys = ReadAll(count, ApiKeyCodec.Read, ref reader) };
+            case BackupKind.Schedules:
+                return new BackupPage { Kind = kind, Schedules = ReadSchedules(count, content, ref reader) };
             default:
                 reader.Fail();
                 return null;
@@ -143,6 +157,27 @@ public sealed record BackupPage
         }
 
         return jobs;
+    }
+
+    private static List<(JobKey, ReadOnlyMemory<byte>)> ReadSchedules(
+        int count, ReadOnlyMemory<byte> content, ref ByteReader reader)
+    {
+        var schedules = new List<(JobKey, ReadOnlyMemory<byte>)>();
+        for (; count > 0 && !reader.Failed; count--)
+        {
+            var (key, bytes) = (reader.Key(), reader.Slice(content, RowBytesMax));
+            if (reader.Failed || !OccurrenceId.IsScheduleKey(key)
+                || ScheduleRow.Decode(bytes) is not { Definition: var definition, IsPlausible: true }
+                || definition.Content.Route.Database != key.Database
+                || (definition.Timetable.Cron is not "" and var cron && !CronExpression.TryParse(cron, out _, out _)))
+            {
+                reader.Fail();
+            }
+
+            schedules.Add((key, bytes));
+        }
+
+        return schedules;
     }
 
     private delegate T? RecordReader<out T>(ref ByteReader reader);

@@ -35,6 +35,9 @@ public sealed class GroupReplica(
     /// <summary>The term in which this replica leads and has applied an entry of that term; otherwise zero.</summary>
     public Term ArmedTerm { get; set; }
 
+    /// <summary>Plans the schedules of a vnode while <see cref="ArmedTerm"/> is set; otherwise null.</summary>
+    internal ScheduleRounds? Rounds { get; set; }
+
     /// <summary>Whether the replica was found damaged. It is then no longer read, applied to or checkpointed.</summary>
     public bool IsDamaged { get; set; }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.Routing;
 
@@ -43,6 +44,9 @@ public sealed record JobRestore
 
     /// <summary>The routes of this cluster, including those restored from the backup.</summary>
     public required RouteTable Routes { get; init; }
+
+    /// <summary>The cluster's feature level. Jobs lose the fields that it does not allow.</summary>
+    public FeatureLevel Level { get; init; } = FeatureLevel.Newest;
 
     /// <summary>The log index from which new versions are counted.</summary>
     public LogIndex NumbersFrom => Numbered + VersionsApart;
@@ -88,6 +92,21 @@ public sealed record JobRestore
         return requests;
     }
 
+    /// <summary>Returns one request for each schedule of a page.</summary>
+    public IReadOnlyList<JobRequest> RequestsForSchedules(BackupPage page)
+    {
+        var requests = new List<JobRequest>();
+        foreach (var (key, row) in page.Schedules)
+        {
+            if (Database is null || Database == key.Database)
+            {
+                requests.Add(new RestoreSchedule { Key = key, Row = row, NumbersFrom = NumbersFrom }.ToRequest());
+            }
+        }
+
+        return requests;
+    }
+
     /// <summary>Returns one request for each vnode. They write no job, but all later versions are higher than those of
     /// the backup.</summary>
     public IReadOnlyList<JobRequest> RequestsForVersions()
@@ -120,7 +139,7 @@ public sealed record JobRestore
 
     private JobRow Prepare(in StoredJob job)
     {
-        var row = job.Row with { InBacklog = false };
+        var row = job.Row with { InBacklog = false, Content = job.Row.Content.AtLevel(Level) };
         var isOverdue = row.Due <= Now;
         if (!row.IsUnfinished || !(isOverdue || job.IsClaimed))
         {

@@ -24,12 +24,23 @@ public sealed partial class NodeCore
             return;
         }
 
-        if (request.Kind == JobRequestKind.Get)
+        if (request.IsRead)
         {
-            BeginRead(new PendingRead(token, group, request.Key), output);
-            return;
+            var isOfSchedule = request.Kind == JobRequestKind.GetSchedule;
+            BeginRead(new PendingRead(token, group, request.Key) { IsOfSchedule = isOfSchedule }, output);
         }
+        else if (request.Kind == JobRequestKind.ChangeSchedule)
+        {
+            CallSchedule(token, group, request, now, output);
+        }
+        else
+        {
+            CallJob(token, group, request, now, output);
+        }
+    }
 
+    private void CallJob(ulong token, GroupId group, JobRequest request, MonoMs now, NodeOutput output)
+    {
         if (request.Content.Meta.Length > JobContent.MetaBytesMax)
         {
             output.Answers.Add(new CallAnswer(token, new JobAnswer(ErrorCode.InvalidRequest), default));
@@ -189,6 +200,10 @@ public sealed partial class NodeCore
         {
             OnDeletionAnswer(waiter.Token, answer);
         }
+        else if (waiter.Kind == WaiterKind.Schedule)
+        {
+            OnScheduleAnswer(waiter.Token, answer.Code, now);
+        }
         else if (!TryHoldAnswer(waiter.Token, answer, now, output))
         {
             Invariant.Require(waiter.Kind == WaiterKind.Client);
@@ -288,7 +303,7 @@ public sealed partial class NodeCore
         JobView? view;
         try
         {
-            view = jobs.Get(pending.Key);
+            view = pending.IsOfSchedule ? jobs.GetSchedule(pending.Key) : jobs.Get(pending.Key);
         }
         catch (RowsDamagedException)
         {
@@ -297,7 +312,7 @@ public sealed partial class NodeCore
         }
 
         return view is null
-            ? new JobAnswer(ErrorCode.JobNotFound)
+            ? new JobAnswer(pending.IsOfSchedule ? ErrorCode.ScheduleNotFound : ErrorCode.JobNotFound)
             : new JobAnswer(ErrorCode.None, view.Version, view.State)
             {
                 View = view,
@@ -308,5 +323,8 @@ public sealed partial class NodeCore
 
     /// <summary>A client's read of a job or a list, or a read by which the lease granter confirms leadership.</summary>
     private readonly record struct PendingRead(
-        ulong Token, GroupId Group, JobKey Key = default, JobListRequest? List = null, bool IsOfGranter = false);
+        ulong Token, GroupId Group, JobKey Key = default, JobListRequest? List = null, bool IsOfGranter = false)
+    {
+        public bool IsOfSchedule { get; init; }
+    }
 }

@@ -48,6 +48,7 @@ public sealed partial class NodeCore
         {
             Trigger.OnEffects(replica.Group, core.Term, CollectionsMarshal.AsSpan(_applied.Effects), now);
             Tally.Add(_applied);
+            _nextRoundAt = replica.Rounds!.HasNews ? now : _nextRoundAt;
             if (entry.Kind == EntryKind.Configuration)
             {
                 Trigger.OnVotersChanged(replica.Group, VotersOf(core.Configuration), now);
@@ -56,6 +57,7 @@ public sealed partial class NodeCore
         else if (MayArm(replica, core))
         {
             replica.ArmedTerm = core.Term;
+            (replica.Rounds, _nextRoundAt) = (new ScheduleRounds(jobs, _planner, Routes), now);
             Trigger.OnLeading(
                 replica.Group, core.Term, LeadingState.Of(jobs), VotersOf(core.Configuration), now);
         }
@@ -79,7 +81,7 @@ public sealed partial class NodeCore
 
     private void Disarm(GroupReplica replica, MonoMs now, NodeOutput output)
     {
-        replica.ArmedTerm = default;
+        (replica.ArmedTerm, replica.Rounds) = (default, null);
         if (replica.Group.IsSystem)
         {
             OnSystemLeadingEnded(output);

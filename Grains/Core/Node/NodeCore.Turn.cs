@@ -18,7 +18,7 @@ public sealed partial class NodeCore
     /// <summary>Whether a turn now would produce output.</summary>
     public bool HasWork(MonoMs now) =>
         _open.Count > 0 || _lists.Count > 0 || _scans.Count > 0 || _hasSystemNews || Engine.HasWork
-        || Trigger.NextDeadline <= now;
+        || Trigger.NextDeadline <= now || _nextRoundAt <= now;
 
     /// <summary>Returns a one-line summary of the node's pending work, for logs and traces.</summary>
     public string Describe(MonoMs now) =>
@@ -31,13 +31,14 @@ public sealed partial class NodeCore
         Engine.NextDeadline,
         Trigger.NextDeadline,
         Gate.NextDeadline(now),
-        NextRouteWait(),
+        MonoMs.Min(NextRouteWait(), _nextRoundAt),
         _granter?.NextDeadline(now) ?? MonoMs.Never);
 
     /// <summary>Runs one turn. Keeps the responses and messages in the output, but replaces its engine part.</summary>
     public void Advance(MonoMs now, NodeOutput output)
     {
         Engine.IsHostStorageFull = _checkpoints.IsStuck;
+        AdvanceSchedules(now, output);
         AdvanceTrigger(now, output);
         AdvanceSystem(now, output);
         AdvanceRouteWaits(now, output);

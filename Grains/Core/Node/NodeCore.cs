@@ -1,5 +1,6 @@
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.Routes;
@@ -30,6 +31,7 @@ public sealed partial class NodeCore
         Gate = new RouteGate(options.Gate, engine.Self, incarnation, draws.Next(), Routes);
         Trigger = new TriggerEngine(options.Trigger, draws.Next(), Routes, Gate, Clock);
         _checkpoints = new CheckpointPolicy(options.Checkpoints);
+        _planner = new SchedulePlanner(options.TimeZones);
         _salts = new SplitMix64(draws.Next());
     }
 

@@ -2,6 +2,7 @@ using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Core.Timetables;
 using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
@@ -28,6 +29,9 @@ public sealed record NodeOptions
     public DueClockOptions Clock { get; init; } = new();
 
     public CheckpointOptions Checkpoints { get; init; } = new();
+
+    /// <summary>The time-zone data for the schedules that this node leads. It may differ between nodes.</summary>
+    public ITimeZones TimeZones { get; init; } = UtcOnly.Instance;
 
     /// <summary>The most client calls that may be open on a node; more are refused with Overloaded.</summary>
     public int CallsMax { get; init; } = 65_536;

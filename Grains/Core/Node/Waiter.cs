@@ -11,6 +11,9 @@ public enum WaiterKind
 
     /// <summary>The deletion of a route.</summary>
     Deletion,
+
+    /// <summary>A round of schedules. All its commands have the same token.</summary>
+    Schedule,
 }
 
 /// <summary>Who waits for the result of a proposed command. The token is unique among the waiters of its kind.

@@ -140,4 +140,13 @@ public enum ErrorCode : ushort
 
     /// <summary>The client's address sent too many unknown API keys.</summary>
     TooManyWrongKeys = 64,
+
+    /// <summary>No such schedule.</summary>
+    ScheduleNotFound = 70,
+
+    /// <summary>A schedule with this id exists and has a different definition.</summary>
+    ScheduleExists = 71,
+
+    /// <summary>The schedule no longer knows which times of a range have had their jobs.</summary>
+    RangeForgotten = 72,
 }

@@ -28,6 +28,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>The cluster stores API keys. Below this level none can be created.</summary>
     public static readonly FeatureLevel ApiKeys = new(1);
 
+    /// <summary>Vnodes store schedules. Below this level none can be created.</summary>
+    public static readonly FeatureLevel Schedules = new(1);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(1);
 

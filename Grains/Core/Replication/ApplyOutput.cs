@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Replication;
 
@@ -17,6 +18,9 @@ public sealed class ApplyOutput
     /// <summary>Jobs that became dead or unknown, for the leader's metrics.</summary>
     public List<UndeliveredJob> Undelivered { get; } = [];
 
+    /// <summary>What happened to schedules and their jobs, in order.</summary>
+    public List<ScheduleEvent> ScheduleEvents { get; } = [];
+
     /// <summary>How many jobs were created, for the leader's metrics.</summary>
     public int CreatedCount { get; set; }
 
@@ -26,6 +30,7 @@ public sealed class ApplyOutput
         Answers.Clear();
         Effects.Clear();
         Undelivered.Clear();
+        ScheduleEvents.Clear();
         CreatedCount = 0;
     }
 }

@@ -13,7 +13,7 @@ internal sealed class RoutedRequest(ulong token, JobRequest request, VNodeId vno
 
     public MonoMs SubmittedAt { get; } = now;
 
-    public bool IsRead { get; } = request.Kind == JobRequestKind.Get;
+    public bool IsRead { get; } = request.IsRead;
 
     public int Attempts { get; set; }
 

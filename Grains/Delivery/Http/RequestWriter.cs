@@ -1,4 +1,5 @@
 using System.Globalization;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Grains.Delivery.Http;
@@ -32,6 +33,12 @@ internal sealed class RequestWriter(string cluster, TimeProvider time)
         request.AddHeader("Time-Machine-Job: "u8, Uri.EscapeDataString(attempt.Key.Id));
         request.AddHeader("Time-Machine-Attempt: "u8, attempt.Attempt);
         request.AddHeader("Time-Machine-Trigger-Time: "u8, attempt.TriggerTime.Value);
+        if (attempt.Content.Nominal != default && OccurrenceId.TrySplit(attempt.Key.Id, out var schedule, out _))
+        {
+            request.AddHeader("Time-Machine-Schedule: "u8, Uri.EscapeDataString(schedule));
+            request.AddHeader("Time-Machine-Nominal-Time: "u8, attempt.Content.Nominal.Value);
+        }
+
         request.AddHeader("Time-Machine-Fence: "u8, attempt.Claim.Value);
         request.AddHeader("Content-Length: "u8, attempt.Content.Meta.Length);
         request.Add("\r\n"u8);

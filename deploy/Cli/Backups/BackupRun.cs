@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace TimeMachine.Cli.Backups;
 
-/// <summary>Writes the jobs, routes, API keys and database limits of a running cluster to a file or to the standard
-/// output.</summary>
+/// <summary>Writes the jobs, schedules, routes, API keys and database limits of a running cluster to a file or to
+/// the standard output.</summary>
 internal sealed class BackupRun(Session session, TimeMachineClient client)
 {
     /// <summary>The time that a node may need for one page, beyond the usual timeout.</summary>
@@ -15,6 +15,7 @@ internal sealed class BackupRun(Session session, TimeMachineClient client)
         ["jobs"] = 0,
         ["keys"] = 0,
         ["routes"] = 0,
+        ["schedules"] = 0,
     };
 
     private long _offset;
@@ -34,7 +35,7 @@ internal sealed class BackupRun(Session session, TimeMachineClient client)
             file.Commit();
         }
 
-        session.Note($"backup: {_counts["jobs"]} jobs, {_counts["routes"]} routes");
+        session.Note($"backup: {_counts["jobs"]} jobs, {_counts["routes"]} routes, {_counts["schedules"]} schedules");
         return ExitStatus.Done;
     }
 
@@ -61,6 +62,7 @@ internal sealed class BackupRun(Session session, TimeMachineClient client)
             ["databases"] = _counts["databases"],
             ["keys"] = _counts["keys"],
             ["routes"] = _counts["routes"],
+            ["schedules"] = _counts["schedules"],
         });
     }
 

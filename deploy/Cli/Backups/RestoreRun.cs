@@ -92,9 +92,16 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         await RestoreAsync(restore, "databases");
         var routes = await RestoreAsync(restore, "routes");
         var jobs = await RestoreAsync(restore, "jobs");
+        var schedules = await RestoreAsync(restore, "schedules");
         if (options.Database is { } name && routes.Restored + jobs.Restored + jobs.Skipped == 0)
         {
             throw new InvalidDataException($"The backup contains no database '{name}'.");
+        }
+
+        if (schedules is not (0, 0))
+        {
+            session.Note($"{schedules.Restored} schedules were restored, and {schedules.Skipped} existed. "
+                + "Restored ones skip the times since the backup. 'tm schedule backfill' creates their jobs.");
         }
 
         session.Output.WriteResult(
@@ -103,6 +110,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             {
                 ["jobs"] = jobs.Restored,
                 ["routes"] = routes.Restored,
+                ["schedules"] = schedules.Restored,
                 ["skipped_jobs"] = jobs.Skipped,
             }));
     }

@@ -11,7 +11,8 @@ internal static class Hints
         { Code: "E024" } => "Give a valid API key with --key, $TIME_MACHINE_KEY or 'tm profile set'.",
         { Code: "E001", Details.Field: { } field } when session.OptionFor(field) is { } option =>
             $"The option {option} sets {field}.",
-        { Code: "E002" } => "'tm job list DATABASE COLLECTION' shows the jobs. Finished jobs disappear after a day.",
+        { Code: "E002" } => "'tm job list DATABASE COLLECTION' shows the jobs. Finished jobs disappear after a day. "
+            + "A schedule keeps only its last ten, unless --keep-last says otherwise.",
         { Code: "E003" } => "'tm job replace' replaces the job, and 'tm job move' changes its time.",
         { Code: "E005", Details.Version: { } version, Details.State: JobState.Retrying } =>
             $"To change it anyway, add --if-version {version}. The recipient then gets it as a new job.",
@@ -19,8 +20,11 @@ internal static class Hints
             $"The job is {state.ToString().ToLowerInvariant()}.",
         { Code: "E010" } => "'tm route list DATABASE' shows the routes, and 'tm route set' creates one.",
         { Code: "E012", Details.Unfinished: { } count } =>
-            $"Cancel its {count:N0} unfinished jobs with 'tm job cancel', or add --force to make them dead.",
+            $"It has {count:N0}. End them with 'tm job cancel' and 'tm schedule delete'. With --force, the jobs "
+            + "become dead, and the schedules skip their times.",
         { Code: "E031" } => "'tm route update' changes it.",
+        { Code: "E070" } => "'tm schedule list DATABASE COLLECTION' shows the schedules.",
+        { Code: "E071" } => "'tm schedule set' replaces it.",
         { Code: { } code } => $"More: {session.Target.Urls[0].TrimEnd('/')}/errors/{code}",
         _ => null,
     };

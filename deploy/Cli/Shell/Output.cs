@@ -44,7 +44,8 @@ internal sealed class Output(TextWriter writer, string format)
             .Where(static row => row is not (["status", "ok"] or ["offset", _] or ["created", "false"]))]);
     }
 
-    /// <summary>Prints a list. A column names a field, or a nested one as <c>usage.routes</c>.</summary>
+    /// <summary>Prints a list. A column names a field, or a nested one as <c>usage.routes</c>. An array on the
+    /// way stands for its first item.</summary>
     /// <returns>The number of items.</returns>
     public async Task<int> WriteListAsync(IAsyncEnumerable<JsonElement> items, params string[] columns)
     {
@@ -118,6 +119,7 @@ internal sealed class Output(TextWriter writer, string format)
 
         foreach (var name in column.Split('.'))
         {
+            item = item.ValueKind == JsonValueKind.Array ? item.EnumerateArray().FirstOrDefault() : item;
             if (item.ValueKind != JsonValueKind.Object || !item.TryGetProperty(name, out item))
             {
                 return "-";
@@ -131,7 +133,8 @@ internal sealed class Output(TextWriter writer, string format)
     private static string TextOf(string name, JsonElement value) => Printable(value.ValueKind switch
     {
         JsonValueKind.Null => "-",
-        JsonValueKind.Number when name is "trigger_time" or "at" or [.., '_', 'a', 't'] => TextOfTime(value.GetInt64()),
+        JsonValueKind.Number when name is "trigger_time" or "nominal_time" or "at" or [.., '_', 'a', 't'] =>
+            TextOfTime(value.GetInt64()),
         JsonValueKind.Number when name is [.., '_', 'm', 's'] && value.GetInt64() is >= 1_000 and var ms =>
             $"{ms} ({Values.TextOfDuration(ms)})",
         JsonValueKind.Array when value.GetArrayLength() == 0 => "-",

@@ -115,6 +115,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
         string[] fields = (request.Path.Split('/', '?')[1], request.Method == HttpMethod.Get) switch
         {
             ("job" or "route" or "database", _) => ["version", "cursor", "ms"],
+            ("schedule", _) => ["version", "cursor", "times", "status"],
             ("key", true) => ["scopes", "keys"],
             ("key", false) => ["id"],
             ("cluster", true) => ["nodes"],

@@ -8,6 +8,7 @@ internal sealed class FakeCluster(TimeProvider clock) : IGrainFactory
 {
     private readonly ConcurrentDictionary<string, FakeJobs> _jobs = new();
     private readonly ConcurrentDictionary<string, FakeRoutes> _routes = new();
+    private readonly ConcurrentDictionary<string, FakeSchedules> _schedules = new();
     private long _index;
 
     public FakeClusterGrain Self { get; } = new();
@@ -46,9 +47,9 @@ internal sealed class FakeCluster(TimeProvider clock) : IGrainFactory
 
     public TGrainInterface GetGrain<TGrainInterface>(string primaryKey, string? grainClassNamePrefix = null)
         where TGrainInterface : IGrainWithStringKey =>
-        typeof(TGrainInterface) == typeof(IJobsGrain)
-            ? (TGrainInterface)(IGrainWithStringKey)JobsOf(primaryKey)
-            : (TGrainInterface)(IGrainWithStringKey)RoutesOf(primaryKey);
+        (TGrainInterface)(typeof(TGrainInterface) == typeof(IJobsGrain) ? JobsOf(primaryKey)
+            : typeof(TGrainInterface) == typeof(IRoutesGrain) ? RoutesOf(primaryKey)
+            : (IGrainWithStringKey)_schedules.GetOrAdd(primaryKey, _ => new FakeSchedules(this)));
 
     public TGrainInterface GetGrain<TGrainInterface>(long primaryKey, string? grainClassNamePrefix = null)
         where TGrainInterface : IGrainWithIntegerKey

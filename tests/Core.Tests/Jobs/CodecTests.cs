@@ -19,7 +19,8 @@ public sealed class CodecTests
             Assert.True(batch.TryAdd(command));
         }
 
-        Assert.Equal(Enum.GetValues<JobCommandKind>(), Samples().Select(static command => command.Kind));
+        var all = Samples().Concat(ScheduleCodecTests.Samples);
+        Assert.Equal(Enum.GetValues<JobCommandKind>(), all.Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }
 

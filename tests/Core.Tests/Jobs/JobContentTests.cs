@@ -12,6 +12,7 @@ public sealed class JobContentTests
         Meta = "{}"u8.ToArray(),
         Trace = new TraceContext(1, 2, 1),
         ExpireAfterMs = 5,
+        Nominal = new UnixMs(7),
     };
 
     [Fact]

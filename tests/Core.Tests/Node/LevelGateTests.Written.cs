@@ -1,20 +1,24 @@
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Tests.Node;
 
 /// <content>The kinds and fields, with their levels.</content>
 public sealed partial class LevelGateTests
 {
-    /// <summary>Each type with its parts. "=1" means feature level 1. Every version reads the others.</summary>
+    /// <summary>Each type with its parts. "=1" means feature level 1. Every version reads the others.
+    /// The parts of a command for schedules have the level of its kind.</summary>
     private const string Written = """
         JobCommandKind: Create Upsert Cancel RunNow Redrive Claim Outcome Expire RouteGone Refile
-          AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore
+          AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
+          ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
         JobCommand: Time RequestId Terms
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -28,12 +32,23 @@ public sealed partial class LevelGateTests
         AdvanceFinishedFloor: Floor DeadFloor
         FenceRoute: Route RouteRevision IsForced RouteFloor
         RestoreJobs: Salt RouteRevision Block
-        JobContent: Route Mode Meta Trace=1 ExpireAfterMs
+        ScheduleCommand: IfMatch RouteRevision Salt
+        PutSchedule: Definition OnlyCreates
+        BackfillSchedule: Occurrence Range
+        RestoreSchedule: Row NumbersFrom
+        AdvanceSchedule: Step Occurrence Skipped Next Missed ZoneEdition IsZoneUnknown IsRouteDeleted Salt
+        ScheduleDefinition: Timetable Content Missed MissedWindowMs Overlap JitterMs KeepLast
+        Timetable: Cron EveryMs Anchor Dates Zone Start End Count ExcludedDays
+        ScheduleRow: State Version Step CreatedAt Definition RouteRevision Cursor Next WakeAt ZoneEdition IsWaiting
+          Missed RestoredAt ZoneChanges CreatedCount SkippedCount Skips Open Finished Settled
+        SkipReason: Outage Paused Overlap Restored RouteDeleted Limit Duplicate
+        JobContent: Route Mode Meta Trace=1 ExpireAfterMs Nominal=1
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
-        JobRequestKind: Create Upsert Cancel Get RunNow Redrive Move Restore
+        JobRequestKind: Create Upsert Cancel Get RunNow Redrive Move Restore GetSchedule=1 ChangeSchedule=1
         JobRequest: Kind Key RequestId TriggerTime DelayMs Content RouteRevision IfMatch
         JobListRequest: Database Collection IsBackup After State Route From ToExclusive RowsMax JobsMax BytesMax
+          IsOfSchedules
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
           HasSameContent UnfinishedCount RestoredCount View Page
         JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
@@ -102,6 +117,7 @@ public sealed partial class LevelGateTests
         typeof(NodeMessageKind), typeof(NodeMessage), typeof(LeaseRequest), typeof(LeaseDemand), typeof(LeaseGrant),
         typeof(LeaseResponse), typeof(RouteFence), typeof(DatabaseUse), typeof(PeerBatchHeader), typeof(Lane),
         typeof(RaftMessageKind), typeof(RaftMessage), typeof(EntryKind), typeof(ConfigurationChangeKind),
-        typeof(MemberKind), typeof(LogRecordKind),
+        typeof(MemberKind), typeof(LogRecordKind), typeof(ScheduleDefinition), typeof(Timetable), typeof(ScheduleRow),
+        typeof(SkipReason),
     ];
 }

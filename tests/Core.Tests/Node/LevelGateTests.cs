@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 
@@ -17,6 +18,19 @@ public sealed partial class LevelGateTests
     {
         ["NodeMessageKind.OpenAttempts"] = NodeMessage.LevelOf(NodeMessageKind.OpenAttempts),
         ["JobContent.Trace"] = new JobContent { Trace = ATrace }.LevelNeeded,
+        ["JobContent.Nominal"] = new JobContent { Nominal = new UnixMs(1) }.LevelNeeded,
+        ["JobCommandKind.PutSchedule"] = new PutSchedule { Definition = null! }.LevelNeeded,
+        ["JobCommandKind.DeleteSchedule"] = new DeleteSchedule().LevelNeeded,
+        ["JobCommandKind.PauseSchedule"] = new PauseSchedule().LevelNeeded,
+        ["JobCommandKind.ResumeSchedule"] = new ResumeSchedule().LevelNeeded,
+        ["JobCommandKind.RunSchedule"] = new RunSchedule().LevelNeeded,
+        ["JobCommandKind.BackfillSchedule"] = new BackfillSchedule().LevelNeeded,
+        ["JobCommandKind.RestoreSchedule"] = new RestoreSchedule().LevelNeeded,
+        ["JobCommandKind.AdvanceSchedule"] = new AdvanceSchedule().LevelNeeded,
+        ["JobRequestKind.GetSchedule"] =
+            new JobRequest { Kind = JobRequestKind.GetSchedule, Key = default }.LevelNeeded,
+        ["JobRequestKind.ChangeSchedule"] =
+            new JobRequest { Kind = JobRequestKind.ChangeSchedule, Key = default }.LevelNeeded,
         ["SystemCommandKind.CreateKey"] = new SystemCommand { Kind = SystemCommandKind.CreateKey }.LevelNeeded,
         ["SystemCommandKind.DeleteKey"] = new SystemCommand { Kind = SystemCommandKind.DeleteKey }.LevelNeeded,
         // No other kind writes the field.

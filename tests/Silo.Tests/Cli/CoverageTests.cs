@@ -16,6 +16,10 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         --concurrency 5 --rate 9 --paused true --prefer-new true --authorities '' --client-certificate ''
         """;
 
+    private const string Timing = "--every 1h --anchor -9d --zone Asia/Tokyo --start -9d --end +9d --count 9";
+    private const string Policies =
+        "--exclude 2090-01-01 --missed all --missed-window 1h --overlap wait --jitter 1s --keep-last 3";
+
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing.
     /// </summary>
     private static readonly string[] NotNeeded =
@@ -36,6 +40,17 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, "job get shop c a"), (0, "job list shop c --state scheduled --route hook --from -1d --to +1d"),
         (0, "job import shop c ~/jobs.ndjson"), (0, "job list shop c --limit 1500"), (0, "job run shop c a"),
         (1, "job redrive shop c a"), (0, "job cancel shop c a"),
+        (0, $"schedule create shop c a {Timing} {Policies} {Job}"),
+        (0, $"schedule set shop c a {Timing} {Policies} {Job}"),
+        (0, $"schedule create shop c b --cron @daily {Job}"),
+        (0, $"schedule set shop c b --date 2090-01-01T09:00 {Job}"),
+        (0, $"schedule create shop c c --date 2090-01-01T09:00 {Job}"),
+        (0, $"schedule set shop c c --cron @daily {Job}"),
+        (0, $"schedule preview {Timing} --exclude 2090-01-01 --after now --limit 3"),
+        (0, "schedule preview --cron @daily"), (0, "schedule preview --date 2090-01-01T09:00 --db shop"),
+        (0, "schedule get shop c a"), (0, "schedule list shop c"), (0, "schedule pause shop c a"),
+        (0, "schedule resume shop c a"), (0, "schedule run shop c a"),
+        (0, "schedule backfill shop c a --from -1d --to -1h"), (0, "schedule delete shop c a"),
         (0, """
             database set shop --routes-max 9 --jobs-max 9999 --job-bytes-max 99999999 --claims-max 9
             --request-bytes-max 9999999 --allow-network 127.0.0.1 --finished-retention 1h --dead-retention 1d
@@ -73,7 +88,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         var document = JsonNode.Parse((await probe.GetAsync("/swagger/v1/swagger.json")).Text)!;
         var missing = Operations(document).SelectMany(operation => Missing(document, operation, requests.Seen));
         Assert.Equal(
-            NotNeeded.Concat(["listRoutes cursor", "listDatabases cursor"]).Order(StringComparer.Ordinal),
+            NotNeeded.Concat(["listRoutes cursor", "listDatabases cursor", "listSchedules cursor"])
+                .Order(StringComparer.Ordinal),
             missing.Order(StringComparer.Ordinal));
     }
 

@@ -50,6 +50,7 @@ public sealed class SettingsRulesTests
     [Theory]
     [InlineData("--Node:Name=a b", "TimeMachine:Node:Name 'a b' is refused.")]
     [InlineData("--Node:Name=", "TimeMachine:Node:Name '' is refused.")]
+    [InlineData("--Node:TimeZoneFile=/none", "'/none' is refused. Allowed: the path of a readable file")]
     [InlineData("--Node:VNodes=1e3", "TimeMachine:Node:VNodes '1e3' is refused. Allowed: 1 to 4,096.")]
     [InlineData("--Node:JoinsByItself=yes", "TimeMachine:Node:JoinsByItself 'yes' is refused. Allowed: true or false.")]
     [InlineData("--Node:DataDirectory=", "TimeMachine:Node:DataDirectory '' is refused.")]

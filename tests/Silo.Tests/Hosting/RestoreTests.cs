@@ -55,6 +55,29 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    public async Task A_schedule_is_in_the_backup_and_is_restored_once()
+    {
+        using var place = new NodePlace();
+        await using var node = new RunningNode(place, Loopback);
+        await SendAsync(node, HttpMethod.Put, "/route/shop/hook", """{"webhook_url":"http://127.0.0.1:9/"}""");
+        await SendAsync(node, HttpMethod.Put, "/schedule/shop/c/s", """{"cron":"@yearly","route":"hook","meta":7}""");
+        await using var client = await ConnectAsync(place);
+        var (backups, schedules) = (client.Grains.Backups(), client.Grains.Schedules("shop", "c"));
+        var page = (await backups.ReadAsync()).OrThrow();
+        while (page.Count == 0)
+        {
+            page = (await backups.ReadAsync(cursor: page.Cursor)).OrThrow();
+        }
+
+        (await schedules.DeleteAsync("s")).OrThrow();
+        var first = await backups.RestoreAsync(new RestoreSpec { Data = page.Data, Offset = page.Offset });
+        var second = await backups.RestoreAsync(new RestoreSpec { Data = page.Data, Offset = page.Offset });
+
+        Assert.Equal(("schedules", 1, 1), (page.Kind, first.RestoredCount, second.SkippedCount));
+        Assert.Equal("@yearly", (await schedules.GetAsync("s")).Schedule!.Spec.Timing.Cron);
+    }
+
+    [Fact]
     public async Task No_encryption_key_is_printed_for_a_cluster_that_does_not_exist()
     {
         using var place = new NodePlace();

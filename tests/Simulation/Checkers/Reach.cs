@@ -110,4 +110,25 @@ public enum Reach
 
     /// <summary>A leader handed its group over without an open claim.</summary>
     PlannedTransfer,
+
+    /// <summary>A schedule's time got no job.</summary>
+    OccurrenceSkipped,
+
+    /// <summary>A missed time got its job.</summary>
+    OccurrenceCaughtUp,
+
+    /// <summary>A time waited for an unfinished job.</summary>
+    OccurrenceWaited,
+
+    /// <summary>A change of a schedule removed a job that was not due yet.</summary>
+    OccurrenceWithdrawn,
+
+    /// <summary>A local time occurred for the second time.</summary>
+    OccurrenceRepeated,
+
+    /// <summary>Other time-zone data changed a next time.</summary>
+    OccurrenceMoved,
+
+    /// <summary>A backfill created a job.</summary>
+    Backfilled,
 }

@@ -30,4 +30,7 @@ public sealed class RunDraws(ulong seed)
 
     /// <summary>Which version of the program each node runs.</summary>
     public Draws Versions { get; } = new(seed, 12);
+
+    /// <summary>The schedules, and the time-zone data of the nodes.</summary>
+    public Draws Schedules { get; } = new(seed, 13);
 }

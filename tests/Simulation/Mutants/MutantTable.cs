@@ -16,5 +16,6 @@ public static class MutantTable
         .. LoopMutants.All,
         .. RecipientMutants.All,
         .. LevelMutants.All,
+        .. ScheduleMutants.All,
     ];
 }

@@ -74,6 +74,8 @@ public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false) : ISi
         var routes = new RouteLoad(world.Draws.Workload.Next(), observer);
         var admin = new SimAdmin(run, routes);
         admin.Host = run.AddOutsider(FirstClient - 1, admin);
+        var scheduler = new SimScheduler(run, plan);
+        scheduler.Host = run.AddOutsider(FirstClient - 2, scheduler);
         var driver = new ClusterDriver(run, plan, nodes);
         var health = new GroupHealth(run, nodes);
         clients.ForEach(client => client.Health = health);

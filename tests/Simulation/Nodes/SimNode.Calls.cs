@@ -123,6 +123,8 @@ public sealed partial class SimNode
             var what = $"{effect.Kind} {effect.Key} version {effect.Version} due {effect.Due} claim {effect.Claim}";
             _run.World.Trace($"group {group} at {index}: {what} {effect.Mode} {effect.State} {effect.Code}");
         }
+
+        output.ScheduleEvents.ForEach(happened => _run.World.Trace($"group {group} at {index}: {happened}"));
     }
 
     private void OnHandover(GroupId group, Term term)

@@ -102,7 +102,8 @@ public sealed partial class SimNode
                     + $"{committed} was committed before");
             }
         }
-        else if (answer.IsOk && !_observer.Jobs.TryGetRequest(call.Request.RequestId, out _))
+        else if (answer.IsOk && !_observer.Jobs.TryGetRequest(call.Request.RequestId, out _)
+            && !_observer.Jobs.Schedules.WasApplied(call.Request.RequestId))
         {
             _run.World.Violate("acknowledged-unapplied", $"node {Id} acknowledges {call.Request.Kind} of "
                 + $"{call.Request.Key}, which no replica applied");

@@ -139,9 +139,10 @@ public sealed partial class SimNode
         {
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
-                && commands.Any(static command => command is WriteJob { Content.Trace.IsNone: false }))
+                && commands.Any(static command =>
+                    command is WriteJob { Content.Trace.IsNone: false } or ScheduleCommand or AdvanceSchedule))
             {
-                _run.World.Violate("unknown-kind", $"node {Id} gets a trace in group {raft.Group} at {entry.Index}");
+                _run.World.Violate("unknown-kind", $"node {Id} cannot read entry {entry.Index} of group {raft.Group}");
             }
         }
     }

@@ -8,6 +8,7 @@ using TimeMachine.Core.Triggering;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Checkers.Raft;
+using TimeMachine.Simulation.Clocks;
 using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Nodes;
@@ -329,6 +330,9 @@ public sealed partial class SimNode
             {
                 Engine = EngineOptionsOf(log),
                 VNodeCount = _run.Swarm.VNodeCount,
+                TimeZones = SimZones.AreMixed(_run.World.Seed) && _run.World.Draws.Schedules.Chance(1, 2)
+                    ? SimZones.New
+                    : SimZones.Old,
                 Checkpoints = new CheckpointOptions
                 {
                     EntriesMax = 200,

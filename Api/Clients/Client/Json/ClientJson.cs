@@ -9,6 +9,8 @@ namespace TimeMachine.Client;
     RespectNullableAnnotations = true,
     MaxDepth = 72,
     Converters = [typeof(TimeConverter), typeof(DurationConverter)])]
+[JsonSerializable(typeof(BackfillRange))]
+[JsonSerializable(typeof(BackfillResult))]
 [JsonSerializable(typeof(BatchResponse))]
 [JsonSerializable(typeof(CancelResponse))]
 [JsonSerializable(typeof(ClusterStatus))]
@@ -16,7 +18,12 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(JobMove))]
 [JsonSerializable(typeof(JobPage))]
 [JsonSerializable(typeof(JobSpec))]
+[JsonSerializable(typeof(PreviewSpec))]
 [JsonSerializable(typeof(Problem))]
 [JsonSerializable(typeof(RouteChange))]
 [JsonSerializable(typeof(RouteSpec))]
+[JsonSerializable(typeof(ScheduleDeletion))]
+[JsonSerializable(typeof(SchedulePage))]
+[JsonSerializable(typeof(ScheduleSpec))]
+[JsonSerializable(typeof(ScheduleTimes))]
 internal sealed partial class ClientJson : JsonSerializerContext;

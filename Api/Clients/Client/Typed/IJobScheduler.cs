@@ -53,6 +53,14 @@ public interface IJobScheduler
     /// <summary>Lists the jobs of a type, in no particular order. Pages are read as the caller proceeds.</summary>
     public IAsyncEnumerable<Job<T>> ListAsync<T>(
         JobFilter? filter = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Creates or replaces a schedule that sends this object at each of its times. An equal schedule is left
+    /// as it is, so an application can call this at each start.</summary>
+    public Task<Schedule> RepeatAsync<T>(
+        T job, Recurrence recurrence, string id, CancellationToken cancellationToken = default);
+
+    /// <summary>Returns the operations on the schedules of a type, such as pause and delete.</summary>
+    public SchedulesClient SchedulesOf<T>();
 }
 
 /// <summary>One job of a batch.</summary>

@@ -40,6 +40,22 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types) : I
     public IAsyncEnumerable<Job<T>> ListAsync<T>(JobFilter? filter, CancellationToken cancellationToken) =>
         Of<T>().ListAsync(filter, cancellationToken).Select(Typed<T>);
 
+    public Task<Schedule> RepeatAsync<T>(T job, Recurrence recurrence, string id, CancellationToken cancellationToken)
+    {
+        var once = SpecOf(job, id);
+        var schedule = new ScheduleSpec(recurrence)
+        {
+            Id = id,
+            Route = once.Route,
+            Meta = once.Meta,
+            Mode = once.Mode,
+            ExpireAfter = recurrence.ExpireAfter ?? once.ExpireAfter,
+        };
+        return SchedulesOf<T>().PutAsync(schedule, null, cancellationToken);
+    }
+
+    public SchedulesClient SchedulesOf<T>() => client.Schedules(types.Of<T>().Collection);
+
     private JobsClient Of<T>() => client.Jobs(types.Of<T>().Collection);
 
     private JobSpec SpecOf<T>(T job, string? id) => types.Of<T>().SpecOf(job) with { Id = id };

@@ -17,9 +17,27 @@ class Attempt(TypedDict):
     """The time from sending to the outcome, in milliseconds."""
 
 
+class Backfill(TypedDict):
+    """A range of past times. It includes both ends."""
+    from: 'int | str'
+    """The start: milliseconds since 1970, or an RFC 3339 time."""
+    to: 'int | str'
+    """The end: milliseconds since 1970, or an RFC 3339 time."""
+
+
+class BackfillResult(TypedDict):
+    """The result of a backfill."""
+    status: 'str'
+    """Always `ok`."""
+    created_count: 'int'
+    """The number of jobs that were created."""
+    filled_count: 'int'
+    """The number of times that had already had their jobs."""
+
+
 class BackupPage(TypedDict):
     """A page of a backup."""
-    kind: 'Literal["jobs", "databases", "keys", "routes"]'
+    kind: 'Literal["schedules", "jobs", "databases", "keys", "routes"]'
     """The kind of records in the page."""
     count: 'int'
     """The number of records."""
@@ -258,6 +276,8 @@ class Job(TypedDict):
     """The version of the job. Each change increases it."""
     trigger_time: 'int'
     """The trigger time, in milliseconds since 1970."""
+    nominal_time: NotRequired['int | None']
+    """For the job of a schedule: the time that it stands for, in milliseconds since 1970."""
     route: 'str'
     """The route that the job is sent to."""
     mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
@@ -683,6 +703,213 @@ class RouteTestResult(TypedDict):
     """Why the test failed. Absent if the recipient accepted the request."""
 
 
+class Schedule(TypedDict):
+    """A schedule."""
+    id: 'str'
+    """The id of the schedule."""
+    db: 'str'
+    """The database of the schedule."""
+    collection: 'str'
+    """The collection of the schedule and its jobs."""
+    state: 'Literal["active", "paused", "finished"]'
+    """`finished` means that no time is left."""
+    version: 'int'
+    """The version. It rises with each change of the definition, each pause and each resume."""
+    cron: NotRequired['str | None']
+    """The cron expression, if it has one."""
+    every_ms: NotRequired['int | None']
+    """The interval in milliseconds, if it has one."""
+    anchor_at: NotRequired['int | None']
+    """One time of the interval, in milliseconds since 1970."""
+    dates: NotRequired['list[str] | None']
+    """The local times, if it has a list."""
+    time_zone: 'str'
+    """The IANA time zone."""
+    start_at: NotRequired['int | None']
+    """No occurrence is before this time, in milliseconds since 1970."""
+    end_at: NotRequired['int | None']
+    """No occurrence is after this time, in milliseconds since 1970."""
+    count: NotRequired['int | None']
+    """The schedule ends when `created_count` reaches this number."""
+    exclude_dates: NotRequired['list[str] | None']
+    """Local dates without occurrences."""
+    route: 'str'
+    """The route that its jobs are sent to."""
+    meta: NotRequired['Any']
+    """The data of each job."""
+    mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
+    """How often each job may be sent. Absent if the route defines it."""
+    expire_after_ms: NotRequired['int | None']
+    """A job that is later than this number of milliseconds expires."""
+    missed: 'Literal["latest", "all", "none"]'
+    """Which of the times that passed during a pause or an outage get a job."""
+    missed_window_ms: 'int'
+    """How far `missed: all` reaches back, in milliseconds."""
+    overlap: 'Literal["allow", "skip", "wait"]'
+    """What happens to a time while an earlier job is unfinished."""
+    jitter_ms: 'int'
+    """The limit of `delay_ms`."""
+    delay_ms: 'int'
+    """The delay of each job after its nominal time, in milliseconds."""
+    keep_last: 'int'
+    """How many finished jobs are kept."""
+    created_at: 'int'
+    """When the schedule was created, in milliseconds since 1970."""
+    next: 'list[ScheduleTime]'
+    """The next times without a job: ten, or one in a list. Empty during a pause."""
+    created_count: 'int'
+    """The number of jobs that it has created, without runs and backfills."""
+    skipped_count: 'int'
+    """The number of times that got no job."""
+    skipped: 'list[ScheduleSkip]'
+    """The ten newest runs of skipped times, oldest first."""
+    open_jobs: 'list[str]'
+    """The ids of up to eight of its newest unfinished jobs."""
+    finished_jobs: 'list[ScheduleJob]'
+    """Its newest finished jobs, in the order in which they finished."""
+    filled: 'list[ScheduleRange]'
+    """The 32 newest ranges in which every time has had its job. A backfill leaves them out."""
+
+
+class ScheduleDeletion(TypedDict):
+    """The result of a delete."""
+    status: 'str'
+    """Always `ok`."""
+    id: 'str'
+    """The id of the schedule."""
+
+
+class ScheduleJob(TypedDict):
+    """A finished job of a schedule."""
+    id: 'str'
+    """The id of the job."""
+    state: 'JobState'
+    """How it ended."""
+
+
+class SchedulePage(TypedDict):
+    """A page of schedules."""
+    schedules: 'list[Schedule]'
+    """The schedules."""
+    cursor: 'str | None'
+    """Send it as `cursor` to get the next page. `null` on the last page."""
+
+
+class SchedulePreview(TypedDict):
+    """The timing of a schedule. Set one of `cron`, `every_ms` and `dates`."""
+    cron: NotRequired['str | None']
+    """Five fields (minute, hour, day of the month, month, day of the week), six fields with the second first, or a
+    macro such as `@daily`."""
+    every_ms: NotRequired['int | None']
+    """A fixed interval, in milliseconds. Changes of the clock do not affect it."""
+    anchor_at: NotRequired['int | None | str']
+    """One time of the interval: milliseconds since 1970, or an RFC 3339 time. Default: `start_at`, or else the
+    second in which the schedule is created."""
+    dates: NotRequired['list[str] | None']
+    """Local times without an offset, such as `2027-01-05T09:00`."""
+    time_zone: NotRequired['str | None']
+    """The IANA time zone of all local times and dates. Default: `UTC`."""
+    start_at: NotRequired['int | None | str']
+    """No occurrence is before this time: milliseconds since 1970, or an RFC 3339 time."""
+    end_at: NotRequired['int | None | str']
+    """No occurrence is after this time: milliseconds since 1970, or an RFC 3339 time."""
+    count: NotRequired['int | None']
+    """The schedule ends after this many jobs. Skipped times, runs and backfills do not count."""
+    exclude_dates: NotRequired['list[str] | None']
+    """Local dates without occurrences, such as `2027-12-24`."""
+    after: NotRequired['int | None | str']
+    """The times are after this one: milliseconds since 1970, or an RFC 3339 time. Default: now."""
+    limit: NotRequired['int | None']
+    """The number of times. Default: 10."""
+
+
+class ScheduleRange(TypedDict):
+    """A range of nominal times. It includes both ends."""
+    first_at: 'int'
+    """The start, in milliseconds since 1970."""
+    last_at: 'int'
+    """The end, in milliseconds since 1970."""
+
+
+class ScheduleSkip(TypedDict):
+    """Consecutive times that got no job, for the same reason."""
+    reason: 'Literal["outage", "paused", "overlap", "restored", "route_deleted", "limit", "duplicate"]'
+    """Why they got no job."""
+    count: 'int'
+    """The number of times."""
+    first_at: 'int'
+    """The first nominal time, in milliseconds since 1970."""
+    last_at: 'int'
+    """The last nominal time, in milliseconds since 1970."""
+
+
+class ScheduleSpec(TypedDict):
+    """A schedule to create. Set one of `cron`, `every_ms` and `dates`. Unknown fields are refused."""
+    cron: NotRequired['str | None']
+    """Five fields (minute, hour, day of the month, month, day of the week), six fields with the second first, or a
+    macro such as `@daily`."""
+    every_ms: NotRequired['int | None']
+    """A fixed interval, in milliseconds. Changes of the clock do not affect it."""
+    anchor_at: NotRequired['int | None | str']
+    """One time of the interval: milliseconds since 1970, or an RFC 3339 time. Default: `start_at`, or else the
+    second in which the schedule is created."""
+    dates: NotRequired['list[str] | None']
+    """Local times without an offset, such as `2027-01-05T09:00`."""
+    time_zone: NotRequired['str | None']
+    """The IANA time zone of all local times and dates. Default: `UTC`."""
+    start_at: NotRequired['int | None | str']
+    """No occurrence is before this time: milliseconds since 1970, or an RFC 3339 time."""
+    end_at: NotRequired['int | None | str']
+    """No occurrence is after this time: milliseconds since 1970, or an RFC 3339 time."""
+    count: NotRequired['int | None']
+    """The schedule ends after this many jobs. Skipped times, runs and backfills do not count."""
+    exclude_dates: NotRequired['list[str] | None']
+    """Local dates without occurrences, such as `2027-12-24`."""
+    id: NotRequired['str | None']
+    """The id of the schedule: 1 to 200 code points, without braces. Required unless the path has it."""
+    route: 'str'
+    """The route that its jobs are sent to. 1 to 256 code points, no control characters, not one or two dots
+    alone."""
+    meta: 'Any'
+    """The data of each job, byte for byte: any JSON value of at most 256 KiB and 64 levels."""
+    mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
+    """How often each job may be sent. Default: the `mode` of the route."""
+    expire_after_ms: NotRequired['int | None']
+    """A job that is later than this is not sent, but `expired`. Milliseconds. Default: jobs never expire."""
+    missed: NotRequired['Literal["latest", "all", "none"] | None']
+    """Which of the times that passed during a pause, or an outage of more than a minute, get a job. Default:
+    `latest`."""
+    missed_window_ms: NotRequired['int | None']
+    """How far `missed: all` reaches back, in milliseconds. Default: a day."""
+    overlap: NotRequired['Literal["allow", "skip", "wait"] | None']
+    """What happens to a time while an earlier job is unfinished. Default: `allow`."""
+    jitter_ms: NotRequired['int | None']
+    """Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between schedules, so
+    that their jobs do not arrive together. Default: 0."""
+    keep_last: NotRequired['int | None']
+    """How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10."""
+
+
+class ScheduleTime(TypedDict):
+    """One time of a schedule."""
+    at: 'int'
+    """The nominal time, in milliseconds since 1970."""
+    utc: 'str'
+    """The same time in UTC."""
+    local: 'str'
+    """The same time in the schedule's zone."""
+    job_id: NotRequired['str | None']
+    """The id that its job will have. Absent in a preview."""
+
+
+class ScheduleTimes(TypedDict):
+    """The next times of a timing."""
+    times: 'list[ScheduleTime]'
+    """Fewer than `limit` if the timing ends."""
+    time_zone_data: 'str'
+    """The version of the time-zone data that the node used."""
+
+
 class Usage(TypedDict):
     """The present usage."""
     routes: 'int'
@@ -872,6 +1099,172 @@ class Api:
             {},
             {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
             None))
+
+    def preview_schedule(
+        self,
+        db: str,
+        collection: str,
+        body: SchedulePreview,
+    ) -> ScheduleTimes:
+        """Show the next times of a timing"""
+        return cast("ScheduleTimes", self._send(
+            "POST", "/schedule/{db}/{collection}/preview",
+            {"db": db, "collection": collection},
+            {},
+            {},
+            body))
+
+    def create_schedule(
+        self,
+        db: str,
+        collection: str,
+        body: ScheduleSpec,
+        *,
+        idempotency_key: str | None = None,
+    ) -> Schedule:
+        """Create a schedule"""
+        return cast("Schedule", self._send(
+            "POST", "/schedule/{db}/{collection}",
+            {"db": db, "collection": collection},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
+
+    def list_schedules(
+        self,
+        db: str,
+        collection: str,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> SchedulePage:
+        """List schedules"""
+        return cast("SchedulePage", self._send(
+            "GET", "/schedule/{db}/{collection}",
+            {"db": db, "collection": collection},
+            {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
+    def put_schedule(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        body: ScheduleSpec,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> Schedule:
+        """Create or replace a schedule"""
+        return cast("Schedule", self._send(
+            "PUT", "/schedule/{db}/{collection}/{id}",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            body))
+
+    def get_schedule(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+    ) -> Schedule:
+        """Read a schedule"""
+        return cast("Schedule", self._send(
+            "GET", "/schedule/{db}/{collection}/{id}",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {},
+            None))
+
+    def delete_schedule(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> ScheduleDeletion:
+        """Delete a schedule"""
+        return cast("ScheduleDeletion", self._send(
+            "DELETE", "/schedule/{db}/{collection}/{id}",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def pause_schedule(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> Schedule:
+        """Pause a schedule"""
+        return cast("Schedule", self._send(
+            "POST", "/schedule/{db}/{collection}/{id}/pause",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def resume_schedule(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> Schedule:
+        """Resume a schedule"""
+        return cast("Schedule", self._send(
+            "POST", "/schedule/{db}/{collection}/{id}/resume",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def run_schedule(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        *,
+        idempotency_key: str | None = None,
+    ) -> JobChange:
+        """Run a schedule now"""
+        return cast("JobChange", self._send(
+            "POST", "/schedule/{db}/{collection}/{id}/run",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            None))
+
+    def backfill_schedule(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        body: Backfill,
+        *,
+        idempotency_key: str | None = None,
+    ) -> BackfillResult:
+        """Create the jobs of past times"""
+        return cast("BackfillResult", self._send(
+            "POST", "/schedule/{db}/{collection}/{id}/backfill",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
 
     def create_route(
         self,

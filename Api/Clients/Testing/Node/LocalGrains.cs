@@ -5,6 +5,7 @@ using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Front;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Sealing;
+using TimeMachine.Grains.Zones;
 
 namespace TimeMachine.Testing.Node;
 
@@ -22,6 +23,8 @@ internal class LocalGrains : DispatchProxy
         ((LocalGrains)factory)._create = (type, key) => type.Name switch
         {
             nameof(IJobsGrain) => new JobsGrain(jobs) { Jobs = jobs.Of(CollectionName.Parse(key)) },
+            nameof(ISchedulesGrain) =>
+                new SchedulesGrain(node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
             nameof(IRoutesGrain) => new RoutesGrain(node, sender, tests, seal, time) { Database = key },
             nameof(IDatabasesGrain) => new DatabasesGrain(node, options),
             _ => throw new NotSupportedException($"The test server has no {type.Name}."),

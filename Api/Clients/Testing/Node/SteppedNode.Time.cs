@@ -20,20 +20,38 @@ internal sealed partial class SteppedNode
     /// <summary>Caches the result of a scan until the jobs change.</summary>
     private UnixMs _nextDue;
 
-    /// <summary>The next time at which something can happen to a job.</summary>
-    public DateTimeOffset NextEvent => Read(loop =>
+    /// <summary>The number of jobs that schedules had created at that scan.</summary>
+    private long _occurrenceCount;
+
+    /// <summary>The next time at which something can happen to a job or a schedule.</summary>
+    public DateTimeOffset NextEvent =>
+        Read(loop => _clock.TimeOf(MonoMs.Min(NextOfJobs(loop), NextOfSchedules(loop))));
+
+    private MonoMs NextOfJobs(NodeLoop loop)
     {
         var (now, wall) = _clock.Sample();
-        _nextDue = _nextDue > wall ? _nextDue : NextDue(loop, wall);
+        var isKnown = _nextDue > wall && _occurrenceCount == loop.Core.Tally.OccurrenceCount;
+        (_nextDue, _occurrenceCount) = (isKnown ? _nextDue : NextDue(loop, wall), loop.Core.Tally.OccurrenceCount);
         var due = now + (_nextDue - wall);
         if (due - now <= LeadMs)
         {
             _lastActivity = due;
-            return _clock.TimeOf(MonoMs.Min(due, loop.NextDeadline));
+            return MonoMs.Min(due, loop.NextDeadline);
         }
 
-        return _clock.TimeOf(IsBusy(loop) ? MonoMs.Min(due + -LeadMs, loop.NextDeadline) : due + -LeadMs);
-    });
+        return IsBusy(loop) ? MonoMs.Min(due + -LeadMs, loop.NextDeadline) : due + -LeadMs;
+    }
+
+    private MonoMs NextOfSchedules(NodeLoop loop)
+    {
+        var (now, wall) = _clock.Sample();
+        return ((JobStateMachine)loop.Core.Find(VNode)!.Machine).NextWake switch
+        {
+            null => MonoMs.Never,
+            { } wake when wake > wall => now + (wake - wall),
+            _ => loop.NextDeadline,
+        };
+    }
 
     /// <summary>Returns a future time before which no job becomes due.</summary>
     private static UnixMs NextDue(NodeLoop loop, UnixMs now)

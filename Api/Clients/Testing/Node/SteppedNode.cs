@@ -6,6 +6,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Zones;
 using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Testing.Node;
@@ -48,6 +49,10 @@ internal sealed partial class SteppedNode : ILoopOutlets, IBackground, IDisposab
             Node = new NodeOptions
             {
                 VNodeCount = 1,
+                TimeZones = TimeZoneData.BuiltIn,
+
+                // The test's time stands still during a call, so no call can wait for a job to become due.
+                Jobs = new JobOptions { StopWaitMs = 0 },
 
                 // Nearly every jump of the clock would begin a checkpoint.
                 Checkpoints = new CheckpointOptions { AgeMsMax = CenturyMs },

@@ -146,6 +146,160 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/schedule/{db}/{collection}/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Show the next times of a timing
+         * @description Computes the times in the timing's zone and in UTC, and stores nothing. If the cron expression or the zone is wrong, `details` may have a `position` and a `suggestion`.
+         */
+        post: operations["previewSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/schedule/{db}/{collection}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List schedules
+         * @description Returns the schedules of a collection page by page, in a stable order. A page can be shorter than `limit`, or empty. Only the last page has no `cursor`.
+         */
+        get: operations["listSchedules"];
+        put?: never;
+        /**
+         * Create a schedule
+         * @description For each of its times, the schedule creates an ordinary job in its collection, with an id like `{report}@2027-01-05T09:30:00`. Each time gets exactly one job, or is listed in `skipped`.
+         *
+         *     Repeating the request is safe. The same id with a different definition returns 409.
+         */
+        post: operations["createSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/schedule/{db}/{collection}/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a schedule
+         * @description Shows the definition, the next times, the newest jobs, and the times that were skipped.
+         */
+        get: operations["getSchedule"];
+        /**
+         * Create or replace a schedule
+         * @description The schedule keeps its history, and stays paused if it was. An update neither repeats a time nor loses one. An equal definition changes nothing, so an application can send this request at each start. `If-Match` replaces only that version.
+         */
+        put: operations["putSchedule"];
+        post?: never;
+        /**
+         * Delete a schedule
+         * @description No later time gets a job. Jobs that are already due go on, and can be cancelled like any other job.
+         */
+        delete: operations["deleteSchedule"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/schedule/{db}/{collection}/{id}/pause": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Pause a schedule
+         * @description No later time gets a job until the schedule is resumed. Jobs that are already due go on.
+         */
+        post: operations["pauseSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/schedule/{db}/{collection}/{id}/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Resume a schedule
+         * @description `missed` decides about the times that passed during the pause. By default, the latest of them gets its job now.
+         */
+        post: operations["resumeSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/schedule/{db}/{collection}/{id}/run": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Run a schedule now
+         * @description Creates an extra job that is due now, even during a pause or an overlap. The schedule's times do not change. The response describes the job.
+         */
+        post: operations["runSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/schedule/{db}/{collection}/{id}/backfill": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Create the jobs of past times
+         * @description Each time of the range gets a job that is due now, unless it has had one. The range may have up to 1,000 times. After an error, repeat the request: it creates only the missing jobs. 412 means that the schedule was changed meanwhile.
+         */
+        post: operations["backfillSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/route/{db}": {
         parameters: {
             query?: never;
@@ -583,13 +737,38 @@ export interface components {
              */
             ms: number;
         };
+        /** @description A range of past times. It includes both ends. */
+        Backfill: {
+            /** @description The start: milliseconds since 1970, or an RFC 3339 time. */
+            from: number | string;
+            /** @description The end: milliseconds since 1970, or an RFC 3339 time. */
+            to: number | string;
+        };
+        /** @description The result of a backfill. */
+        BackfillResult: {
+            /**
+             * @description Always `ok`.
+             * @example ok
+             */
+            status: string;
+            /**
+             * Format: int64
+             * @description The number of jobs that were created.
+             */
+            created_count: number;
+            /**
+             * Format: int64
+             * @description The number of times that had already had their jobs.
+             */
+            filled_count: number;
+        };
         /** @description A page of a backup. */
         BackupPage: {
             /**
              * @description The kind of records in the page.
              * @enum {string}
              */
-            kind: "jobs" | "databases" | "keys" | "routes";
+            kind: "schedules" | "jobs" | "databases" | "keys" | "routes";
             /**
              * Format: int64
              * @description The number of records.
@@ -1035,6 +1214,11 @@ export interface components {
              * @example 1893456000000
              */
             trigger_time: number;
+            /**
+             * Format: int64
+             * @description For the job of a schedule: the time that it stands for, in milliseconds since 1970.
+             */
+            nominal_time?: number | null;
             /**
              * @description The route that the job is sent to.
              * @example hook
@@ -1743,6 +1927,360 @@ export interface components {
             status?: number | null;
             /** @description Why the test failed. Absent if the recipient accepted the request. */
             error?: string | null;
+        };
+        /** @description A schedule. */
+        Schedule: {
+            /**
+             * @description The id of the schedule.
+             * @example swagger-1
+             */
+            id: string;
+            /**
+             * @description The database of the schedule.
+             * @example demo
+             */
+            db: string;
+            /**
+             * @description The collection of the schedule and its jobs.
+             * @example orders
+             */
+            collection: string;
+            /**
+             * @description `finished` means that no time is left.
+             * @enum {string}
+             */
+            state: "active" | "paused" | "finished";
+            /**
+             * Format: int64
+             * @description The version. It rises with each change of the definition, each pause and each resume.
+             * @example 65536
+             */
+            version: number;
+            /**
+             * @description The cron expression, if it has one.
+             * @example 30 9 * * MON-FRI
+             */
+            cron?: string | null;
+            /**
+             * Format: int64
+             * @description The interval in milliseconds, if it has one.
+             */
+            every_ms?: number | null;
+            /**
+             * Format: int64
+             * @description One time of the interval, in milliseconds since 1970.
+             */
+            anchor_at?: number | null;
+            /** @description The local times, if it has a list. */
+            dates?: string[] | null;
+            /**
+             * @description The IANA time zone.
+             * @example Europe/Berlin
+             */
+            time_zone: string;
+            /**
+             * Format: int64
+             * @description No occurrence is before this time, in milliseconds since 1970.
+             */
+            start_at?: number | null;
+            /**
+             * Format: int64
+             * @description No occurrence is after this time, in milliseconds since 1970.
+             */
+            end_at?: number | null;
+            /**
+             * Format: int64
+             * @description The schedule ends when `created_count` reaches this number.
+             */
+            count?: number | null;
+            /** @description Local dates without occurrences. */
+            exclude_dates?: string[] | null;
+            /**
+             * @description The route that its jobs are sent to.
+             * @example hook
+             */
+            route: string;
+            /** @description The data of each job. */
+            meta?: unknown;
+            /**
+             * @description How often each job may be sent. Absent if the route defines it.
+             * @enum {string|null}
+             */
+            mode?: "at_least_once" | "at_most_once" | null;
+            /**
+             * Format: int64
+             * @description A job that is later than this number of milliseconds expires.
+             */
+            expire_after_ms?: number | null;
+            /**
+             * @description Which of the times that passed during a pause or an outage get a job.
+             * @enum {string}
+             */
+            missed: "latest" | "all" | "none";
+            /**
+             * Format: int64
+             * @description How far `missed: all` reaches back, in milliseconds.
+             */
+            missed_window_ms: number;
+            /**
+             * @description What happens to a time while an earlier job is unfinished.
+             * @enum {string}
+             */
+            overlap: "allow" | "skip" | "wait";
+            /**
+             * Format: int64
+             * @description The limit of `delay_ms`.
+             */
+            jitter_ms: number;
+            /**
+             * Format: int64
+             * @description The delay of each job after its nominal time, in milliseconds.
+             */
+            delay_ms: number;
+            /**
+             * Format: int64
+             * @description How many finished jobs are kept.
+             */
+            keep_last: number;
+            /**
+             * Format: int64
+             * @description When the schedule was created, in milliseconds since 1970.
+             */
+            created_at: number;
+            /** @description The next times without a job: ten, or one in a list. Empty during a pause. */
+            next: components["schemas"]["ScheduleTime"][];
+            /**
+             * Format: int64
+             * @description The number of jobs that it has created, without runs and backfills.
+             */
+            created_count: number;
+            /**
+             * Format: int64
+             * @description The number of times that got no job.
+             */
+            skipped_count: number;
+            /** @description The ten newest runs of skipped times, oldest first. */
+            skipped: components["schemas"]["ScheduleSkip"][];
+            /** @description The ids of up to eight of its newest unfinished jobs. */
+            open_jobs: string[];
+            /** @description Its newest finished jobs, in the order in which they finished. */
+            finished_jobs: components["schemas"]["ScheduleJob"][];
+            /** @description The 32 newest ranges in which every time has had its job. A backfill leaves them out. */
+            filled: components["schemas"]["ScheduleRange"][];
+        };
+        /** @description The result of a delete. */
+        ScheduleDeletion: {
+            /**
+             * @description Always `ok`.
+             * @example ok
+             */
+            status: string;
+            /**
+             * @description The id of the schedule.
+             * @example swagger-2
+             */
+            id: string;
+        };
+        /** @description A finished job of a schedule. */
+        ScheduleJob: {
+            /** @description The id of the job. */
+            id: string;
+            /** @description How it ended. */
+            state: components["schemas"]["JobState"];
+        };
+        /** @description A page of schedules. */
+        SchedulePage: {
+            /** @description The schedules. */
+            schedules: components["schemas"]["Schedule"][];
+            /** @description Send it as `cursor` to get the next page. `null` on the last page. */
+            cursor: string | null;
+        };
+        /** @description The timing of a schedule. Set one of `cron`, `every_ms` and `dates`. */
+        SchedulePreview: {
+            /**
+             * @description Five fields (minute, hour, day of the month, month, day of the week), six fields with the second first, or a macro such as `@daily`.
+             * @example 30 9 * * MON-FRI
+             */
+            cron?: string | null;
+            /**
+             * Format: int64
+             * @description A fixed interval, in milliseconds. Changes of the clock do not affect it.
+             */
+            every_ms?: number | null;
+            /** @description One time of the interval: milliseconds since 1970, or an RFC 3339 time. Default: `start_at`, or else the second in which the schedule is created. */
+            anchor_at?: (number | null) | string;
+            /** @description Local times without an offset, such as `2027-01-05T09:00`. */
+            dates?: string[] | null;
+            /**
+             * @description The IANA time zone of all local times and dates. Default: `UTC`.
+             * @example Europe/Berlin
+             */
+            time_zone?: string | null;
+            /** @description No occurrence is before this time: milliseconds since 1970, or an RFC 3339 time. */
+            start_at?: (number | null) | string;
+            /** @description No occurrence is after this time: milliseconds since 1970, or an RFC 3339 time. */
+            end_at?: (number | null) | string;
+            /**
+             * Format: int64
+             * @description The schedule ends after this many jobs. Skipped times, runs and backfills do not count.
+             */
+            count?: number | null;
+            /** @description Local dates without occurrences, such as `2027-12-24`. */
+            exclude_dates?: string[] | null;
+            /** @description The times are after this one: milliseconds since 1970, or an RFC 3339 time. Default: now. */
+            after?: (number | null) | string;
+            /**
+             * Format: int64
+             * @description The number of times. Default: 10.
+             */
+            limit?: number | null;
+        };
+        /** @description A range of nominal times. It includes both ends. */
+        ScheduleRange: {
+            /**
+             * Format: int64
+             * @description The start, in milliseconds since 1970.
+             */
+            first_at: number;
+            /**
+             * Format: int64
+             * @description The end, in milliseconds since 1970.
+             */
+            last_at: number;
+        };
+        /** @description Consecutive times that got no job, for the same reason. */
+        ScheduleSkip: {
+            /**
+             * @description Why they got no job.
+             * @enum {string}
+             */
+            reason: "outage" | "paused" | "overlap" | "restored" | "route_deleted" | "limit" | "duplicate";
+            /**
+             * Format: int64
+             * @description The number of times.
+             */
+            count: number;
+            /**
+             * Format: int64
+             * @description The first nominal time, in milliseconds since 1970.
+             */
+            first_at: number;
+            /**
+             * Format: int64
+             * @description The last nominal time, in milliseconds since 1970.
+             */
+            last_at: number;
+        };
+        /** @description A schedule to create. Set one of `cron`, `every_ms` and `dates`. Unknown fields are refused. */
+        ScheduleSpec: {
+            /**
+             * @description Five fields (minute, hour, day of the month, month, day of the week), six fields with the second first, or a macro such as `@daily`.
+             * @example 30 9 * * MON-FRI
+             */
+            cron?: string | null;
+            /**
+             * Format: int64
+             * @description A fixed interval, in milliseconds. Changes of the clock do not affect it.
+             */
+            every_ms?: number | null;
+            /** @description One time of the interval: milliseconds since 1970, or an RFC 3339 time. Default: `start_at`, or else the second in which the schedule is created. */
+            anchor_at?: (number | null) | string;
+            /** @description Local times without an offset, such as `2027-01-05T09:00`. */
+            dates?: string[] | null;
+            /**
+             * @description The IANA time zone of all local times and dates. Default: `UTC`.
+             * @example Europe/Berlin
+             */
+            time_zone?: string | null;
+            /** @description No occurrence is before this time: milliseconds since 1970, or an RFC 3339 time. */
+            start_at?: (number | null) | string;
+            /** @description No occurrence is after this time: milliseconds since 1970, or an RFC 3339 time. */
+            end_at?: (number | null) | string;
+            /**
+             * Format: int64
+             * @description The schedule ends after this many jobs. Skipped times, runs and backfills do not count.
+             */
+            count?: number | null;
+            /** @description Local dates without occurrences, such as `2027-12-24`. */
+            exclude_dates?: string[] | null;
+            /**
+             * @description The id of the schedule: 1 to 200 code points, without braces. Required unless the path has it.
+             * @example swagger-1
+             */
+            id?: string | null;
+            /**
+             * @description The route that its jobs are sent to. 1 to 256 code points, no control characters, not one or two dots alone.
+             * @example hook
+             */
+            route: string;
+            /** @description The data of each job, byte for byte: any JSON value of at most 256 KiB and 64 levels. */
+            meta: unknown;
+            /**
+             * @description How often each job may be sent. Default: the `mode` of the route.
+             * @enum {string|null}
+             */
+            mode?: "at_least_once" | "at_most_once" | null;
+            /**
+             * Format: int64
+             * @description A job that is later than this is not sent, but `expired`. Milliseconds. Default: jobs never expire.
+             */
+            expire_after_ms?: number | null;
+            /**
+             * @description Which of the times that passed during a pause, or an outage of more than a minute, get a job. Default: `latest`.
+             * @enum {string|null}
+             */
+            missed?: "latest" | "all" | "none" | null;
+            /**
+             * Format: int64
+             * @description How far `missed: all` reaches back, in milliseconds. Default: a day.
+             */
+            missed_window_ms?: number | null;
+            /**
+             * @description What happens to a time while an earlier job is unfinished. Default: `allow`.
+             * @enum {string|null}
+             */
+            overlap?: "allow" | "skip" | "wait" | null;
+            /**
+             * Format: int64
+             * @description Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between schedules, so that their jobs do not arrive together. Default: 0.
+             */
+            jitter_ms?: number | null;
+            /**
+             * Format: int64
+             * @description How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10.
+             */
+            keep_last?: number | null;
+        };
+        /** @description One time of a schedule. */
+        ScheduleTime: {
+            /**
+             * Format: int64
+             * @description The nominal time, in milliseconds since 1970.
+             * @example 1893486600000
+             */
+            at: number;
+            /**
+             * @description The same time in UTC.
+             * @example 2030-01-01T08:30:00Z
+             */
+            utc: string;
+            /**
+             * @description The same time in the schedule's zone.
+             * @example 2030-01-01T09:30:00+01:00
+             */
+            local: string;
+            /** @description The id that its job will have. Absent in a preview. */
+            job_id?: string | null;
+        };
+        /** @description The next times of a timing. */
+        ScheduleTimes: {
+            /** @description Fewer than `limit` if the timing ends. */
+            times: components["schemas"]["ScheduleTime"][];
+            /**
+             * @description The version of the time-zone data that the node used.
+             * @example 2026a
+             */
+            time_zone_data: string;
         };
         /** @description The present usage. */
         Usage: {
@@ -2581,6 +3119,825 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    previewSchedule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "cron": "30 9 * * MON-FRI",
+                 *       "time_zone": "Europe/Berlin"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SchedulePreview"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ScheduleTimes"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 501, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listSchedules: {
+        parameters: {
+            query?: {
+                /** @description The number of entries per page. Default: 100. */
+                limit?: number;
+                /** @description The `cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SchedulePage"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    createSchedule: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "id": "swagger-2",
+                 *       "cron": "@daily",
+                 *       "count": 3,
+                 *       "route": "hook",
+                 *       "meta": {
+                 *         "report": "daily"
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["ScheduleSpec"];
+            };
+        };
+        responses: {
+            /** @description It existed already, with the same definition. */
+            200: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            /** @description It was created. */
+            201: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E010 Route not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E071 Schedule exists, E011 Route deleted */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    getSchedule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The schedule. Its id has no braces, and at most 200 code points.
+                 * @example swagger-1
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E070 Schedule not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    putSchedule: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The change is made only if this is the current version: the `ETag`, in quotes. */
+                "If-Match"?: string;
+                /** @description `*`: the change is made only if nothing of this name exists. */
+                "If-None-Match"?: string;
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The schedule. Its id has no braces, and at most 200 code points.
+                 * @example swagger-1
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "cron": "30 9 * * MON-FRI",
+                 *       "time_zone": "Europe/Berlin",
+                 *       "count": 3,
+                 *       "route": "hook",
+                 *       "meta": {
+                 *         "report": 1
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["ScheduleSpec"];
+            };
+        };
+        responses: {
+            /** @description It existed already. */
+            200: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            /** @description It was created. */
+            201: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E010 Route not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E011 Route deleted */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E004 Version mismatch */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    deleteSchedule: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The change is made only if this is the current version: the `ETag`, in quotes. */
+                "If-Match"?: string;
+                /** @description `*`: the change is made only if nothing of this name exists. */
+                "If-None-Match"?: string;
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The schedule. Its id has no braces, and at most 200 code points.
+                 * @example swagger-2
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ScheduleDeletion"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E070 Schedule not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E004 Version mismatch */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    pauseSchedule: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The change is made only if this is the current version: the `ETag`, in quotes. */
+                "If-Match"?: string;
+                /** @description `*`: the change is made only if nothing of this name exists. */
+                "If-None-Match"?: string;
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The schedule. Its id has no braces, and at most 200 code points.
+                 * @example swagger-1
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E070 Schedule not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E004 Version mismatch */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    resumeSchedule: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The change is made only if this is the current version: the `ETag`, in quotes. */
+                "If-Match"?: string;
+                /** @description `*`: the change is made only if nothing of this name exists. */
+                "If-None-Match"?: string;
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The schedule. Its id has no braces, and at most 200 code points.
+                 * @example swagger-1
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E070 Schedule not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E011 Route deleted */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E004 Version mismatch */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 422, 429, 503, 507 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    runSchedule: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The schedule. Its id has no braces, and at most 200 code points.
+                 * @example swagger-1
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JobChange"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E070 Schedule not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E011 Route deleted */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 422, 429, 503, 507 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    backfillSchedule: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The schedule. Its id has no braces, and at most 200 code points.
+                 * @example swagger-1
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "from": "2026-01-05T00:00:00Z",
+                 *       "to": "2026-01-06T00:00:00Z"
+                 *     }
+                 */
+                "application/json": components["schemas"]["Backfill"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BackfillResult"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E070 Schedule not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E072 Range forgotten, E011 Route deleted */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E004 Version mismatch */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;

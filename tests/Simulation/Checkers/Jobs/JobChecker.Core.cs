@@ -42,6 +42,7 @@ public sealed partial class JobChecker
         for (var i = 0; i < commands.Count; i++)
         {
             Committed(group, CommandNumber.At(index, i), term, (commands[i], output.Answers[i].Answer));
+            Schedules.Committed(group, CommandNumber.At(index, i), commands[i], output.Answers[i].Answer, output);
         }
 
         NoteArmed(output);
@@ -127,6 +128,8 @@ public sealed partial class JobChecker
                 break;
             case FenceRoute fence:
                 RouteFenced(group, fence.Route.ToString(), fence.RouteRevision, answer.UnfinishedCount);
+                break;
+            case ScheduleCommand or AdvanceSchedule:
                 break;
             case AdvanceDueFloor or AdvanceFinishedFloor:
                 // Floors hide only what is long over, later than a run lasts.

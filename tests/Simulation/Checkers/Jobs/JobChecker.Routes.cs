@@ -28,7 +28,8 @@ public sealed partial class JobChecker
     /// <summary>A fence was applied: it counts what the model counts.</summary>
     private void RouteFenced(GroupId group, string route, CommandNumber revision, long unfinishedCount)
     {
-        var expected = _keys.Values.Count(key => key.Group == group && TryGetUnfinished(key, route, out _));
+        var expected = _keys.Values.Count(key => key.Group == group && TryGetUnfinished(key, route, out _))
+            + Schedules.CountOf(group, route);
         if (expected != unfinishedCount)
         {
             _violations.Add("fence-count", $"group {group} counts {unfinishedCount} unfinished jobs of {route}, "

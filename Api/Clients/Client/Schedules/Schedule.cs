@@ -1,0 +1,75 @@
+namespace TimeMachine.Client;
+
+/// <summary>A stored schedule. To change it, pass a changed copy to <see cref="SchedulesClient.PutAsync"/>.</summary>
+public sealed record Schedule : ScheduleSpec
+{
+    /// <summary>Whether it creates jobs.</summary>
+    public required ScheduleState State { get; init; }
+
+    /// <summary>Rises with each change of the definition, each pause and each resume.</summary>
+    public required long Version { get; init; }
+
+    /// <summary>The next times without a job: ten, or one in a list. Empty during a pause.</summary>
+    public required IReadOnlyList<ScheduleTime> Next { get; init; }
+
+    /// <summary>The number of jobs that it has created, without runs and backfills.</summary>
+    public long CreatedCount { get; init; }
+
+    /// <summary>The number of times that got no job.</summary>
+    public long SkippedCount { get; init; }
+
+    /// <summary>The ten newest runs of skipped times, oldest first.</summary>
+    public required IReadOnlyList<SkippedTimes> Skipped { get; init; }
+
+    /// <summary>The ids of up to eight of its newest unfinished jobs.</summary>
+    public required IReadOnlyList<string> OpenJobs { get; init; }
+
+    /// <summary>Its newest finished jobs, in the order in which they finished.</summary>
+    public required IReadOnlyList<FinishedJob> FinishedJobs { get; init; }
+}
+
+/// <summary>The states of a schedule.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<ScheduleState>))]
+public enum ScheduleState
+{
+    /// <summary>It creates jobs.</summary>
+    [JsonStringEnumMemberName("active")]
+    Active,
+
+    /// <summary>It creates no jobs until it is resumed.</summary>
+    [JsonStringEnumMemberName("paused")]
+    Paused,
+
+    /// <summary>It has no more times.</summary>
+    [JsonStringEnumMemberName("finished")]
+    Finished,
+}
+
+/// <summary>One time of a schedule.</summary>
+/// <param name="At">The nominal time.</param>
+/// <param name="Local">The same time in the schedule's zone, in RFC 3339.</param>
+/// <param name="JobId">The id that its job will have; null in a preview.</param>
+public sealed record ScheduleTime(DateTimeOffset At, string Local, string? JobId = null);
+
+/// <summary>Consecutive times that got no job, for the same reason.</summary>
+/// <param name="Reason">Such as <c>outage</c>, <c>paused</c> or <c>overlap</c>.</param>
+/// <param name="Count">The number of times.</param>
+/// <param name="FirstAt">The first nominal time.</param>
+/// <param name="LastAt">The last nominal time.</param>
+public sealed record SkippedTimes(string Reason, long Count, DateTimeOffset FirstAt, DateTimeOffset LastAt);
+
+/// <summary>The id of a schedule's finished job, and how it ended.</summary>
+public sealed record FinishedJob(string Id, JobState State);
+
+/// <summary>The result of a backfill.</summary>
+/// <param name="CreatedCount">The number of jobs that were created.</param>
+/// <param name="FilledCount">The number of times that had already had their jobs.</param>
+public sealed record BackfillResult(int CreatedCount, int FilledCount);
+
+internal sealed record BackfillRange(DateTimeOffset From, DateTimeOffset To);
+
+internal sealed record SchedulePage(IReadOnlyList<Schedule> Schedules, string? Cursor);
+
+internal sealed record ScheduleTimes(IReadOnlyList<ScheduleTime> Times);
+
+internal sealed record ScheduleDeletion(string Id);

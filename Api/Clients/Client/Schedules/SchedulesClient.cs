@@ -1,0 +1,126 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization.Metadata;
+
+namespace TimeMachine.Client;
+
+/// <summary>The operations on the recurring schedules of one collection. Thread-safe.</summary>
+/// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails.</remarks>
+public sealed class SchedulesClient
+{
+    private const string NotFound = "E070";
+
+    /// <summary>A backfill writes its jobs one after another.</summary>
+    private static readonly TimeSpan BackfillTime = TimeSpan.FromMinutes(2);
+
+    private readonly TimeMachineClient _client;
+    private readonly string _path;
+
+    internal SchedulesClient(TimeMachineClient client, string database, string collection) =>
+        (_client, _path) = (client, RestPath.Of("schedule", database, collection));
+
+    /// <summary>Creates a schedule, or replaces its definition. An equal definition changes nothing, so an application
+    /// can call this at each start.</summary>
+    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    public Task<Schedule> PutAsync(
+        ScheduleSpec schedule, ChangeOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var path = PathOf(schedule?.Id!);
+        var json = JsonSerializer.Serialize(schedule!, ClientJson.Default.ScheduleSpec);
+        return ReadAsync(
+            new(HttpMethod.Put, path, json) { Options = options }, ClientJson.Default.Schedule, cancellationToken);
+    }
+
+    /// <summary>Reads a schedule; null if none has this id.</summary>
+    public Task<Schedule?> GetAsync(string id, CancellationToken cancellationToken = default) =>
+        FindAsync(new(HttpMethod.Get, PathOf(id)), ClientJson.Default.Schedule, cancellationToken);
+
+    /// <summary>Lists schedules, in no particular order. Pages are read as the caller proceeds.</summary>
+    public async IAsyncEnumerable<Schedule> ListAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        string? cursor = null;
+        do
+        {
+            var query = RestPath.QueryOf(("limit", "1000"), ("cursor", cursor));
+            var request = new RestRequest(HttpMethod.Get, _path + query);
+            (var schedules, cursor) =
+                await ReadAsync(request, ClientJson.Default.SchedulePage, cancellationToken).ConfigureAwait(false);
+            foreach (var schedule in schedules)
+            {
+                yield return schedule;
+            }
+        }
+        while (cursor is not null);
+    }
+
+    /// <summary>Deletes a schedule, and returns whether it existed. Its jobs that are already due go on.</summary>
+    public async Task<bool> DeleteAsync(
+        string id, ChangeOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var request = new RestRequest(HttpMethod.Delete, PathOf(id)) { Options = options };
+        return await FindAsync(request, ClientJson.Default.ScheduleDeletion, cancellationToken).ConfigureAwait(false)
+            is not null;
+    }
+
+    /// <summary>Stops a schedule until it is resumed. Its jobs that are already due go on.</summary>
+    public Task<Schedule> PauseAsync(
+        string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        ReadAsync(ActionOf(id, "pause", options), ClientJson.Default.Schedule, cancellationToken);
+
+    /// <summary>Ends a pause. <see cref="Recurrence.Missed"/> decides about the times that have passed.</summary>
+    public Task<Schedule> ResumeAsync(
+        string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        ReadAsync(ActionOf(id, "resume", options), ClientJson.Default.Schedule, cancellationToken);
+
+    /// <summary>Creates an extra job that is due now, even during a pause or an overlap.</summary>
+    public Task<JobChange> RunAsync(
+        string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        ReadAsync(ActionOf(id, "run", options), ClientJson.Default.JobChange, cancellationToken);
+
+    /// <summary>Creates a job that is due now for each past time of a range, unless that time has had one. The range
+    /// includes both ends, and may have up to 1,000 times. After an error, call it again for the missing
+    /// jobs.</summary>
+    public Task<BackfillResult> BackfillAsync(
+        string id, DateTimeOffset from, DateTimeOffset to, CancellationToken cancellationToken = default)
+    {
+        var json = JsonSerializer.Serialize(new BackfillRange(from, to), ClientJson.Default.BackfillRange);
+        var request = ActionOf(id, "backfill", null) with { Json = json, ExtraTime = BackfillTime };
+        return ReadAsync(request, ClientJson.Default.BackfillResult, cancellationToken);
+    }
+
+    /// <summary>Computes the next 1 to 1,000 times of a timing after a given time, or after now. Stores nothing.
+    /// </summary>
+    public async Task<IReadOnlyList<ScheduleTime>> PreviewAsync(
+        ScheduleTiming timing,
+        int limit = 10,
+        DateTimeOffset? after = null,
+        CancellationToken cancellationToken = default)
+    {
+        var preview = new PreviewSpec(timing) { Limit = limit, After = after };
+        var request = new RestRequest(
+            HttpMethod.Post, _path + "/preview", JsonSerializer.Serialize(preview, ClientJson.Default.PreviewSpec));
+        return (await ReadAsync(request, ClientJson.Default.ScheduleTimes, cancellationToken).ConfigureAwait(false))
+            .Times;
+    }
+
+    private async Task<T> ReadAsync<T>(RestRequest request, JsonTypeInfo<T> type, CancellationToken token) =>
+        (await _client.SendAsync(request, token).ConfigureAwait(false)).Read(type);
+
+    private async Task<T?> FindAsync<T>(RestRequest request, JsonTypeInfo<T> type, CancellationToken token)
+        where T : class
+    {
+        try
+        {
+            return await ReadAsync(request, type, token).ConfigureAwait(false);
+        }
+        catch (TimeMachineException refusal) when (refusal.Code == NotFound)
+        {
+            return null;
+        }
+    }
+
+    private RestRequest ActionOf(string id, string action, ChangeOptions? options) =>
+        new(HttpMethod.Post, $"{PathOf(id)}/{action}") { Options = options };
+
+    private string PathOf(string id) => _path + RestPath.Of(id);
+}

@@ -1,0 +1,165 @@
+using Microsoft.AspNetCore.Mvc;
+using TimeMachine.Api.Endpoints.Jobs;
+using TimeMachine.Api.Http;
+
+namespace TimeMachine.Api.Endpoints.Schedules;
+
+/// <summary>The operations on schedules. The XML comments of handlers appear in the OpenAPI document.</summary>
+internal sealed class ScheduleEndpoints(IGrainFactory grains)
+{
+    private const string Collection = "/schedule/{db}/{collection}";
+    private const string Schedule = Collection + "/{id}";
+    private const int PreviewLimitDefault = 10;
+
+    public void Map(RouteGroupBuilder api)
+    {
+        api.MapPost(Collection + "/preview", PreviewAsync).WithName("previewSchedule").RequireScope(ApiScope.Read);
+        api.MapPost(Collection, CreateAsync).WithName("createSchedule").RequireScope(ApiScope.Write);
+        api.MapGet(Collection, ListAsync).WithName("listSchedules").RequireScope(ApiScope.Read);
+        api.MapPut(Schedule, PutAsync).WithName("putSchedule").RequireScope(ApiScope.Write);
+        api.MapGet(Schedule, GetAsync).WithName("getSchedule").RequireScope(ApiScope.Read);
+        api.MapDelete(Schedule, DeleteAsync).WithName("deleteSchedule").RequireScope(ApiScope.Write);
+        api.MapPost(Schedule + "/pause", PauseAsync).WithName("pauseSchedule").RequireScope(ApiScope.Write);
+        api.MapPost(Schedule + "/resume", ResumeAsync).WithName("resumeSchedule").RequireScope(ApiScope.Write);
+        api.MapPost(Schedule + "/run", RunAsync).WithName("runSchedule").RequireScope(ApiScope.Write);
+        api.MapPost(Schedule + "/backfill", BackfillAsync).WithName("backfillSchedule").RequireScope(ApiScope.Write);
+    }
+
+    /// <summary>Show the next times of a timing</summary>
+    /// <remarks>Computes the times in the timing's zone and in UTC, and stores nothing. If the cron expression or the
+    /// zone is wrong, <c>details</c> may have a <c>position</c> and a <c>suggestion</c>.</remarks>
+    [Body("""{"cron":"30 9 * * MON-FRI","time_zone":"Europe/Berlin"}""")]
+    private async Task<ApiResult<ScheduleTimesResponse>> PreviewAsync(
+        string db, string collection, SchedulePreviewRequest body)
+    {
+        var (timing, limit) = (body.ToTiming(), (int)(body.Limit ?? PreviewLimitDefault));
+        if (ScheduleRules.CheckPreview(timing, limit, body.After) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var reply = await grains.Schedules(db, collection).PreviewAsync(timing, limit, body.After);
+        return new(new(reply.Times.Select(ScheduleTimeResponse.Of), reply.TimeZoneData), reply.Error);
+    }
+
+    /// <summary>Create a schedule</summary>
+    /// <remarks>
+    /// For each of its times, the schedule creates an ordinary job in its collection, with an id like
+    /// <c>{report}@2027-01-05T09:30:00</c>. Each time gets exactly one job, or is listed in <c>skipped</c>.
+    ///
+    /// Repeating the request is safe. The same id with a different definition returns 409.
+    /// </remarks>
+    /// <response code="201">It was created.</response>
+    /// <response code="200">It existed already, with the same definition.</response>
+    [Body("""{"id":"swagger-2","cron":"@daily","count":3,"route":"hook","meta":{"report":"daily"}}""")]
+    [Errors(ErrorCodes.ScheduleExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooManyRequests)]
+    [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    private async Task<ApiResult<ScheduleResponse>> CreateAsync(
+        string db, string collection, ScheduleSpecRequest body, ApiCall call) =>
+        body.Check(pathId: null, out var schedule)
+            ?? await ShowAsync(db, collection, schedules => schedules.CreateAsync(schedule, call.Options));
+
+    /// <summary>List schedules</summary>
+    /// <remarks>Returns the schedules of a collection page by page, in a stable order. A page can be shorter than
+    /// <c>limit</c>, or empty. Only the last page has no <c>cursor</c>.</remarks>
+    private async Task<ApiResult<SchedulePageResponse>> ListAsync(
+        string db,
+        string collection,
+        [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
+        [FromQuery, Description(Paging.Cursor)] string? cursor)
+    {
+        var page = await grains.Schedules(db, collection).ListAsync(Paging.QueryOf(limit, cursor));
+        var schedules = page.Schedules.Select(schedule => new ScheduleResponse(new(db, collection), schedule));
+        return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);
+    }
+
+    /// <summary>Create or replace a schedule</summary>
+    /// <remarks>The schedule keeps its history, and stays paused if it was. An update neither repeats a time nor loses
+    /// one. An equal definition changes nothing, so an application can send this request at each start.
+    /// <c>If-Match</c> replaces only that version.</remarks>
+    /// <response code="201">It was created.</response>
+    /// <response code="200">It existed already.</response>
+    [Body("""{"cron":"30 9 * * MON-FRI","time_zone":"Europe/Berlin","count":3,"route":"hook","meta":{"report":1}}""")]
+    [TakesVersion]
+    [Errors(ErrorCodes.VersionMismatch, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooManyRequests)]
+    [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    private async Task<ApiResult<ScheduleResponse>> PutAsync(
+        string db, string collection, string id, ScheduleSpecRequest body, ApiCall call) =>
+        body.Check(id, out var schedule)
+            ?? await ShowAsync(db, collection, schedules => schedules.PutAsync(schedule, call.Options));
+
+    /// <summary>Read a schedule</summary>
+    /// <remarks>Shows the definition, the next times, the newest jobs, and the times that were skipped.</remarks>
+    [Errors(ErrorCodes.ScheduleNotFound)]
+    private Task<ApiResult<ScheduleResponse>> GetAsync(string db, string collection, string id) =>
+        ShowAsync(db, collection, schedules => schedules.GetAsync(id));
+
+    /// <summary>Delete a schedule</summary>
+    /// <remarks>No later time gets a job. Jobs that are already due go on, and can be cancelled like any other job.
+    /// </remarks>
+    [TakesVersion]
+    [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.VersionMismatch, ErrorCodes.TooManyRequests)]
+    private async Task<ApiResult<ScheduleDeletionResponse>> DeleteAsync(
+        string db, string collection, string id, ApiCall call) =>
+        new(new("ok", id), (await grains.Schedules(db, collection).DeleteAsync(id, call.Options)).Error);
+
+    /// <summary>Pause a schedule</summary>
+    /// <remarks>No later time gets a job until the schedule is resumed. Jobs that are already due go on.</remarks>
+    [TakesVersion]
+    [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.VersionMismatch, ErrorCodes.TooManyRequests)]
+    private Task<ApiResult<ScheduleResponse>> PauseAsync(string db, string collection, string id, ApiCall call) =>
+        ShowAsync(db, collection, schedules => schedules.PauseAsync(id, call.Options));
+
+    /// <summary>Resume a schedule</summary>
+    /// <remarks><c>missed</c> decides about the times that passed during the pause. By default, the latest of them gets
+    /// its job now.</remarks>
+    [TakesVersion]
+    [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.VersionMismatch, ErrorCodes.TooManyRequests)]
+    [Errors(ErrorCodes.RouteDeleted, ErrorCodes.StorageFull)]
+    private Task<ApiResult<ScheduleResponse>> ResumeAsync(string db, string collection, string id, ApiCall call) =>
+        ShowAsync(db, collection, schedules => schedules.ResumeAsync(id, call.Options));
+
+    /// <summary>Run a schedule now</summary>
+    /// <remarks>Creates an extra job that is due now, even during a pause or an overlap. The schedule's times do not
+    /// change. The response describes the job.</remarks>
+    [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.TooManyRequests, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
+    [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    private async Task<ApiResult<JobChangeResponse>> RunAsync(string db, string collection, string id, ApiCall call)
+    {
+        var reply = await grains.Schedules(db, collection).RunAsync(id, call.Options);
+        return new(new JobChangeResponse(reply), reply.Error);
+    }
+
+    /// <summary>Create the jobs of past times</summary>
+    /// <remarks>Each time of the range gets a job that is due now, unless it has had one. The range may have up to
+    /// 1,000 times. After an error, repeat the request: it creates only the missing jobs. 412 means that the schedule
+    /// was changed meanwhile.</remarks>
+    [Body("""{"from":"2026-01-05T00:00:00Z","to":"2026-01-06T00:00:00Z"}""")]
+    [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.RangeForgotten, ErrorCodes.VersionMismatch)]
+    [Errors(ErrorCodes.RouteDeleted)]
+    [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    private async Task<ApiResult<BackfillResultResponse>> BackfillAsync(
+        string db, string collection, string id, BackfillRequest body)
+    {
+        if (body is not { From: { } from, To: { } to })
+        {
+            return InvalidField.Because(body.From is null ? "from" : "to", "is required");
+        }
+
+        var reply = await grains.Schedules(db, collection).BackfillAsync(id, new() { FromMs = from, ToMs = to });
+        return new(new("ok", reply.CreatedCount, reply.FilledCount), reply.Error);
+    }
+
+    /// <summary>A repeated request may succeed although the schedule has been deleted since.</summary>
+    private async Task<ApiResult<ScheduleResponse>> ShowAsync(
+        string db, string collection, Func<ISchedulesGrain, Task<ScheduleReply>> call)
+    {
+        var reply = await call(grains.Schedules(db, collection));
+        return reply is { Error: null, Schedule: { } schedule }
+            ? new ApiResult<ScheduleResponse>(new(new(db, collection), schedule), isNew: reply.IsNew)
+            : reply.Error ?? Refusals.Of(ErrorCodes.ScheduleNotFound) with
+            {
+                Message = "This request was carried out before, and the schedule has been deleted since.",
+            };
+    }
+}

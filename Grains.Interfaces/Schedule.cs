@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>A stored schedule.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.schedule")]
+public sealed record Schedule
+{
+    /// <summary>Its definition.</summary>
+    [Id(0)]
+    public required ScheduleSpec Spec { get; init; }
+
+    /// <summary>Its state.</summary>
+    [Id(1)]
+    public ScheduleStatus State { get; init; }
+
+    /// <summary>Rises with each change of the definition, each pause and each resume.</summary>
+    [Id(2)]
+    public long Version { get; init; }
+
+    /// <summary>When it was created, in ms since 1970.</summary>
+    [Id(3)]
+    public long CreatedAtMs { get; init; }
+
+    /// <summary>The delay of its jobs after their nominal times, in ms; see <see
+    /// cref="ScheduleSpec.JitterMs"/>.</summary>
+    [Id(4)]
+    public long DelayMs { get; init; }
+
+    /// <summary>The next times without a job: ten, or one in a list. Empty during a pause.</summary>
+    [Id(5)]
+    public ImmutableArray<ScheduleTime> Next { get; init; } = [];
+
+    /// <summary>The number of jobs that it has created, without runs and backfills.</summary>
+    [Id(6)]
+    public long CreatedCount { get; init; }
+
+    /// <summary>The number of times that got no job.</summary>
+    [Id(7)]
+    public long SkippedCount { get; init; }
+
+    /// <summary>The ten newest runs of skipped times, oldest first.</summary>
+    [Id(8)]
+    public ImmutableArray<ScheduleSkip> Skipped { get; init; } = [];
+
+    /// <summary>The ids of up to eight of its newest unfinished jobs.</summary>
+    [Id(9)]
+    public ImmutableArray<string> OpenJobs { get; init; } = [];
+
+    /// <summary>Its newest finished jobs, in the order in which they finished.</summary>
+    [Id(10)]
+    public ImmutableArray<ScheduleJob> FinishedJobs { get; init; } = [];
+
+    /// <summary>The 32 newest ranges in which every time has had its job.</summary>
+    [Id(11)]
+    public ImmutableArray<ScheduleRange> Filled { get; init; } = [];
+}

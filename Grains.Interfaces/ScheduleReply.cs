@@ -1,0 +1,20 @@
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>The reply to a request for one schedule.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.schedule-reply")]
+public sealed record ScheduleReply : Reply
+{
+    /// <summary>The schedule after the request; null after a delete.</summary>
+    [Id(0)]
+    public Schedule? Schedule { get; init; }
+
+    /// <summary>Whether the request created the schedule.</summary>
+    [Id(1)]
+    public bool IsNew { get; init; }
+
+    /// <summary>The version of the schedule.</summary>
+    [Id(2)]
+    public long Version { get; init; }
+}

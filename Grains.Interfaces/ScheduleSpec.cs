@@ -1,0 +1,54 @@
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>A schedule to create or replace.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.schedule-spec")]
+public sealed record ScheduleSpec
+{
+    /// <summary>The id: 1 to 200 code points, without braces.</summary>
+    [Id(0)]
+    public required string Id { get; init; }
+
+    /// <summary>When it occurs.</summary>
+    [Id(1)]
+    public required ScheduleTiming Timing { get; init; }
+
+    /// <summary>The route of its jobs.</summary>
+    [Id(2)]
+    public required string Route { get; init; }
+
+    /// <summary>The meta of its jobs: JSON in UTF-8, at most 256 KiB.</summary>
+    [Id(3)]
+    public ReadOnlyMemory<byte> Meta { get; init; }
+
+    /// <summary>The delivery mode of its jobs. Default: the mode of the route.</summary>
+    [Id(4)]
+    public Delivery Mode { get; init; }
+
+    /// <summary>A job expires if it is not sent within this many ms after its trigger time; null for never.</summary>
+    [Id(5)]
+    public long? ExpireAfterMs { get; init; }
+
+    /// <summary>The policy for times that passed during a pause or an outage.</summary>
+    [Id(6)]
+    public ScheduleMissed Missed { get; init; }
+
+    /// <summary>How far <see cref="ScheduleMissed.All"/> reaches back, in ms: 1 second to 100 years.</summary>
+    [Id(7)]
+    public long MissedWindowMs { get; init; } = Limits.MissedWindowMsDefault;
+
+    /// <summary>The policy for a time at which an earlier job is unfinished.</summary>
+    [Id(8)]
+    public ScheduleOverlap Overlap { get; init; }
+
+    /// <summary>All jobs are delayed by the same amount, which is derived from the id. This is its limit, in ms: at
+    /// most a day.</summary>
+    [Id(9)]
+    public long JitterMs { get; init; }
+
+    /// <summary>How many finished jobs are kept: 1 to 1,000. Dead and unknown jobs stay for their usual
+    /// retention.</summary>
+    [Id(10)]
+    public int KeepLast { get; init; } = Limits.KeepLastDefault;
+}

@@ -1,0 +1,194 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Timetables;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>One step of a schedule, as the leader's <see cref="SchedulePlanner"/> computed it.</summary>
+/// <remarks>The command writes the job and moves the cursor together, so a crash cannot separate them. It is void if
+/// the schedule has changed since the leader read it, so of two commands for one nominal time only the first counts.
+/// </remarks>
+public sealed record AdvanceSchedule : KeyedCommand
+{
+    /// <summary>When to try again if the zone is unknown, in ms. The next leader may have newer data.</summary>
+    private const int UnknownZoneMs = 10_000;
+
+    public override JobCommandKind Kind => JobCommandKind.AdvanceSchedule;
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules;
+
+    /// <summary>The <see cref="ScheduleRow.Step"/> that the leader saw.</summary>
+    public CommandNumber Step { get; init; }
+
+    /// <summary>The occurrence that is due, or will be within the lead; null for none.</summary>
+    public Occurrence? Occurrence { get; init; }
+
+    /// <summary>Missed times that get no job. Its count is 0 if there is an occurrence.</summary>
+    public OccurrenceRun Skipped { get; init; }
+
+    /// <summary>The nominal time after those; 0 if there is none.</summary>
+    public UnixMs Next { get; init; }
+
+    public MissedTimes Missed { get; init; }
+
+    /// <inheritdoc cref="ScheduleRow.ZoneEdition"/>
+    public ulong ZoneEdition { get; init; }
+
+    /// <summary>Whether the leader's time-zone data lacks the zone, so that nothing was computed.</summary>
+    public bool IsZoneUnknown { get; init; }
+
+    /// <summary>Whether the leader knows that the schedule's route has been deleted.</summary>
+    public bool IsRouteDeleted { get; init; }
+
+    /// <summary>The random part of the job's <c>webhook-id</c>.</summary>
+    public ulong Salt { get; init; }
+
+    internal override bool NeedsRetention => false;
+
+    internal static AdvanceSchedule Read(in CommandHead head, ref ByteReader reader) => new()
+    {
+        Head = head,
+        Key = reader.Key(),
+        Step = reader.Number(),
+        Occurrence = reader.Bool() ? Timetables.Occurrence.Read(ref reader) : null,
+        Skipped = Timetable.ReadMs(ref reader) is > 0 and var count
+            ? new OccurrenceRun(count, reader.NominalTime(), reader.NominalTime(), TimetableCursor.Read(ref reader))
+            : default,
+        Next = reader.NominalTime(),
+        Missed = MissedTimes.Read(ref reader),
+        ZoneEdition = reader.VarU64(),
+        IsZoneUnknown = reader.Bool(),
+        IsRouteDeleted = reader.Bool(),
+        Salt = reader.U64(),
+    };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        writer.Bytes(Key.Bytes);
+        writer.VarI64(Step.Value);
+        writer.Bool(Occurrence is not null);
+        Occurrence?.Write(writer);
+        writer.VarI64(Skipped.Count);
+        if (Skipped.Count > 0)
+        {
+            writer.VarI64(Skipped.First.Value);
+            writer.VarI64(Skipped.Last.Value);
+            Skipped.Cursor.Write(writer);
+        }
+
+        writer.VarI64(Next.Value);
+        Missed.Write(writer);
+        writer.VarU64(ZoneEdition);
+        writer.Bool(IsZoneUnknown);
+        writer.Bool(IsRouteDeleted);
+        writer.U64(Salt);
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        if (vnode.Schedules.Find(Key) is not { } stored || stored.Step != Step)
+        {
+            return new JobAnswer(ErrorCode.VersionMismatch);
+        }
+
+        if (Occurrence is { } occurrence && !stored.Cursor.IsBefore(occurrence))
+        {
+            return new JobAnswer(ErrorCode.InvalidRequest);
+        }
+
+        var row = stored with { Step = vnode.Number, ZoneEdition = ZoneEdition };
+        var missed = Missed.Reason == SkipReason.Restored ? stored.Missed : Missed;
+        vnode.Schedules.Put(Key, stored, stored.State == ScheduleState.Deleted ? null
+            : IsZoneUnknown ? Postponed(vnode, row)
+            : Advanced(vnode, stored, row with { Missed = missed, IsWaiting = false }));
+        return vnode.Done();
+    }
+
+    private ScheduleRow Postponed(ApplyContext vnode, ScheduleRow row)
+    {
+        vnode.Emit(new ScheduleEvent(ScheduleEventKind.ZoneUnknown, vnode.Number, Key));
+        return row with { WakeAt = Time + UnknownZoneMs, ZoneEdition = 0 };
+    }
+
+    private ScheduleRow Advanced(ApplyContext vnode, ScheduleRow stored, ScheduleRow row)
+    {
+        var first = Occurrence?.Time ?? (Skipped.Count > 0 ? Skipped.First : Next);
+        if (stored.ZoneEdition != 0 && stored.ZoneEdition != ZoneEdition && first != stored.Next)
+        {
+            vnode.Emit(new ScheduleEvent(ScheduleEventKind.Moved, vnode.Number, Key)
+            {
+                Before = stored.Next,
+                Nominal = first,
+            });
+        }
+
+        if (Occurrence is { } occurrence)
+        {
+            return Occur(vnode, row, occurrence);
+        }
+
+        var skipped = new SkippedTimes(Missed.Reason, Skipped.Count, Skipped.First, Skipped.Last);
+        return Sleeping(Skipped.Count > 0 ? Skip(vnode, row, skipped, Skipped.Cursor) : row);
+    }
+
+    private ScheduleRow Occur(ApplyContext vnode, ScheduleRow row, Occurrence occurrence)
+    {
+        var (jobs, definition) = (new OccurrenceJobs(vnode, Key), row.Definition);
+        var due = occurrence.Time + definition.DelayMsOf(Key);
+        var overlaps = definition.Overlap != OverlapPolicy.Allow && jobs.IsAnyOpen(row);
+        if (overlaps && Time < due)
+        {
+            // The earlier job may still finish in time.
+            return row with { Next = occurrence.Time, WakeAt = due };
+        }
+
+        // Late times that must all run would otherwise skip each other.
+        var isCatchUp =
+            (due <= Missed.Until || due <= Time - Timetable.EveryMsMin) && definition.Missed == MissedPolicy.All;
+        if (overlaps && (definition.Overlap == OverlapPolicy.Wait || isCatchUp))
+        {
+            return row with { Next = occurrence.Time, WakeAt = default, IsWaiting = true };
+        }
+
+        // A deleted schedule with this id may have used the same local time in another zone.
+        var existing = jobs.Find(row.NameOf(occurrence));
+        if (existing is not null && existing.Version < row.Version && existing.Content.Nominal != occurrence.Time
+            && existing.CreatedAt <= row.CreatedAt && occurrence.Kind != OccurrenceKind.Utc)
+        {
+            return row with { ZoneChanges = row.ZoneChanges + 1, Next = occurrence.Time };
+        }
+
+        var reason = existing is not null || row.Filled.MayContain(occurrence) ? SkipReason.Duplicate
+            : overlaps ? SkipReason.Overlap
+            : IsRouteDeleted ? SkipReason.RouteDeleted
+            : jobs.LimitOf(row, Terms) != ErrorCode.None ? SkipReason.Limit
+            : (SkipReason?)null;
+        var after = row.Cursor.After(occurrence);
+        return Sleeping(reason is { } why
+            ? Skip(vnode, row, new SkippedTimes(why, 1, occurrence.Time, occurrence.Time), after)
+            : Created(vnode, jobs.Create(row, row.NameOf(occurrence), occurrence.Time, due, Salt), occurrence));
+    }
+
+    private static ScheduleRow Created(ApplyContext vnode, ScheduleRow row, Occurrence occurrence)
+    {
+        var from = row.Cursor.Reached < occurrence.Time ? row.Cursor.Reached + 1 : occurrence.Time;
+        var fills = FilledRange.Of(new TimeRange(from, occurrence.Time), occurrence);
+        return row with
+        {
+            Cursor = row.Cursor.After(occurrence),
+            CreatedCount = row.CreatedCount + 1,
+            Settled = row.Filled,
+            Newest = new NewestOccurrence(row.NameOf(occurrence), vnode.Number, row.Cursor, fills),
+        };
+    }
+
+    private ScheduleRow Skip(ApplyContext vnode, ScheduleRow row, SkippedTimes skipped, TimetableCursor after)
+    {
+        vnode.Emit(new ScheduleEvent(ScheduleEventKind.Skipped, vnode.Number, Key) { Skipped = skipped });
+        return row.WithSkipped(skipped, after);
+    }
+
+    private ScheduleRow Sleeping(ScheduleRow row) => Next == default || row.CountLeft == 0
+        ? row with { Next = default, WakeAt = default, ZoneEdition = 0 }
+        : row with { Next = Next, WakeAt = Next + row.Definition.DelayMsOf(Key) - ScheduleRow.LeadMs };
+}

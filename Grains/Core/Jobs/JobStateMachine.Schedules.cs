@@ -1,0 +1,46 @@
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs;
+
+/// <content>Reads schedules.</content>
+public sealed partial class JobStateMachine
+{
+    /// <inheritdoc cref="ScheduleTable.Count"/>
+    public long ScheduleCount => Schedules.Count;
+
+    /// <inheritdoc cref="ScheduleTable.NextWake"/>
+    public UnixMs? NextWake => Schedules.NextWake;
+
+    internal ScheduleTable Schedules => _vnode.Schedules;
+
+    /// <summary>Reads a schedule; null if there is none. See <see cref="JobView.OfSchedule"/>.</summary>
+    public JobView? GetSchedule(JobKey key) =>
+        _store.TryGet([RowSpace.Schedules, .. key.Bytes], out var value)
+        && ScheduleTable.Decode(value) is { State: not ScheduleState.Deleted } row
+            ? JobView.OfSchedule(key, row, value)
+            : null;
+
+    /// <summary>Computes the hash of the schedules from their rows, and checks that the index agrees with them.
+    /// </summary>
+    private UInt128 RecomputeScheduleHash()
+    {
+        var (sum, wakeCount) = (UInt128.Zero, 0L);
+        foreach (var stored in AllRows(RowSpace.Schedules))
+        {
+            sum += JobTable.HashOf(KeyOf(stored), stored.Value.Span);
+            wakeCount += IsIndexed(stored) ? 1 : 0;
+        }
+
+        Invariant.Require(CountRows(RowSpace.Wakes) == wakeCount);
+        return sum;
+    }
+
+    private bool IsIndexed(StoredRow stored)
+    {
+        var wakeAt = ScheduleTable.Decode(stored.Value).WakeAt;
+        Invariant.Require(wakeAt == default
+            || (NextWake <= wakeAt && _store.TryGet(ScheduleTable.WakeKey(KeyOf(stored), wakeAt), out _)));
+        return wakeAt != default;
+    }
+}

@@ -1,0 +1,159 @@
+using TimeMachine.Core.Jobs.Commands;
+
+namespace TimeMachine.Core.Jobs.Schedules;
+
+/// <summary>The steps by which commands create and remove the jobs of one schedule.</summary>
+internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
+{
+    /// <summary>After the limit was lowered, each finished job removes this many old ones.</summary>
+    private const int ErasedMax = 8;
+
+    /// <summary>Tells a job's schedule that the job has finished. The schedule drops its oldest finished jobs, and
+    /// stops waiting.</summary>
+    public static void OnFinished(ApplyContext vnode, JobKey job, JobState state)
+    {
+        if (!OccurrenceId.TrySplit(job.Id, out var id, out var name))
+        {
+            return;
+        }
+
+        var key = JobKey.Of(job.Database, job.Collection, id);
+        if (vnode.Schedules.Find(key) is not { State: not ScheduleState.Deleted } row)
+        {
+            return;
+        }
+
+        var finished = row.Finished.RemoveAll(known => known.Name == name).Add(new FinishedOccurrence(name, state));
+        var excess = Math.Clamp(finished.Length - row.Definition.KeepLast, 0, ErasedMax);
+        foreach (var old in finished.AsSpan(0, excess))
+        {
+            new OccurrenceJobs(vnode, key).Erase(old.Name);
+        }
+
+        vnode.Schedules.Put(key, row, row with
+        {
+            Open = row.Open.Remove(name),
+            Finished = finished.RemoveRange(0, excess),
+            WakeAt = row.IsWaiting ? vnode.Time - ScheduleRow.LeadMs : row.WakeAt,
+        });
+    }
+
+    public JobRow? Find(string name) => vnode.Jobs.Find(OccurrenceId.KeyOf(schedule, name));
+
+    /// <summary>Checks the jobs themselves, because a restored schedule may list a job that its backup lacked.
+    /// </summary>
+    public bool IsAnyOpen(ScheduleRow row)
+    {
+        foreach (var name in row.Open)
+        {
+            if (Find(name) is { IsUnfinished: true })
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns the limit that allows no further job, or None.</summary>
+    public ErrorCode LimitOf(ScheduleRow row, DatabaseTerms terms) =>
+        terms.Refusal != ErrorCode.None ? terms.Refusal
+        : vnode.Jobs.IsFull(schedule, row.Definition.Content, old: null) ? ErrorCode.VNodeFull
+        : ErrorCode.None;
+
+    /// <summary>Writes a job, whose id must be unused. Returns the schedule with this job among its open ones.
+    /// </summary>
+    public ScheduleRow Create(ScheduleRow row, string name, UnixMs nominal, UnixMs trigger, ulong salt)
+    {
+        var key = OccurrenceId.KeyOf(schedule, name);
+        vnode.Wait(key, null, new JobRow
+        {
+            State = JobState.Scheduled,
+            Version = vnode.Number,
+            Salt = salt,
+            TriggerTime = trigger,
+            Due = trigger,
+            CreatedAt = vnode.Time,
+            Content = row.Definition.Content with { Nominal = nominal },
+            RouteRevision = row.RouteRevision,
+        });
+        vnode.Output.CreatedCount++;
+        vnode.Emit(new ScheduleEvent(ScheduleEventKind.Created, vnode.Number, key) { Nominal = nominal });
+        var open = row.Open.Remove(name).Add(name);
+        return row with { Open = open.Length > ScheduleRow.OpenMax ? open.RemoveAt(0) : open };
+    }
+
+    /// <summary>Removes the job that was created ahead of its time, if it is untouched. Returns the schedule as it was
+    /// before that job, so that the new definition or the policy for missed times decides about it.</summary>
+    public ScheduleRow Withdraw(ScheduleRow row)
+    {
+        if (row.Newest is not { } newest)
+        {
+            return row;
+        }
+
+        var key = OccurrenceId.KeyOf(schedule, newest.Name);
+        if (vnode.Jobs.Find(key) is not { } job || !IsAhead(job) || job.Version != newest.Version
+            || vnode.Jobs.IsClaimed(key))
+        {
+            return row.WithNewestSettled();
+        }
+
+        vnode.EmitDisarmed(key, job);
+        vnode.Jobs.Remove(key, job);
+        vnode.Emit(new ScheduleEvent(ScheduleEventKind.Withdrawn, vnode.Number, key));
+        return row with
+        {
+            Cursor = newest.Before,
+            Next = job.Content.Nominal,
+            CreatedCount = row.CreatedCount - 1,
+            Open = row.Open.Remove(newest.Name),
+            Newest = null,
+        };
+    }
+
+    /// <summary>Returns whether a job is claimed, and will be due in a moment. A pause or a delete is then refused, and
+    /// the router repeats it. A claimed job cannot be withdrawn, and cancelling it would lose its time.</summary>
+    public bool IsAboutToSend(ScheduleRow row)
+    {
+        foreach (var name in row.Open)
+        {
+            var key = OccurrenceId.KeyOf(schedule, name);
+            if (vnode.Jobs.IsClaimed(key) && vnode.Jobs.Find(key) is { } job && IsAhead(job)
+                && job.TriggerTime <= vnode.Time + vnode.Options.StopWaitMs)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Cancels the open jobs that are not due yet, such as one that a client has moved. This changes the
+    /// schedule's row, so the caller must have written it before.</summary>
+    public void CancelAhead(ScheduleRow row)
+    {
+        foreach (var name in row.Open)
+        {
+            var key = OccurrenceId.KeyOf(schedule, name);
+            if (vnode.Jobs.Find(key) is { } job && IsAhead(job) && new CancelJob { Key = key }.Apply(vnode) is
+                { IsOk: true, Cancel: var result })
+            {
+                vnode.Emit(new ScheduleEvent(ScheduleEventKind.Cancelled, vnode.Number, key) { Cancel = result });
+            }
+        }
+    }
+
+    private bool IsAhead(JobRow job) => job.State == JobState.Scheduled && job.TriggerTime > vnode.Time;
+
+    /// <summary>Dead and unknown jobs stay for a redrive.</summary>
+    private void Erase(string name)
+    {
+        var key = OccurrenceId.KeyOf(schedule, name);
+        if (vnode.Jobs.Find(key) is { IsUnfinished: false, KeepsBody: false } job)
+        {
+            vnode.Jobs.Remove(key, job);
+            vnode.Emit(new ScheduleEvent(ScheduleEventKind.Erased, vnode.Number, key));
+        }
+    }
+}

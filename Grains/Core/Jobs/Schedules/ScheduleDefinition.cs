@@ -1,0 +1,95 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Timetables;
+
+namespace TimeMachine.Core.Jobs.Schedules;
+
+/// <summary>Which of the times that passed during a pause or an outage get a job. Numbers are stable.</summary>
+public enum MissedPolicy : byte
+{
+    Latest = 0,
+
+    /// <summary>All times within <see cref="ScheduleDefinition.MissedWindowMs"/>.</summary>
+    All = 1,
+
+    None = 2,
+}
+
+/// <summary>What happens to a time while an earlier occurrence is unfinished. Numbers are stable.</summary>
+public enum OverlapPolicy : byte
+{
+    Allow = 0,
+
+    Skip = 1,
+
+    /// <summary>Its job is created when the earlier one has finished.</summary>
+    Wait = 2,
+}
+
+/// <summary>The data that a client gives a schedule.</summary>
+/// <remarks>Format: docs/formats/schedule.md.</remarks>
+public sealed record ScheduleDefinition
+{
+    public const int KeepLastMax = 1_000;
+
+    public required Timetable Timetable { get; init; }
+
+    /// <summary>The content of each job. Its route must not be empty.</summary>
+    public required JobContent Content { get; init; }
+
+    public MissedPolicy Missed { get; init; }
+
+    /// <summary>How far <see cref="MissedPolicy.All"/> reaches back from the end of a pause or outage, in ms.</summary>
+    public long MissedWindowMs { get; init; }
+
+    public OverlapPolicy Overlap { get; init; }
+
+    /// <summary>The longest delay of the jobs after their nominal times, in ms.</summary>
+    public long JitterMs { get; init; }
+
+    /// <summary>How many finished occurrences are kept: 1 to <see cref="KeepLastMax"/>.</summary>
+    public int KeepLast { get; init; } = 1;
+
+    /// <summary>Returns the delay of all jobs of a schedule, in ms. It differs between schedules, but not between the
+    /// occurrences of one, so they keep their order and their distance.</summary>
+    public long DelayMsOf(JobKey schedule) => (long)(schedule.Hash % (ulong)(JitterMs + 1));
+
+    internal bool IsSameAs(ScheduleDefinition other)
+    {
+        var (mine, theirs) = (new ByteWriter(), new ByteWriter());
+        Write(mine);
+        other.Write(theirs);
+        return mine.Written.SequenceEqual(theirs.Written);
+    }
+
+    internal void Write(ByteWriter writer)
+    {
+        Timetable.Write(writer);
+        Content.Write(writer, CommandNumber.None);
+        writer.U8((byte)Missed);
+        writer.VarI64(MissedWindowMs);
+        writer.U8((byte)Overlap);
+        writer.VarI64(JitterMs);
+        writer.VarInt(KeepLast);
+    }
+
+    /// <summary>The meta is a slice of <paramref name="bytes"/>.</summary>
+    internal static ScheduleDefinition Read(ReadOnlyMemory<byte> bytes, ref ByteReader reader)
+    {
+        var read = new ScheduleDefinition
+        {
+            Timetable = Timetable.Read(ref reader),
+            Content = JobContent.Read(bytes, ref reader, out _),
+            Missed = (MissedPolicy)reader.Closed(0, (byte)MissedPolicy.None),
+            MissedWindowMs = Timetable.ReadMs(ref reader),
+            Overlap = (OverlapPolicy)reader.Closed(0, (byte)OverlapPolicy.Wait),
+            JitterMs = Timetable.ReadMs(ref reader),
+            KeepLast = reader.VarInt(KeepLastMax),
+        };
+        if (read.Content.Route.IsEmpty || read.Content.ExpireAfterMs is < 0 or > JobRow.TimeMsMax || read.KeepLast < 1)
+        {
+            reader.Fail();
+        }
+
+        return read;
+    }
+}

@@ -1,0 +1,111 @@
+using System.IO.Hashing;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Timetables;
+
+namespace TimeMachine.Core.Jobs.Schedules;
+
+/// <summary>Computes the next step of a schedule on the leader. Only this class reads time-zone data. Replicas compare
+/// and store its results, so they agree even if their data differs.</summary>
+public sealed class SchedulePlanner(ITimeZones zones)
+{
+    /// <summary>A schedule that is later than this has had an outage, in ms. With less lateness, as after a change of
+    /// leader, every time gets its job.</summary>
+    public const int OutageMs = 60_000;
+
+    /// <summary>Bounds the work for one command. A step usually skips a day.</summary>
+    private const int SkipStepsMax = 32;
+
+    /// <summary>Identifies the time-zone data in rows; never 0.</summary>
+    public ulong Edition { get; } = XxHash32.HashToUInt32(System.Text.Encoding.UTF8.GetBytes(zones.Version)) + 1UL;
+
+    /// <summary>Returns a command that creates one job, skips times, or only says when to look again.</summary>
+    public AdvanceSchedule Plan(JobKey key, ScheduleRow row, UnixMs now)
+    {
+        var timetable = row.Definition.Timetable;
+        var plan = new AdvanceSchedule
+        {
+            Key = key,
+            Time = now,
+            Step = row.Step,
+            ZoneEdition = timetable.Zone == UtcOnly.Id ? 0 : Edition,
+            Missed = row.Missed,
+        };
+        if (row.State == ScheduleState.Deleted || row.CountLeft == 0)
+        {
+            return plan;
+        }
+
+        if (Timeline.Of(timetable, zones, row.CreatedAt) is not { } timeline)
+        {
+            return plan with { IsZoneUnknown = true };
+        }
+
+        var delayMs = row.Definition.DelayMsOf(key);
+        var found = timeline.Next(row.Cursor);
+        if (found is not { } next || next.Time + delayMs > now + ScheduleRow.LeadMs)
+        {
+            return plan with { Next = found?.Time ?? default };
+        }
+
+        plan = plan with { Missed = MissedOf(row, next.Time + delayMs, now) };
+        var skipped = Skipped(row, timeline, plan.Missed.Reason, plan.Missed.Until - delayMs);
+        return skipped.Count > 0
+            ? plan with { Skipped = skipped, Next = timeline.Next(skipped.Cursor)?.Time ?? default }
+            : plan with { Occurrence = next, Next = timeline.Next(row.Cursor.After(next))?.Time ?? default };
+    }
+
+    /// <summary>Returns a schedule as it will be when the leader has skipped the missed times, as far as a few steps
+    /// reach. Otherwise the response to a resume would show them as the next times.</summary>
+    public ScheduleRow AfterSkips(JobKey key, ScheduleRow row)
+    {
+        const int StepsMax = 16;
+        var until = row.Missed.Until > row.RestoredAt ? row.Missed.Until : row.RestoredAt;
+        for (var step = 0; step < StepsMax && row.State == ScheduleState.Active && row.Next <= until
+            && Plan(key, row, until) is { Skipped: { Count: > 0 } run } plan; step++)
+        {
+            row = row.WithSkipped(new SkippedTimes(plan.Missed.Reason, run.Count, run.First, run.Last), run.Cursor);
+        }
+
+        return row;
+    }
+
+    /// <summary>An outage lasts until now. Otherwise its last minute would count as merely late, and a schedule that
+    /// wants no missed times would get sixty of them.</summary>
+    private static MissedTimes MissedOf(ScheduleRow row, UnixMs due, UnixMs now)
+    {
+        if (due <= row.RestoredAt)
+        {
+            return new MissedTimes(row.RestoredAt, SkipReason.Restored);
+        }
+
+        if (row.IsWaiting)
+        {
+            return new MissedTimes(now, SkipReason.Overlap);
+        }
+
+        var isOutage = due < now - OutageMs && row.Missed.Until < now - OutageMs;
+        return isOutage
+            ? new MissedTimes(now, due <= row.Missed.Until ? row.Missed.Reason : SkipReason.Outage)
+            : row.Missed;
+    }
+
+    /// <summary>Returns the next run of missed times that get no job. <paramref name="until"/> is the last missed
+    /// nominal time.</summary>
+    private static OccurrenceRun Skipped(ScheduleRow row, Timeline timeline, SkipReason reason, UnixMs until)
+    {
+        var policy = (reason, row.Definition.Missed) switch
+        {
+            (SkipReason.Restored, _) => MissedPolicy.None,
+            (SkipReason.Overlap, MissedPolicy.None) => MissedPolicy.Latest,
+            (_, var chosen) => chosen,
+        };
+        if (policy == MissedPolicy.All)
+        {
+            return timeline.RunUntil(row.Cursor, until - row.Definition.MissedWindowMs - 1, SkipStepsMax);
+        }
+
+        var run = timeline.RunUntil(row.Cursor, until, SkipStepsMax);
+        var hasLatest = policy == MissedPolicy.Latest && run.Count > 0 && !(timeline.Next(run.Cursor)?.Time <= until);
+        return hasLatest ? timeline.RunUntil(row.Cursor, run.Last - 1, SkipStepsMax) : run;
+    }
+}

@@ -1,0 +1,181 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs.Schedules;
+
+/// <summary>The rows of a vnode's schedules, and their index by the time at which the leader must look at them.
+/// </summary>
+/// <remarks>Format: docs/formats/schedule.md.</remarks>
+internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
+{
+    private const byte TotalsVersion = 1;
+    private const int EditionsMax = 1_000_000;
+
+    /// <summary>A follower never reads the index. So it moves its floor after this many tombstones, and starts near the
+    /// first live row if it becomes the leader.</summary>
+    private const int TombstonesPerTidy = 64;
+
+    private static readonly byte[] TotalsKey = [RowSpace.Meta, (byte)'s'];
+    private static readonly byte[] IndexEnd = [RowSpace.Wakes + 1];
+    private readonly SortedDictionary<ulong, long> _byEdition = [];
+    private readonly ByteWriter _writer = new(1024);
+
+    /// <summary>The index has only tombstones below this key. It is not replicated: each replica moves its own.
+    /// </summary>
+    private byte[] _floor = IndexEnd;
+    private int _tombstoneCount;
+    private bool _isUsed;
+
+    /// <summary>The number of schedules that are not deleted.</summary>
+    public long Count { get; private set; }
+
+    public UInt128 Hash { get; private set; }
+
+    /// <summary>No schedule needs the leader before this time; null if none ever does.</summary>
+    public UnixMs? NextWake => _floor[0] == RowSpace.Wakes ? RowKeys.ReadDue(_floor, 1) : null;
+
+    public static ScheduleRow Decode(ReadOnlyMemory<byte> value)
+    {
+        var row = ScheduleRow.Decode(value);
+        Invariant.Require(row is not null);
+        return row;
+    }
+
+    public static byte[] WakeKey(JobKey key, UnixMs at) =>
+        [RowSpace.Wakes, .. RowKeys.DueFrom(new DuePosition(at, key)).AsSpan(1)];
+
+    /// <summary>Finds a row, even that of a deleted schedule.</summary>
+    public ScheduleRow? Find(JobKey key) =>
+        store.TryGet([RowSpace.Schedules, .. key.Bytes], out var value) ? Decode(value) : null;
+
+    /// <summary>Returns whether a next time was computed from other time-zone data than the given one.</summary>
+    public bool HasOtherEdition(ulong edition) => _byEdition.Count > (_byEdition.ContainsKey(edition) ? 1 : 0);
+
+    /// <summary>Replaces a row, or removes it if <paramref name="next"/> is null.</summary>
+    public void Put(JobKey key, ScheduleRow? old, ScheduleRow? next)
+    {
+        _isUsed = true;
+        if (old is not null)
+        {
+            Add(key, old, sign: -1);
+        }
+
+        if (next is null)
+        {
+            store.Delete([RowSpace.Schedules, .. key.Bytes]);
+        }
+        else
+        {
+            store.Put([RowSpace.Schedules, .. key.Bytes], Add(key, next, sign: 1));
+        }
+
+        MoveWake(key, old?.WakeAt ?? default, next?.WakeAt ?? default);
+    }
+
+    /// <summary>Reads up to <paramref name="rowsMax"/> rows of the index, and moves the floor past its tombstones.
+    /// </summary>
+    /// <returns>The schedules that need the leader by a given time, most urgent first.</returns>
+    public List<JobKey> FindAwake(UnixMs time, int rowsMax)
+    {
+        var rows = new List<StoredRow>();
+        if (NextWake is not null)
+        {
+            store.Scan(_floor, IndexEnd, rowsMax, rows);
+        }
+
+        var live = rows.FindAll(static row => !row.IsDeleted);
+        _floor = live.Count > 0 ? live[0].Key.ToArray() : rows.Count < rowsMax ? IndexEnd : [.. rows[^1].Key.Span, 0];
+        _tombstoneCount = 0;
+        return live.FindAll(row => RowKeys.ReadDue(row.Key.Span, 1) <= time)
+            .ConvertAll(static row => RowKeys.ReadPosition(row.Key.Span, 1).Key);
+    }
+
+    /// <summary>A vnode that never had a schedule writes nothing, so that older versions can read its rows.</summary>
+    public void WriteCheckpoint()
+    {
+        if (!_isUsed)
+        {
+            return;
+        }
+
+        _writer.Clear();
+        _writer.U8(TotalsVersion);
+        _writer.VarI64(Count);
+        _writer.U128(Hash);
+        _writer.Bytes(_floor);
+        _writer.VarInt(_byEdition.Count);
+        foreach (var (edition, count) in _byEdition)
+        {
+            _writer.U64(edition);
+            _writer.VarI64(count);
+        }
+
+        store.Put(TotalsKey, _writer.Written);
+    }
+
+    public void Load()
+    {
+        _isUsed = store.TryGet(TotalsKey, out var totals);
+        if (!_isUsed)
+        {
+            return;
+        }
+
+        var reader = new ByteReader(totals.Span);
+        Invariant.Require(reader.U8() == TotalsVersion);
+        (Count, Hash, _floor) = (reader.VarI64(), reader.U128(), reader.Bytes().ToArray());
+        for (var count = reader.VarInt(EditionsMax); count > 0 && !reader.Failed; count--)
+        {
+            _byEdition[reader.U64()] = reader.VarI64();
+        }
+
+        Invariant.Require(reader.AtEnd);
+    }
+
+    private void MoveWake(JobKey key, UnixMs from, UnixMs to)
+    {
+        if (from == to)
+        {
+            return;
+        }
+
+        if (to != default)
+        {
+            var added = WakeKey(key, to);
+            store.Put(added, [ScheduleRow.FormatVersion]);
+            _floor = added.AsSpan().SequenceCompareTo(_floor) < 0 ? added : _floor;
+        }
+
+        if (from != default)
+        {
+            store.Delete(WakeKey(key, from));
+            if (++_tombstoneCount >= TombstonesPerTidy)
+            {
+                FindAwake(default, 2 * TombstonesPerTidy);
+            }
+        }
+    }
+
+    /// <summary>Adds a row to all counts and the hash (sign 1), or removes it (sign -1).</summary>
+    /// <returns>The encoded row, valid until the next call.</returns>
+    private ReadOnlySpan<byte> Add(JobKey key, ScheduleRow row, int sign)
+    {
+        _writer.Clear();
+        row.Write(_writer);
+        var hash = JobTable.HashOf(key, _writer.Written);
+        var change = row.State == ScheduleState.Deleted ? 0 : sign;
+        Hash += sign > 0 ? hash : UInt128.Zero - hash;
+        Count += change;
+        jobs.CountSchedule(key, row.Definition.Content.Route, change, change * (key.Bytes.Length + _writer.Length));
+        if (row.ZoneEdition != 0)
+        {
+            _byEdition.Remove(row.ZoneEdition, out var count);
+            if (count + sign != 0)
+            {
+                _byEdition.Add(row.ZoneEdition, count + sign);
+            }
+        }
+
+        return _writer.Written;
+    }
+}

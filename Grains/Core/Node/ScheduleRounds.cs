@@ -1,0 +1,120 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Routes;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>Plans the schedules of one vnode for one term of its leader.</summary>
+/// <remarks>A round plans the schedules that are awake. The next round begins when all commands have been applied or
+/// lost, and reads the index again. So no schedule is kept in memory, and a lost command needs no handling.</remarks>
+internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner planner, RouteTable routes)
+{
+    /// <summary>Rounds begin at multiples of this time on the due clock, in ms, so that vnodes share their syncs.
+    /// </summary>
+    private const int StepMs = 48;
+
+    /// <summary>The longest sleep of a vnode with schedules, in ms. The due clock may jump meanwhile.</summary>
+    private const int SleepMsMax = 4 * StepMs;
+
+    private const int RowsMax = 128;
+
+    /// <summary>A command is small, but its job has a copy of the meta. This bounds what a round writes.</summary>
+    private const int MetaBytesMax = 1024 * 1024;
+
+    private const int RetimeRowsMax = 32;
+    private JobKey _retimedUpTo;
+    private MonoMs _nextRetime;
+    private MonoMs _heldUntil;
+    private UnixMs? _wakeSeen;
+
+    /// <summary>The number of commands whose results are unknown.</summary>
+    public int OpenCount { get; private set; }
+
+    /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
+    public bool HasNews => OpenCount == 0 && vnode.NextWake is { } wake && !(_wakeSeen <= wake);
+
+    private bool NeedsRetime => vnode.Schedules.HasOtherEdition(planner.Edition);
+
+    /// <summary>Returns whether a route table proves that a schedule's route was deleted. A newer route with the same
+    /// name is a different route.</summary>
+    public static bool IsRouteDeleted(RouteTable routes, ScheduleRow row) =>
+        routes.Revision >= row.RouteRevision
+        && (!routes.TryGet(row.Definition.Content.Route, out var route) || route.Created > row.RouteRevision);
+
+    /// <summary>Returns whether time alone can cause no further round. The node then sets no timer for the vnode, so
+    /// every later wake counts as news.</summary>
+    public bool TrySleep()
+    {
+        var isIdle = OpenCount > 0 || (vnode.NextWake is null && !NeedsRetime);
+        _wakeSeen = isIdle ? null : _wakeSeen;
+        return isIdle;
+    }
+
+    /// <summary>Returns when to call <see cref="Plan"/>, given the present time on both clocks.</summary>
+    public MonoMs NextRound(MonoMs now, UnixMs time)
+    {
+        _wakeSeen = vnode.NextWake;
+        var untilMs = _wakeSeen is { } wake ? ((wake.Value + StepMs - 1) / StepMs * StepMs) - time.Value : SleepMsMax;
+        var at = MonoMs.Min(now + Math.Clamp(untilMs, 0, SleepMsMax), NeedsRetime ? _nextRetime : MonoMs.Never);
+        return at > _heldUntil ? at : _heldUntil;
+    }
+
+    /// <summary>Plans a round. The caller proposes each command, and reports its result.</summary>
+    /// <returns>The commands, each with the size of the job that it may create.</returns>
+    public List<(AdvanceSchedule Command, int JobBytes)> Plan(MonoMs now, UnixMs time)
+    {
+        var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, RowsMax) : [];
+        if (NeedsRetime && now >= _nextRetime)
+        {
+            _nextRetime = now + StepMs;
+            keys.AddRange(FindOfOtherEdition());
+        }
+
+        var (commands, bytes) = (new List<(AdvanceSchedule, int)>(keys.Count), 0);
+        for (var i = 0; i < keys.Count && bytes < MetaBytesMax; i++)
+        {
+            var row = vnode.Schedules.Find(keys[i]);
+            Invariant.Require(row is not null);
+            var command = planner.Plan(keys[i], row, time) with { IsRouteDeleted = IsRouteDeleted(routes, row) };
+            commands.Add((command, keys[i].Bytes.Length + row.Definition.Content.Meta.Length));
+            bytes += row.Definition.Content.Meta.Length;
+        }
+
+        OpenCount = commands.Count;
+        return commands;
+    }
+
+    /// <summary>Handles the result of a command. After a refusal the next round waits, or the node would spin.
+    /// </summary>
+    public void OnAnswer(ErrorCode code, MonoMs now)
+    {
+        OpenCount--;
+        _heldUntil = code is ErrorCode.None or ErrorCode.VersionMismatch ? _heldUntil : now + StepMs;
+    }
+
+    /// <summary>New time-zone data may make a time earlier. So the leader goes through all schedules, instead of
+    /// waiting until they wake.</summary>
+    private List<JobKey> FindOfOtherEdition()
+    {
+        var page = vnode.List(new JobListRequest
+        {
+            Database = "",
+            Collection = "",
+            IsOfSchedules = true,
+            After = _retimedUpTo,
+            RowsMax = RetimeRowsMax,
+        });
+        _retimedUpTo = page.Next;
+        var keys = new List<JobKey>();
+        foreach (var view in page.Jobs)
+        {
+            if (ScheduleTable.Decode(view.Row).ZoneEdition is not 0 and var edition && edition != planner.Edition)
+            {
+                keys.Add(view.Key);
+            }
+        }
+
+        return keys;
+    }
+}

@@ -1,0 +1,262 @@
+using System.Globalization;
+using System.IO.Hashing;
+using Orleans.Concurrency;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Timetables;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Interfaces.Validation;
+using TimeMachine.Grains.Routing;
+using TimeMachine.Grains.Zones;
+
+namespace TimeMachine.Grains.Front;
+
+/// <summary>Validates the requests for a collection's schedules, and forwards them to the vnodes.</summary>
+[StatelessWorker]
+[Reentrant]
+internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimeProvider time) : Grain, ISchedulesGrain
+{
+    private const int NextCount = 10;
+    private CollectionName? _name;
+
+    /// <summary>The collection that the grain's key names. The test server sets it, because it runs grains without
+    /// Orleans.</summary>
+    public CollectionName Name
+    {
+        get => _name ??= CollectionName.Parse(this.GetPrimaryKeyString());
+        init => _name = value;
+    }
+
+    private UnixMs Now => new(time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>Returns the refusal if some node could not read a request for a schedule.</summary>
+    public static ErrorReply? CheckLevel(IVNodes vnodes) =>
+        vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable)
+        : vnodes.Level >= FeatureLevel.Schedules ? null
+        : Replies.ErrorOf(ErrorCode.Unavailable) with
+        {
+            Message = $"Schedules can be used when all nodes run version {FeatureLevel.Schedules.Version} or later. "
+                + "A new cluster needs a few seconds to find that out.",
+        };
+
+    public Task<ScheduleReply> CreateAsync(ScheduleSpec schedule, RequestOptions? options = null) =>
+        WriteAsync(schedule, options, onlyCreates: true);
+
+    public Task<ScheduleReply> PutAsync(ScheduleSpec schedule, RequestOptions? options = null) =>
+        WriteAsync(schedule, options, onlyCreates: false);
+
+    public async Task<ScheduleReply> GetAsync(string id) =>
+        Check(id, null) is { } error ? new ScheduleReply { Error = error } : ReplyOf(await ReadAsync(id));
+
+    public Task<ScheduleReply> DeleteAsync(string id, RequestOptions? options = null) =>
+        ActAsync(new DeleteSchedule(), id, options);
+
+    public Task<ScheduleReply> PauseAsync(string id, RequestOptions? options = null) =>
+        ActAsync(new PauseSchedule(), id, options);
+
+    public Task<ScheduleReply> ResumeAsync(string id, RequestOptions? options = null) =>
+        ActAsync(new ResumeSchedule(), id, options);
+
+    public async Task<JobReply> RunAsync(string id, RequestOptions? options = null)
+    {
+        if (Check(id, options) is { } error)
+        {
+            return new JobReply { Error = error };
+        }
+
+        var answer = await ChangeAsync(new RunSchedule(), id, options);
+        return answer.IsOk
+            ? Replies.JobReplyOf(
+                OccurrenceId.Of(id, OccurrenceId.NameOfRun(answer.Version)),
+                answer with { State = JobState.Scheduled, View = null })
+            : new JobReply { Error = ErrorOf(answer) };
+    }
+
+    public async Task<SchedulePage> ListAsync(PageQuery query)
+    {
+        if ((CheckName() ?? PageRules.Check(query) ?? CheckLevel(vnodes)) is { } error)
+        {
+            return new SchedulePage { Error = error };
+        }
+
+        var cursor = query.Cursor is { } text
+            ? ListCursor.Decode(text, Name.Database, Name.Collection, vnodes.Count)
+            : new ListCursor(0, default);
+        if (cursor is null)
+        {
+            return new SchedulePage { Error = PageRules.BadCursor };
+        }
+
+        var request = new JobListRequest
+        {
+            Database = Name.Database,
+            Collection = Name.Collection,
+            IsOfSchedules = true,
+            After = cursor.After,
+        };
+        var page = await new JobLister(vnodes).ReadAsync(request, query.Limit, cursor.VNode);
+        return page.Code != ErrorCode.None ? new SchedulePage { Error = Replies.ErrorOf(page.Code) } : new SchedulePage
+        {
+            Schedules = [.. page.Jobs.Select(view => ScheduleForms.ScheduleOf(view, zones, nextCount: 1))],
+            Cursor = page.Next?.Encode(),
+        };
+    }
+
+    public Task<PreviewReply> PreviewAsync(ScheduleTiming timing, int limit = 10, long? afterMs = null)
+    {
+        if ((ScheduleRules.CheckPreview(timing, limit, afterMs) ?? TimingForms.Check(timing, zones)) is { } error)
+        {
+            return Task.FromResult(new PreviewReply { Error = error });
+        }
+
+        var after = afterMs is { } ms ? new UnixMs(ms) : Now;
+        var timeline = Timeline.Of(TimingForms.TimetableOf(timing), zones, after)!;
+        var times = timeline.Take(new TimetableCursor(after), (int)Math.Min(limit, timing.Count ?? limit));
+        return Task.FromResult(new PreviewReply
+        {
+            Times = [.. times.Select(occurrence => TimingForms.TimeOf(occurrence, timeline))],
+            TimeZoneData = zones.Version,
+        });
+    }
+
+    public async Task<BackfillReply> BackfillAsync(string id, ScheduleRange range)
+    {
+        var invalid = ScheduleRules.Check(range)
+            ?? (range.ToMs > Now.Value ? InvalidField.Because("to", "must not be in the future") : Check(id, null));
+        if (invalid is not null)
+        {
+            return new BackfillReply { Error = invalid };
+        }
+
+        var found = await ReadAsync(id);
+        if (found.View is not { } view)
+        {
+            return new BackfillReply { Error = ErrorOf(found) };
+        }
+
+        var (row, times) = (ScheduleForms.RowOf(view), new TimeRange(new UnixMs(range.FromMs), new UnixMs(range.ToMs)));
+        var commands = Timeline.Of(row.Definition.Timetable, zones, row.CreatedAt) is { } timeline
+            ? BackfillSchedule.For(view.Key, row, timeline, times, Limits.BackfillTimesMax + 1)
+            : null;
+        var error = commands switch
+        {
+            null => Replies.ErrorOf(ErrorCode.Unavailable) with { Message = "This node does not know the time zone." },
+            { Count: > Limits.BackfillTimesMax } => TooLong(commands[^2].Occurrence.Time),
+            _ => times.From <= row.Filled.Forgotten?.To ? Replies.ErrorOf(ErrorCode.RangeForgotten) : null,
+        };
+        return error is null ? await FillAsync(commands!, row.Filled) : new BackfillReply { Error = error };
+    }
+
+    private static ErrorReply TooLong(UnixMs last) => TimingForms.Suggesting(
+        InvalidField.Because("to", "is too late: one backfill covers at most 1,000 times", "1000"),
+        new LocalMs(last.Value).ToString() + "Z");
+
+    private static ErrorReply? ErrorOf(in JobAnswer answer) => answer.Code switch
+    {
+        ErrorCode.RouteDeleted => Replies.ErrorOf(answer.Code) with
+        {
+            Message = "The schedule's route was deleted. Create the route, and then PUT the schedule again.",
+        },
+        ErrorCode.TooManyRequests => Replies.ErrorOf(answer.Code) with
+        {
+            Message = "The schedule was changed too often within a minute by requests with an Idempotency-Key.",
+        },
+        _ => Replies.ErrorOf(answer),
+    };
+
+    private async Task<BackfillReply> FillAsync(List<BackfillSchedule> commands, FilledRanges filled)
+    {
+        var requests = commands.Where(command => !filled.Contains(command.Occurrence))
+            .Select(static command => (command with { RequestId = RequestIds.RequestIdOf(null, 0, 0) }).ToRequest())
+            .ToList();
+        if (requests.Count > 0 && !vnodes.MayBegin(Name.Database, requests.Count, 0, out var retryAfterMs))
+        {
+            return new BackfillReply { Error = Replies.Overloaded(retryAfterMs) };
+        }
+
+        var answers = await vnodes.AskAllAsync(requests);
+        var createdCount = answers.Count(static answer => answer.IsNew);
+        var failed = Array.FindAll(answers, static answer => !answer.IsOk);
+        return new BackfillReply
+        {
+            Error = failed.Length == 0 ? null : PartlyFilled(failed, createdCount),
+            CreatedCount = createdCount,
+            FilledCount = commands.Count - createdCount - failed.Length,
+        };
+    }
+
+    /// <summary>Errors that say "nothing was done" would be untrue here.</summary>
+    private static ErrorReply PartlyFilled(JobAnswer[] failed, int createdCount)
+    {
+        var isUnknown = Array.Exists(failed, static answer => answer.Code == ErrorCode.OutcomeUnknown);
+        var error = isUnknown ? Replies.ErrorOf(ErrorCode.OutcomeUnknown) : ErrorOf(failed[0])!;
+        var count = createdCount.ToString(CultureInfo.InvariantCulture);
+        return createdCount == 0 ? error : error with
+        {
+            Message = $"The backfill created {count} jobs before this error. Repeat it for the others.",
+            Details = error.Details.Add("created", count),
+        };
+    }
+
+    private async Task<ScheduleReply> WriteAsync(ScheduleSpec spec, RequestOptions? options, bool onlyCreates)
+    {
+        var error = ScheduleRules.Check(spec) ?? TimingForms.Check(spec.Timing, zones) ?? Check(spec.Id, options);
+        if (error is not null)
+        {
+            return new ScheduleReply { Error = error };
+        }
+
+        // An existing schedule may be given a timing that has ended. A new one would never do anything.
+        var (definition, now) = (ScheduleForms.DefinitionOf(Name.Database, spec), Now);
+        if (Timeline.Of(definition.Timetable, zones, now)!.Next(new TimetableCursor(now)) is null
+            && await ReadAsync(spec.Id) is { IsOk: false } missing)
+        {
+            var field = spec.Timing.EndMs is not null ? "end_at" : spec.Timing.Dates is [_, ..] ? "dates" : "cron";
+            var ended = InvalidField.Because(field, "must leave the schedule a time in the future");
+            return new ScheduleReply { Error = missing.Code == ErrorCode.ScheduleNotFound ? ended : ErrorOf(missing) };
+        }
+
+        var command = new PutSchedule { Definition = definition, OnlyCreates = onlyCreates };
+        return ReplyOf(await ChangeAsync(command, spec.Id, options));
+    }
+
+    private async Task<ScheduleReply> ActAsync(ScheduleCommand command, string id, RequestOptions? options) =>
+        Check(id, options) is { } error
+            ? new ScheduleReply { Error = error }
+            : ReplyOf(await ChangeAsync(command, id, options));
+
+    private Task<JobAnswer> ChangeAsync(ScheduleCommand command, string id, RequestOptions? options)
+    {
+        var request = (command with { Key = KeyOf(id), IfMatch = RequestIds.IfMatchOf(options) }).ToRequest();
+        var content = XxHash64.HashToUInt64(request.Content.Meta.Span);
+        return vnodes.AskAsync(request with
+        {
+            RequestId = RequestIds.RequestIdOf(
+                options, content, 0, command.Kind.ToString(), Name.Database, Name.Collection, id),
+        });
+    }
+
+    private Task<JobAnswer> ReadAsync(string id) =>
+        vnodes.AskAsync(new JobRequest { Kind = JobRequestKind.GetSchedule, Key = KeyOf(id) });
+
+    private ScheduleReply ReplyOf(in JobAnswer answer)
+    {
+        var schedule = answer.View is { } view ? ScheduleForms.ScheduleOf(view, zones, NextCount) : null;
+        return new ScheduleReply
+        {
+            Error = ErrorOf(answer),
+            Schedule = schedule,
+            IsNew = answer.IsNew,
+            Version = schedule?.Version ?? answer.Version.Value,
+        };
+    }
+
+    private JobKey KeyOf(string id) => JobKey.Of(Name.Database, Name.Collection, id);
+
+    private ErrorReply? Check(string id, RequestOptions? options) =>
+        CheckName() ?? ScheduleRules.CheckId(id) ?? RequestRules.Check(options) ?? CheckLevel(vnodes);
+
+    private ErrorReply? CheckName() =>
+        NameRules.Check("db", Name.Database) ?? NameRules.Check("collection", Name.Collection);
+}

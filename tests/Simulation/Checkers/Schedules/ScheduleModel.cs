@@ -1,0 +1,62 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Timetables;
+using TimeMachine.Simulation.Clocks;
+
+namespace TimeMachine.Simulation.Checkers.Schedules;
+
+/// <summary>What the committed commands say about one schedule, from its creation to its deletion.</summary>
+internal sealed class ScheduleModel(GroupId group, JobKey key, ScheduleDefinition definition, UnixMs createdAt)
+{
+    public GroupId Group => group;
+
+    public JobKey Key => key;
+
+    public ScheduleDefinition Definition { get; set; } = definition;
+
+    public CommandNumber RouteRevision { get; set; }
+
+    public bool IsPaused { get; set; }
+
+    public TimetableCursor Cursor { get; set; } = new(createdAt);
+
+    /// <summary>The cursor from before the newest job of the timetable.</summary>
+    public TimetableCursor Before { get; set; }
+
+    /// <summary>The edition of the time-zone data that all steps since the last change have used; null after a change
+    /// of the edition.</summary>
+    public SimZones? OnlyZones { get; set; }
+
+    public bool HasStepped { get; set; }
+
+    /// <summary>The latest time at which a pause, an outage or a wait has ended.</summary>
+    public UnixMs MissedUntil { get; set; }
+
+    /// <summary>The time of a resume that no step has followed yet; otherwise 0.</summary>
+    public UnixMs ResumedAt { get; set; }
+
+    public bool IsWaiting { get; set; }
+
+    public long CreatedCount { get; set; }
+
+    public int KeepLastMax { get; set; }
+
+    /// <summary>The true time of the last command.</summary>
+    public long ChangedUs { get; set; }
+
+    /// <summary>All its jobs that were not withdrawn, oldest first.</summary>
+    public List<(string Key, UnixMs Nominal, UnixMs Due, bool IsRun)> Jobs { get; } = [];
+
+    public long DelayMs => Definition.DelayMsOf(key);
+
+    public Timeline TimelineIn(SimZones zones) => Timeline.Of(Definition.Timetable, zones, createdAt)!;
+
+    /// <summary>Returns the next time in the edition in which it is latest; null if one edition has none.</summary>
+    public UnixMs? LatestNext() =>
+        TimelineIn(SimZones.Old).Next(Cursor) is { } old && TimelineIn(SimZones.New).Next(Cursor) is { } other
+        && (Definition.Timetable.Count == 0 || CreatedCount < Definition.Timetable.Count)
+            ? old.Time > other.Time ? old.Time : other.Time
+            : null;
+
+    public override string ToString() => $"schedule {key}";
+}
