@@ -26,8 +26,8 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
             return Task.FromResult(RecipientAnswer.Accepted);
         });
         await recipient.OpenAsync();
-        await new RunJobs(cluster, Name).PutRouteAsync(Name, recipient.Url);
-        var (count, schedules) = (options.Jobs ?? SchedulesUsual, cluster.Client.Schedules(Name));
+        await new RunJobs(cluster, Name, Name).PutRouteAsync(Name, recipient.Url);
+        var (count, schedules) = (options.Jobs ?? SchedulesUsual, cluster.Client.Schedules(Name, Name));
 
         // This waits until the cluster's feature level allows schedules.
         await schedules.ListAsync().CountAsync();

@@ -38,12 +38,20 @@ def docstring(text, indent):
 def definition_of(name, schema):
     if "properties" not in schema:
         return [f"{name}: TypeAlias = {type_of(schema)}"]
+    if any(keyword.iskeyword(field) for field in schema["properties"]):
+        # A class cannot have a field such as "from".
+        fields = (f"    {field!r}: {annotation_of(schema, field)}," for field in schema["properties"])
+        return [f"{name} = TypedDict({name!r}, {{", *fields, "})"]
     lines = [f"class {name}(TypedDict):", *docstring(schema.get("description", ""), "    ")]
     for field, value in schema["properties"].items():
-        annotation = repr(type_of(value))
-        lines.append(f"    {field}: {annotation if field in schema.get('required', []) else f'NotRequired[{annotation}]'}")
+        lines.append(f"    {field}: {annotation_of(schema, field)}")
         lines += docstring(value.get("description", ""), "    ")
     return lines
+
+
+def annotation_of(schema, field):
+    annotation = repr(type_of(schema["properties"][field]))
+    return annotation if field in schema.get("required", []) else f"NotRequired[{annotation}]"
 
 
 def identifier_of(name):

@@ -17,12 +17,10 @@ class Attempt(TypedDict):
     """The time from sending to the outcome, in milliseconds."""
 
 
-class Backfill(TypedDict):
-    """A range of past times. It includes both ends."""
-    from: 'int | str'
-    """The start: milliseconds since 1970, or an RFC 3339 time."""
-    to: 'int | str'
-    """The end: milliseconds since 1970, or an RFC 3339 time."""
+Backfill = TypedDict('Backfill', {
+    'from': 'int | str',
+    'to': 'int | str',
+})
 
 
 class BackfillResult(TypedDict):
