@@ -159,6 +159,7 @@ public sealed partial class MultiRaft
             var slot = _touched[i];
             if (MustWait(slot))
             {
+                slot.Core.DropOldMessages();
                 _touched[kept++] = slot;
                 continue;
             }

@@ -2,6 +2,7 @@ namespace TimeMachine.Core.Raft;
 
 public sealed partial class RaftCore
 {
+    private const int HeldMessagesMax = 32;
     private readonly List<RaftMessage> _messages = [];
     private readonly List<RaftMessage> _afterPersist = [];
     private readonly List<ReadResult> _reads = [];
@@ -65,6 +66,14 @@ public sealed partial class RaftCore
         _reads.MoveTo(ready.Reads);
         _entryReads.MoveTo(ready.EntryReads);
         _snapshotNeeds.MoveTo(ready.SnapshotNeeds);
+    }
+
+    /// <summary>Drops all but the newest messages, as a network may. Call it while the Ready cannot be taken: otherwise
+    /// heartbeats and their responses pile up without a limit, and later leave at once.</summary>
+    public void DropOldMessages()
+    {
+        _messages.RemoveRange(0, Math.Max(0, _messages.Count - HeldMessagesMax));
+        _afterPersist.RemoveRange(0, Math.Max(0, _afterPersist.Count - HeldMessagesMax));
     }
 
     /// <summary>Reports that the writes of an earlier Ready, and of all before it, are durable.</summary>

@@ -61,6 +61,23 @@ public sealed class BlockedTurnTests
     }
 
     [Fact]
+    public void The_heartbeats_of_a_group_that_waits_do_not_pile_up()
+    {
+        Propose(Busy, Large);
+        Run(milliseconds: 10);
+        Propose(Calm, 10);
+        Run(milliseconds: 20_000);
+        var heartbeatCount = 0;
+        _node.Engine.ReadyObserver = (_, ready) =>
+            heartbeatCount += ready.Messages.Count(static message => message.Kind == RaftMessageKind.Heartbeat);
+
+        _node.IsPrepareHeld = false;
+        Run(milliseconds: 30);
+
+        Assert.InRange(heartbeatCount, 1, 33);
+    }
+
+    [Fact]
     public void A_replica_is_not_opened_behind_a_snapshot_that_the_log_has_no_room_to_begin_behind()
     {
         var engine = _node.Engine;
