@@ -17,7 +17,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>The longest sleep of a vnode with schedules, in ms. The due clock may jump meanwhile.</summary>
     private const int SleepMsMax = 4 * StepMs;
 
-    private const int RowsMax = 128;
+    /// <summary>A round is short, because a schedule that wakes during it must wait for its end.</summary>
+    private const int RowsMax = 32;
 
     /// <summary>A command is small, but its job has a copy of the meta. This bounds what a round writes.</summary>
     private const int MetaBytesMax = 1024 * 1024;
@@ -27,6 +28,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     private MonoMs _nextRetime;
     private MonoMs _heldUntil;
     private UnixMs? _wakeSeen;
+    private UnixMs? _plannedAt;
 
     /// <summary>The number of commands whose results are unknown.</summary>
     public int OpenCount { get; private set; }
@@ -64,7 +66,10 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <returns>The commands, each with the size of the job that it may create.</returns>
     public List<(AdvanceSchedule Command, int JobBytes)> Plan(MonoMs now, UnixMs time)
     {
-        var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, RowsMax) : [];
+        // A command that was applied since the last round may have set a wake as far back as the lead.
+        var since = (_plannedAt ?? time) - ScheduleRow.LeadMs;
+        var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, since, RowsMax) : [];
+        _plannedAt = time;
         if (NeedsRetime && now >= _nextRetime)
         {
             _nextRetime = now + StepMs;

@@ -10,6 +10,8 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 {
     private const byte TotalsVersion = 1;
     private const int EditionsMax = 1_000_000;
+    private const int PageRows = 8;
+    private const int SamplePagesMax = 16;
 
     /// <summary>A follower never reads the index. So it moves its floor after this many tombstones, and starts near the
     /// first live row if it becomes the leader.</summary>
@@ -72,22 +74,28 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         MoveWake(key, old?.WakeAt ?? default, next?.WakeAt ?? default);
     }
 
-    /// <summary>Reads up to <paramref name="rowsMax"/> rows of the index, and moves the floor past its tombstones.
-    /// </summary>
-    /// <returns>The schedules that need the leader by a given time, most urgent first.</returns>
-    public List<JobKey> FindAwake(UnixMs time, int rowsMax)
+    /// <summary>Finds schedules that need the leader by a given time: up to <paramref name="rowsMax"/> of the most
+    /// urgent ones. If more are waiting, it adds about as many that woke since <paramref name="since"/>, so that a herd
+    /// does not delay the schedules behind it.</summary>
+    public List<JobKey> FindAwake(UnixMs time, UnixMs since, int rowsMax)
     {
-        var rows = new List<StoredRow>();
-        if (NextWake is not null)
+        var end = WakeKey(default, time + 1);
+        var rows = ReadFromFloor(PageRows);
+        if (rows.Count == PageRows && IsBefore(rows[^1], end))
         {
-            store.Scan(_floor, IndexEnd, rowsMax, rows);
+            rows = ReadFromFloor(2 * rowsMax);
         }
 
-        var live = rows.FindAll(static row => !row.IsDeleted);
-        _floor = live.Count > 0 ? live[0].Key.ToArray() : rows.Count < rowsMax ? IndexEnd : [.. rows[^1].Key.Span, 0];
-        _tombstoneCount = 0;
-        return live.FindAll(row => RowKeys.ReadDue(row.Key.Span, 1) <= time)
-            .ConvertAll(static row => RowKeys.ReadPosition(row.Key.Span, 1).Key);
+        var awake = rows.FindAll(row => !row.IsDeleted && IsBefore(row, end));
+        if (awake.Count > rowsMax || (rows.Count == 2 * rowsMax && IsBefore(rows[^1], end)))
+        {
+            var (next, recent) = (awake.Count > rowsMax ? After(awake[rowsMax - 1]) : After(rows[^1]),
+                WakeKey(default, since));
+            awake = awake[..Math.Min(awake.Count, rowsMax)];
+            awake.AddRange(Sample(next.AsSpan().SequenceCompareTo(recent) > 0 ? next : recent, end, rowsMax));
+        }
+
+        return awake.ConvertAll(static row => RowKeys.ReadPosition(row.Key.Span, 1).Key);
     }
 
     /// <summary>A vnode that never had a schedule writes nothing, so that older versions can read its rows.</summary>
@@ -132,6 +140,49 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         Invariant.Require(reader.AtEnd);
     }
 
+    private static bool IsBefore(in StoredRow row, byte[] key) => row.Key.Span.SequenceCompareTo(key) < 0;
+
+    private static byte[] After(in StoredRow row) => [.. row.Key.Span, 0];
+
+    /// <summary>Reads rows of the index, and moves the floor past the tombstones among the first of them.</summary>
+    private List<StoredRow> ReadFromFloor(int rowsMax)
+    {
+        var rows = new List<StoredRow>();
+        if (NextWake is not null)
+        {
+            store.Scan(_floor, IndexEnd, rowsMax, rows);
+        }
+
+        var live = rows.FindIndex(static row => !row.IsDeleted);
+        _floor = live >= 0 ? rows[live].Key.ToArray() : rows.Count < rowsMax ? IndexEnd : After(rows[^1]);
+        _tombstoneCount = 0;
+        return rows;
+    }
+
+    /// <summary>Reads live rows of the index. If one database fills a page with one instant, it is a herd, and the rest
+    /// of it is left out.</summary>
+    private List<StoredRow> Sample(byte[] from, byte[] end, int rowsMax)
+    {
+        const int DatabaseOffset = 1 + sizeof(long);
+        var (found, page) = (new List<StoredRow>(), new List<StoredRow>());
+        for (var count = 0; count < SamplePagesMax && found.Count < rowsMax; count++)
+        {
+            page.Clear();
+            store.Scan(from, end, PageRows, page);
+            found.AddRange(page.FindAll(static row => !row.IsDeleted));
+            if (page.Count < PageRows)
+            {
+                break;
+            }
+
+            var last = page[^1].Key.Span;
+            var herd = last[..(DatabaseOffset + last[DatabaseOffset..].IndexOf((byte)0) + 1)];
+            from = page[0].Key.Span.StartsWith(herd) ? [.. herd[..^1], 1] : After(page[^1]);
+        }
+
+        return found;
+    }
+
     private void MoveWake(JobKey key, UnixMs from, UnixMs to)
     {
         if (from == to)
@@ -151,7 +202,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
             store.Delete(WakeKey(key, from));
             if (++_tombstoneCount >= TombstonesPerTidy)
             {
-                FindAwake(default, 2 * TombstonesPerTidy);
+                ReadFromFloor(2 * TombstonesPerTidy);
             }
         }
     }
