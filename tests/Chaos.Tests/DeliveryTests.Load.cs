@@ -14,7 +14,8 @@ public sealed partial class DeliveryTests
         await WaitForLinksAsync();
         var options = new LoadOptions
         {
-            Workloads = ["create", "triggers-500"],
+            Workloads = ["create", "triggers-500", "schedules-second"],
+            Jobs = 100,
             Cluster = [.. nodes.Cluster.Nodes.Select(static node => new Uri(node.RestUrl))],
             Rounds = 1,
             Seconds = 2,
@@ -32,8 +33,10 @@ public sealed partial class DeliveryTests
         Assert.True(SyncsOf(creates) is > 0 and < 2, output.ToString());
         Assert.True(SyncsOf(triggers) < 3, output.ToString());
         Assert.Empty(triggers["problems"]!.AsArray());
+        Assert.Empty(results["workloads"]![2]!["problems"]!.AsArray());
         var plot = System.Xml.Linq.XElement.Load(Path.Combine(options.OutputDirectory, "lateness.svg"));
         Assert.Contains("triggers-500", plot.Value);
+        Assert.Contains("schedules-second", plot.Value);
     }
 
     private static double SyncsOf(JsonNode workload) => (double)workload["figures"]!.AsArray()

@@ -11,8 +11,9 @@ internal sealed record LoadOptions
                  by default:    idle create-one create create-open orleans
                                 triggers-1000 triggers-5000 triggers-10000 bulk
                  only if named: triggers-RATE peak kill overload herd pending
+                                schedules-second schedules-minute schedules-herd schedules-stored
                  --seconds N    length of each measurement (10)       --rounds N    repeats; medians are shown (5)
-                 --warm-up N    seconds of load before a round (30)   --jobs N      for herd (1 M) and pending (10 M)
+                 --warm-up N    seconds of load before a round (30)   --jobs N      for herd, pending and schedules-*
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
                  --cluster URL,URL,URL  a running test cluster        --key-file FILE  its API key
@@ -29,7 +30,7 @@ internal sealed record LoadOptions
 
     public int Rounds { get; init; } = 5;
 
-    /// <summary>The number of jobs of <c>herd</c> and <c>pending</c>; null for the default of each.</summary>
+    /// <summary>The number of jobs or schedules that a long workload stores; null for its default.</summary>
     public int? Jobs { get; init; }
 
     public int Kills { get; init; } = 30;

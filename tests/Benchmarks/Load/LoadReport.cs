@@ -50,7 +50,8 @@ internal sealed record LoadReport(RunFacts Run, LoadOptions Options, IReadOnlyLi
     }
 
     private static bool IsOfTriggers(WorkloadResult result) =>
-        result.Name == "herd" || result.Name.StartsWith(Workload.TriggersPrefix, StringComparison.Ordinal);
+        result.Name == "herd" || result.Name.StartsWith(Workload.TriggersPrefix, StringComparison.Ordinal)
+        || result.Name.StartsWith("schedules-", StringComparison.Ordinal);
 
     private static string Row(string workload, string figure, string median, string lowest, string highest) =>
         $"| {workload,-14} | {figure,-32} | {median,9} | {lowest,9} | {highest,9} |";

@@ -28,6 +28,9 @@ internal sealed class Recipient : IDisposable
 
     public Uri Url => new($"http://{_listener.LocalEndpoint}/");
 
+    /// <summary>Returns a job's index, given the <c>n</c> of its meta and its trigger time in ms since 1970.</summary>
+    public Func<long, long, long> IndexOf { get; init; } = static (number, _) => number - 1;
+
     /// <summary>The time from each job's trigger time to its first request.</summary>
     public Latencies Lateness { get; } = new();
 
@@ -88,13 +91,13 @@ internal sealed class Recipient : IDisposable
     private void Record(HttpReader request)
     {
         var now = TimeProvider.System.GetUtcNow();
-        var index = (int)HttpReader.NumberAfter(request.Body, "\"n\":"u8) - 1;
+        var dueMs = HttpReader.NumberAfter(request.Head, "\nTime-Machine-Trigger-Time: "u8);
+        var index = (int)IndexOf(HttpReader.NumberAfter(request.Body, "\"n\":"u8), dueMs);
         if (index < 0 || index >= _arrived.Length)
         {
             return;
         }
 
-        var dueMs = HttpReader.NumberAfter(request.Head, "\nTime-Machine-Trigger-Time: "u8);
         var lateness = now - DateTimeOffset.FromUnixTimeMilliseconds(dueMs);
         lock (_gate)
         {

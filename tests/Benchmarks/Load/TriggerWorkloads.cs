@@ -104,7 +104,7 @@ internal static class TriggerWorkloads
     }
 
     /// <summary>Waits until shortly before the first job is due, so that the costs include its claim.</summary>
-    private static Task WaitForStartAsync(WorkloadResult result, long firstMs)
+    public static Task WaitForStartAsync(WorkloadResult result, long firstMs)
     {
         var leftMs = firstMs - JobText.NowMs;
         if (leftMs < 0)
@@ -115,7 +115,7 @@ internal static class TriggerWorkloads
         return Task.Delay(TimeSpan.FromMilliseconds(Math.Max(0, leftMs - 200)));
     }
 
-    private static async Task FinishAsync(WorkloadResult result, Recipient recipient)
+    public static async Task FinishAsync(WorkloadResult result, Recipient recipient)
     {
         await recipient.WaitAsync();
         result.ExpectNone(recipient.MissingCount, "jobs did not arrive");

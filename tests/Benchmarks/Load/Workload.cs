@@ -24,6 +24,10 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
         new("peak", TriggerWorkloads.PeakAsync),
         new("herd", TriggerWorkloads.HerdAsync),
         new("kill", TriggerWorkloads.KillAsync) { NeedsOwnCluster = true },
+        new("schedules-second", ScheduleWorkloads.EverySecondAsync),
+        new("schedules-minute", ScheduleWorkloads.SameMinuteAsync),
+        new("schedules-herd", ScheduleWorkloads.HerdAsync),
+        new("schedules-stored", ScheduleWorkloads.StoredAsync),
     ];
 
     public static IReadOnlyList<string> DefaultNames { get; } =
