@@ -21,6 +21,8 @@ tests:
       - { series: 'timemachine_damaged_vnodes{instance="node1"}', values: '0x30' }
       - { series: 'timemachine_wheel_missed_total{instance="node1"}', values: '0x30' }
       - { series: 'timemachine_clock_skew_seconds{instance="node1"}', values: '0.01x30' }
+      - { series: 'timemachine_schedule_lag_seconds{instance="node1"}', values: '0.1x30' }
+      - { series: 'timemachine_schedule_skipped_total{instance="node1", reason="paused"}', values: '0+1x30' }
     promql_expr_test:
       - { expr: 'count(ALERTS) or vector(0)', eval_time: 30m, exp_samples: [{ labels: '{}', value: 0 }] }
   - name: each fault of a node raises its alert
@@ -35,10 +37,12 @@ tests:
       - { series: 'timemachine_damaged_vnodes{instance="node2"}', values: '1x30' }
       - { series: 'timemachine_wheel_missed_total{instance="node2"}', values: '0x15 1x15' }
       - { series: 'timemachine_clock_skew_seconds{instance="node2"}', values: '-2x30' }
+      - { series: 'timemachine_schedule_lag_seconds{instance="node2"}', values: '9x30' }
+      - { series: 'timemachine_schedule_skipped_total{instance="node2", reason="limit"}', values: '0+1x30' }
     promql_expr_test:
       - expr: 'count(ALERTS{alertstate="firing"})'
         eval_time: 30m
-        exp_samples: [{ labels: '{}', value: 8 }]
+        exp_samples: [{ labels: '{}', value: 10 }]
   - name: a route that fails is named, whichever node sends its jobs
     interval: 1m
     input_series:

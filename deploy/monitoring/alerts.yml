@@ -23,6 +23,20 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} sends jobs {{ $value | humanizeDuration }} late"
           description: "The node itself is the cause, not a recipient. timemachine_late_jobs has the reason."
+      - alert: TimeMachineSchedulesLate
+        expr: max by (instance) (timemachine_schedule_lag_seconds) > 5
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.instance }} creates the jobs of schedules {{ $value | humanizeDuration }} late"
+          description: "After a minute, times count as missed. Give jitter to schedules that share a time."
+      - alert: TimeMachineSchedulesSkip
+        expr: >-
+          sum by (reason) (increase(timemachine_schedule_skipped_total{reason=~"outage|limit|route_deleted"}[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Times of schedules got no job: {{ $labels.reason }}"
+          description: "Each schedule lists them in skipped. A backfill creates their jobs."
       - alert: TimeMachineRouteHeld
         expr: max by (db, route) (timemachine_route_held) > 0
         for: 10m
