@@ -47,6 +47,23 @@ public sealed class SchedulerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_schedule_of_the_guide_sends_its_object_each_day()
+    {
+        var jobs = Jobs;
+
+        var daily = new Recurrence { Cron = "30 9 * * *", TimeZone = "Europe/Berlin" };
+        await jobs.RepeatAsync(new PaymentTimeout(7), daily, id: "daily");
+        var schedule = await jobs.SchedulesOf<PaymentTimeout>().GetAsync("daily");
+        var again = await jobs.RepeatAsync(new PaymentTimeout(7), daily, id: "daily");
+        await _app.Cluster.AdvanceAsync(schedule!.Next[2].At - _app.Cluster.Time.GetUtcNow());
+
+        var sent = _app.Cluster.Deliveries;
+        Assert.Equal(schedule.Version, again.Version);
+        Assert.Equal(schedule.Next.Take(3).Select(time => time.At), sent.Select(delivery => delivery.TriggerTime));
+        Assert.All(sent, delivery => Assert.Equal("""{"Order":7}""", delivery.Meta));
+    }
+
+    [Fact]
     public async Task A_cancel_reports_each_outcome()
     {
         var raw = _app.Cluster.Client.Jobs("payment-timeouts");
