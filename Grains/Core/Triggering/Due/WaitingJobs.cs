@@ -15,6 +15,8 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     /// <summary>How long to wait for a command that removes a job, in ms. The job is then queued again.</summary>
     private const int LeavingMs = 2_000;
 
+    private const int ClockWaitMsMax = 500;
+
     private readonly PendingJobs _pending = new();
     private readonly TriggerWheel _wheel = new(default);
     private readonly List<int> _due = [];
@@ -191,7 +193,10 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
 
     public void CheckExpiryLater(int id) => _wheel.ArmAfter(id, ClockView.RetryMs);
 
-    /// <summary>The time until the job may be claimed, by its group's clock, in ms; 0 for now.</summary>
+    /// <summary>The time until the job may be claimed, or must be looked at again, in ms; 0 for now.</summary>
+    /// <remarks>When all clocks step forward, one group follows first and moves the wheel. The jobs of the others then
+    /// seem to have the whole step to wait. Their clocks follow a moment later, but the wheel does not jump again. So
+    /// the wait has a limit.</remarks>
     public long WaitMs(in PendingJob job)
     {
         if (!job.Group.Clock.IsValid)
@@ -201,7 +206,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
 
         var untilDueMs = job.Due - Options.ClaimLeadMs - job.Group.Clock.Now;
         var heldMs = job.Group.HeldUntil is { } until ? Math.Max(1, until - context.Now) : 0;
-        return Math.Max(heldMs, untilDueMs);
+        return Math.Max(heldMs, Math.Min(untilDueMs, ClockWaitMsMax));
     }
 
     /// <summary>Moves a job from its queue back to the wheel.</summary>
