@@ -214,6 +214,12 @@ public sealed partial class JobChecker
     private long WaitedUs(ClaimFact fact, long appendedUs)
     {
         var waitedUs = appendedUs + (_options.CommonClock?.OffsetUs ?? 0) - (fact.TimeMs * 1_000);
+        if (waitedUs < -WaitUsMin && _options.CommonClock is { } clock)
+        {
+            // The clocks were set back while the claim waited.
+            waitedUs += clock.FormerOffsetUs - clock.OffsetUs;
+        }
+
         return waitedUs > WaitUsMin ? waitedUs : 0;
     }
 

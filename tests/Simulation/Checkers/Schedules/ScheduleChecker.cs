@@ -160,7 +160,9 @@ public sealed partial class ScheduleChecker(
     /// <summary>After a pause or a delete, no job that is not due yet may be sent.</summary>
     private void CheckStopped(ScheduleModel schedule, UnixMs time)
     {
-        foreach (var job in schedule.Jobs.TakeLast(ScheduleRow.OpenMax).Where(job => job.Due > time))
+        var tracked = schedule.Written.TakeLast(ScheduleRow.OpenMax).ToHashSet();
+        foreach (var job in schedule.Jobs.TakeLast(ScheduleRow.OpenMax)
+            .Where(job => job.Due > time && tracked.Contains(job.Key)))
         {
             if (jobs.Keys[job.Key].Row is { Status: JobStatus.Scheduled }
                 or { Status: JobStatus.Claimed, Former: JobStatus.Scheduled, IsStopped: false })
@@ -187,6 +189,7 @@ public sealed partial class ScheduleChecker(
         }
 
         schedule.Jobs.Add((name, nominal, due, isRun));
+        schedule.Written.Add(name);
         jobs.ClientCommitted(new ClientFact
         {
             Group = schedule.Group,

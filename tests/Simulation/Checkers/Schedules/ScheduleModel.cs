@@ -47,6 +47,10 @@ internal sealed class ScheduleModel(GroupId group, JobKey key, ScheduleDefinitio
     /// <summary>All its jobs that were not withdrawn, oldest first.</summary>
     public List<(string Key, UnixMs Nominal, UnixMs Due, bool IsRun)> Jobs { get; } = [];
 
+    /// <summary>The keys of all its jobs, oldest first. A withdrawn job has also pushed an older one out of the
+    /// schedule's open jobs.</summary>
+    public List<string> Written { get; } = [];
+
     public long DelayMs => Definition.DelayMsOf(key);
 
     public Timeline TimelineIn(SimZones zones) => Timeline.Of(Definition.Timetable, zones, createdAt)!;
