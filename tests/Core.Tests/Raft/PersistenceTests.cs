@@ -173,6 +173,21 @@ public sealed class PersistenceTests
     }
 
     [Fact]
+    public void Of_the_responses_that_wait_for_a_new_term_only_the_newest_are_kept()
+    {
+        var group = new TestGroup(3).Start();
+        for (var round = 1; round <= 100; round++)
+        {
+            group[1].Core.Step(Say.Heartbeat(2, 1, 4, round: round), group.Now);
+        }
+
+        group[1].Core.DropOldMessages();
+        group[1].Work();
+
+        Assert.Equal(Enumerable.Range(69, 32), group[1].Outbox.Select(response => (int)response.ReadRound));
+    }
+
+    [Fact]
     public void A_sync_of_a_replaced_entry_does_not_count()
     {
         var group = new TestGroup(3).Start();
