@@ -25,18 +25,18 @@ groups:
           description: "The node itself is the cause, not a recipient. timemachine_late_jobs has the reason."
       - alert: TimeMachineSchedulesLate
         expr: max by (instance) (timemachine_schedule_lag_seconds) > 5
-        for: 1m
-        labels: { severity: critical }
+        for: 15s
+        labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.instance }} creates the jobs of schedules {{ $value | humanizeDuration }} late"
-          description: "After a minute, times count as missed. Give jitter to schedules that share a time."
+          description: "Many schedules share a time, one catches up on missed times, or the storage is full."
       - alert: TimeMachineSchedulesSkip
         expr: >-
           sum by (reason) (increase(timemachine_schedule_skipped_total{reason=~"outage|limit|route_deleted"}[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "Times of schedules got no job: {{ $labels.reason }}"
-          description: "Each schedule lists them in skipped. A backfill creates their jobs."
+          description: "Each schedule lists its last ten ranges in skipped. Remove the cause, then backfill."
       - alert: TimeMachineRouteHeld
         expr: max by (db, route) (timemachine_route_held) > 0
         for: 10m
