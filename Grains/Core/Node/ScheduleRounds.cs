@@ -28,7 +28,6 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     private MonoMs _nextRetime;
     private MonoMs _heldUntil;
     private UnixMs? _wakeSeen;
-    private UnixMs? _plannedAt;
 
     /// <summary>The number of commands whose results are unknown.</summary>
     public int OpenCount { get; private set; }
@@ -66,10 +65,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <returns>The commands, each with the size of the job that it may create.</returns>
     public List<(AdvanceSchedule Command, int JobBytes)> Plan(MonoMs now, UnixMs time)
     {
-        // A command that was applied since the last round may have set a wake as far back as the lead.
-        var since = (_plannedAt ?? time) - ScheduleRow.LeadMs;
-        var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, since, RowsMax) : [];
-        _plannedAt = time;
+        var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, RowsMax) : [];
         if (NeedsRetime && now >= _nextRetime)
         {
             _nextRetime = now + StepMs;

@@ -135,40 +135,12 @@ public sealed class ScheduleTests
         Assert.Equal(new UnixMs(30), filled.Ranges[0].Times.From);
     }
 
-    [Fact]
-    public void A_herd_delays_neither_another_database_nor_a_later_schedule()
-    {
-        var (neighbour, later) = (JobKey.Of("small", "jobs", "s"), JobKey.Of("large", "jobs", "z"));
-        Enumerable.Range(0, 1_000).ToList().ForEach(i => Put("0 9 * * *", key: JobKey.Of("large", "jobs", $"s{i}")));
-        Put("0 9 * * *", key: neighbour);
-        Put("5 0 9 * * *", key: later);
-        var rounds = new ScheduleRounds(_vnode.Machine, new SchedulePlanner(new FixedZone(0)), new RouteTable());
-        List<JobKey> RunRound()
-        {
-            var commands = rounds.Plan(new MonoMs(1), _vnode.Now).ConvertAll(planned => planned.Command);
-            commands.ForEach(command => Assert.True(_vnode.Apply(command).IsOk));
-            return commands.FindAll(command => command.Occurrence is not null).ConvertAll(command => command.Key);
-        }
-
-        Enumerable.Range(0, 100).ToList().ForEach(_ => Assert.Empty(RunRound()));
-        _vnode.Now += HourMs;
-        var first = RunRound();
-        _vnode.Now += 5_000;
-        var second = RunRound();
-        var rest = Enumerable.Range(0, 100).SelectMany(_ => RunRound()).ToList();
-
-        Assert.Contains(neighbour, first);
-        Assert.Contains(later, second);
-        List<JobKey> all = [.. first, .. second, .. rest];
-        Assert.Equal((1_002, 1_002), (all.Count, all.Distinct().Count()));
-    }
-
     private List<ScheduleEvent> Of(ScheduleEventKind kind) => _events.FindAll(happened => happened.Kind == kind);
 
-    private void Put(string cron, MissedPolicy missed = MissedPolicy.Latest, JobKey? key = null) =>
+    private void Put(string cron, MissedPolicy missed = MissedPolicy.Latest) =>
         _vnode.Apply(new PutSchedule
         {
-            Key = key ?? Key,
+            Key = Key,
             Time = _vnode.Now,
             RouteRevision = new(1),
             Definition = new ScheduleDefinition

@@ -10,8 +10,8 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 {
     private const byte TotalsVersion = 1;
     private const int EditionsMax = 1_000_000;
-    private const int PageRows = 8;
-    private const int SamplePagesMax = 16;
+    private const int FirstPageRows = 8;
+    private const int InstantBytes = 1 + sizeof(long);
 
     /// <summary>A follower never reads the index. So it moves its floor after this many tombstones, and starts near the
     /// first live row if it becomes the leader.</summary>
@@ -25,6 +25,10 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     /// <summary>The index has only tombstones below this key. It is not replicated: each replica moves its own.
     /// </summary>
     private byte[] _floor = IndexEnd;
+
+    /// <summary>Where the leader looks for schedules that can pass a herd. It is only a hint: a row that it misses is
+    /// found from the floor.</summary>
+    private byte[] _passingFrom = [];
     private int _tombstoneCount;
     private bool _isUsed;
 
@@ -75,24 +79,26 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     }
 
     /// <summary>Finds schedules that need the leader by a given time: up to <paramref name="rowsMax"/> of the most
-    /// urgent ones. If more are waiting, it adds about as many that woke since <paramref name="since"/>, so that a herd
-    /// does not delay the schedules behind it.</summary>
-    public List<JobKey> FindAwake(UnixMs time, UnixMs since, int rowsMax)
+    /// urgent ones. If those are a herd, it finds as many again from behind it. The two kinds alternate, so a caller
+    /// may stop early.</summary>
+    public List<JobKey> FindAwake(UnixMs time, int rowsMax)
     {
         var end = WakeKey(default, time + 1);
-        var rows = ReadFromFloor(PageRows);
-        if (rows.Count == PageRows && IsBefore(rows[^1], end))
+        var rows = ReadFromFloor(FirstPageRows);
+        if (rows.Count == FirstPageRows && IsBelow(rows[^1].Key.Span, end))
         {
             rows = ReadFromFloor(2 * rowsMax);
         }
 
-        var awake = rows.FindAll(row => !row.IsDeleted && IsBefore(row, end));
-        if (awake.Count > rowsMax || (rows.Count == 2 * rowsMax && IsBefore(rows[^1], end)))
+        var awake = LiveBelow(rows, end, rowsMax);
+        var isFull = awake.Count == rowsMax;
+        if (isFull || (rows.Count == 2 * rowsMax && IsBelow(rows[^1].Key.Span, end)))
         {
-            var (next, recent) = (awake.Count > rowsMax ? After(awake[rowsMax - 1]) : After(rows[^1]),
-                WakeKey(default, since));
-            awake = awake[..Math.Min(awake.Count, rowsMax)];
-            awake.AddRange(Sample(next.AsSpan().SequenceCompareTo(recent) > 0 ? next : recent, end, rowsMax));
+            var passing = ReadPassing(AfterDatabase(isFull ? awake[^1] : rows[^1]), time, rowsMax, isFull);
+            for (var i = 0; i < passing.Count; i++)
+            {
+                awake.Insert(Math.Min((2 * i) + 1, awake.Count), passing[i]);
+            }
         }
 
         return awake.ConvertAll(static row => RowKeys.ReadPosition(row.Key.Span, 1).Key);
@@ -140,9 +146,19 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         Invariant.Require(reader.AtEnd);
     }
 
-    private static bool IsBefore(in StoredRow row, byte[] key) => row.Key.Span.SequenceCompareTo(key) < 0;
+    private static bool IsBelow(ReadOnlySpan<byte> key, byte[] other) => key.SequenceCompareTo(other) < 0;
 
     private static byte[] After(in StoredRow row) => [.. row.Key.Span, 0];
+
+    /// <summary>Returns the first key after all rows with the instant and the database of a row.</summary>
+    private static byte[] AfterDatabase(in StoredRow row) =>
+        [.. row.Key.Span[..(InstantBytes + row.Key.Span[InstantBytes..].IndexOf((byte)0))], 1];
+
+    private static List<StoredRow> LiveBelow(List<StoredRow> rows, byte[] end, int rowsMax)
+    {
+        var live = rows.FindAll(row => !row.IsDeleted && IsBelow(row.Key.Span, end));
+        return live.Count > rowsMax ? live[..rowsMax] : live;
+    }
 
     /// <summary>Reads rows of the index, and moves the floor past the tombstones among the first of them.</summary>
     private List<StoredRow> ReadFromFloor(int rowsMax)
@@ -159,28 +175,23 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         return rows;
     }
 
-    /// <summary>Reads live rows of the index. If one database fills a page with one instant, it is a herd, and the rest
-    /// of it is left out.</summary>
-    private List<StoredRow> Sample(byte[] from, byte[] end, int rowsMax)
+    /// <summary>Reads the awake rows from a key on. The next call starts at the first of them, so a schedule keeps its
+    /// place until its step is applied. Behind a herd, it leaves out the rest of a second herd.</summary>
+    private List<StoredRow> ReadPassing(byte[] from, UnixMs time, int rowsMax, bool isBehindHerd)
     {
-        const int DatabaseOffset = 1 + sizeof(long);
-        var (found, page) = (new List<StoredRow>(), new List<StoredRow>());
-        for (var count = 0; count < SamplePagesMax && found.Count < rowsMax; count++)
+        var (rows, end) = (new List<StoredRow>(), WakeKey(default, time + 1));
+        store.Scan(IsBelow(from, _passingFrom) ? _passingFrom : from, end, 2 * rowsMax, rows);
+        var live = LiveBelow(rows, end, rowsMax);
+        var next = live.Count > 0 ? live[0].Key.ToArray() : rows.Count == 2 * rowsMax ? After(rows[^1]) : end;
+        if (isBehindHerd && live.Count == rowsMax && live[^1].Key.Span.StartsWith(next.AsSpan(0, InstantBytes)))
         {
-            page.Clear();
-            store.Scan(from, end, PageRows, page);
-            found.AddRange(page.FindAll(static row => !row.IsDeleted));
-            if (page.Count < PageRows)
-            {
-                break;
-            }
-
-            var last = page[^1].Key.Span;
-            var herd = last[..(DatabaseOffset + last[DatabaseOffset..].IndexOf((byte)0) + 1)];
-            from = page[0].Key.Span.StartsWith(herd) ? [.. herd[..^1], 1] : After(page[^1]);
+            next = WakeKey(default, RowKeys.ReadDue(next, 1) + 1);
         }
 
-        return found;
+        // A client's change or a finished job sets a wake as far back as the lead.
+        var recent = WakeKey(default, time - ScheduleRow.LeadMs);
+        _passingFrom = IsBelow(next, recent) ? next : recent;
+        return live;
     }
 
     private void MoveWake(JobKey key, UnixMs from, UnixMs to)

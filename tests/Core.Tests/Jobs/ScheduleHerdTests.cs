@@ -1,0 +1,113 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Routes;
+using TimeMachine.Core.Timetables;
+
+namespace TimeMachine.Core.Tests.Jobs;
+
+/// <summary>Schedules beside a herd that is due at 09:00. The time begins at 08:00.</summary>
+public sealed class ScheduleHerdTests
+{
+    private const int HourMs = 3_600_000;
+    private const int HerdCount = 150;
+    private const string AtNine = "0 9 * * *";
+    private readonly AVnode _vnode = new();
+    private readonly ScheduleRounds _rounds;
+    private readonly List<JobKey> _created = [];
+
+    public ScheduleHerdTests() =>
+        _rounds = new ScheduleRounds(_vnode.Machine, new SchedulePlanner(UtcOnly.Instance), new RouteTable());
+
+    [Theory]
+    [InlineData("small", AtNine, 0)]
+    [InlineData("large", "5 0 9 * * *", 5_000)]
+    [InlineData("large", "5 0 9 * * *", 20_000)]
+    public void Another_database_and_a_later_time_pass_the_herd(string database, string cron, int afterNineMs)
+    {
+        Put("large", "herd", AtNine, HerdCount);
+        Put(database, "others", cron, 20);
+        GoToNine(afterNineMs);
+
+        RunRounds(1);
+
+        Assert.Equal(20, CountOf("others"));
+    }
+
+    [Fact]
+    public void A_later_time_passes_two_herds_and_each_schedule_gets_one_job()
+    {
+        Put("first", "herd", AtNine, HerdCount);
+        Put("second", "herd", AtNine, HerdCount);
+        Put("second", "others", "5 0 9 * * *", 1);
+        GoToNine(5_000);
+
+        RunRounds(2);
+        var passedCount = CountOf("others");
+        RunRounds(20);
+
+        Assert.Equal((1, (2 * HerdCount) + 1), (passedCount, _created.Count));
+        Assert.Distinct(_created);
+    }
+
+    [Fact]
+    public void A_schedule_that_is_late_catches_up_beside_the_herd()
+    {
+        Put("large", "herd", AtNine, HerdCount);
+        Put("large", "others", "1-9 0 9 * * *", 1);
+        GoToNine(10_000);
+
+        RunRounds(9);
+
+        Assert.Equal(9, CountOf("others"));
+    }
+
+    [Fact]
+    public void A_herd_with_large_metas_leaves_room_in_the_round()
+    {
+        Put("large", "herd", AtNine, 40, metaBytes: 64 * 1024);
+        Put("small", "others", AtNine, 1);
+        GoToNine(0);
+
+        RunRounds(1);
+
+        Assert.Equal(1, CountOf("others"));
+    }
+
+    private int CountOf(string collection) => _created.Count(key => key.Collection == collection);
+
+    private void Put(string database, string collection, string cron, int count, int metaBytes = 0)
+    {
+        var definition = new ScheduleDefinition
+        {
+            Timetable = new Timetable { Cron = cron, Zone = UtcOnly.Id },
+            Content = new JobContent { Route = AVnode.Route, Meta = new byte[metaBytes] },
+        };
+        for (var i = 0; i < count; i++)
+        {
+            var put = new PutSchedule { Key = JobKey.Of(database, collection, $"s{i}"), Definition = definition };
+            Assert.True(_vnode.Apply(put with { Time = _vnode.Now, RouteRevision = new(1) }).IsOk);
+        }
+    }
+
+    private void GoToNine(int afterNineMs)
+    {
+        RunRounds(20);
+        Assert.Empty(_created);
+        _vnode.Now += HourMs + afterNineMs;
+    }
+
+    private void RunRounds(int count)
+    {
+        for (var round = 0; round < count; round++)
+        {
+            foreach (var (command, _) in _rounds.Plan(new MonoMs(1), _vnode.Now))
+            {
+                Assert.True(_vnode.Apply(command).IsOk);
+                _created.AddRange(_vnode.Output.ScheduleEvents
+                    .Where(happened => happened.Kind == ScheduleEventKind.Created).Select(happened => happened.Key));
+            }
+        }
+    }
+}
