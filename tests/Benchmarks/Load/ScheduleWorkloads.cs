@@ -48,7 +48,9 @@ internal static class ScheduleWorkloads
         var count = target.Options.Jobs ?? SameMinuteCount;
         var firstMs = await ChooseStartAsync(target, count + HealthyCount);
         using var herd = await PutSameTimeAsync(target, firstMs, count, TimeSpan.Zero);
-        using var healthy = await PutEverySecondAsync(target, firstMs, HealthyCount);
+
+        // A schedule with the herd's database and instant would be a part of the herd.
+        using var healthy = await PutEverySecondAsync(target, firstMs + 1, HealthyCount);
         await TriggerWorkloads.WaitForStartAsync(result, firstMs);
         await TriggerWorkloads.FinishAsync(result, healthy);
         await TriggerWorkloads.FinishAsync(result, herd);
