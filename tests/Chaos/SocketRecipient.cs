@@ -106,9 +106,9 @@ internal sealed class SocketRecipient : IDisposable
                 request = TakeHead(socket);
                 isOpen = request is not null && TryServe(socket, request);
             }
-            catch (SocketException)
+            catch (Exception error) when (error is SocketException or ObjectDisposedException)
             {
-                // The sender closed it, or ended.
+                // The sender closed it, or the run is over.
                 isOpen = false;
             }
 

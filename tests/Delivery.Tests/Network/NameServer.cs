@@ -55,7 +55,7 @@ internal sealed class NameServer : IDisposable
                 }
             }
         }
-        catch (SocketException)
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {
             // The laboratory is closed.
             _socket.Dispose();
