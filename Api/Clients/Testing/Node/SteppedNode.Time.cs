@@ -23,7 +23,7 @@ internal sealed partial class SteppedNode
     /// <summary>The number of jobs that schedules had created at that scan.</summary>
     private long _occurrenceCount;
 
-    /// <summary>The next time at which something can happen to a job or a schedule.</summary>
+    /// <summary>The earliest time at which a job or a schedule needs the node.</summary>
     public DateTimeOffset NextEvent =>
         Read(loop => _clock.TimeOf(MonoMs.Min(NextOfJobs(loop), NextOfSchedules(loop))));
 

@@ -99,8 +99,8 @@ public sealed record ScheduleRow
     public long CountLeft =>
         Definition.Timetable.Count == 0 ? long.MaxValue : Math.Max(0, Definition.Timetable.Count - CreatedCount);
 
-    /// <summary>Whether later commands can add to the row's numbers, and still write a row that can be decoded. The
-    /// rows of a backup may be forged.</summary>
+    /// <summary>Whether the row's numbers are far from the limits of the format. A forged backup could otherwise make
+    /// a later command write a row that cannot be decoded.</summary>
     internal bool IsPlausible => State != ScheduleState.Deleted && ZoneChanges < int.MaxValue / 2
         && IsSmall(Cursor.Reached.Value) && IsSmall(CreatedCount) && IsSmall(SkippedCount)
         && IsSmall(Missed.Until.Value) && Array.TrueForAll([.. Skips], static (SkippedTimes run) => IsSmall(run.Count));

@@ -5,7 +5,7 @@ using TimeMachine.Simulation.Clocks;
 
 namespace TimeMachine.Simulation.Checkers.Schedules;
 
-/// <summary>What the committed commands say about one schedule, from its creation to its deletion.</summary>
+/// <summary>The expected state of one schedule, derived from the committed commands.</summary>
 internal sealed class ScheduleModel(GroupId group, JobKey key, ScheduleDefinition definition, UnixMs createdAt)
 {
     public GroupId Group => group;
