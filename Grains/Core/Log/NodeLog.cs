@@ -70,6 +70,14 @@ public sealed partial class NodeLog
     /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
     public LogIndex LastAppended(GroupId group) => Find(group).Entries.Last;
 
+    /// <summary>The last hard state that was appended, whether it is synced or not; zeros if there is none.</summary>
+    /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
+    public (Term Term, ReplicaId Vote, LogIndex Commit) HardStateAppended(GroupId group)
+    {
+        var log = Find(group);
+        return (log.Term, log.Vote, log.Commit);
+    }
+
     /// <summary>The size of the group's entries after its checkpoint. Recycling has to rewrite them.</summary>
     /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
     public long LagBytes(GroupId group) => Find(group).LagBytes;

@@ -240,12 +240,22 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     private static long JobsOf(TriggerCounters counters) =>
         counters.ClaimsProposed + counters.JobsRefiled + counters.JobsExpired;
 
+    private static AppendedRecords? AppendedOf(NodeCore core, GroupId group)
+    {
+        if (core.Engine.Find(group) is null)
+        {
+            return null;
+        }
+
+        var (term, vote, commit) = core.Engine.Log.HardStateAppended(group);
+        return new AppendedRecords(core.Engine.Log.LastAppended(group), new HardFact(term, vote, commit));
+    }
+
     private void ObserveTouched(NodeCore core, EngineOutput engine)
     {
         foreach (var batch in engine.Logs)
         {
-            _observer.Raft.BatchSealed(Id, batch.Number, group =>
-                core.Engine.Find(group) is null ? new LogIndex(long.MaxValue) : core.Engine.Log.LastAppended(group));
+            _observer.Raft.BatchSealed(Id, batch.Number, group => AppendedOf(core, group));
         }
 
         foreach (var group in engine.Touched)

@@ -75,19 +75,26 @@ public sealed partial class RaftChecker
         CheckContent(watch, index, contentHash);
     }
 
-    /// <summary>All that was taken on a node since the last call went into this log batch, but for entries that found
-    /// no room.</summary>
+    /// <summary>Assigns the node's open writes to a log batch. Records for which the log had no room stay open.
+    /// </summary>
     /// <param name="node">The node.</param>
     /// <param name="batch">The batch.</param>
-    /// <param name="lastAppended">Returns the last entry that a group's log has.</param>
-    public void BatchSealed(NodeId node, long batch, Func<GroupId, LogIndex>? lastAppended = null)
+    /// <param name="appendedOf">Returns the newest records of a group in the log; null if all records had room.</param>
+    public void BatchSealed(NodeId node, long batch, Func<GroupId, AppendedRecords?>? appendedOf = null)
     {
         var writes = WritesOf(node);
         var (written, open) = (new List<PendingWrite>(), new List<PendingWrite>());
         foreach (var write in writes.Open)
         {
+            var appended = appendedOf?.Invoke(write.Replica.Group);
+            if (write.Hard is { } hard && appended?.Covers(hard) == false)
+            {
+                open.Add(write);
+                continue;
+            }
+
             var last = write.First + write.Facts.Length - 1;
-            var has = write.Facts.Length == 0 || lastAppended is null ? last : lastAppended(write.Replica.Group);
+            var has = write.Facts.Length == 0 ? last : appended?.LastEntry ?? last;
             if (has >= last)
             {
                 written.Add(write);
