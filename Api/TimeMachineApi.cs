@@ -5,6 +5,7 @@ using TimeMachine.Api.Access;
 using TimeMachine.Api.Connections;
 using TimeMachine.Api.Documents;
 using TimeMachine.Api.Endpoints;
+using TimeMachine.Api.Endpoints.Activities;
 using TimeMachine.Api.Endpoints.Backups;
 using TimeMachine.Api.Endpoints.Cluster;
 using TimeMachine.Api.Endpoints.Databases;
@@ -98,6 +99,7 @@ public static class TimeMachineApi
         Create<JobEndpoints>().Map(api.MapGroup("").WithTags("Jobs"));
         Create<ScheduleEndpoints>().Map(api.MapGroup("").WithTags("Schedules"));
         Create<RouteEndpoints>().Map(api.MapGroup("").WithTags("Routes"));
+        Create<ActivityEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
         Create<DatabaseEndpoints>().Map(api.MapGroup("").WithTags("Databases"));
         Create<KeyEndpoints>().Map(api.MapGroup("").WithTags("Keys"));
         Create<ClusterEndpoints>().Map(api.MapGroup("").WithTags("Cluster"));

@@ -43,6 +43,13 @@ public static class JobsExtensions
         return grains.GetGrain<IRoutesGrain>(database);
     }
 
+    /// <summary>Returns the grain for the recent activity of a database.</summary>
+    public static IActivityGrain Activity(this IGrainFactory grains, string database)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return grains.GetGrain<IActivityGrain>(database);
+    }
+
     /// <summary>Returns the grain for the limits of databases.</summary>
     public static IDatabasesGrain Databases(this IGrainFactory grains)
     {

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.Hosting;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Front;
@@ -42,6 +43,7 @@ public static class TimeMachineSiloExtensions
         silo.AddIncomingGrainCallFilter<ClientAudit>();
         services.AddSingleton<ISystemGroup, SystemGroupClient>();
         services.AddSingleton<RouteTests>();
+        services.AddSingleton<INodes, ClusterNodes>();
         services.AddSingleton<IVNodes, RoutedVNodes>();
         services.AddSingleton<NodeJobs>();
         services.AddSingleton<IJobCalls>(provider => provider.GetRequiredService<NodeJobs>());

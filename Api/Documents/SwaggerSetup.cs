@@ -112,6 +112,7 @@ internal static class SwaggerSetup
                 new() { Name = "Jobs", Description = "Create, read, change and cancel jobs." },
                 new() { Name = "Schedules", Description = "Create jobs again and again." },
                 new() { Name = "Routes", Description = "Define where jobs are sent." },
+                new() { Name = "Activity", Description = "See what happens in a database." },
                 new() { Name = "Databases", Description = "Limit what each database may use." },
                 new() { Name = "Keys", Description = "Create and revoke API keys." },
                 new() { Name = "Cluster", Description = "Show and change the cluster." },

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json.Serialization.Metadata;
+using TimeMachine.Api.Endpoints.Activities;
 using TimeMachine.Api.Endpoints.Backups;
 using TimeMachine.Api.Endpoints.Cluster;
 using TimeMachine.Api.Endpoints.Databases;
@@ -15,6 +16,7 @@ namespace TimeMachine.Api.Json;
 
 /// <summary>The JSON contract. List the request and response types of each handler here.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(ActivityResponse))]
 [JsonSerializable(typeof(BackfillRequest))]
 [JsonSerializable(typeof(BackfillResultResponse))]
 [JsonSerializable(typeof(BackupPageResponse))]

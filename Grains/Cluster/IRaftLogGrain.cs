@@ -1,5 +1,6 @@
 using Orleans.Concurrency;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Links;
 
 namespace TimeMachine.Grains.Cluster;
@@ -49,6 +50,12 @@ internal interface IRaftLogGrain : IGrainWithStringKey
     [ResponseTimeout("00:00:02")]
     [Alias("use")]
     public Task<long[]> CountDatabaseAsync(Immutable<byte[]> database);
+
+    /// <summary>Returns the node's attempts for a database in the hour that ends with a minute since 1970; null while
+    /// the node is not open.</summary>
+    [ResponseTimeout("00:00:02")]
+    [Alias("activity")]
+    public Task<NodeActivity?> ReadActivityAsync(string database, int lastMinute);
 
     /// <summary>Returns the node's report; null while the node is not open.</summary>
     [ResponseTimeout("00:00:02")]

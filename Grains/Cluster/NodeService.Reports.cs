@@ -1,3 +1,4 @@
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Placement;
 
@@ -23,6 +24,11 @@ internal sealed partial class NodeService
             RestAddress = _options.RestAddress,
         };
     }
+
+    /// <inheritdoc cref="IRaftLogGrain.ReadActivityAsync"/>
+    public async Task<NodeActivity?> ReadActivityAsync(string database, int lastMinute) => _host is { } host
+        ? _recent.Read(database, lastMinute) with { Held = await host.ListHeldAsync(database) }
+        : null;
 
     /// <summary>Ends the replicas that their leaders' reports no longer list as members.</summary>
     public async Task DropLeftoversAsync()

@@ -6,6 +6,7 @@ using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Placement;
@@ -31,6 +32,7 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
     private readonly Senders _senders;
     private readonly NodeMetrics _metrics;
     private readonly RouteTroubles _troubles;
+    private readonly RecentAttempts _recent;
     private readonly SemaphoreSlim _ended = new(0);
     private volatile NodeHost? _host;
     private volatile JobRouter? _router;
@@ -52,7 +54,7 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
         Peers = new PeerLinks(this, options.Links, grains, time, log);
         Membership = membership;
         _senders = senders;
-        (_metrics, _troubles) = (metrics, new RouteTroubles(time, log));
+        (_metrics, _troubles, _recent) = (metrics, new RouteTroubles(time, log), new RecentAttempts(time));
     }
 
     public string Name => _silo.Name;
@@ -210,7 +212,7 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
             OptionsOf(plan, new NodeId(self.Id), forms),
             RealFileSystem.EndingTheProcess(),
             Peers,
-            new MeasuredSender(_senders, _metrics, _time),
+            new MeasuredSender(_senders, _metrics, _recent, _time),
             _time,
             Fail);
         try

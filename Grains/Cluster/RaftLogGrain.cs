@@ -3,6 +3,7 @@ using Orleans.GrainDirectory;
 using Orleans.Placement;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Links;
 using TimeMachine.Grains.Placement;
 
@@ -62,6 +63,10 @@ internal sealed class RaftLogGrain(NodeService service) : Grain, IRaftLogGrain
         var use = service.Host is { } host ? await host.CountDatabaseAsync(database.Value) : default;
         return [use.Jobs, use.Bytes];
     }
+
+    // Adding up thousands of routes must not delay the Raft messages that this grain receives.
+    public Task<NodeActivity?> ReadActivityAsync(string database, int lastMinute) =>
+        Task.Run(() => service.ReadActivityAsync(database, lastMinute));
 
     public Task<NodeReport?> ReportAsync() => service.ReportAsync();
 

@@ -26,7 +26,7 @@ internal sealed class RoutesGrain(
     : Grain, IRoutesGrain
 {
     /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
-    private const string FirstId = "\u0001";
+    internal const string FirstId = "\u0001";
 
     /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }

@@ -45,6 +45,10 @@ public sealed partial class NodeHost
     /// <inheritdoc cref="Core.Node.NodeCore.UseOf"/>
     internal Task<DatabaseUse> CountDatabaseAsync(byte[] name) => AskLoopAsync(loop => loop.Core.UseOf(name));
 
+    /// <inheritdoc cref="Core.Triggering.TriggerEngine.HeldRoutesOf"/>
+    internal Task<List<string>> ListHeldAsync(string database) =>
+        AskLoopAsync(loop => loop.Core.Trigger.HeldRoutesOf(database));
+
     /// <summary>Returns the routes of the system group if this node leads it; otherwise null.</summary>
     internal Task<RouteTable?> CopyRoutesIfLeadingAsync() => AskLoopAsync<RouteTable?>(static loop =>
     {

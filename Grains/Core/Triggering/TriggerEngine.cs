@@ -281,6 +281,22 @@ public sealed class TriggerEngine
     /// <summary>Counts the late jobs. Visits every route, and every job of vnodes that cannot make claims.</summary>
     public LateJobs FindLate() => new LateJobCounter(_context, _groups, _queues, _due.Waiting).Count();
 
+    /// <summary>Returns the ids of a database's routes whose recipients accept nothing at the moment.</summary>
+    public List<string> HeldRoutesOf(string database)
+    {
+        var prefix = System.Text.Encoding.UTF8.GetBytes(database + '\0');
+        var ids = new List<string>();
+        foreach (var queue in _queues.All)
+        {
+            if (queue.Window.IsHeld && queue.Key.Bytes.StartsWith(prefix))
+            {
+                ids.Add(queue.Key.Id);
+            }
+        }
+
+        return ids;
+    }
+
     /// <summary>Returns the send time of the last job that a route's recipient accepted from this node. Returns 0 if it
     /// has accepted none since the route last changed.</summary>
     public UnixMs AcceptedSentAt(RouteKey route) => _queues.Find(route)?.Window.AcceptedSentAt ?? default;

@@ -9,7 +9,7 @@ internal sealed class Output(TextWriter writer, string format)
     public const string Json = "json";
     public const string Ndjson = "ndjson";
 
-    /// <summary>A column that is computed from a job's last attempt.</summary>
+    /// <summary>A column that is computed from the last attempt of a job, or the last error of a route.</summary>
     public const string LastError = "last_error";
 
     private const int CellLengthMax = 256;
@@ -88,9 +88,12 @@ internal sealed class Output(TextWriter writer, string format)
     /// <summary>Returns why a job's last attempt has failed; null if it has not.</summary>
     public static string? LastErrorOf(JsonElement job) =>
         job.TryGetProperty("attempts", out var all) && all.GetArrayLength() is > 0 and var count
-        && all[count - 1].TryGetProperty("error", out var error)
-            ? all[count - 1].TryGetProperty("status", out var status) ? $"status {status}" : Printable($"{error}")
+            ? ErrorOf(all[count - 1])
             : null;
+
+    private static string? ErrorOf(JsonElement attempt) => attempt.TryGetProperty("error", out var error)
+        ? attempt.TryGetProperty("status", out var status) ? $"status {status}" : Printable($"{error}")
+        : null;
 
     // JSON has line breaks only between its tokens.
     private static string LineOf(JsonElement value) => value.GetRawText().Replace('\r', ' ').Replace('\n', ' ');
@@ -114,7 +117,7 @@ internal sealed class Output(TextWriter writer, string format)
     {
         if (column == LastError)
         {
-            return LastErrorOf(item) ?? "-";
+            return (item.TryGetProperty(LastError, out var attempt) ? ErrorOf(attempt) : LastErrorOf(item)) ?? "-";
         }
 
         foreach (var name in column.Split('.'))

@@ -48,6 +48,7 @@ internal sealed class FakeCluster(TimeProvider clock) : IGrainFactory
     public TGrainInterface GetGrain<TGrainInterface>(string primaryKey, string? grainClassNamePrefix = null)
         where TGrainInterface : IGrainWithStringKey =>
         (TGrainInterface)(typeof(TGrainInterface) == typeof(IJobsGrain) ? JobsOf(primaryKey)
+            : typeof(TGrainInterface) == typeof(IActivityGrain) ? new FakeActivity(this)
             : typeof(TGrainInterface) == typeof(IRoutesGrain) ? RoutesOf(primaryKey)
             : (IGrainWithStringKey)_schedules.GetOrAdd(primaryKey, _ => new FakeSchedules(this)));
 

@@ -33,7 +33,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, $"route create shop hook {Route}"), (0, $"route set shop hook {Route}"),
         (0, $"route update shop hook {Route}"), (0, "route update shop hook --reset rate --secret keep"),
         (0, "route get shop hook"), (0, "route list shop"), (1, "route test shop hook --meta 1"),
-        (0, "route resume shop hook"), (0, "route pause shop hook"),
+        (0, "route resume shop hook"), (0, "route pause shop hook"), (0, "activity shop"),
         (0, $"job create shop c --id a --in 1h {Job}"), (0, $"job create shop c --at +1h {Job}"),
         (0, $"job replace shop c a --in 2h {Job}"), (0, $"job replace shop c a --at +2h {Job}"),
         (0, "job move shop c a --in 3h"), (0, "job move shop c a --at 2090-01-01T00:00+01:00"),

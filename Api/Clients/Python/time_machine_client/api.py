@@ -3,6 +3,30 @@ from collections.abc import Callable
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, cast
 
 
+class Activity(TypedDict):
+    """The attempts of a database in the last hour."""
+    now: 'int'
+    """The end of the hour, in milliseconds since 1970."""
+    complete: 'bool'
+    """False if a node did not respond. Its attempts are then missing."""
+    minutes: 'list[ActivityMinute]'
+    """The last 60 minutes, oldest first. The last one has not ended yet."""
+    lateness: NotRequired['Lateness | None']
+    """The lateness of all routes. Absent if no request was sent."""
+    routes: 'list[RouteActivity]'
+    """The routes: held ones first, then by failed attempts, by succeeded attempts, and by id."""
+
+
+class ActivityMinute(TypedDict):
+    """The attempts that ended in one minute."""
+    at: 'int'
+    """The start of the minute, in milliseconds since 1970."""
+    succeeded: 'int'
+    """The attempts that the recipient accepted."""
+    failed: 'int'
+    """All other attempts, including those without a connection."""
+
+
 class Attempt(TypedDict):
     """An attempt."""
     n: 'int'
@@ -246,6 +270,18 @@ class ErrorDetails(TypedDict):
     """After a delete of a route: its number of unfinished jobs."""
 
 
+class FailedAttempt(TypedDict):
+    """A failed attempt."""
+    at: 'int'
+    """When it ended, in milliseconds since 1970."""
+    status: NotRequired['int | None']
+    """The recipient's HTTP status. Absent if there was no response."""
+    error: 'str'
+    """Why it failed, as in the attempts of a job."""
+    job: 'JobName'
+    """Its job."""
+
+
 class HeaderName(TypedDict):
     """A header."""
     name: 'str'
@@ -345,6 +381,14 @@ class JobMove(TypedDict):
     """Send the job after this number of milliseconds. At most 100 years."""
 
 
+class JobName(TypedDict):
+    """The name of a job within its database."""
+    collection: 'str'
+    """The collection."""
+    id: 'str'
+    """The id of the job."""
+
+
 class JobPage(TypedDict):
     """A page of jobs."""
     jobs: 'list[Job]'
@@ -424,6 +468,16 @@ class Keys(TypedDict):
     """All keys."""
     keys: 'list[Key]'
     """The stored keys ordered by name, then those in the settings."""
+
+
+class Lateness(TypedDict):
+    """How late requests were sent. Percentiles are rounded up by at most a quarter."""
+    p50_ms: 'int'
+    """The median, in milliseconds."""
+    p99_ms: 'int'
+    """The 99th percentile, in milliseconds."""
+    max_ms: 'int'
+    """The highest value, in milliseconds."""
 
 
 class Node(TypedDict):
@@ -556,6 +610,22 @@ class Route(TypedDict):
     """The number of signing secrets."""
     version: 'int'
     """The version of the route. Each change increases it."""
+
+
+class RouteActivity(TypedDict):
+    """The attempts of one route in the last hour."""
+    id: 'str'
+    """The id of the route."""
+    succeeded: 'int'
+    """The attempts that the recipient accepted."""
+    failed: 'int'
+    """All other attempts, including those without a connection."""
+    held: 'bool'
+    """True if the recipient accepts nothing at the moment, so that the jobs of the route wait."""
+    last_error: NotRequired['FailedAttempt | None']
+    """The newest failed attempt. Absent if none has failed."""
+    lateness: NotRequired['Lateness | None']
+    """The lateness of the route. Absent if no request was sent."""
 
 
 class RouteChange(TypedDict):
@@ -1405,6 +1475,18 @@ class Api:
             {"db": db, "id": id},
             {},
             {"Idempotency-Key": idempotency_key},
+            None))
+
+    def get_activity(
+        self,
+        db: str,
+    ) -> Activity:
+        """Show the attempts of the last hour"""
+        return cast("Activity", self._send(
+            "GET", "/activity/{db}",
+            {"db": db},
+            {},
+            {},
             None))
 
     def list_databases(

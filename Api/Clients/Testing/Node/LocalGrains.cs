@@ -26,6 +26,7 @@ internal class LocalGrains : DispatchProxy
             nameof(ISchedulesGrain) =>
                 new SchedulesGrain(node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
             nameof(IRoutesGrain) => new RoutesGrain(node, sender, tests, seal, time) { Database = key },
+            nameof(IActivityGrain) => new ActivityGrain(node, node, time) { Database = key },
             nameof(IDatabasesGrain) => new DatabasesGrain(node, options),
             _ => throw new NotSupportedException($"The test server has no {type.Name}."),
         };

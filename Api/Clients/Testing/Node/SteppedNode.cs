@@ -5,6 +5,7 @@ using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Zones;
 using TimeMachine.Storage.JobStore;
@@ -72,6 +73,7 @@ internal sealed partial class SteppedNode : ILoopOutlets, IBackground, IDisposab
         {
             NewTag = 1,
         };
+        _recent = new RecentAttempts(time);
         var files = new MemoryFileSystem();
         (_clock, _disk) = (new SteppedClock(time), new MemoryDisk(files, options, _inputs.Enqueue));
         _loop = new NodeLoop(options, new LoopPorts
@@ -103,6 +105,8 @@ internal sealed partial class SteppedNode : ILoopOutlets, IBackground, IDisposab
     {
         lock (_gate)
         {
+            var request = attempt.Request;
+            _recent.Add(request.Route.Key, request.Key, result, _clock.Sample().Wall - request.Due);
             _loop.Core.Trigger.OnAttemptEnded(attempt.Group, attempt.Claim, result, _loop.Now);
             _loop.Core.Trigger.HastenOutcomes();
             _nextDue = default;

@@ -416,6 +416,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/activity/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show the attempts of the last hour
+         * @description Shows which routes fail, why, and how late their jobs are sent. The figures come from the memory of the nodes: a node that restarts forgets its part.
+         */
+        get: operations["getActivity"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/database": {
         parameters: {
             query?: never;
@@ -712,6 +732,41 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description The attempts of a database in the last hour. */
+        Activity: {
+            /**
+             * Format: int64
+             * @description The end of the hour, in milliseconds since 1970.
+             * @example 1893456000000
+             */
+            now: number;
+            /** @description False if a node did not respond. Its attempts are then missing. */
+            complete: boolean;
+            /** @description The last 60 minutes, oldest first. The last one has not ended yet. */
+            minutes: components["schemas"]["ActivityMinute"][];
+            /** @description The lateness of all routes. Absent if no request was sent. */
+            lateness?: components["schemas"]["Lateness"] | null;
+            /** @description The routes: held ones first, then by failed attempts, by succeeded attempts, and by id. */
+            routes: components["schemas"]["RouteActivity"][];
+        };
+        /** @description The attempts that ended in one minute. */
+        ActivityMinute: {
+            /**
+             * Format: int64
+             * @description The start of the minute, in milliseconds since 1970.
+             */
+            at: number;
+            /**
+             * Format: int64
+             * @description The attempts that the recipient accepted.
+             */
+            succeeded: number;
+            /**
+             * Format: int64
+             * @description All other attempts, including those without a connection.
+             */
+            failed: number;
+        };
         /** @description An attempt. */
         Attempt: {
             /**
@@ -1162,6 +1217,27 @@ export interface components {
         } & {
             [key: string]: string;
         };
+        /** @description A failed attempt. */
+        FailedAttempt: {
+            /**
+             * Format: int64
+             * @description When it ended, in milliseconds since 1970.
+             */
+            at: number;
+            /**
+             * Format: int64
+             * @description The recipient's HTTP status. Absent if there was no response.
+             * @example 500
+             */
+            status?: number | null;
+            /**
+             * @description Why it failed, as in the attempts of a job.
+             * @example status
+             */
+            error: string;
+            /** @description Its job. */
+            job: components["schemas"]["JobName"];
+        };
         /** @description A header. */
         HeaderName: {
             /**
@@ -1351,6 +1427,19 @@ export interface components {
              */
             delay_ms?: number | null;
         };
+        /** @description The name of a job within its database. */
+        JobName: {
+            /**
+             * @description The collection.
+             * @example orders
+             */
+            collection: string;
+            /**
+             * @description The id of the job.
+             * @example order-42
+             */
+            id: string;
+        };
         /** @description A page of jobs. */
         JobPage: {
             /** @description The jobs. */
@@ -1481,6 +1570,24 @@ export interface components {
         Keys: {
             /** @description The stored keys ordered by name, then those in the settings. */
             keys: components["schemas"]["Key"][];
+        };
+        /** @description How late requests were sent. Percentiles are rounded up by at most a quarter. */
+        Lateness: {
+            /**
+             * Format: int64
+             * @description The median, in milliseconds.
+             */
+            p50_ms: number;
+            /**
+             * Format: int64
+             * @description The 99th percentile, in milliseconds.
+             */
+            p99_ms: number;
+            /**
+             * Format: int64
+             * @description The highest value, in milliseconds.
+             */
+            max_ms: number;
         };
         /** @description A node. */
         Node: {
@@ -1693,6 +1800,30 @@ export interface components {
              * @description The version of the route. Each change increases it.
              */
             version: number;
+        };
+        /** @description The attempts of one route in the last hour. */
+        RouteActivity: {
+            /**
+             * @description The id of the route.
+             * @example hook
+             */
+            id: string;
+            /**
+             * Format: int64
+             * @description The attempts that the recipient accepted.
+             */
+            succeeded: number;
+            /**
+             * Format: int64
+             * @description All other attempts, including those without a connection.
+             */
+            failed: number;
+            /** @description True if the recipient accepts nothing at the moment, so that the jobs of the route wait. */
+            held: boolean;
+            /** @description The newest failed attempt. Absent if none has failed. */
+            last_error?: components["schemas"]["FailedAttempt"] | null;
+            /** @description The lateness of the route. Absent if no request was sent. */
+            lateness?: components["schemas"]["Lateness"] | null;
         };
         /** @description The result of a change. */
         RouteChange: {
@@ -4626,6 +4757,51 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    getActivity: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Activity"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

@@ -1,0 +1,12 @@
+using TimeMachine.Grains.Activities;
+
+namespace TimeMachine.Testing.Node;
+
+/// <content>Shows the node's recent past.</content>
+internal sealed partial class SteppedNode : INodes
+{
+    private readonly RecentAttempts _recent;
+
+    Task<NodeActivity?[]> INodes.ReadActivityAsync(string database, int lastMinute) => Task.FromResult<NodeActivity?[]>(
+        [_recent.Read(database, lastMinute) with { Held = Read(loop => loop.Core.Trigger.HeldRoutesOf(database)) }]);
+}

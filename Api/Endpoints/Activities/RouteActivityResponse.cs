@@ -1,0 +1,38 @@
+namespace TimeMachine.Api.Endpoints.Activities;
+
+/// <summary>The attempts of one route in the last hour.</summary>
+internal sealed class RouteActivityResponse(RouteActivity route)
+{
+    /// <summary>The id of the route.</summary>
+    /// <example>hook</example>
+    public string Id => route.Id;
+
+    /// <summary>The attempts that the recipient accepted.</summary>
+    public long Succeeded => route.SucceededCount;
+
+    /// <summary>All other attempts, including those without a connection.</summary>
+    public long Failed => route.FailedCount;
+
+    /// <summary>True if the recipient accepts nothing at the moment, so that the jobs of the route wait.</summary>
+    public bool Held => route.IsHeld;
+
+    /// <summary>The newest failed attempt. Absent if none has failed.</summary>
+    public FailedAttemptResponse? LastError => route.LastError is { } last
+        ? new(last.AtMs, last.Status == 0 ? null : last.Status, last.Error, new(last.Collection, last.JobId))
+        : null;
+
+    /// <summary>The lateness of the route. Absent if no request was sent.</summary>
+    public LatenessResponse? Lateness => LatenessResponse.Of(route.Lateness);
+}
+
+/// <summary>A failed attempt.</summary>
+/// <param name="At">When it ended, in milliseconds since 1970.</param>
+/// <param name="Status" example="500">The recipient's HTTP status. Absent if there was no response.</param>
+/// <param name="Error" example="status">Why it failed, as in the attempts of a job.</param>
+/// <param name="Job">Its job.</param>
+internal sealed record FailedAttemptResponse(long At, int? Status, string Error, JobNameResponse Job);
+
+/// <summary>The name of a job within its database.</summary>
+/// <param name="Collection" example="orders">The collection.</param>
+/// <param name="Id" example="order-42">The id of the job.</param>
+internal sealed record JobNameResponse(string Collection, string Id);

@@ -1,0 +1,75 @@
+using System.Numerics;
+using TimeMachine.Grains.Interfaces;
+
+namespace TimeMachine.Grains.Activities;
+
+/// <summary>Counts values of lateness in buckets: exact below 8 ms, and four for each doubling above.</summary>
+[GenerateSerializer]
+[Alias("timemachine.lateness-histogram")]
+internal sealed class LatenessHistogram
+{
+    private const int StepBits = 2;
+    private const int Steps = 1 << StepBits;
+
+    /// <summary>The array ends at the highest bucket in use, so it is short for a route that is on time.</summary>
+    [Id(0)]
+    private long[] _counts = [];
+
+    [Id(1)]
+    private long _maxMs;
+
+    /// <summary>Counts a value. It is negative if this node's clock lags the cluster's, and then counts as 0.</summary>
+    public void Add(long latenessMs)
+    {
+        latenessMs = Math.Max(0, latenessMs);
+        var bucket = BucketOf(latenessMs);
+        Grow(bucket + 1);
+        _counts[bucket]++;
+        _maxMs = Math.Max(_maxMs, latenessMs);
+    }
+
+    public void Add(LatenessHistogram other)
+    {
+        Grow(other._counts.Length);
+        for (var bucket = 0; bucket < other._counts.Length; bucket++)
+        {
+            _counts[bucket] += other._counts[bucket];
+        }
+
+        _maxMs = Math.Max(_maxMs, other._maxMs);
+    }
+
+    /// <summary>Returns the percentiles; null if nothing was counted.</summary>
+    public Lateness? Summarize() => _counts.Length == 0 ? null : new(PercentileMs(50), PercentileMs(99), _maxMs);
+
+    private static int BucketOf(long ms)
+    {
+        var shift = Math.Max(0, BitOperations.Log2((ulong)ms) - StepBits);
+        return (shift * Steps) + (int)(ms >> shift);
+    }
+
+    private static long HighestMsOf(int bucket)
+    {
+        var shift = Math.Max(0, (bucket / Steps) - 1);
+        return ((bucket - (shift * Steps) + 1L) << shift) - 1;
+    }
+
+    private long PercentileMs(int percent)
+    {
+        var (bucket, rank) = (0, ((_counts.Sum() * percent) + 99) / 100);
+        for (; rank > _counts[bucket]; bucket++)
+        {
+            rank -= _counts[bucket];
+        }
+
+        return Math.Min(HighestMsOf(bucket), _maxMs);
+    }
+
+    private void Grow(int bucketCount)
+    {
+        if (_counts.Length < bucketCount)
+        {
+            Array.Resize(ref _counts, bucketCount);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+namespace TimeMachine.Grains.Activities;
+
+/// <summary>The attempts that one node has made for one database in an hour.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.node-activity")]
+internal sealed record NodeActivity
+{
+    /// <summary>The succeeded attempts of each minute, oldest first.</summary>
+    [Id(0)]
+    public int[] SucceededCounts { get; init; } = new int[AttemptHour.Minutes];
+
+    [Id(1)]
+    public int[] FailedCounts { get; init; } = new int[AttemptHour.Minutes];
+
+    [Id(2)]
+    public LatenessHistogram Lateness { get; init; } = new();
+
+    /// <summary>The attempts by the id of their route.</summary>
+    [Id(3)]
+    public Dictionary<string, AttemptSum> Routes { get; init; } = [];
+
+    /// <summary>The ids of the routes that this node holds.</summary>
+    [Id(4)]
+    public List<string> Held { get; init; } = [];
+}
