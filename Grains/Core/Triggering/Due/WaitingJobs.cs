@@ -15,6 +15,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     /// <summary>How long to wait for a command that removes a job, in ms. The job is then queued again.</summary>
     private const int LeavingMs = 2_000;
 
+    /// <summary>The longest wait for a group's clock before a job is checked again, in ms.</summary>
     private const int ClockWaitMsMax = 500;
 
     private readonly PendingJobs _pending = new();
@@ -193,10 +194,11 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
 
     public void CheckExpiryLater(int id) => _wheel.ArmAfter(id, ClockView.RetryMs);
 
-    /// <summary>The time until the job may be claimed, or must be looked at again, in ms; 0 for now.</summary>
-    /// <remarks>When all clocks step forward, one group follows first and moves the wheel. The jobs of the others then
-    /// seem to have the whole step to wait. Their clocks follow a moment later, but the wheel does not jump again. So
-    /// the wait has a limit.</remarks>
+    /// <summary>Returns the time until the job may be claimed or must be checked again, in ms; 0 for now.</summary>
+    /// <remarks>When all clocks step forward, the group that follows first moves the wheel. Timers of the other groups
+    /// then expire early, and are armed again for the remaining time. Those groups follow a moment later, but the wheel
+    /// does not jump again. Without <see cref="ClockWaitMsMax"/>, their jobs would be late by up to the whole step.
+    /// </remarks>
     public long WaitMs(in PendingJob job)
     {
         if (!job.Group.Clock.IsValid)
