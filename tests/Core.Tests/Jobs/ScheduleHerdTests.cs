@@ -63,6 +63,25 @@ public sealed class ScheduleHerdTests
         Assert.Equal(9, CountOf("others"));
     }
 
+    [Theory]
+    [InlineData("created")]
+    [InlineData("updated")]
+    public void A_change_that_was_proposed_before_a_round_and_applied_after_it_passes_the_herd(string collection)
+    {
+        Put("large", "herd", AtNine, HerdCount);
+        Put("small", "updated", "0 10 * * *", 1);
+        GoToNine(5_000);
+        var proposedAt = _vnode.Now - 10;
+        RunRounds(1);
+
+        _vnode.Now = proposedAt;
+        Put("small", collection, "6 0 9 * * *", 1);
+        _vnode.Now += 1_000;
+        RunRounds(1);
+
+        Assert.Equal(1, CountOf(collection));
+    }
+
     [Fact]
     public void A_herd_with_large_metas_leaves_room_in_the_round()
     {

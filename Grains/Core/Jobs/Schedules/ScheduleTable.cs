@@ -188,7 +188,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
             next = WakeKey(default, RowKeys.ReadDue(next, 1) + 1);
         }
 
-        // A client's change or a finished job sets a wake as far back as the lead.
+        // Rows that woke within the lead are not late yet, so the next call reads them again.
         var recent = WakeKey(default, time - ScheduleRow.LeadMs);
         _passingFrom = IsBelow(next, recent) ? next : recent;
         return live;
@@ -205,7 +205,12 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         {
             var added = WakeKey(key, to);
             store.Put(added, [ScheduleRow.FormatVersion]);
-            _floor = added.AsSpan().SequenceCompareTo(_floor) < 0 ? added : _floor;
+            _floor = IsBelow(added, _floor) ? added : _floor;
+
+            // A round may have passed this key while the command was in the log. A wake that only moves later does not
+            // count, or the steps of the herd itself would pull the position back.
+            var isEarlier = from == default || to < from;
+            _passingFrom = isEarlier && IsBelow(added, _passingFrom) ? added : _passingFrom;
         }
 
         if (from != default)
