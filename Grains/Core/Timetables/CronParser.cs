@@ -96,7 +96,7 @@ internal sealed class CronParser(string text)
     {
         if (fields.Count > 6)
         {
-            var problem = "An expression has at most six fields. Use start and end instead of a year, "
+            var problem = "An expression has at most six fields. Use start_at and end_at instead of a year, "
                 + "and time_zone for a zone";
             Error = new CronError(fields[6].Start, fields[^1].End - fields[6].Start, problem, text[..fields[5].End]);
             return;
