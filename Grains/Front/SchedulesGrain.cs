@@ -186,7 +186,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         };
     }
 
-    /// <summary>Errors that say "nothing was done" would be untrue here.</summary>
+    /// <summary>Returns the error of a backfill. The usual messages say that nothing was changed, so they are
+    /// replaced if some jobs were created.</summary>
     private static ErrorReply PartlyFilled(JobAnswer[] failed, int createdCount)
     {
         var isUnknown = Array.Exists(failed, static answer => answer.Code == ErrorCode.OutcomeUnknown);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using TimeMachine.Core.Timetables;
 using TimeMachine.Grains.Interfaces;
@@ -27,12 +28,12 @@ internal static class TimingForms
         Cron = timing.Cron ?? "",
         EveryMs = timing.EveryMs ?? 0,
         Anchor = new UnixMs(timing.AnchorMs ?? 0),
-        Dates = [.. LocalsOf([.. timing.Dates.AsSpan()])],
+        Dates = [.. LocalsOf(timing.Dates)],
         Zone = timing.TimeZone,
         Start = new UnixMs(timing.StartMs ?? 0),
         End = new UnixMs(timing.EndMs ?? 0),
         Count = timing.Count ?? 0,
-        ExcludedDays = [.. LocalsOf([.. timing.ExcludeDates.AsSpan()]).Select(static date => date.Day)],
+        ExcludedDays = [.. LocalsOf(timing.ExcludeDates).Select(static date => date.Day)],
     };
 
     public static ScheduleTiming TimingOf(Timetable timetable) => new()
@@ -63,8 +64,8 @@ internal static class TimingForms
 
     public static long? OrNull(long value) => value == 0 ? null : value;
 
-    private static IEnumerable<LocalMs> LocalsOf(string[] texts) =>
-        texts.Select(ScheduleRules.ParseLocal).Distinct().Order().Select(LocalMs.Of);
+    private static IEnumerable<LocalMs> LocalsOf(ImmutableArray<string> texts) =>
+        texts.IsDefault ? [] : texts.Select(ScheduleRules.ParseLocal).Distinct().Order().Select(LocalMs.Of);
 
     private static ErrorReply ErrorOf(string text, CronError error)
     {

@@ -43,8 +43,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         routes.Revision >= row.RouteRevision
         && (!routes.TryGet(row.Definition.Content.Route, out var route) || route.Created > row.RouteRevision);
 
-    /// <summary>Returns whether time alone can cause no further round. The node then sets no timer for the vnode, so
-    /// every later wake counts as news.</summary>
+    /// <summary>Returns whether the vnode needs no timer, because a round is open or nothing is left to plan. In that
+    /// case, any wake time sets <see cref="HasNews"/> from now on.</summary>
     public bool TrySleep()
     {
         var isIdle = OpenCount > 0 || (vnode.NextWake is null && !NeedsRetime);

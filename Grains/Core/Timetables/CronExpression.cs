@@ -18,8 +18,8 @@ public sealed class CronExpression
     internal CronExpression((ulong Seconds, ulong Minutes, ulong Hours) times, ulong months, CronDays days) =>
         ((_seconds, _minutes, _hours), _months, _days) = (times, months, days);
 
-    /// <summary>Whether the second, minute or hour has a star, a range or a step. Such an expression describes a
-    /// rhythm, which goes on while the clock repeats an hour.</summary>
+    /// <summary>Whether the second, minute or hour has a star, a range or a step. Such an expression also matches
+    /// in the second pass of a repeated hour.</summary>
     public bool IsPeriodic { get; internal init; }
 
     /// <summary>Parses five fields, six fields with the second first, or a macro such as @daily.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace TimeMachine.Core.Timetables;
 
-/// <summary>Parses one cron expression. It keeps the first error, and goes on with harmless values.</summary>
+/// <summary>Parses one cron expression. It keeps the first error, and continues with valid substitutes.</summary>
 internal sealed class CronParser(string text)
 {
     private const string Order = "minute, hour, day of the month, month and day of the week";
@@ -138,8 +138,7 @@ internal sealed class CronParser(string text)
 
         if (isOfMonth && Take('L'))
         {
-            var before = 1UL << (Take('-') ? Number("number after L-", 0, 30) : 0);
-            _ = Take('W') ? _days.NearBeforeLast |= before : _days.BeforeLast |= before;
+            ParseLastDay();
             return 0;
         }
 
@@ -150,14 +149,28 @@ internal sealed class CronParser(string text)
             return 0;
         }
 
-        if (isOfWeek && Peek is 'L' or '#' && text[_at++] is var sign)
+        if (isOfWeek && Peek is 'L' or '#')
         {
-            var nth = sign == '#' ? Number("number after #", 1, 5) : 0;
+            var nth = text[_at++] == '#' ? Number("number after #", 1, 5) : 0;
             _days.NthOfWeek |= 1UL << ((7 * nth) + (first % 7));
             return 0;
         }
 
         return Range(field, first, Take('-') ? Value(field) : Peek == '/' ? field.Max : first);
+    }
+
+    /// <summary>Reads the rest of L, L-3, LW or L-3W.</summary>
+    private void ParseLastDay()
+    {
+        var before = 1UL << (Take('-') ? Number("number after L-", 0, 30) : 0);
+        if (Take('W'))
+        {
+            _days.NearBeforeLast |= before;
+        }
+        else
+        {
+            _days.BeforeLast |= before;
+        }
     }
 
     /// <summary>Reads the step, if there is one. A range may wrap around, as in 22-2 or FRI-MON.</summary>

@@ -191,8 +191,8 @@ public sealed class Timeline
         return null;
     }
 
-    /// <summary>Returns the local time that the clock had reached when a span began. If the clock was set back, it
-    /// repeats the times before that one.</summary>
+    /// <summary>Returns the local time at the end of the previous span. If the clock was set back, the local times of
+    /// this span up to that one are a second pass.</summary>
     private LocalMs EndOfRepeat(ZoneSpan span) =>
         span.Start.Value <= 0 ? default : new LocalMs(span.Start.Value + Zone.SpanAt(span.Start - 1).OffsetMs);
 

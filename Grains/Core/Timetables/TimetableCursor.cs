@@ -10,7 +10,7 @@ namespace TimeMachine.Core.Timetables;
 /// <item>New time-zone data says that 09:00 is 09:00 UTC on this day.</item>
 /// <item>That is after 08:00 UTC, so the job runs again.</item>
 /// </list>
-/// The local times of each pass only rise. So two comparisons decide whether a name is new, whatever the data.
+/// Within a pass, local times only increase. So two comparisons decide whether a name is new, whatever the data.
 /// </remarks>
 /// <param name="Since">The timetable has no occurrence at or before this time.</param>
 /// <param name="Time">The latest nominal time that has been handled.</param>

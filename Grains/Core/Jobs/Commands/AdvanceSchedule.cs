@@ -26,7 +26,7 @@ public sealed record AdvanceSchedule : KeyedCommand
     /// <summary>Missed times that get no job. Its count is 0 if there is an occurrence.</summary>
     public OccurrenceRun Skipped { get; init; }
 
-    /// <summary>The nominal time after those; 0 if there is none.</summary>
+    /// <summary>The first nominal time after the occurrence or the skipped times; 0 if there is none.</summary>
     public UnixMs Next { get; init; }
 
     public MissedTimes Missed { get; init; }
@@ -142,7 +142,7 @@ public sealed record AdvanceSchedule : KeyedCommand
             return row with { Next = occurrence.Time, WakeAt = due };
         }
 
-        // Late times that must all run would otherwise skip each other.
+        // During a catch-up on all missed times, each time waits for the previous job instead of being skipped.
         var isCatchUp =
             (due <= Missed.Until || due <= Time - Timetable.EveryMsMin) && definition.Missed == MissedPolicy.All;
         if (overlaps && (definition.Overlap == OverlapPolicy.Wait || isCatchUp))

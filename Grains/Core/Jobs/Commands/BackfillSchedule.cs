@@ -5,7 +5,7 @@ using TimeMachine.Core.Timetables;
 namespace TimeMachine.Core.Jobs.Commands;
 
 /// <summary>Creates the job of one past nominal time, unless that time has had one. The job is due now.
-/// <see cref="JobAnswer.IsNew"/> tells which is the case. The filled ranges make a repeat harmless, so the request is
+/// <see cref="JobAnswer.IsNew"/> is true if it was created. The filled ranges make a repeat harmless, so the request is
 /// not remembered.</summary>
 public sealed record BackfillSchedule : ScheduleCommand
 {

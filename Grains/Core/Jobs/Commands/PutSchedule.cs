@@ -78,7 +78,7 @@ public sealed record PutSchedule : ScheduleCommand
     }
 
     /// <summary>The new timetable begins now. If the old one has unhandled times, it begins at the first of them, so
-    /// that an update loses no time that both have.</summary>
+    /// that an update loses no time that is in both timetables.</summary>
     private ScheduleRow WithNewTimetable(ScheduleRow row)
     {
         var since = row.Next != default && row.Next <= Time ? row.Next - 1 : Time;

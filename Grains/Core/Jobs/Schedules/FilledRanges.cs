@@ -24,8 +24,8 @@ public readonly record struct TimeRange(UnixMs From, UnixMs To)
     internal static TimeRange Read(ref ByteReader reader) => new(reader.NominalTime(), reader.NominalTime());
 }
 
-/// <summary>A range of nominal times that have had their jobs, and the ranges of the local times in their names. New
-/// time-zone data may move a name out of the first range, but not out of the others.</summary>
+/// <summary>A range of nominal times whose jobs were created. It also holds their local times, for the first and the
+/// second pass, because new time-zone data may change a nominal time but never a local one.</summary>
 public readonly record struct FilledRange(TimeRange Times, TimeRange Local = default, TimeRange Repeated = default)
 {
     public static FilledRange Of(TimeRange times, Occurrence occurrence)
@@ -55,8 +55,8 @@ public readonly record struct FilledRange(TimeRange Times, TimeRange Local = def
         new(TimeRange.Read(ref reader), TimeRange.Read(ref reader), TimeRange.Read(ref reader));
 }
 
-/// <summary>The ranges in which every nominal time has had its job. They outlive the jobs, so that a backfill repeats
-/// none.</summary>
+/// <summary>The ranges in which a job was created for every nominal time. They outlive the jobs, so that a backfill
+/// creates no job twice.</summary>
 /// <param name="Ranges">At most <see cref="RangesMax"/>, ascending, with gaps between them.</param>
 /// <param name="Forgotten">Covers the older ranges that did not fit, and the gaps between them; null for none.</param>
 public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange? Forgotten)
@@ -105,7 +105,7 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
             : new FilledRanges([.. ranges[1..]], ranges[0].Times.Joined(Forgotten ?? default));
     }
 
-    /// <summary>Forgets the names, because local times in another zone are other times.</summary>
+    /// <summary>Drops the local times, which mean other instants after a change of the zone.</summary>
     internal FilledRanges WithoutNames() =>
         this with { Ranges = ImmutableArray.CreateRange(Ranges, static range => new FilledRange(range.Times)) };
 

@@ -5,11 +5,11 @@ namespace TimeMachine.Core.Jobs.Schedules;
 /// <summary>The steps by which commands create and remove the jobs of one schedule.</summary>
 internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
 {
-    /// <summary>After the limit was lowered, each finished job removes this many old ones.</summary>
+    /// <summary>The most old jobs that one finished job removes. It matters after KeepLast was lowered.</summary>
     private const int ErasedMax = 8;
 
-    /// <summary>Tells a job's schedule that the job has finished. The schedule drops its oldest finished jobs, and
-    /// stops waiting.</summary>
+    /// <summary>Records a finished job in its schedule, removes the oldest finished jobs, and wakes the schedule if it
+    /// is waiting.</summary>
     public static void OnFinished(ApplyContext vnode, JobKey job, JobState state)
     {
         if (!OccurrenceId.TrySplit(job.Id, out var id, out var name))
@@ -84,7 +84,7 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
     }
 
     /// <summary>Removes the job that was created ahead of its time, if it is untouched. Returns the schedule as it was
-    /// before that job, so that the new definition or the policy for missed times decides about it.</summary>
+    /// before that job, so that the leader plans this time again.</summary>
     public ScheduleRow Withdraw(ScheduleRow row)
     {
         if (row.Newest is not { } newest)

@@ -54,8 +54,8 @@ public sealed class SchedulePlanner(ITimeZones zones)
             : plan with { Occurrence = next, Next = timeline.Next(row.Cursor.After(next))?.Time ?? default };
     }
 
-    /// <summary>Returns a schedule as it will be when the leader has skipped the missed times, as far as a few steps
-    /// reach. Otherwise the response to a resume would show them as the next times.</summary>
+    /// <summary>Predicts the row after the leader has skipped the missed times, for a limited number of steps. Without
+    /// this, the response to a resume would show missed times as the next ones.</summary>
     public ScheduleRow AfterSkips(JobKey key, ScheduleRow row)
     {
         const int StepsMax = 16;
@@ -69,8 +69,8 @@ public sealed class SchedulePlanner(ITimeZones zones)
         return row;
     }
 
-    /// <summary>An outage lasts until now. Otherwise its last minute would count as merely late, and a schedule that
-    /// wants no missed times would get sixty of them.</summary>
+    /// <summary>Returns up to when times count as missed, and why. After an outage, that is now. Otherwise the last
+    /// minute would count as merely late, and would get its jobs even under <see cref="MissedPolicy.None"/>.</summary>
     private static MissedTimes MissedOf(ScheduleRow row, UnixMs due, UnixMs now)
     {
         if (due <= row.RestoredAt)

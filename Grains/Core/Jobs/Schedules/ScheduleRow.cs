@@ -19,7 +19,7 @@ public enum ScheduleState : byte
 /// <summary>A finished occurrence: the part of its id after the @, and how it ended.</summary>
 public readonly record struct FinishedOccurrence(string Name, JobState State);
 
-/// <summary>The newest job that the timetable created, the cursor from before it, and the range that it fills.
+/// <summary>The newest job that the timetable created, with the previous cursor and the range that the job fills.
 /// </summary>
 internal sealed record NewestOccurrence(string Name, CommandNumber Version, TimetableCursor Before, FilledRange Fills);
 
@@ -30,7 +30,7 @@ public sealed record ScheduleRow
     public const byte FormatVersion = 1;
 
     /// <summary>A job is created this long before it is due, in ms, so that it is claimed on time. The lead is shorter
-    /// than any interval, so a schedule has one job ahead of its time.</summary>
+    /// than any interval, so at most one job of a schedule exists before it is due.</summary>
     public const int LeadMs = 250;
 
     /// <summary>The number of newest unfinished occurrences that count for an overlap.</summary>

@@ -3,9 +3,9 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs.Schedules;
 
-/// <summary>The rows of a vnode's schedules, and their index by the time at which the leader must look at them.
-/// </summary>
-/// <remarks>Format: docs/formats/schedule.md.</remarks>
+/// <summary>The rows of a vnode's schedules, and their index by wake time.</summary>
+/// <remarks>A schedule is awake from the time at which the leader must plan its next step. A herd is more awake
+/// schedules than one round can plan. Format: docs/formats/schedule.md.</remarks>
 internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 {
     private const byte TotalsVersion = 1;
@@ -13,8 +13,8 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     private const int FirstPageRows = 8;
     private const int InstantBytes = 1 + sizeof(long);
 
-    /// <summary>A follower never reads the index. So it moves its floor after this many tombstones, and starts near the
-    /// first live row if it becomes the leader.</summary>
+    /// <summary>The floor also moves after this many deletions. Followers run no rounds, so a new leader would
+    /// otherwise have to scan all old tombstones.</summary>
     private const int TombstonesPerTidy = 64;
 
     private static readonly byte[] TotalsKey = [RowSpace.Meta, (byte)'s'];
@@ -78,9 +78,9 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         MoveWake(key, old?.WakeAt ?? default, next?.WakeAt ?? default);
     }
 
-    /// <summary>Finds schedules that need the leader by a given time: up to <paramref name="rowsMax"/> of the most
-    /// urgent ones. If those are a herd, it finds as many again from behind it. The two kinds alternate, so a caller
-    /// may stop early.</summary>
+    /// <summary>Finds the <paramref name="rowsMax"/> most urgent schedules that are awake at a time. During a herd, it
+    /// adds up to as many that have a later wake time or another database. The two kinds alternate in the result, so a
+    /// caller that stops early serves both.</summary>
     public List<JobKey> FindAwake(UnixMs time, int rowsMax)
     {
         var end = WakeKey(default, time + 1);
@@ -175,8 +175,9 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         return rows;
     }
 
-    /// <summary>Reads the awake rows from a key on. The next call starts at the first of them, so a schedule keeps its
-    /// place until its step is applied. Behind a herd, it leaves out the rest of a second herd.</summary>
+    /// <summary>Reads awake rows, starting at a key. The next call starts at the first of them, so a lost step is
+    /// planned again. If they are a second herd with one wake time, the next call starts after that time instead.
+    /// </summary>
     private List<StoredRow> ReadPassing(byte[] from, UnixMs time, int rowsMax, bool isBehindHerd)
     {
         var (rows, end) = (new List<StoredRow>(), WakeKey(default, time + 1));
