@@ -146,4 +146,13 @@ public static class ErrorCodes
 
     /// <summary>The schedule no longer knows which times of a range have had their jobs.</summary>
     public const string RangeForgotten = "E072";
+
+    /// <summary>No such bulk operation.</summary>
+    public const string OperationNotFound = "E080";
+
+    /// <summary>The database or the cluster has reached its limit of running bulk operations.</summary>
+    public const string TooManyOperations = "E081";
+
+    /// <summary>Jobs that an older version has written are still being indexed.</summary>
+    public const string IndexBuilding = "E082";
 }

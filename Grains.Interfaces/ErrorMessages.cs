@@ -79,6 +79,10 @@ public static class ErrorMessages
         [ErrorCodes.ScheduleExists] = (409, "A schedule with this id and a different definition exists."),
         [ErrorCodes.RangeForgotten] =
             (409, "The schedule no longer knows which times of this range have had their jobs. Choose a later range."),
+        [ErrorCodes.OperationNotFound] = (404, "There is no such bulk operation."),
+        [ErrorCodes.TooManyOperations] =
+            (429, "Too many bulk operations are running. Wait until one has ended, or stop one."),
+        [ErrorCodes.IndexBuilding] = (503, "The cluster is still indexing the jobs that an older version has written."),
     };
 
     /// <summary>Returns the default message of an error code.</summary>

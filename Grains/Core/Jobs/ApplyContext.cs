@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Replication;
 
@@ -10,7 +11,11 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     public JobOptions Options => options;
 
+    public IRowStore Store => store;
+
     public JobTable Jobs { get; } = new(store, options);
+
+    public OperationTable Operations => Jobs.Operations;
 
     public ScheduleTable Schedules => field ??= new ScheduleTable(store, Jobs);
 
@@ -70,7 +75,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public void Finish(JobKey key, JobRow old, JobRow row, JobState state)
     {
         var keepsBody = JobRow.IsKept(state);
-        Jobs.Put(key, old, row.EndedAs(state, RetainedFrom(keepsBody)));
+        Jobs.Put(key, old, row.EndedAs(state, Time, RetainedFrom(keepsBody)));
         if (keepsBody)
         {
             var last = row.Attempts.Count > 0 ? row.Attempts[^1] : default;

@@ -42,6 +42,9 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>For a list: the page. It is not part of the answer's binary form.</summary>
     public JobListPage? Page { get; init; }
 
+    /// <summary>For a query: its result. It is not part of the answer's binary form.</summary>
+    public Search.QueryResult? Result { get; init; }
+
     /// <summary>Whether <see cref="Code"/> is none.</summary>
     public bool IsOk => Code == ErrorCode.None;
 

@@ -29,6 +29,9 @@ public enum JobCommandKind : byte
     BackfillSchedule = 21,
     RestoreSchedule = 22,
     AdvanceSchedule = 23,
+    BuildIndex = 24,
+    PutOperation = 25,
+    AdvanceOperation = 26,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -97,6 +100,9 @@ public abstract record JobCommand
             JobCommandKind.BackfillSchedule => BackfillSchedule.Read(head, ref reader),
             JobCommandKind.RestoreSchedule => RestoreSchedule.Read(head, payload, ref reader),
             JobCommandKind.AdvanceSchedule => AdvanceSchedule.Read(head, ref reader),
+            JobCommandKind.BuildIndex => BuildIndex.Read(head, ref reader),
+            JobCommandKind.PutOperation => PutOperation.Read(head, ref reader),
+            JobCommandKind.AdvanceOperation => AdvanceOperation.Read(head, ref reader),
             _ => null,
         };
         return reader.Failed ? null : command;

@@ -11,6 +11,7 @@ public sealed record JobContent
 
     private const int TraceFlag = 0x80;
     private const int NominalFlag = 0x40;
+    private const int TagsFlag = 0x20;
 
     /// <summary>The content of requests that write no job.</summary>
     public static JobContent None { get; } = new();
@@ -32,15 +33,19 @@ public sealed record JobContent
     /// <summary>For the job of a schedule, the time that it stands for; otherwise 0.</summary>
     public UnixMs Nominal { get; init; }
 
+    /// <summary>The tags by which searches find the job. A finished job keeps them.</summary>
+    public JobTags Tags { get; init; }
+
     /// <summary>The lowest feature level at which other nodes can read this content.</summary>
-    public FeatureLevel LevelNeeded => Nominal != default ? FeatureLevel.Schedules
+    public FeatureLevel LevelNeeded => !Tags.IsEmpty ? FeatureLevel.Search
+        : Nominal != default ? FeatureLevel.Schedules
         : Trace.IsNone ? FeatureLevel.First
         : FeatureLevel.Traces;
 
     /// <summary>Returns the content without the fields that a cluster at this level cannot read.</summary>
     public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded
         ? this
-        : this with { Nominal = default, Trace = level >= FeatureLevel.Traces ? Trace : default };
+        : this with { Tags = default, Nominal = default, Trace = level >= FeatureLevel.Traces ? Trace : default };
 
     /// <summary>Returns the part that remains when a job can no longer be sent.</summary>
     public JobContent WithoutBody() => this with { Meta = default, Trace = default };
@@ -52,6 +57,12 @@ public sealed record JobContent
         writer.U8((byte)Mode);
         writer.VarI64(ExpireAfterMs);
         writer.Raw(Meta.Span);
+        if (!Tags.IsEmpty)
+        {
+            // JSON has no zero byte, so this separates the tags from the meta.
+            writer.U8(0);
+            writer.Raw(Tags.Bytes);
+        }
     }
 
     /// <summary>Writes the form of requests and commands.</summary>
@@ -78,7 +89,8 @@ public sealed record JobContent
     /// new field belongs here: without it, a job keeps the bytes that older nodes can read.</summary>
     internal void WriteOptions(ByteWriter writer)
     {
-        writer.U8((byte)((byte)Mode | (Trace.IsNone ? 0 : TraceFlag) | (Nominal == default ? 0 : NominalFlag)));
+        var flags = (Trace.IsNone ? 0 : TraceFlag) | (Nominal == default ? 0 : NominalFlag);
+        writer.U8((byte)((byte)Mode | flags | (Tags.IsEmpty ? 0 : TagsFlag)));
         if (!Trace.IsNone)
         {
             Trace.Write(writer);
@@ -88,12 +100,17 @@ public sealed record JobContent
         {
             writer.VarI64(Nominal.Value);
         }
+
+        if (!Tags.IsEmpty)
+        {
+            writer.Bytes(Tags.Bytes);
+        }
     }
 
     internal static Options ReadOptions(ref ByteReader reader)
     {
         var flags = reader.U8();
-        var mode = (DeliveryMode)(flags & ~(TraceFlag | NominalFlag));
+        var mode = (DeliveryMode)(flags & ~(TraceFlag | NominalFlag | TagsFlag));
         if (mode > DeliveryMode.AtMostOnce)
         {
             reader.Fail();
@@ -101,12 +118,13 @@ public sealed record JobContent
 
         var trace = (flags & TraceFlag) == 0 ? default : TraceContext.Read(ref reader);
         var nominal = (flags & NominalFlag) == 0 ? default : reader.Time();
-        if ((flags & NominalFlag) != 0 && !JobRow.IsTriggerTime(nominal))
+        var tags = (flags & TagsFlag) == 0 ? default : JobTags.Read(ref reader);
+        if (((flags & NominalFlag) != 0 && !JobRow.IsTriggerTime(nominal)) || ((flags & TagsFlag) != 0 && tags.IsEmpty))
         {
             reader.Fail();
         }
 
-        return new Options(mode, trace, nominal);
+        return new Options(mode, trace, nominal, tags);
     }
 
     internal static JobContent Of(RouteKey route, in Options options, ReadOnlyMemory<byte> meta, long expireAfterMs) =>
@@ -116,9 +134,10 @@ public sealed record JobContent
             Mode = options.Mode,
             Trace = options.Trace,
             Nominal = options.Nominal,
+            Tags = options.Tags,
             Meta = meta,
             ExpireAfterMs = expireAfterMs,
         };
 
-    internal readonly record struct Options(DeliveryMode Mode, TraceContext Trace, UnixMs Nominal);
+    internal readonly record struct Options(DeliveryMode Mode, TraceContext Trace, UnixMs Nominal, JobTags Tags);
 }

@@ -29,6 +29,41 @@ internal static class JobFields
         return key;
     }
 
+    /// <summary>Reads the name of a database, collection, job or route.</summary>
+    public static string Name(this ref ByteReader reader, bool mayBeEmpty = false)
+    {
+        var bytes = reader.Bytes(JobKey.PartBytesMax);
+        if ((bytes.IsEmpty && !mayBeEmpty) || bytes.Contains((byte)0) || !System.Text.Unicode.Utf8.IsValid(bytes))
+        {
+            reader.Fail();
+        }
+
+        return System.Text.Encoding.UTF8.GetString(bytes);
+    }
+
+    public static void Name(this ByteWriter writer, string name) =>
+        writer.Bytes(System.Text.Encoding.UTF8.GetBytes(name));
+
+    public static IReadOnlyList<long> Counts(this ref ByteReader reader, int countMax)
+    {
+        var counts = new List<long>();
+        for (var count = reader.VarInt(countMax); count > 0 && !reader.Failed; count--)
+        {
+            counts.Add(reader.VarI64());
+        }
+
+        return counts;
+    }
+
+    public static void Counts(this ByteWriter writer, IReadOnlyList<long> counts)
+    {
+        writer.VarInt(counts.Count);
+        foreach (var count in counts)
+        {
+            writer.VarI64(count);
+        }
+    }
+
     public static UnixMs Time(this ref ByteReader reader) => new(reader.VarI64());
 
     public static JobState State(this ref ByteReader reader) =>

@@ -48,7 +48,15 @@ internal sealed record JobRow
 
     public bool InBacklog { get; init; }
 
+    /// <summary>The time from which the retention counts. It differs from <see cref="EndedAt"/> if the database has
+    /// its own retention.</summary>
     public UnixMs FinishedAt { get; init; }
+
+    /// <summary><see cref="FinishedAt"/> minus <see cref="EndedAt"/>, in ms.</summary>
+    public long RetentionShiftMs { get; init; }
+
+    /// <summary>When the job finished; 0 if it is unfinished.</summary>
+    public UnixMs EndedAt => FinishedAt - RetentionShiftMs;
 
     public ushort LastStatus { get; init; }
 
@@ -72,6 +80,8 @@ internal sealed record JobRow
     public bool IsPlausible => State != JobState.Claimed && !InBacklog && Version.Value > 0 && LastClaim.Value >= 0
         && IsTime(TriggerTime) && IsTime(Due) && IsTime(CreatedAt) && IsTime(TriedSince) && IsTime(FinishedAt)
         && Content.ExpireAfterMs is >= 0 and <= TimeMsMax && (!IsUnfinished || FinishedAt == default)
+        && RetentionShiftMs is >= -TimeMsMax and <= TimeMsMax && IsTime(EndedAt)
+        && (FinishedAt != default || RetentionShiftMs == 0)
         && !Route.IsEmpty && AttemptCount <= AttemptCountMax && FailedCount <= AttemptCountMax;
 
     public UnixMs ExpiresAt => Content.ExpireAfterMs == 0 ? default : TriggerTime + Content.ExpireAfterMs;
@@ -89,20 +99,27 @@ internal sealed record JobRow
     public UnixMs NotBeforeTrigger(UnixMs due) => due > TriggerTime ? due : TriggerTime;
 
     /// <summary>Returns the row of a finished job. Only one that can be redriven keeps its meta and history.</summary>
-    public JobRow EndedAs(JobState state, UnixMs finishedAt = default) => this with
+    public JobRow EndedAs(JobState state, UnixMs endedAt = default, UnixMs retainedFrom = default) => this with
     {
         State = state,
-        FinishedAt = finishedAt,
+        FinishedAt = retainedFrom,
+        RetentionShiftMs = retainedFrom - endedAt,
         InBacklog = false,
         Content = IsKept(state) ? Content : Content.WithoutBody(),
         Attempts = IsKept(state) ? Attempts : [],
     };
 
-    public void Write(ByteWriter writer)
+    /// <summary>Writes the first fields of a row, which <see cref="TryReadEnd"/> reads.</summary>
+    public void WriteEnd(ByteWriter writer)
     {
         writer.U8(FormatVersion);
         writer.U8((byte)State);
         writer.VarI64(FinishedAt.Value);
+    }
+
+    public void Write(ByteWriter writer)
+    {
+        WriteEnd(writer);
         writer.VarI64(Version.Value);
         writer.U64(Salt);
         writer.VarI64(TriggerTime.Value);
@@ -123,6 +140,10 @@ internal sealed record JobRow
         writer.VarI64(LastClaim.Value);
         writer.Attempts(Attempts);
         Requests.Write(writer);
+        if (RetentionShiftMs != 0)
+        {
+            writer.VarI64(RetentionShiftMs);
+        }
     }
 
     /// <summary>Decodes a row; null if it is malformed or of a newer version. The meta is a slice of the value.
@@ -157,7 +178,13 @@ internal sealed record JobRow
             Attempts = reader.Attempts(),
             Requests = RequestMemory.Read(ref reader),
         };
-        return reader.AtEnd ? row : null;
+        if (reader.Remaining == 0)
+        {
+            return reader.AtEnd ? row : null;
+        }
+
+        var shiftMs = reader.VarI64();
+        return reader.AtEnd && shiftMs != 0 ? row with { RetentionShiftMs = shiftMs } : null;
     }
 
     /// <summary>Reads only the fields that decide whether the row's retention is over.</summary>

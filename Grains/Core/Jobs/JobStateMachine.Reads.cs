@@ -28,23 +28,7 @@ public sealed partial class JobStateMachine
     public int AddUses(Dictionary<byte[], DatabaseUse> sums) => Jobs.Databases.AddTo(sums);
 
     /// <summary>Reads a job; null if there is none, or its retention is over.</summary>
-    public JobView? Get(JobKey key) => Jobs.Find(key) is not { } row ? null : new JobView
-    {
-        Key = key,
-        State = Jobs.StateOf(key, row),
-        Version = row.Version,
-        TriggerTime = row.TriggerTime,
-        Due = row.Due,
-        CreatedAt = row.CreatedAt,
-
-        // Clients are not shown the trace, and an older node could not read it in a view.
-        Content = row.Content with { Trace = default },
-        AttemptCount = Jobs.AttemptsOf(key, row),
-        Attempts = row.Attempts,
-        LastStatus = row.LastStatus,
-        LatenessMs = row.LatenessMs,
-        IsStopped = Jobs.ClaimOf(key) is { IsStopped: true },
-    };
+    public JobView? Get(JobKey key) => Jobs.Find(key) is { } row ? Jobs.ViewOf(key, row) : null;
 
     /// <summary>Reads a page of a collection's jobs or schedules, in the order of their ids.</summary>
     public JobListPage List(JobListRequest request)
@@ -99,12 +83,7 @@ public sealed partial class JobStateMachine
         };
     }
 
-    private static JobKey KeyOf(StoredRow row)
-    {
-        var isKey = JobKey.TryDecode(row.Key.Span[1..], out var key);
-        Invariant.Require(isKey);
-        return key;
-    }
+    private static JobKey KeyOf(StoredRow row) => RowKeys.JobOf(row.Key.Span[1..]);
 
     /// <summary>Finds the unclaimed jobs of the due index, in due order.</summary>
     /// <param name="from">The first position to read.</param>

@@ -29,14 +29,14 @@ public sealed partial class JobStateMachine
         foreach (var stored in AllRows(RowSpace.Schedules))
         {
             sum += JobTable.HashOf(KeyOf(stored), stored.Value.Span);
-            wakeCount += IsIndexed(stored) ? 1 : 0;
+            wakeCount += HasWakeRow(stored) ? 1 : 0;
         }
 
         Invariant.Require(CountRows(RowSpace.Wakes) == wakeCount);
         return sum;
     }
 
-    private bool IsIndexed(StoredRow stored)
+    private bool HasWakeRow(StoredRow stored)
     {
         var wakeAt = ScheduleTable.Decode(stored.Value).WakeAt;
         Invariant.Require(wakeAt == default

@@ -10,6 +10,7 @@ namespace TimeMachine.Core.Jobs;
 public sealed partial class JobStateMachine : IStateMachine
 {
     private const byte MetaVersion = 3;
+    private const int ExpiredRowsPerEntry = 32;
     private readonly IRowStore _store;
     private readonly ApplyContext _vnode;
 
@@ -18,7 +19,7 @@ public sealed partial class JobStateMachine : IStateMachine
 
     public LogIndex Applied => _vnode.Applied;
 
-    public UInt128 ContentHash => Jobs.Hash + Schedules.Hash + HashOfFloors();
+    public UInt128 ContentHash => Jobs.Hash + Schedules.Hash + Operations.Hash + HashOfFloors();
 
     /// <summary>The offset that is added to an entry's log index to form its command numbers. It is 0 unless jobs
     /// were restored from a backup.</summary>
@@ -58,6 +59,8 @@ public sealed partial class JobStateMachine : IStateMachine
         {
             machine.ReadMeta(meta.Span);
             machine.Schedules.Load();
+            machine.Jobs.Index.Load();
+            machine.Operations.Load();
         }
 
         return machine;
@@ -79,6 +82,8 @@ public sealed partial class JobStateMachine : IStateMachine
             Invariant.Require(commands[position].LevelNeeded <= _vnode.Options.LevelMax);
             output.Answers.Add(new CommandAnswer(position, _vnode.Apply(commands[position], position)));
         }
+
+        Jobs.Index.Counters.Expire(Jobs.Floors, ExpiredRowsPerEntry);
     }
 
     public void WriteCheckpoint()
@@ -98,12 +103,13 @@ public sealed partial class JobStateMachine : IStateMachine
         Jobs.Databases.Write(writer);
         _store.Put(RowKeys.Meta, writer.Written);
         Schedules.WriteCheckpoint();
+        Jobs.Index.WriteCheckpoint();
     }
 
     /// <summary>Computes <see cref="ContentHash"/> from all rows, and checks that ids and due rows agree.</summary>
     public UInt128 RecomputeContentHash()
     {
-        var (sum, waitingCount) = (HashOfFloors() + RecomputeScheduleHash(), 0L);
+        var (sum, waitingCount) = (HashOfFloors() + RecomputeScheduleHash() + Operations.Hash, 0L);
         foreach (var stored in AllRows(RowSpace.Jobs))
         {
             var key = KeyOf(stored);

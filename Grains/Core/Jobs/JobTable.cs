@@ -1,11 +1,13 @@
 using System.IO.Hashing;
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Operations;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>The rows and open claims of a vnode's jobs. Each change also updates the counts and the content hash.
-/// </summary>
+/// <summary>The rows and open claims of a vnode's jobs. Each change also updates the counts, the index, the
+/// marks of bulk operations and the content hash.</summary>
 /// <remarks>Format: docs/formats/keyspace.md.</remarks>
 internal sealed class JobTable(IRowStore store, JobOptions options)
 {
@@ -22,6 +24,13 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     private long _liveBytes;
 
     public DatabaseCounts Databases { get; } = new();
+
+    public JobIndex Index { get; } = new(store);
+
+    public OperationTable Operations { get; } = new(store);
+
+    /// <summary>The open claims, in no particular order.</summary>
+    public Dictionary<JobKey, OpenClaim>.ValueCollection Claims => _claims.Values;
 
     public PurgeFilter Floors { get; private set; }
 
@@ -86,6 +95,25 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
     public int AttemptsOf(JobKey key, JobRow row) => ClaimOf(key)?.Attempt ?? row.AttemptCount;
 
+    public JobView ViewOf(JobKey key, JobRow row) => new()
+    {
+        Key = key,
+        State = StateOf(key, row),
+        Version = row.Version,
+        TriggerTime = row.TriggerTime,
+        Due = row.Due,
+        CreatedAt = row.CreatedAt,
+        EndedAt = row.EndedAt,
+
+        // Clients are not shown the trace, and an older node could not read it in a view.
+        Content = row.Content with { Trace = default },
+        AttemptCount = AttemptsOf(key, row),
+        Attempts = row.Attempts,
+        LastStatus = row.LastStatus,
+        LatenessMs = row.LatenessMs,
+        IsStopped = ClaimOf(key) is { IsStopped: true },
+    };
+
     public long UnfinishedByRoute(RouteKey route) => _routes.GetValueOrDefault(route).Unfinished;
 
     /// <summary>Returns whether a new version would exceed a limit. Only applied state counts, never the disk's use, so
@@ -113,6 +141,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     /// <summary>Replaces a job's row. An unfinished job's row is in due order, and its id points to it.</summary>
     public void Put(JobKey key, JobRow? old, JobRow next)
     {
+        OnChange(key, old, next);
         JobPlace? from = old is { IsUnfinished: true } ? JobPlace.Of(old) : null;
         JobPlace? to = next.IsUnfinished ? JobPlace.Of(next) : null;
         if (old is not null)
@@ -146,6 +175,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     public void Remove(JobKey key, JobRow row)
     {
         Invariant.Require(!IsClaimed(key));
+        OnChange(key, row, null);
         Count(key, row, Encode(row), sign: -1);
         if (row.IsUnfinished)
         {
@@ -166,17 +196,20 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         }
     }
 
-    public void PutClaim(OpenClaim claim)
+    /// <summary>Opens a claim, or replaces the job's open one.</summary>
+    public void PutClaim(OpenClaim claim, JobRow row)
     {
-        DropClaim(claim.Key);
-        _claims.Add(claim.Key, claim);
-        _claimsHash += claim.Hash(_claimWriter);
+        var replaced = ClaimOf(claim.Key);
+        Operations.OnChange(claim.Key, (row, replaced is not null), (row, true));
+        _claims[claim.Key] = claim;
+        _claimsHash += claim.Hash(_claimWriter) - (replaced?.Hash(_claimWriter) ?? 0);
     }
 
-    public void DropClaim(JobKey key)
+    public void DropClaim(JobKey key, JobRow row)
     {
         if (_claims.Remove(key, out var claim))
         {
+            Operations.OnChange(key, (row, true), (row, false));
             _claimsHash -= claim.Hash(_claimWriter);
         }
     }
@@ -238,7 +271,18 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     {
         for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
         {
-            PutClaim(OpenClaim.Read(ref reader));
+            var claim = OpenClaim.Read(ref reader);
+            var row = Decode(ValueAt(claim.Place, claim.Key));
+            PutClaim(claim with { Route = row.Route, RowState = row.State }, row);
+        }
+    }
+
+    private void OnChange(JobKey key, JobRow? old, JobRow? next)
+    {
+        Index.OnChange(key, old, next);
+        if (Operations.RunningCount > 0)
+        {
+            Operations.OnChange(key, (old, IsClaimed(key)), (next, IsClaimed(key)));
         }
     }
 
@@ -253,7 +297,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     private void Count(JobKey key, JobRow row, ReadOnlySpan<byte> value, int sign)
     {
         var hash = sign > 0 ? HashOf(key, value) : UInt128.Zero - HashOf(key, value);
-        var bytes = sign * ((long)key.Bytes.Length + value.Length);
+        var bytes = sign * (key.Bytes.Length + value.Length + JobIndex.TagBytesOf(key, row));
         Databases.Add(key, row, sign, bytes);
         if (!row.IsUnfinished)
         {

@@ -9,6 +9,9 @@ public sealed record JobView
     /// <summary>The longest row: a meta, and as much again for attempts and remembered requests.</summary>
     private const int RowBytesMax = 2 * JobContent.MetaBytesMax;
 
+    private const byte StoppedFlag = 1;
+    private const byte EndedFlag = 2;
+
     public required JobKey Key { get; init; }
 
     /// <summary>Claimed while the job has an open claim; otherwise the state of its row.</summary>
@@ -25,6 +28,9 @@ public sealed record JobView
 
     /// <summary>The time of the create or upsert.</summary>
     public UnixMs CreatedAt { get; init; }
+
+    /// <summary>When the job finished; 0 if it is unfinished.</summary>
+    public UnixMs EndedAt { get; init; }
 
     /// <summary>The job's data. The meta is empty once the job can no longer be sent.</summary>
     public required JobContent Content { get; init; }
@@ -74,7 +80,12 @@ public sealed record JobView
         writer.VarInt(AttemptCount);
         writer.U16(LastStatus);
         writer.VarI64(LatenessMs);
-        writer.Bool(IsStopped);
+        writer.U8((byte)((IsStopped ? StoppedFlag : 0) | (EndedAt == default ? 0 : EndedFlag)));
+        if (EndedAt != default)
+        {
+            writer.VarI64(EndedAt.Value);
+        }
+
         writer.Bytes(Row.Span);
         writer.Attempts(Attempts);
     }
@@ -95,8 +106,17 @@ public sealed record JobView
         AttemptCount = reader.VarInt(),
         LastStatus = reader.U16(),
         LatenessMs = reader.VarI64(),
-        IsStopped = reader.Bool(),
+        IsStopped = ReadFlags(ref reader, out var endedAt),
+        EndedAt = endedAt,
         Row = reader.Slice(bytes, RowBytesMax),
         Attempts = reader.Attempts(),
     };
+
+    /// <returns>Whether the job is stopped.</returns>
+    private static bool ReadFlags(ref ByteReader reader, out UnixMs endedAt)
+    {
+        var flags = reader.Closed(0, StoppedFlag | EndedFlag);
+        endedAt = (flags & EndedFlag) == 0 ? default : reader.Time();
+        return (flags & StoppedFlag) != 0;
+    }
 }

@@ -34,6 +34,12 @@ internal sealed record OpenClaim
 
     public bool IsStopped { get; init; }
 
+    /// <summary>The route in the job's row. It is not encoded.</summary>
+    public RouteKey Route { get; init; }
+
+    /// <summary>The state in the job's row, under which the counters have the job. It is not encoded.</summary>
+    public JobState RowState { get; init; }
+
     /// <summary>Returns its part of the content hash. The writer serves as a buffer.</summary>
     public UInt128 Hash(ByteWriter writer)
     {

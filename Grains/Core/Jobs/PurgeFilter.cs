@@ -9,7 +9,7 @@ public readonly record struct PurgeFilter(UnixMs FinishedFloor, UnixMs DeadFloor
     /// <summary>Returns whether a row may be dropped. Rows of other spaces or unknown formats never may.</summary>
     public bool IsBelowFloor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var isJob = key.Length > 0 && key[0] == RowSpace.Jobs;
+        var isJob = key is [RowSpace.Jobs or RowSpace.Index, ..];
         return isJob && JobRow.TryReadEnd(value, out var state, out var at) && IsOver(state, at);
     }
 

@@ -23,7 +23,10 @@ public readonly struct RouteKey : IEquatable<RouteKey>, IComparable<RouteKey>
 
     public string Database => System.Text.Encoding.UTF8.GetString(Bytes[..Bytes.IndexOf((byte)0)]);
 
-    public string Id => System.Text.Encoding.UTF8.GetString(Bytes[(Bytes.IndexOf((byte)0) + 1)..]);
+    public string Id => System.Text.Encoding.UTF8.GetString(IdBytes);
+
+    /// <summary>The id in UTF-8.</summary>
+    public ReadOnlySpan<byte> IdBytes => Bytes[(Bytes.IndexOf((byte)0) + 1)..];
 
     /// <summary>Makes a key of validated names.</summary>
     /// <exception cref="InvariantViolationException">A part is empty, too long, or has a zero byte.</exception>

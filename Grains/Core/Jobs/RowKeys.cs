@@ -42,7 +42,8 @@ internal static class RowKeys
     public static byte[] CollectionPrefix(byte space, string database, string collection) =>
         [space, .. Part(database), .. Part(collection)];
 
-    private static byte[] Part(string name) =>
+    /// <summary>Returns a name in UTF-8 and a zero byte, or nothing for an empty name.</summary>
+    public static byte[] Part(string name) =>
         name.Length == 0 ? [] : [.. System.Text.Encoding.UTF8.GetBytes(name), 0];
 
     /// <summary>Returns the first key after all keys with a prefix.</summary>
@@ -64,14 +65,18 @@ internal static class RowKeys
     public static UnixMs ReadDue(ReadOnlySpan<byte> key, int prefixBytes) =>
         new((long)(BinaryPrimitives.ReadUInt64BigEndian(key[prefixBytes..]) ^ (1UL << 63)));
 
-    public static DuePosition ReadPosition(ReadOnlySpan<byte> key, int prefixBytes)
+    public static DuePosition ReadPosition(ReadOnlySpan<byte> key, int prefixBytes) =>
+        new(ReadDue(key, prefixBytes), JobOf(key[(prefixBytes + 8)..]));
+
+    /// <summary>Decodes the job at the end of a row's key.</summary>
+    public static JobKey JobOf(ReadOnlySpan<byte> bytes)
     {
-        var isKey = JobKey.TryDecode(key[(prefixBytes + 8)..], out var job);
+        var isKey = JobKey.TryDecode(bytes, out var job);
         Invariant.Require(isKey);
-        return new DuePosition(ReadDue(key, prefixBytes), job);
+        return job;
     }
 
-    private static byte[] Ordered(UnixMs time)
+    public static byte[] Ordered(UnixMs time)
     {
         var bytes = new byte[8];
         BinaryPrimitives.WriteUInt64BigEndian(bytes, (ulong)time.Value ^ (1UL << 63));

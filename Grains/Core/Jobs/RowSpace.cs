@@ -21,4 +21,13 @@ public static class RowSpace
 
     /// <summary>The ids of schedules, by the time at which the leader must look at them.</summary>
     public const byte Wakes = 0x05;
+
+    /// <summary>The ids of jobs, by database, tag, state and time.</summary>
+    public const byte Index = 0x06;
+
+    /// <summary>Numbers of jobs.</summary>
+    public const byte Counters = 0x07;
+
+    /// <summary>Jobs that have changed during a bulk operation.</summary>
+    public const byte Marks = 0x08;
 }

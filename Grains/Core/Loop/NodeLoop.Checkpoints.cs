@@ -83,7 +83,7 @@ public sealed partial class NodeLoop
                 replica.WriteCheckpoint();
                 var jobs = replica.Machine as JobStateMachine;
                 var store = _stores[group];
-                store.BeginCheckpoint(replica.Point.Index, jobs?.PurgeFilter ?? default, jobs?.RowBytes ?? 0);
+                store.BeginCheckpoint(replica.Point.Index, jobs?.PurgeFilter ?? default, jobs?.StoredBytes ?? 0);
                 _running.Add(group, store);
                 _background.Run(BackgroundLane.Checkpoints, () => RunCheckpoint(group, store));
             }

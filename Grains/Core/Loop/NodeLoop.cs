@@ -1,5 +1,6 @@
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.SystemGroup;
@@ -96,6 +97,15 @@ public sealed partial class NodeLoop : IDisposable
         if (!RefuseIfStopped(token, group))
         {
             Core.CallList(token, group, request, Now, _output);
+        }
+    }
+
+    /// <summary>Handles a query for a vnode. The token is as in <see cref="Call"/>.</summary>
+    public void CallQuery(ulong token, GroupId group, VNodeQuery query)
+    {
+        if (!RefuseIfStopped(token, group))
+        {
+            Core.CallQuery(token, group, query, Now, _output);
         }
     }
 

@@ -38,6 +38,9 @@ public sealed class GroupReplica(
     /// <summary>Plans the schedules of a vnode while <see cref="ArmedTerm"/> is set; otherwise null.</summary>
     internal ScheduleRounds? Rounds { get; set; }
 
+    /// <summary>Set while this replica leads and has background work; otherwise null.</summary>
+    internal Upkeep? Upkeep { get; set; }
+
     /// <summary>Whether the replica was found damaged. It is then no longer read, applied to or checkpointed.</summary>
     public bool IsDamaged { get; set; }
 

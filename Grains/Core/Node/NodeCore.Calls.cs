@@ -78,15 +78,6 @@ public sealed partial class NodeCore
         AddCommand(_replicas[group], command, new Waiter(WaiterKind.Client, token), now, output);
     }
 
-    /// <summary>Handles a request to list a vnode's jobs. See <see cref="Call"/> for the token.</summary>
-    public void CallList(ulong token, GroupId group, JobListRequest request, MonoMs now, NodeOutput output)
-    {
-        if (MayServe(token, group, output))
-        {
-            BeginRead(new PendingRead(token, group, List: request), output);
-        }
-    }
-
     /// <summary>Whether this node can serve a call for the group. If not, adds the refusal to the output.</summary>
     private bool MayServe(ulong token, GroupId group, NodeOutput output)
     {
@@ -204,6 +195,10 @@ public sealed partial class NodeCore
         {
             OnScheduleAnswer(waiter.Token, answer.Code, now);
         }
+        else if (waiter.Kind == WaiterKind.Upkeep)
+        {
+            OnUpkeepAnswer(waiter.Token, answer.Code, now);
+        }
         else if (!TryHoldAnswer(waiter.Token, answer, now, output))
         {
             Invariant.Require(waiter.Kind == WaiterKind.Client);
@@ -279,7 +274,7 @@ public sealed partial class NodeCore
 
         if (refusal.IsOk && pending.List is { } list)
         {
-            _lists.Enqueue(new OpenList(pending.Token, pending.Group, Find(pending.Group)!.Id, list));
+            _lists.Enqueue(new OpenList(pending.Token, Find(pending.Group)!, list));
             return;
         }
 
@@ -323,7 +318,7 @@ public sealed partial class NodeCore
 
     /// <summary>A client's read of a job or a list, or a read by which the lease granter confirms leadership.</summary>
     private readonly record struct PendingRead(
-        ulong Token, GroupId Group, JobKey Key = default, JobListRequest? List = null, bool IsOfGranter = false)
+        ulong Token, GroupId Group, JobKey Key = default, LongRead? List = null, bool IsOfGranter = false)
     {
         public bool IsOfSchedule { get; init; }
     }

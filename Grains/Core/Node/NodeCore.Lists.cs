@@ -1,15 +1,47 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>Reads lists a few rows per turn, so that they do not delay heartbeats, claims and writes.</content>
+/// <content>Answers lists and queries a few rows per turn, so that they do not delay heartbeats, claims and writes.
+/// </content>
 public sealed partial class NodeCore
 {
     /// <summary>A row that is not in memory may take a tenth of a millisecond or more.</summary>
     private const int ListRowsPerTurn = 32;
 
     private readonly Queue<OpenList> _lists = new();
+
+    /// <summary>Reads a vnode in pieces. Each item but the last is null.</summary>
+    private delegate IEnumerable<JobAnswer?> LongRead(JobStateMachine machine);
+
+    /// <summary>Handles a request to list a vnode's jobs. See <see cref="Call"/> for the token.</summary>
+    public void CallList(ulong token, GroupId group, JobListRequest request, MonoMs now, NodeOutput output)
+    {
+        if (MayServe(token, group, output))
+        {
+            BeginRead(new PendingRead(token, group, List: machine => ReadList(machine, request)), output);
+        }
+    }
+
+    /// <summary>Handles a query for a vnode. See <see cref="Call"/> for the token.</summary>
+    public void CallQuery(ulong token, GroupId group, VNodeQuery query, MonoMs now, NodeOutput output)
+    {
+        if (!MayServe(token, group, output))
+        {
+            return;
+        }
+
+        if (query.IsWrite)
+        {
+            CallOperation(token, group, query, now, output);
+        }
+        else
+        {
+            BeginRead(new PendingRead(token, group, List: machine => ReadQuery(machine, query)), output);
+        }
+    }
 
     /// <summary>Continues one open list, in round-robin order.</summary>
     private void AdvanceLists(MonoMs now, NodeOutput output)
@@ -34,65 +66,73 @@ public sealed partial class NodeCore
     /// <summary>Reads the next rows. Returns the response if the list has ended; otherwise null.</summary>
     private JobAnswer? ReadOn(OpenList list, MonoMs now, NodeOutput output)
     {
-        // The group's next replica begins without rows, so the list would seem to be complete.
-        if (Find(list.Group) is not { Machine: JobStateMachine machine } replica || replica.Id != list.Replica)
+        // A snapshot or the group's next replica has other rows, so the list could not continue.
+        if (Find(list.Replica.Group) != list.Replica || list.Replica.Machine is not JobStateMachine machine)
         {
             return new JobAnswer(ErrorCode.NotLeader);
         }
 
-        if (replica.IsDamaged)
+        if (list.Replica.IsDamaged)
         {
-            return DamagedAnswer(list.Group);
+            return DamagedAnswer(list.Replica.Group);
         }
 
         try
         {
-            var rows = Math.Min(list.Rest.RowsMax, ListRowsPerTurn);
-            var page = machine.List(list.Rest with { RowsMax = rows });
-            return list.Add(page, rows)
-                ? new JobAnswer(ErrorCode.None) { Page = list.Page, Offset = machine.Numbered }
-                : null;
+            list.Pieces ??= list.Read(machine).GetEnumerator();
+            var hasPiece = list.Pieces.MoveNext();
+            Invariant.Require(hasPiece);
+            return list.Pieces.Current;
         }
         catch (RowsDamagedException)
         {
-            MarkDamaged(replica, now, output);
-            return DamagedAnswer(list.Group);
+            MarkDamaged(list.Replica, now, output);
+            return DamagedAnswer(list.Replica.Group);
         }
     }
 
-    private sealed class OpenList(ulong token, GroupId group, ReplicaId replica, JobListRequest request)
+    private static IEnumerable<JobAnswer?> ReadList(JobStateMachine machine, JobListRequest rest)
     {
-        private readonly List<JobView> _jobs = [];
-
-        public ulong Token => token;
-
-        public GroupId Group => group;
-
-        public ReplicaId Replica => replica;
-
-        /// <summary>The request for the remaining rows.</summary>
-        public JobListRequest Rest { get; private set; } = request;
-
-        public JobListPage Page => new(_jobs, Rest.After);
-
-        /// <summary>Adds a page, and returns whether the list is complete.</summary>
-        public bool Add(JobListPage page, int rows)
+        var jobs = new List<JobView>();
+        while (true)
         {
-            var bytes = 0;
+            var (rows, bytes) = (Math.Min(rest.RowsMax, ListRowsPerTurn), 0);
+            var page = machine.List(rest with { RowsMax = rows });
             foreach (var job in page.Jobs)
             {
-                _jobs.Add(job);
+                jobs.Add(job);
                 bytes += job.Content.Meta.Length + job.Row.Length;
             }
 
-            Rest = Rest with
+            rest = rest with
             {
                 After = page.Next,
-                RowsMax = Rest.RowsMax - rows,
-                JobsMax = Rest.JobsMax - page.Jobs.Count,
-                BytesMax = Rest.BytesMax - bytes,
+                RowsMax = rest.RowsMax - rows,
+                JobsMax = rest.JobsMax - page.Jobs.Count,
+                BytesMax = rest.BytesMax - bytes,
             };
-            return page.Next.IsEmpty || Rest is { RowsMax: <= 0 } or { JobsMax: <= 0 } or { BytesMax: <= 0 };
+            yield return page.Next.IsEmpty || rest is { RowsMax: <= 0 } or { JobsMax: <= 0 } or { BytesMax: <= 0 }
+                ? new JobAnswer(ErrorCode.None) { Page = new JobListPage(jobs, page.Next), Offset = machine.Numbered }
+                : null;
         }
+    }
+
+    private static IEnumerable<JobAnswer?> ReadQuery(JobStateMachine machine, VNodeQuery query)
+    {
+        if (!machine.IsIndexed && query.Kind != QueryKind.Operations)
+        {
+            yield return new JobAnswer(ErrorCode.IndexBuilding);
+            yield break;
+        }
+
+        foreach (var result in machine.Query(query))
+        {
+            yield return result is null ? null : new JobAnswer(ErrorCode.None) { Result = result };
+        }
+    }
+
+    private sealed record OpenList(ulong Token, GroupReplica Replica, LongRead Read)
+    {
+        public IEnumerator<JobAnswer?>? Pieces { get; set; }
     }
 }

@@ -49,6 +49,7 @@ public sealed partial class NodeCore
             Trigger.OnEffects(replica.Group, core.Term, CollectionsMarshal.AsSpan(_applied.Effects), now);
             Tally.Add(_applied);
             _nextRoundAt = replica.Rounds!.HasNews ? now : _nextRoundAt;
+            FindUpkeep(replica, jobs);
             if (entry.Kind == EntryKind.Configuration)
             {
                 Trigger.OnVotersChanged(replica.Group, VotersOf(core.Configuration), now);
@@ -58,6 +59,8 @@ public sealed partial class NodeCore
         {
             replica.ArmedTerm = core.Term;
             (replica.Rounds, _nextRoundAt) = (new ScheduleRounds(jobs, _planner, Routes), now);
+            EndUpkeep(replica);
+            FindUpkeep(replica, jobs);
             Trigger.OnLeading(
                 replica.Group, core.Term, LeadingState.Of(jobs), VotersOf(core.Configuration), now);
         }
@@ -82,6 +85,7 @@ public sealed partial class NodeCore
     private void Disarm(GroupReplica replica, MonoMs now, NodeOutput output)
     {
         (replica.ArmedTerm, replica.Rounds) = (default, null);
+        EndUpkeep(replica);
         if (replica.Group.IsSystem)
         {
             OnSystemLeadingEnded(output);

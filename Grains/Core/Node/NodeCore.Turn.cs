@@ -18,7 +18,7 @@ public sealed partial class NodeCore
     /// <summary>Whether a turn now would produce output.</summary>
     public bool HasWork(MonoMs now) =>
         _open.Count > 0 || _lists.Count > 0 || _scans.Count > 0 || _hasSystemNews || Engine.HasWork
-        || Trigger.NextDeadline <= now || _nextRoundAt <= now;
+        || Trigger.NextDeadline <= now || _nextRoundAt <= now || NextUpkeep <= now;
 
     /// <summary>Returns a one-line summary of the node's pending work, for logs and traces.</summary>
     public string Describe(MonoMs now) =>
@@ -31,7 +31,7 @@ public sealed partial class NodeCore
         Engine.NextDeadline,
         Trigger.NextDeadline,
         Gate.NextDeadline(now),
-        MonoMs.Min(NextRouteWait(), _nextRoundAt),
+        MonoMs.Min(MonoMs.Min(NextRouteWait(), _nextRoundAt), NextUpkeep),
         _granter?.NextDeadline(now) ?? MonoMs.Never);
 
     /// <summary>Runs one turn. Keeps the responses and messages in the output, but replaces its engine part.</summary>
@@ -43,6 +43,7 @@ public sealed partial class NodeCore
         AdvanceSystem(now, output);
         AdvanceRouteWaits(now, output);
         AdvanceUsage(now, output);
+        AdvanceUpkeep(now, output);
         ProposeAll(now, output);
         Engine.Advance(new TurnContext(now, Clock.Own(now), Clock.Wall(now)), output.Engine);
         TakeLost(output, now);

@@ -14,6 +14,9 @@ public enum WaiterKind
 
     /// <summary>A round of schedules. All its commands have the same token.</summary>
     Schedule,
+
+    /// <summary>A step of a bulk operation, or of building an index.</summary>
+    Upkeep,
 }
 
 /// <summary>Who waits for the result of a proposed command. The token is unique among the waiters of its kind.

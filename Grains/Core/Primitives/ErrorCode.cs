@@ -149,4 +149,13 @@ public enum ErrorCode : ushort
 
     /// <summary>The schedule no longer knows which times of a range have had their jobs.</summary>
     RangeForgotten = 72,
+
+    /// <summary>No such bulk operation.</summary>
+    OperationNotFound = 80,
+
+    /// <summary>The database or the cluster has reached its limit of running bulk operations.</summary>
+    TooManyOperations = 81,
+
+    /// <summary>Jobs that an older version has written are still being indexed.</summary>
+    IndexBuilding = 82,
 }

@@ -31,6 +31,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>Vnodes store schedules. Below this level none can be created.</summary>
     public static readonly FeatureLevel Schedules = new(1);
 
+    /// <summary>Jobs have tags, and vnodes answer searches and run bulk operations. Below this level all of these are
+    /// refused.</summary>
+    public static readonly FeatureLevel Search = new(1);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(1);
 

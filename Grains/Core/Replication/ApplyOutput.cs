@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Replication;
@@ -21,6 +22,9 @@ public sealed class ApplyOutput
     /// <summary>What happened to schedules and their jobs, in order.</summary>
     public List<ScheduleEvent> ScheduleEvents { get; } = [];
 
+    /// <summary>The jobs that bulk operations have handled, in order.</summary>
+    public List<CoveredJob> Covered { get; } = [];
+
     /// <summary>How many jobs were created, for the leader's metrics.</summary>
     public int CreatedCount { get; set; }
 
@@ -31,6 +35,7 @@ public sealed class ApplyOutput
         Effects.Clear();
         Undelivered.Clear();
         ScheduleEvents.Clear();
+        Covered.Clear();
         CreatedCount = 0;
     }
 }

@@ -86,11 +86,17 @@ internal sealed class Outbox(TriggerContext context)
             return command;
         }
 
-        var (finishedMs, deadMs) = databases.RetentionOf(key.Database);
-        var terms = new DatabaseTerms(
+        var terms = RetentionOf(key.Database);
+        return terms == default ? command : command with { Terms = terms };
+    }
+
+    /// <summary>Returns how the retention of a database differs from the usual one.</summary>
+    public DatabaseTerms RetentionOf(string database)
+    {
+        var (finishedMs, deadMs) = context.Routes.Databases.RetentionOf(database);
+        return new DatabaseTerms(
             finishedMs is { } finished ? finished - Options.FinishedRetentionMs : 0,
             deadMs is { } dead ? dead - Options.DeadRetentionMs : 0);
-        return terms == default ? command : command with { Terms = terms };
     }
 
     /// <summary>Returns the next claim step. Outcomes that wait for it share messages and syncs with claims.</summary>

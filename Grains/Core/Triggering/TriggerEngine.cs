@@ -304,6 +304,9 @@ public sealed class TriggerEngine
     /// <inheritdoc cref="Outbox.WithRetention"/>
     public JobCommand WithRetention(JobCommand command) => _outbox.WithRetention(command);
 
+    /// <inheritdoc cref="Outbox.RetentionOf"/>
+    public DatabaseTerms RetentionOf(string database) => _outbox.RetentionOf(database);
+
     private ClaimRecord? FindReady(GroupId groupId, CommandNumber claim) =>
         _groups.Find(groupId)?.FindClaim(claim) is { Stage: ClaimStage.Ready } ready ? ready : null;
 

@@ -65,10 +65,14 @@ internal sealed class AVnode
     }
 
     /// <summary>Checkpoints, and goes on from what the rows alone hold.</summary>
-    public void Restart()
+    public void Restart() => Restart(change: null);
+
+    /// <summary>Restarts, and lets a test change the rows of the checkpoint first.</summary>
+    public void Restart(Action<IRowStore>? change)
     {
         var before = Machine;
         Machine.WriteCheckpoint();
+        change?.Invoke(Store);
         Store = Store.Clone();
         Machine = JobStateMachine.Load(Store, Options);
         Assert.Equal(before.ContentHash, Machine.ContentHash);

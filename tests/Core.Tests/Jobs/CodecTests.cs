@@ -19,7 +19,7 @@ public sealed class CodecTests
             Assert.True(batch.TryAdd(command));
         }
 
-        var all = Samples().Concat(ScheduleCodecTests.Samples);
+        var all = Samples().Concat(ScheduleCodecTests.Samples).Concat(Search.SearchCodecTests.Samples);
         Assert.Equal(Enum.GetValues<JobCommandKind>(), all.Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }

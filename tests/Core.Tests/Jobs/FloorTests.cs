@@ -141,7 +141,8 @@ public sealed class FloorTests
 
         _vnode.Purge();
 
-        Assert.Equal(rows - 1, _vnode.Store.Count);
+        // The cancelled job and its entry in the index are gone.
+        Assert.Equal(rows - 2, _vnode.Store.Count);
         Assert.Equal((hash, bytes), (_vnode.Machine.RecomputeContentHash(), _vnode.Machine.RowBytes));
         _vnode.Restart();
         Assert.True(_vnode.Apply(_vnode.CreateOf("a")).IsNew);

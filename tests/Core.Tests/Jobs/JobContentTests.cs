@@ -13,6 +13,7 @@ public sealed class JobContentTests
         Trace = new TraceContext(1, 2, 1),
         ExpireAfterMs = 5,
         Nominal = new UnixMs(7),
+        Tags = JobTags.Of([new("customer", "7")]),
     };
 
     [Fact]

@@ -1,6 +1,8 @@
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
@@ -14,11 +16,12 @@ namespace TimeMachine.Core.Tests.Node;
 public sealed partial class LevelGateTests
 {
     /// <summary>Each type with its parts. "=1" means feature level 1. Every version reads the others.
-    /// The parts of a command for schedules have the level of its kind.</summary>
+    /// The parts of a command for schedules or bulk operations have the level of its kind.</summary>
     private const string Written = """
         JobCommandKind: Create Upsert Cancel RunNow Redrive Claim Outcome Expire RouteGone Refile
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
+          BuildIndex=1 PutOperation=1 AdvanceOperation=1
         JobCommand: Time RequestId Terms
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -42,7 +45,16 @@ public sealed partial class LevelGateTests
         ScheduleRow: State Version Step CreatedAt Definition RouteRevision Cursor Next WakeAt ZoneEdition IsWaiting
           Missed RestoredAt ZoneChanges CreatedCount SkippedCount Skips Open Finished Settled
         SkipReason: Outage Paused Overlap Restored RouteDeleted Limit Duplicate
-        JobContent: Route Mode Meta Trace=1 ExpireAfterMs Nominal=1
+        PutOperation: Spec Quota IsStop
+        AdvanceOperation: Operation Step Cursor Items Salt RouteRevision
+        OperationSpec: Id Action Filter ByMs Limit Quotas ExpectedCount CreatedAt
+        OperationRow: Spec Start Quota Cursor StepCount ChangedCount SkippedCount MarkCount IsStopped FinishedAt
+        BulkAction: Cancel Run Redrive Move Delete
+        JobFilter: Database Collection IdPrefix Route States Tags Due Finished
+        QueryKind: Jobs Count Histogram Collections Routes Operations StartOperation StopOperation
+        VNodeQuery: Kind Filter After AfterName Limit StepMs Operation
+        QueryResult: Jobs Reached Counts Groups GroupsReached Operations
+        JobContent: Route Mode Meta Trace=1 ExpireAfterMs Nominal=1 Tags=1
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         JobRequestKind: Create Upsert Cancel Get RunNow Redrive Move Restore GetSchedule=1 ChangeSchedule=1
@@ -50,14 +62,14 @@ public sealed partial class LevelGateTests
         JobListRequest: Database Collection IsBackup After State Route From ToExclusive RowsMax JobsMax BytesMax
           IsOfSchedules
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
-          HasSameContent UnfinishedCount RestoredCount View Page
+          HasSameContent UnfinishedCount RestoredCount View Page Result
         JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
-          Attempts LastStatus LatenessMs IsStopped Row
+          Attempts LastStatus LatenessMs IsStopped Row EndedAt
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
-          Attempts Requests
+          Attempts Requests RetentionShiftMs
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
-          Place IsStopped
+          Place IsStopped Route RowState
         JobState: Scheduled Claimed Retrying Delivered Dead Unknown Cancelled Expired
         DeliveryMode: RouteDefault AtLeastOnce AtMostOnce
         OutcomeKind: Complete Retry Dead Unknown Release Abandon Postpone
@@ -118,6 +130,7 @@ public sealed partial class LevelGateTests
         typeof(LeaseResponse), typeof(RouteFence), typeof(DatabaseUse), typeof(PeerBatchHeader), typeof(Lane),
         typeof(RaftMessageKind), typeof(RaftMessage), typeof(EntryKind), typeof(ConfigurationChangeKind),
         typeof(MemberKind), typeof(LogRecordKind), typeof(ScheduleDefinition), typeof(Timetable), typeof(ScheduleRow),
-        typeof(SkipReason),
+        typeof(SkipReason), typeof(OperationSpec), typeof(OperationRow), typeof(BulkAction), typeof(JobFilter),
+        typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult),
     ];
 }

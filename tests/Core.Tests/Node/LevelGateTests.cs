@@ -27,6 +27,10 @@ public sealed partial class LevelGateTests
         ["JobCommandKind.BackfillSchedule"] = new BackfillSchedule().LevelNeeded,
         ["JobCommandKind.RestoreSchedule"] = new RestoreSchedule().LevelNeeded,
         ["JobCommandKind.AdvanceSchedule"] = new AdvanceSchedule().LevelNeeded,
+        ["JobContent.Tags"] = new JobContent { Tags = JobTags.Of([new("a", "1")]) }.LevelNeeded,
+        ["JobCommandKind.BuildIndex"] = new BuildIndex().LevelNeeded,
+        ["JobCommandKind.PutOperation"] = new PutOperation { Spec = null! }.LevelNeeded,
+        ["JobCommandKind.AdvanceOperation"] = new AdvanceOperation().LevelNeeded,
         ["JobRequestKind.GetSchedule"] =
             new JobRequest { Kind = JobRequestKind.GetSchedule, Key = default }.LevelNeeded,
         ["JobRequestKind.ChangeSchedule"] =

@@ -55,7 +55,7 @@ public sealed record CancelJob : ClientCommand
             Cancel = CancelResult.Stopped,
             AttemptCount = claim.Attempt,
         };
-        vnode.Jobs.PutClaim(claim with { IsStopped = true });
+        vnode.Jobs.PutClaim(claim with { IsStopped = true }, row);
         vnode.Jobs.Put(Key, row, row with { Requests = Remember(vnode, row, answer) });
         vnode.Emit(new JobEffect(JobEffectKind.Stopped, Key, row.Version, row.Route) { Claim = claim.Number });
         return answer;

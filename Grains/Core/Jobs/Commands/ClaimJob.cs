@@ -85,7 +85,7 @@ public sealed record ClaimJob : VersionCommand
         }
 
         row = DropInherited(vnode, row);
-        vnode.Jobs.PutClaim(new OpenClaim
+        var claim = new OpenClaim
         {
             Key = Key,
             Version = row.Version,
@@ -99,7 +99,10 @@ public sealed record ClaimJob : VersionCommand
             At = Time,
             SendBy = SendBy,
             Place = JobPlace.Of(row),
-        });
+            Route = row.Route,
+            RowState = row.State,
+        };
+        vnode.Jobs.PutClaim(claim, row);
         vnode.Emit(JobEffect.Of(JobEffectKind.Claimed, Key, row) with
         {
             Mode = Mode,
@@ -193,7 +196,7 @@ public sealed record ClaimJob : VersionCommand
             return row;
         }
 
-        vnode.Jobs.DropClaim(Key);
+        vnode.Jobs.DropClaim(Key, row);
         var lost = new AttemptRecord(inherited.Attempt, inherited.At, 0, AttemptError.LeaderLost, 0);
         var next = row with
         {

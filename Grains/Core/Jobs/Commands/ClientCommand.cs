@@ -10,12 +10,15 @@ public abstract record ClientCommand : KeyedCommand
     /// </summary>
     public CommandNumber? IfMatch { get; init; }
 
+    /// <summary>The job's present row, if a bulk operation has already read it. It is not encoded.</summary>
+    internal JobRow? KnownRow { get; init; }
+
     /// <summary>Finds the job to change.</summary>
     /// <returns>False if the answer is decided: the job is missing or has another version, or this is a repeat.
     /// </returns>
     private protected bool TryFind(ApplyContext vnode, [NotNullWhen(true)] out JobRow? row, out JobAnswer answer)
     {
-        row = vnode.Jobs.Find(Key);
+        row = KnownRow ?? vnode.Jobs.Find(Key);
         answer = new JobAnswer(ErrorCode.JobNotFound);
         if (row is null || IsRepeat(vnode, row, out answer))
         {

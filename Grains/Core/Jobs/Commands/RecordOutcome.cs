@@ -76,7 +76,7 @@ public sealed record RecordOutcome : VersionCommand
             return vnode.Refused(ErrorCode.InvalidRequest, Key, row);
         }
 
-        vnode.Jobs.DropClaim(Key);
+        vnode.Jobs.DropClaim(Key, row);
         var state = Outcome == OutcomeKind.Release ? Release(vnode, row, claim) : EndAttempt(vnode, row, claim);
         return Settled(vnode, row, state);
     }

@@ -48,6 +48,7 @@ public sealed record RedriveJob : ClientCommand
             RouteRevision = AnyRevision,
             Content = row.Content with { ExpireAfterMs = 0 },
             FinishedAt = default,
+            RetentionShiftMs = 0,
             LastClaim = default,
             Requests = Remember(vnode, row, answer),
         });

@@ -1,0 +1,190 @@
+using System.IO.Hashing;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Operations;
+using TimeMachine.Core.Jobs.Search;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>A step of a bulk operation. It changes some jobs and moves the cursor past them in one command, so no job
+/// is changed twice. The leader has found the jobs, but each replica checks them again.</summary>
+public sealed record AdvanceOperation : JobCommand
+{
+    private const int ItemsMax = 4_096;
+
+    public override JobCommandKind Kind => JobCommandKind.AdvanceOperation;
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.Search;
+
+    /// <summary>The number of the command that started the operation.</summary>
+    public CommandNumber Operation { get; init; }
+
+    /// <summary>The number of earlier steps. Any other step is refused.</summary>
+    public long Step { get; init; }
+
+    /// <summary>The operation's new cursor.</summary>
+    public JobPosition Cursor { get; init; }
+
+    /// <summary>The jobs that the search has found; after the end of the search, marked jobs.</summary>
+    public IReadOnlyList<OperationItem> Items { get; init; } = [];
+
+    /// <summary>The salts of new versions are derived from it.</summary>
+    public ulong Salt { get; init; }
+
+    /// <summary>The revision of the leader's route table.</summary>
+    public CommandNumber RouteRevision { get; init; }
+
+    internal static AdvanceOperation Read(in CommandHead head, ref ByteReader reader) => new()
+    {
+        Head = head,
+        Operation = reader.Number(),
+        Step = reader.VarI64(),
+        Cursor = JobPosition.Read(ref reader),
+        Salt = reader.U64(),
+        RouteRevision = reader.Number(),
+        Items = ReadItems(ref reader),
+    };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        writer.VarI64(Operation.Value);
+        writer.VarI64(Step);
+        Cursor.Write(writer);
+        writer.U64(Salt);
+        writer.VarI64(RouteRevision.Value);
+        writer.VarInt(Items.Count);
+        foreach (var item in Items)
+        {
+            writer.Bytes(item.Key.Bytes);
+            writer.VarI64(item.Due.Value);
+            writer.Bool(item.HasRoute);
+        }
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        if (vnode.Operations.Find(Operation) is not { NeedsSteps: true } operation || operation.StepCount != Step)
+        {
+            return new JobAnswer(ErrorCode.VersionMismatch);
+        }
+
+        // A stop ends the search, so a step that was planned before it finds only marks, and is owed nothing.
+        var marksRemoved = 0;
+        var covered = operation.Cursor == JobPosition.End
+            ? TakeMarked(vnode, operation, ref marksRemoved)
+            : FindUnmarked(vnode, operation);
+        covered = covered.GetRange(0, (int)Math.Clamp(operation.QuotaLeft, 0, covered.Count));
+
+        // The cursor moves first, so that the operation's own changes do not mark their jobs as owed.
+        vnode.Operations.Put(operation with { Cursor = JobPosition.Max(Cursor, operation.Cursor) });
+        var changedCount = covered.FindAll(item => TryChange(vnode, operation, item)).Count;
+        operation = vnode.Operations.Find(Operation)!;
+        vnode.Operations.Put((operation with
+        {
+            StepCount = Step + 1,
+            ChangedCount = operation.ChangedCount + changedCount,
+            SkippedCount = operation.SkippedCount + covered.Count - changedCount,
+            MarkCount = operation.MarkCount - marksRemoved,
+        }).Settled(Time));
+        return vnode.Done();
+    }
+
+    private static List<OperationItem> ReadItems(ref ByteReader reader)
+    {
+        var items = new List<OperationItem>();
+        for (var count = reader.VarInt(ItemsMax); count > 0 && !reader.Failed; count--)
+        {
+            items.Add(new OperationItem(reader.Key(), reader.Time(), reader.Bool()));
+        }
+
+        return items;
+    }
+
+    /// <summary>A job that has moved between the leader's reads can occur twice, but then it has a mark.</summary>
+    private List<OperationItem> FindUnmarked(ApplyContext vnode, OperationRow operation) =>
+        new List<OperationItem>(Items).FindAll(item =>
+            !vnode.Operations.TryFindMark(operation, item.Key, out _)
+            && vnode.Operations.IsAhead(operation, item.Key, Find(vnode, item), vnode.Jobs.IsClaimed(item.Key)));
+
+    private List<OperationItem> TakeMarked(ApplyContext vnode, OperationRow operation, ref int removedCount)
+    {
+        var owed = new List<OperationItem>();
+        foreach (var item in Items)
+        {
+            if (!vnode.Operations.TryFindMark(operation, item.Key, out var isOwed))
+            {
+                continue;
+            }
+
+            vnode.Operations.DeleteMark(operation, item.Key);
+            removedCount++;
+            if (isOwed)
+            {
+                owed.Add(item);
+            }
+        }
+
+        return owed;
+    }
+
+    private static JobRow? Find(ApplyContext vnode, OperationItem item) => vnode.Jobs.FindDue(item.Key, item.Due);
+
+    private bool TryChange(ApplyContext vnode, OperationRow operation, OperationItem item)
+    {
+        var isChanged = Find(vnode, item) is { } row && IsStillMeant(operation, row)
+            && Change(vnode, operation.Spec, item, row);
+        vnode.Output.Covered.Add(new CoveredJob(Operation, item.Key, isChanged));
+        return isChanged;
+    }
+
+    /// <summary>A job is left alone if a client has replaced it since the start, or if it has finished or was redriven
+    /// and the filter asked only for jobs of the other kind.</summary>
+    private static bool IsStillMeant(OperationRow operation, JobRow row)
+    {
+        var filter = operation.Spec.Filter;
+        var kind = row.IsUnfinished ? StateSet.Unfinished : StateSet.Finished;
+        return row.Version < operation.Start && !filter.PossibleStates.Intersect(kind).IsEmpty;
+    }
+
+    private bool Change(ApplyContext vnode, OperationSpec spec, OperationItem item, JobRow row) => spec.Action switch
+    {
+        BulkAction.Cancel => Run(vnode, new CancelJob { Key = item.Key }, row),
+        BulkAction.Run => item.HasRoute && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
+        BulkAction.Redrive => item.HasRoute && Run(vnode, new RedriveJob { Key = item.Key }, row),
+
+        // A retrying job may have arrived, so it is moved only if the filter names that state.
+        BulkAction.Move => item.HasRoute && spec.Filter.States.Contains(row.State) && Run(
+            vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = row.Due + spec.ByMs }, row),
+        BulkAction.Delete => Delete(vnode, item.Key, row),
+        _ => throw new InvariantViolationException($"{spec.Action} is no action."),
+    };
+
+    private T Reschedule<T>(JobKey key)
+        where T : RescheduleJob, new() =>
+        new() { Key = key, Salt = XxHash3.HashToUInt64(key.Bytes, (long)Salt), RouteRevision = RouteRevision };
+
+    private bool Run(ApplyContext vnode, ClientCommand command, JobRow row) =>
+        (command with { Time = Time, IfMatch = row.Version, KnownRow = row }).Apply(vnode).IsOk;
+
+    private bool Delete(ApplyContext vnode, JobKey key, JobRow row)
+    {
+        // A claim must get its outcome, and a schedule must learn that its job has ended.
+        if (vnode.Jobs.IsClaimed(key) || (row.IsUnfinished && row.Content.Nominal != default))
+        {
+            var isCancelled = Run(vnode, new CancelJob { Key = key }, row);
+            if (!vnode.Jobs.IsClaimed(key) && vnode.Jobs.Find(key) is { IsUnfinished: false } cancelled)
+            {
+                vnode.Jobs.Remove(key, cancelled);
+            }
+
+            return isCancelled;
+        }
+
+        if (row.IsUnfinished)
+        {
+            vnode.EmitDisarmed(key, row);
+        }
+
+        vnode.Jobs.Remove(key, row);
+        return true;
+    }
+}

@@ -1,0 +1,70 @@
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Search;
+
+namespace TimeMachine.Core.Jobs.Operations;
+
+/// <summary>Finds the jobs for the next step of one bulk operation, on the leader. If a step is lost, the leader
+/// discards the planner, and a new one continues at the stored cursor.</summary>
+internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
+{
+    /// <summary>Applying a step delays the node's triggers by a few milliseconds at most.</summary>
+    private const int ItemsMax = 128;
+
+    /// <summary>A step ends with the job at which the keys and metas reach this size.</summary>
+    private const int BytesMax = 512 * 1024;
+
+    /// <summary>The cursor is saved after this many reads, even if they have found few jobs.</summary>
+    private const int ReadsMax = 64;
+
+    private const int MarksPerRead = 32;
+    private readonly JobSearch _search = new(vnode, started.Spec.Filter, started.Cursor, needsRows: true);
+    private readonly List<FoundJob> _found = [];
+    private List<OperationItem> _items = [];
+    private JobKey _marksAfter;
+    private int _bytes;
+    private int _readCount;
+
+    /// <summary>Does a limited amount of reading. Returns the step once it is complete; otherwise null. The next call
+    /// must wait until that step is applied.</summary>
+    public AdvanceOperation? Plan(OperationRow operation, Func<RouteKey, bool> hasRoute)
+    {
+        var isAtEnd = operation.Cursor == JobPosition.End ? ReadMarks(operation, hasRoute) : Search(hasRoute);
+        if (!isAtEnd && _items.Count < ItemsMax && _bytes < BytesMax && ++_readCount < ReadsMax)
+        {
+            return null;
+        }
+
+        var step = new AdvanceOperation
+        {
+            Operation = operation.Start,
+            Step = operation.StepCount,
+            Cursor = JobPosition.Max(operation.Cursor, _search.Position),
+            Items = _items,
+        };
+        (_items, _bytes, _readCount) = ([], 0, 0);
+        return step;
+    }
+
+    private bool Search(Func<RouteKey, bool> hasRoute)
+    {
+        _found.Clear();
+        _search.Step(ItemsMax - _items.Count, _found, BytesMax);
+        _found.ForEach(job => Add(job.Key, job.Row, hasRoute));
+        return _search.IsAtEnd;
+    }
+
+    private bool ReadMarks(OperationRow operation, Func<RouteKey, bool> hasRoute)
+    {
+        var keys = new List<JobKey>();
+        _marksAfter = vnode.Operations.ScanMarks(operation, _marksAfter, MarksPerRead, keys);
+        keys.ForEach(key => Add(key, vnode.Jobs.Find(key), hasRoute));
+        return _marksAfter.IsEmpty;
+    }
+
+    private void Add(JobKey key, JobRow? row, Func<RouteKey, bool> hasRoute)
+    {
+        var due = row is { IsUnfinished: true } ? row.Due : default;
+        _items.Add(new OperationItem(key, due, row is not null && hasRoute(row.Route)));
+        _bytes += key.Bytes.Length + (row?.Content.Meta.Length ?? 0);
+    }
+}

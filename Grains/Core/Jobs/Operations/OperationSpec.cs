@@ -1,0 +1,69 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Search;
+
+namespace TimeMachine.Core.Jobs.Operations;
+
+/// <summary>The definition of a bulk operation. All vnodes store the same one.</summary>
+/// <remarks>Format: docs/formats/search.md.</remarks>
+public sealed record OperationSpec
+{
+    private const int VNodesMax = 4_096;
+
+    /// <summary>Unique within the database.</summary>
+    public required UInt128 Id { get; init; }
+
+    public required BulkAction Action { get; init; }
+
+    public required JobFilter Filter { get; init; }
+
+    /// <summary>For a move: the time to add to each job's due time, in ms. It may be negative.</summary>
+    public long ByMs { get; init; }
+
+    /// <summary>The most jobs that the operation covers in all vnodes together; 0 for no limit.</summary>
+    public long Limit { get; init; }
+
+    /// <summary>Each vnode's share of <see cref="Limit"/>; empty if there is no limit.</summary>
+    public IReadOnlyList<long> Quotas { get; init; } = [];
+
+    /// <summary>The number of jobs that were counted before the start; -1 if counting took too long.</summary>
+    public long ExpectedCount { get; init; } = -1;
+
+    public UnixMs CreatedAt { get; init; }
+
+    /// <summary>Returns whether a client asked for the same operation.</summary>
+    public bool IsSameRequest(OperationSpec other) =>
+        (Action, Filter, ByMs, Limit) == (other.Action, other.Filter, other.ByMs, other.Limit);
+
+    internal static OperationSpec Read(ref ByteReader reader)
+    {
+        var spec = new OperationSpec
+        {
+            Id = reader.U128(),
+            Action = (BulkAction)reader.Closed((byte)BulkAction.Cancel, (byte)BulkAction.Delete),
+            Filter = JobFilter.Read(ref reader),
+            ByMs = reader.VarI64(),
+            Limit = reader.VarI64(),
+            Quotas = reader.Counts(VNodesMax),
+            ExpectedCount = reader.VarI64(),
+            CreatedAt = reader.Time(),
+        };
+        if (spec.ByMs is < -JobRow.TimeMsMax or > JobRow.TimeMsMax)
+        {
+            reader.Fail();
+        }
+
+        return spec;
+    }
+
+    internal void Write(ByteWriter writer)
+    {
+        writer.U128(Id);
+        writer.U8((byte)Action);
+        Filter.Write(writer);
+        writer.VarI64(ByMs);
+        writer.VarI64(Limit);
+        writer.Counts(Quotas);
+        writer.VarI64(ExpectedCount);
+        writer.VarI64(CreatedAt.Value);
+    }
+}

@@ -1,0 +1,182 @@
+using System.IO.Hashing;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs.Operations;
+
+/// <summary>The bulk operations of a vnode, and their marks.</summary>
+/// <remarks>
+/// An operation covers the jobs that matched at its start, but it searches the present rows. So a job gets a
+/// <em>mark</em> when a change would mislead the search: the job enters or leaves the part that the search has not
+/// reached, or moves within it. The mark records whether the operation still owes the job its action. The search
+/// ignores marked jobs, and the marks are handled after it. A new version needs no mark, because its number exceeds the
+/// start. <c>OperationTests</c> checks this under random changes.
+/// </remarks>
+internal sealed class OperationTable(IRowStore store)
+{
+    /// <summary>The most unfinished operations of a database. The front enforces a lower limit, so that an operation is
+    /// not refused by only some vnodes.</summary>
+    private const int RunningPerDatabaseMax = 16;
+
+    /// <summary>Each change of a job is compared with all unfinished operations.</summary>
+    private const int RunningMax = 256;
+
+    /// <summary>The oldest finished operations are forgotten beyond these numbers.</summary>
+    private const int KeptPerDatabaseMax = 64;
+
+    private const int KeptMax = 4_096;
+    private const int MarkPrefixBytes = 9;
+    private static readonly byte[] RowPrefix = [RowSpace.Meta, (byte)'o'];
+    private readonly SortedList<CommandNumber, OperationRow> _rows = [];
+    private readonly List<(CommandNumber Start, JobMatcher Matcher)> _running = [];
+    private readonly ByteWriter _writer = new();
+
+    public UInt128 Hash { get; private set; }
+
+    /// <summary>All operations, in the order of their starts.</summary>
+    public IList<OperationRow> All => _rows.Values;
+
+    /// <summary>The number of operations that need steps.</summary>
+    public int RunningCount => _running.Count;
+
+    public OperationRow Running(int index) => _rows[_running[index].Start];
+
+    public OperationRow? Find(CommandNumber start) => _rows.GetValueOrDefault(start);
+
+    public List<OperationRow> Of(string database) =>
+        new List<OperationRow>(_rows.Values).FindAll(row => row.Spec.Filter.Database == database);
+
+    public bool HasRoomFor(string database) =>
+        _running.Count < RunningMax && Of(database).FindAll(row => row.NeedsSteps).Count < RunningPerDatabaseMax;
+
+    /// <summary>Adds an operation, or replaces the one with the same start.</summary>
+    public void Put(OperationRow row)
+    {
+        var isNew = !_rows.ContainsKey(row.Start);
+        Track(row);
+        store.Put(KeyOf(row), Encode(row));
+        if (isNew)
+        {
+            Forget(Of(row.Spec.Filter.Database), KeptPerDatabaseMax);
+            Forget([.. _rows.Values], KeptMax);
+        }
+    }
+
+    /// <summary>Returns whether the search of an operation would yet find this job.</summary>
+    public bool IsAhead(OperationRow operation, JobKey key, JobRow? row, bool isClaimed) =>
+        IsAhead(operation, _running.Find(running => running.Start == operation.Start).Matcher, key, (row, isClaimed));
+
+    /// <summary>Marks a job that changes, if an operation needs that. A null row stands for a missing job.</summary>
+    public void OnChange(JobKey key, (JobRow? Row, bool IsClaimed) old, (JobRow? Row, bool IsClaimed) next)
+    {
+        for (var i = 0; i < _running.Count; i++)
+        {
+            var (start, matcher) = _running[i];
+            if (!matcher.MatchesKey(key.Bytes))
+            {
+                continue;
+            }
+
+            var operation = _rows[start];
+            var (was, isNow) = (IsAhead(operation, matcher, key, old), IsAhead(operation, matcher, key, next));
+            var isMisleading = was != isNow || (was && JobPosition.RankOf(old.Row!) != JobPosition.RankOf(next.Row!));
+            if (isMisleading && !TryFindMark(operation, key, out _))
+            {
+                store.Put(MarkKeyOf(start, key), [was ? (byte)1 : (byte)0]);
+                Put(operation with { MarkCount = operation.MarkCount + 1 });
+            }
+        }
+    }
+
+    public bool TryFindMark(OperationRow operation, JobKey key, out bool isOwed)
+    {
+        ReadOnlyMemory<byte> value = default;
+        var exists = operation.MarkCount > 0 && store.TryGet(MarkKeyOf(operation.Start, key), out value);
+        isOwed = exists && value.Span[0] == 1;
+        return exists;
+    }
+
+    /// <summary>Removes a mark. The caller lowers the operation's count.</summary>
+    public void DeleteMark(OperationRow operation, JobKey key) => store.Delete(MarkKeyOf(operation.Start, key));
+
+    /// <summary>Adds the marked jobs that follow a key, and returns the key after which to continue.</summary>
+    public JobKey ScanMarks(OperationRow operation, JobKey after, int rowsMax, List<JobKey> into)
+    {
+        var rows = new List<StoredRow>();
+        byte[] from = [.. MarkKeyOf(operation.Start, after), 0];
+        store.Scan(from, RowKeys.After(MarkKeyOf(operation.Start, default)), rowsMax, rows);
+        var keys = rows.ConvertAll(static row => (Key: RowKeys.JobOf(row.Key.Span[MarkPrefixBytes..]), row.IsDeleted));
+        into.AddRange(keys.FindAll(static mark => !mark.IsDeleted).ConvertAll(static mark => mark.Key));
+        return rows.Count < rowsMax ? default : keys[^1].Key;
+    }
+
+    public void Load()
+    {
+        var rows = new List<StoredRow>();
+        store.Scan(RowPrefix, RowKeys.After(RowPrefix), int.MaxValue, rows);
+        foreach (var stored in rows.FindAll(static row => !row.IsDeleted))
+        {
+            var reader = new ByteReader(stored.Value.Span);
+            var row = OperationRow.Read(ref reader);
+            Invariant.Require(reader.AtEnd);
+            Track(row);
+        }
+    }
+
+    private static bool IsAhead(
+        OperationRow operation, JobMatcher matcher, JobKey key, (JobRow? Row, bool IsClaimed) job) =>
+        job.Row is { } row
+        && row.Version < operation.Start
+        && JobPosition.Of(key, row) > operation.Cursor
+        && matcher.MatchesKey(key.Bytes)
+        && matcher.MatchesRow(row, job.IsClaimed ? JobState.Claimed : row.State);
+
+    private void Track(OperationRow row)
+    {
+        var old = Find(row.Start);
+        Hash += HashOf(row) - (old is null ? 0 : HashOf(old));
+        _rows[row.Start] = row;
+        if (old is null && row.NeedsSteps)
+        {
+            _running.Add((row.Start, new JobMatcher(row.Spec.Filter)));
+        }
+        else if (!row.NeedsSteps)
+        {
+            _running.RemoveAll(running => running.Start == row.Start);
+        }
+    }
+
+    /// <summary>Vnodes start operations in different orders, but agree on the times of their creation.</summary>
+    private void Forget(List<OperationRow> rows, int countMax)
+    {
+        var excess = rows.Count - countMax;
+        if (excess <= 0)
+        {
+            return;
+        }
+
+        rows.RemoveAll(static row => row.NeedsSteps);
+        rows.Sort(static (a, b) => (a.Spec.CreatedAt, a.Start).CompareTo((b.Spec.CreatedAt, b.Start)));
+        foreach (var row in rows.GetRange(0, Math.Min(excess, rows.Count)))
+        {
+            Hash -= HashOf(row);
+            _rows.Remove(row.Start);
+            store.Delete(KeyOf(row));
+        }
+    }
+
+    private UInt128 HashOf(OperationRow row) => XxHash128.HashToUInt128(Encode(row));
+
+    private ReadOnlySpan<byte> Encode(OperationRow row)
+    {
+        _writer.Clear();
+        row.Write(_writer);
+        return _writer.Written;
+    }
+
+    private static byte[] KeyOf(OperationRow row) => [.. RowPrefix, .. RowKeys.Ordered(new UnixMs(row.Start.Value))];
+
+    private static byte[] MarkKeyOf(CommandNumber start, JobKey key) =>
+        [RowSpace.Marks, .. RowKeys.Ordered(new UnixMs(start.Value)), .. key.Bytes];
+}

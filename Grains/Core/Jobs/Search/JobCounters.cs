@@ -1,0 +1,180 @@
+using System.Runtime.InteropServices;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs.Search;
+
+/// <summary>Counts a vnode's jobs by route, by collection and by the hour in which they are due.</summary>
+/// <remarks>
+/// The counters are rows, because clients decide how many there are. Changes are summed in memory, and written before a
+/// read or a checkpoint. A claimed job counts under the state of its row. Format: docs/formats/search.md.
+/// </remarks>
+internal sealed class JobCounters(IRowStore store)
+{
+    public const long HourMs = 3_600_000;
+
+    /// <summary>Followed by the database, the route and the state.</summary>
+    public const byte ByRoute = (byte)'r';
+
+    /// <summary>Followed by the database, the collection, the route and the state.</summary>
+    public const byte ByCollection = (byte)'c';
+
+    /// <summary>Unfinished jobs. Followed by the database and the start of the hour.</summary>
+    public const byte ByHour = (byte)'h';
+
+    /// <summary>Delivered, cancelled and expired jobs. Followed by the minute from which their retention counts, then
+    /// by the fields of <see cref="ByCollection"/>. When the floor passes the minute, the jobs are subtracted.
+    /// </summary>
+    private const byte DoneByMinute = (byte)'d';
+
+    /// <summary>The same for dead and unknown jobs.</summary>
+    private const byte KeptByMinute = (byte)'k';
+
+    private const int MinutePrefixBytes = 10;
+
+    /// <summary>The changes are written when their keys reach this size. A month of hours fits.</summary>
+    private const int PendingBytesMax = 32 * 1024;
+
+    private readonly Dictionary<byte[], long> _pending = new(NameComparer.Instance);
+    private readonly ByteWriter _key = new();
+    private readonly ByteWriter _value = new();
+    private readonly Expiry[] _expiries = [new(DoneByMinute), new(KeptByMinute)];
+    private int _pendingBytes;
+
+    /// <summary>The size of the keys of all counter rows.</summary>
+    public long Bytes { get; set; }
+
+    /// <summary>Returns the count in a row; 0 for a tombstone.</summary>
+    public static long CountOf(in StoredRow row) => row.IsDeleted ? 0 : new ByteReader(row.Value.Span).VarI64();
+
+    /// <summary>Adds a job (sign 1), or removes it (sign -1).</summary>
+    public void Add(JobKey key, JobRow row, int sign)
+    {
+        if (row.IsUnfinished)
+        {
+            Begin(ByHour);
+            _key.Raw(key.Bytes[..(key.Bytes.IndexOf((byte)0) + 1)]);
+            RowKeys.WriteOrdered(_key, new UnixMs(row.Due.Value / HourMs * HourMs));
+            AddPending(sign);
+            Begin(ByCollection);
+        }
+        else
+        {
+            const long MinuteMs = FinishedBuckets.MinuteMs;
+            Begin(row.KeepsBody ? KeptByMinute : DoneByMinute);
+            RowKeys.WriteOrdered(_key, new UnixMs(row.FinishedAt.Value / MinuteMs * MinuteMs));
+        }
+
+        _key.Raw(key.Bytes[..(key.Bytes.LastIndexOf((byte)0) + 1)]);
+        _key.Raw(row.Route.IdBytes);
+        _key.U8(0);
+        _key.U8((byte)row.State);
+        AddPending(sign);
+        if (_pendingBytes > PendingBytesMax)
+        {
+            Flush();
+        }
+    }
+
+    /// <summary>Writes the pending changes. Sums do not depend on the order in which they are added.</summary>
+    public void Flush()
+    {
+        foreach (var (key, change) in _pending)
+        {
+            if (key[1] != ByCollection)
+            {
+                AddToRow(key, change);
+            }
+
+            if (key[1] != ByHour)
+            {
+                AddToTotals(key.AsSpan(key[1] == ByCollection ? 2 : MinutePrefixBytes), change);
+            }
+        }
+
+        _pending.Clear();
+        _pendingBytes = 0;
+    }
+
+    /// <summary>Subtracts some of the jobs whose retention is over.</summary>
+    /// <returns>True if all of them had been subtracted before the call.</returns>
+    public bool Expire(PurgeFilter floors, int rowsMax) =>
+        Expire(_expiries[0], floors.FinishedFloor, rowsMax) && Expire(_expiries[1], floors.DeadFloor, rowsMax);
+
+    private bool Expire(Expiry expiry, UnixMs floor, int rowsMax)
+    {
+        if (expiry.DoneBelow == floor)
+        {
+            return true;
+        }
+
+        Flush();
+        var rows = new List<StoredRow>();
+        byte[] end = [RowSpace.Counters, expiry.Kind, .. RowKeys.Ordered(floor)];
+        store.Scan(expiry.From, end, rowsMax, rows);
+        foreach (var row in rows)
+        {
+            AddToRow(row.Key.Span, -CountOf(row));
+            AddToTotals(row.Key.Span[MinutePrefixBytes..], -CountOf(row));
+        }
+
+        var isDone = rows.Count < rowsMax;
+        expiry.From = isDone ? end : [.. rows[^1].Key.Span, 0];
+        expiry.DoneBelow = isDone ? floor : expiry.DoneBelow;
+        return false;
+    }
+
+    private void Begin(byte kind)
+    {
+        _key.Clear();
+        _key.U8(RowSpace.Counters);
+        _key.U8(kind);
+    }
+
+    private void AddPending(int sign)
+    {
+        var byKey = _pending.GetAlternateLookup<ReadOnlySpan<byte>>();
+        CollectionsMarshal.GetValueRefOrAddDefault(byKey, _key.Written, out var exists) += sign;
+        _pendingBytes += exists ? 0 : _key.Length;
+    }
+
+    /// <param name="fields">The database, the collection, the route and the state.</param>
+    /// <param name="change">The number of jobs to add.</param>
+    private void AddToTotals(ReadOnlySpan<byte> fields, long change)
+    {
+        var database = fields[..(fields.IndexOf((byte)0) + 1)];
+        var rest = fields[database.Length..];
+        AddToRow([RowSpace.Counters, ByCollection, .. fields], change);
+        AddToRow([RowSpace.Counters, ByRoute, .. database, .. rest[(rest.IndexOf((byte)0) + 1)..]], change);
+    }
+
+    private void AddToRow(ReadOnlySpan<byte> key, long change)
+    {
+        if (change == 0)
+        {
+            return;
+        }
+
+        var exists = store.TryGet(key, out var value);
+        var count = change + (exists ? new ByteReader(value.Span).VarI64() : 0);
+        Bytes += (count == 0 ? 0 : key.Length) - (exists ? key.Length : 0);
+        if (count == 0)
+        {
+            store.Delete(key);
+            return;
+        }
+
+        _value.Clear();
+        _value.VarI64(count);
+        store.Put(key, _value.Written);
+    }
+
+    private sealed class Expiry(byte kind)
+    {
+        public byte Kind => kind;
+
+        public byte[] From { get; set; } = [RowSpace.Counters, kind];
+
+        public UnixMs DoneBelow { get; set; }
+    }
+}

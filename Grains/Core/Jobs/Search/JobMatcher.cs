@@ -1,0 +1,33 @@
+namespace TimeMachine.Core.Jobs.Search;
+
+/// <summary>Tests jobs against a filter. The conditions on the key work on its bytes, so they allocate nothing.
+/// </summary>
+public sealed class JobMatcher(JobFilter filter)
+{
+    private readonly byte[] _collection = RowKeys.Part(filter.Collection);
+    private readonly byte[] _idPrefix = System.Text.Encoding.UTF8.GetBytes(filter.IdPrefix);
+
+    /// <inheritdoc cref="JobFilter.PossibleStates"/>
+    public StateSet States { get; } = filter.PossibleStates;
+
+    /// <summary>The database's name in UTF-8 and a zero byte. The keys of its jobs begin with it.</summary>
+    internal byte[] Database { get; } = RowKeys.Part(filter.Database);
+
+    /// <summary>The longest prefix that the keys of all matching jobs share.</summary>
+    internal byte[] KeyPrefix => _collection.Length == 0 ? Database : [.. Database, .. _collection, .. _idPrefix];
+
+    /// <summary>Tests the database, the collection and the id of an encoded <see cref="JobKey"/>.</summary>
+    public bool MatchesKey(ReadOnlySpan<byte> key) => key.StartsWith(Database) && MatchesName(key[Database.Length..]);
+
+    /// <summary>Tests an encoded key without its database.</summary>
+    internal bool MatchesName(ReadOnlySpan<byte> name) =>
+        name.StartsWith(_collection) && name[(name.IndexOf((byte)0) + 1)..].StartsWith(_idPrefix);
+
+    /// <summary>Tests all conditions except those on the key. The state is Claimed during an attempt.</summary>
+    internal bool MatchesRow(JobRow row, JobState state) =>
+        States.Contains(state)
+        && (filter.Route.IsEmpty || filter.Route == row.Route)
+        && filter.Due.Contains(row.Due)
+        && filter.Finished.Contains(row.EndedAt)
+        && row.Content.Tags.ContainsAll(filter.Tags);
+}

@@ -1,0 +1,145 @@
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs.Search;
+
+/// <content>Reads the ordered ranges: the due index, the index by state and tag, and the open claims.</content>
+internal sealed partial class JobSearch
+{
+    private const int RankBytes = 8;
+
+    /// <summary>The wanted states, without those whose counters are zero; null before the first step.</summary>
+    private StateSet? _statesPresent;
+
+    /// <returns>The position up to which the candidates are complete.</returns>
+    private JobPosition ReadRanges()
+    {
+        var states = _statesPresent ??= FindStatesPresent();
+        var unfinished = states.Intersect(StateSet.Unfinished);
+        if (Position < JobPosition.FirstFinished && !unfinished.IsEmpty)
+        {
+            var (from, to) = (new JobPosition(filter.Due.From.Value, default), filter.Due.To.Value);
+            if (ReadStates(unfinished, from, to) is { } reached)
+            {
+                return reached;
+            }
+
+            if (_candidates.Count >= RowsMin && states != unfinished)
+            {
+                return JobPosition.FirstFinished;
+            }
+        }
+
+        var first = new JobPosition(JobPosition.RankOfFinished(filter.Finished.To) + 1, default);
+        var endRank = JobPosition.RankOfFinished(filter.Finished.From) + 1;
+        return ReadStates(states.Intersect(StateSet.Finished), first, endRank) ?? JobPosition.End;
+    }
+
+    private StateSet FindStatesPresent()
+    {
+        var scan = CounterScan.Of(vnode.Store, Jobs, filter);
+        var present = StateSet.Of(JobState.Claimed);
+        foreach (var row in scan.Read())
+        {
+            present = JobCounters.CountOf(row) == 0 ? present : present.With(CounterScan.StateOf(row));
+        }
+
+        return scan.IsAtEnd ? _matcher.States.Intersect(present) : _matcher.States;
+    }
+
+    /// <returns>The position up to which all ranges were read; null if they all ended before the rank.</returns>
+    private JobPosition? ReadStates(StateSet states, JobPosition from, long endRank)
+    {
+        from = JobPosition.Max(from, Position);
+        JobPosition? reached = null;
+        foreach (var state in states.ToList())
+        {
+            var range = new Range(from, reached?.Rank + 1 ?? endRank);
+            reached = Lower(reached, state == JobState.Claimed ? ReadClaims(range) : ReadIndex(state, range));
+            if (state == JobState.Scheduled && filter.Tags.IsEmpty)
+            {
+                reached = Lower(reached, ReadDue(range));
+            }
+        }
+
+        return reached;
+    }
+
+    private static JobPosition? Lower(JobPosition? left, JobPosition? right) =>
+        left is null || right < left ? right : left;
+
+    private JobPosition? ReadClaims(Range range)
+    {
+        foreach (var claim in Jobs.Claims)
+        {
+            var position = new JobPosition(claim.Place.Due.Value, claim.Key);
+            var isInRange = position > range.After && position.Rank < range.EndRank;
+            Add(new FoundJob(position, JobState.Claimed, null), isInRange && _matcher.MatchesKey(claim.Key.Bytes));
+        }
+
+        return null;
+    }
+
+    private JobPosition? ReadDue(Range range)
+    {
+        range = range with { After = JobPosition.Max(range.After, new JobPosition(vnode.DueFloor.Value, default)) };
+        ScanRange([RowSpace.Due], range, skippedKeyBytes: 0);
+        foreach (var stored in _rows)
+        {
+            if (!stored.IsDeleted && _matcher.MatchesKey(stored.Key.Span[(1 + RankBytes)..]))
+            {
+                var (position, row) = (PositionOf(stored, 1, []), JobTable.Decode(stored.Value));
+                var isScheduled = row.State == JobState.Scheduled && !Jobs.IsClaimed(position.Key);
+                Add(new FoundJob(position, JobState.Scheduled, row), isScheduled);
+            }
+        }
+
+        return _rows.Count < _rowsPerRange ? null : PositionOf(_rows[^1], 1, []);
+    }
+
+    private JobPosition? ReadIndex(JobState state, Range range)
+    {
+        var prefix = JobIndex.PrefixOf(_matcher.Database, filter.Tags.First, state);
+        ScanRange(prefix, range, _matcher.Database.Length);
+        foreach (var stored in _rows)
+        {
+            var isWanted = !stored.IsDeleted
+                && _matcher.MatchesName(stored.Key.Span[(prefix.Length + RankBytes)..])
+                && !Jobs.Floors.IsBelowFloor(stored.Key.Span, stored.Value.Span)
+                && (filter.Route.IsEmpty || JobIndex.RouteIdOf(stored.Value.Span).SequenceEqual(filter.Route.IdBytes));
+            if (isWanted)
+            {
+                var position = PositionOf(stored, prefix.Length, _matcher.Database);
+                Add(new FoundJob(position, state, null), !Jobs.IsClaimed(position.Key));
+            }
+        }
+
+        return _rows.Count < _rowsPerRange ? null : PositionOf(_rows[^1], prefix.Length, _matcher.Database);
+    }
+
+    /// <summary>Scans rows whose keys are a prefix, a rank, and a job's key without its first bytes.</summary>
+    private void ScanRange(byte[] prefix, Range range, int skippedKeyBytes)
+    {
+        _rows.Clear();
+        if (range.After.Rank >= range.EndRank)
+        {
+            return;
+        }
+
+        // The position may be that of another database's job in the due index.
+        var (rank, key) = (range.After.Rank, range.After.Key);
+        var isOwn = !key.IsEmpty && key.Bytes.StartsWith(_matcher.Database.AsSpan(0, skippedKeyBytes));
+        rank += !isOwn && key.Bytes.SequenceCompareTo(_matcher.Database) > 0 ? 1 : 0;
+        byte[] from = [.. prefix, .. RowKeys.Ordered(new UnixMs(rank))];
+        from = isOwn ? [.. from, .. key.Bytes[skippedKeyBytes..], 0] : from;
+        Scan(from, [.. prefix, .. RowKeys.Ordered(new UnixMs(range.EndRank))], _rowsPerRange);
+    }
+
+    private static JobPosition PositionOf(in StoredRow row, int prefixBytes, ReadOnlySpan<byte> database)
+    {
+        var rest = row.Key.Span[(prefixBytes + RankBytes)..];
+        var key = database.IsEmpty ? RowKeys.JobOf(rest) : RowKeys.JobOf([.. database, .. rest]);
+        return new JobPosition(RowKeys.ReadDue(row.Key.Span, prefixBytes).Value, key);
+    }
+
+    private readonly record struct Range(JobPosition After, long EndRank);
+}

@@ -1,0 +1,92 @@
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs.Search;
+
+/// <summary>Finds the jobs of a vnode that match a filter, in the order of <see cref="JobPosition"/>. Each step does a
+/// limited amount of work and sees one state of the vnode. Entries may be applied between steps.</summary>
+/// <remarks>
+/// If few ids can match, a step reads them all and sorts them. Otherwise it merges one ordered range for each wanted
+/// state: the entries of the first tag, or else the due index and the index by state. Claimed jobs come from memory.
+/// </remarks>
+internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, JobPosition after, bool needsRows)
+{
+    /// <summary>A row that is not in memory may take a tenth of a millisecond or more to look up.</summary>
+    private const int LookupsMax = 32;
+
+    private const int RowsMin = 16;
+    private const int RowsMax = 256;
+
+    /// <summary>After a step has read this many bytes, the next one reads few rows.</summary>
+    private const int BytesMax = 512 * 1024;
+
+    private readonly JobMatcher _matcher = new(filter);
+    private readonly List<StoredRow> _rows = [];
+    private readonly List<FoundJob> _candidates = [];
+    private int _rowsPerRange = RowsMin;
+    private long _bytesRead;
+
+    /// <summary>All matching jobs up to this position have been returned.</summary>
+    public JobPosition Position { get; private set; } = after;
+
+    public bool IsAtEnd => Position == JobPosition.End;
+
+    private JobTable Jobs => vnode.Jobs;
+
+    /// <summary>Finds the next matching jobs. There may be none, even before the end.</summary>
+    /// <param name="jobsMax">The most jobs to find, at least 1.</param>
+    /// <param name="into">An empty list that receives them.</param>
+    /// <param name="metaBytesMax">The step ends with the job at which the metas reach this size, at least 1.</param>
+    public void Step(int jobsMax, List<FoundJob> into, int metaBytesMax)
+    {
+        _candidates.Clear();
+        _bytesRead = 0;
+        var reached = TryReadIds() ? JobPosition.End : ReadRanges();
+        _candidates.Sort(static (left, right) => left.Position.CompareTo(right.Position));
+        var (used, lookups, metaBytes) = (0, 0, 0L);
+        for (; used < _candidates.Count && _candidates[used].Position <= reached; used++)
+        {
+            if (lookups == LookupsMax || into.Count == jobsMax || metaBytes >= metaBytesMax)
+            {
+                (Position, _rowsPerRange) = (_candidates[used - 1].Position, Math.Clamp(used, RowsMin, RowsMax));
+                return;
+            }
+
+            if (Check(_candidates[used], ref lookups) is { } job)
+            {
+                into.Add(job);
+                metaBytes += job.Row?.Content.Meta.Length ?? 0;
+            }
+        }
+
+        Position = reached;
+        _rowsPerRange = _bytesRead > BytesMax ? RowsMin : Math.Min(RowsMax, 4 * _rowsPerRange);
+    }
+
+    /// <summary>Tests the conditions that a candidate's range has not decided.</summary>
+    private FoundJob? Check(FoundJob job, ref int lookups)
+    {
+        var isFinished = job.Position > JobPosition.FirstFinished;
+        var isDecided = job.State != default && job.State != JobState.Claimed && filter.Tags.Count <= 1
+            && !(isFinished && filter.Due != TimeWindow.Always);
+        if (job.Row is null && isDecided && !needsRows)
+        {
+            return job;
+        }
+
+        lookups += job.Row is null ? 1 : 0;
+        var row = job.Row ?? (isFinished ? Jobs.Find(job.Key) : Jobs.FindDue(job.Key, new UnixMs(job.Position.Rank)));
+        Invariant.Require(row is not null);
+        var state = Jobs.StateOf(job.Key, row);
+        return _matcher.MatchesRow(row, state) ? new FoundJob(job.Position, state, row) : null;
+    }
+
+    private void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax)
+    {
+        _rows.Clear();
+        vnode.Store.Scan(from, toExclusive, rowsMax, _rows);
+        foreach (var row in _rows)
+        {
+            _bytesRead += row.Value.Length;
+        }
+    }
+}

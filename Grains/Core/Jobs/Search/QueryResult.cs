@@ -1,0 +1,86 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Operations;
+
+namespace TimeMachine.Core.Jobs.Search;
+
+/// <summary>A vnode's answer to a <see cref="VNodeQuery"/>. Each kind of query fills some of its fields.</summary>
+/// <remarks>Format: docs/formats/search.md.</remarks>
+public sealed record QueryResult
+{
+    private const byte FormatVersion = 1;
+    private const int ItemsMax = 4_096;
+
+    /// <summary>Matching jobs, in the order of their positions.</summary>
+    public IReadOnlyList<JobView> Jobs { get; init; } = [];
+
+    /// <summary>The position up to which jobs were found or counted.</summary>
+    public JobPosition Reached { get; init; } = JobPosition.End;
+
+    /// <summary>Numbers of jobs: for each state in the order of their numbers, or for each step of a histogram.
+    /// </summary>
+    public IReadOnlyList<long> Counts { get; init; } = [];
+
+    /// <summary>Collections or routes in the order of their names in UTF-8.</summary>
+    public IReadOnlyList<CountedGroup> Groups { get; init; } = [];
+
+    /// <summary>The name up to which <see cref="Groups"/> is complete; empty if there are no further ones.</summary>
+    public string GroupsReached { get; init; } = "";
+
+    public IReadOnlyList<OperationRow> Operations { get; init; } = [];
+
+    /// <summary>Reads the binary form; null if it is malformed. Metas are slices of <paramref name="bytes"/>.</summary>
+    public static QueryResult? Read(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new ByteReader(bytes.Span);
+        var (jobs, groups, operations) = (new List<JobView>(), new List<CountedGroup>(), new List<OperationRow>());
+        reader.Closed(FormatVersion, FormatVersion);
+        var result = new QueryResult
+        {
+            Reached = JobPosition.Read(ref reader),
+            Counts = reader.Counts(ItemsMax),
+            GroupsReached = reader.Name(mayBeEmpty: true),
+        };
+        for (var count = reader.VarInt(ItemsMax); count > 0 && !reader.Failed; count--)
+        {
+            jobs.Add(JobView.Read(bytes, ref reader));
+        }
+
+        for (var count = reader.VarInt(ItemsMax); count > 0 && !reader.Failed; count--)
+        {
+            groups.Add(new CountedGroup(reader.Name(), reader.Counts(StateSet.StateCount)));
+        }
+
+        for (var count = reader.VarInt(ItemsMax); count > 0 && !reader.Failed; count--)
+        {
+            operations.Add(OperationRow.Read(ref reader));
+        }
+
+        return reader.AtEnd ? result with { Jobs = jobs, Groups = groups, Operations = operations } : null;
+    }
+
+    public void Write(ByteWriter writer)
+    {
+        writer.U8(FormatVersion);
+        Reached.Write(writer);
+        writer.Counts(Counts);
+        writer.Name(GroupsReached);
+        writer.VarInt(Jobs.Count);
+        foreach (var job in Jobs)
+        {
+            job.Write(writer);
+        }
+
+        writer.VarInt(Groups.Count);
+        foreach (var group in Groups)
+        {
+            writer.Name(group.Name);
+            writer.Counts(group.Counts);
+        }
+
+        writer.VarInt(Operations.Count);
+        foreach (var operation in Operations)
+        {
+            operation.Write(writer);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Jobs.Search;
+
+/// <summary>Answers the reads among the kinds of <see cref="VNodeQuery"/>. Each method is an iterator that yields null
+/// after a limited amount of work, and finally the result. The node runs one such piece per turn.</summary>
+internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
+{
+    /// <summary>A search for jobs ends after this many steps, because a client waits for the page.</summary>
+    private const int JobStepsMax = 10;
+
+    private const int CountStepsMax = 32;
+
+    /// <summary>A result ends with the job at which its metas reach this size.</summary>
+    private const int MetaBytesMax = 64 * 1024;
+
+    private JobFilter Filter => query.Filter;
+
+    public IEnumerable<QueryResult?> Steps() => query.Kind switch
+    {
+        QueryKind.Jobs => FindJobs(),
+        QueryKind.Count => Filter.HasCounters ? ReadCounters() : CountJobs(StateSet.StateCount),
+        QueryKind.Histogram => HasHourCounters ? ReadHours() : CountJobs((int)query.StepCount),
+        QueryKind.Collections => ReadGroups(JobCounters.ByCollection),
+        QueryKind.Routes => ReadGroups(JobCounters.ByRoute),
+        QueryKind.Operations => [new QueryResult { Operations = vnode.Operations.Of(Filter.Database) }],
+        _ => throw new InvariantViolationException($"{query.Kind} is no read."),
+    };
+
+    private bool HasHourCounters =>
+        Filter == new JobFilter { Database = Filter.Database, States = StateSet.Unfinished, Due = Filter.Due }
+        && IsHours(Filter.Due.From.Value) && IsHours(Filter.Due.To.Value) && IsHours(query.StepMs);
+
+    private static bool IsHours(long ms) => ms % JobCounters.HourMs == 0;
+
+    private IEnumerable<QueryResult?> FindJobs()
+    {
+        var search = new JobSearch(vnode, Filter, query.After, needsRows: true);
+        var (found, jobs, bytes) = (new List<FoundJob>(), new List<JobView>(), 0);
+        for (var step = 1; ; step++)
+        {
+            found.Clear();
+            search.Step(query.Limit - jobs.Count, found, MetaBytesMax - bytes);
+            foreach (var job in found)
+            {
+                jobs.Add(vnode.Jobs.ViewOf(job.Key, job.Row!));
+                bytes += job.Row!.Content.Meta.Length;
+            }
+
+            if (search.IsAtEnd || jobs.Count == query.Limit || bytes >= MetaBytesMax || step == JobStepsMax)
+            {
+                yield return new QueryResult { Jobs = jobs, Reached = search.Position };
+                yield break;
+            }
+
+            yield return null;
+        }
+    }
+
+    private IEnumerable<QueryResult?> CountJobs(int length)
+    {
+        var search = new JobSearch(vnode, Filter, query.After, needsRows: false);
+        var (found, counts) = (new List<FoundJob>(), new long[length]);
+        for (var step = 1; ; step++)
+        {
+            found.Clear();
+            search.Step(int.MaxValue, found, int.MaxValue);
+            found.ForEach(job => counts[IndexOf(job)]++);
+            if (search.IsAtEnd || step == CountStepsMax)
+            {
+                yield return new QueryResult { Counts = counts, Reached = search.Position };
+                yield break;
+            }
+
+            yield return null;
+        }
+    }
+
+    private long IndexOf(FoundJob job) =>
+        query.Kind == QueryKind.Count ? (int)job.State - 1 : StepOf(new UnixMs(job.Position.Rank));
+
+    private long StepOf(UnixMs due) => (due - Filter.Due.From) / query.StepMs;
+
+    private IEnumerable<QueryResult?> ReadHours()
+    {
+        byte[] prefix = [RowSpace.Counters, JobCounters.ByHour, .. RowKeys.Part(Filter.Database)];
+        byte[] from = [.. prefix, .. RowKeys.Ordered(Filter.Due.From)];
+        var scan = new CounterScan(vnode.Store, vnode.Jobs, from, [.. prefix, .. RowKeys.Ordered(Filter.Due.To)]);
+        var counts = new long[query.StepCount];
+        while (!scan.IsAtEnd)
+        {
+            foreach (var row in scan.Read())
+            {
+                counts[StepOf(RowKeys.ReadDue(row.Key.Span, prefix.Length))] += JobCounters.CountOf(row);
+            }
+
+            yield return scan.IsAtEnd ? new QueryResult { Counts = counts } : null;
+        }
+    }
+
+    private IEnumerable<QueryResult?> ReadCounters()
+    {
+        var scan = CounterScan.Of(vnode.Store, vnode.Jobs, Filter);
+        var counts = new long[StateSet.StateCount];
+        while (!scan.IsAtEnd)
+        {
+            var rows = scan.Read();
+            rows.ForEach(row => counts[(int)CounterScan.StateOf(row) - 1] += JobCounters.CountOf(row));
+            scan.ForEachClaimRead(claim => MoveToClaimed(counts, claim));
+            if (!scan.IsAtEnd)
+            {
+                yield return null;
+            }
+        }
+
+        for (var state = JobState.Scheduled; state <= JobState.Expired; state++)
+        {
+            counts[(int)state - 1] = Filter.States.Contains(state) ? counts[(int)state - 1] : 0;
+        }
+
+        yield return new QueryResult { Counts = counts };
+    }
+
+    private IEnumerable<QueryResult?> ReadGroups(byte kind)
+    {
+        byte[] prefix = [RowSpace.Counters, kind, .. RowKeys.Part(Filter.Database)];
+        var from = query.AfterName.Length == 0 ? prefix : RowKeys.After([.. prefix, .. RowKeys.Part(query.AfterName)]);
+        var scan = new CounterScan(vnode.Store, vnode.Jobs, from, RowKeys.After(prefix));
+        var groups = new List<(string Name, long[] Counts)>();
+        for (var step = 1; ; step++)
+        {
+            scan.Read().ForEach(row => AddToGroup(groups, NameOf(row, prefix.Length), row));
+            scan.ForEachClaimRead(claim =>
+            {
+                var name = kind == JobCounters.ByRoute ? claim.Route.Id : claim.Key.Collection;
+                MoveToClaimed(groups.FindLast(group => group.Name == name).Counts, claim);
+            });
+
+            // The last group may have further rows.
+            if (scan.IsAtEnd || groups.Count > query.Limit || (step >= CountStepsMax && groups.Count > 1))
+            {
+                yield return ResultOf(groups, Math.Min(query.Limit, groups.Count - (scan.IsAtEnd ? 0 : 1)));
+                yield break;
+            }
+
+            yield return null;
+        }
+    }
+
+    /// <summary>Tombstones also make groups, so that a result can end among them.</summary>
+    private static QueryResult ResultOf(List<(string Name, long[] Counts)> groups, int count) => new()
+    {
+        Groups = groups.GetRange(0, count).FindAll(static group => Array.Exists(group.Counts, static jobs => jobs != 0))
+            .ConvertAll(static group => new CountedGroup(group.Name, group.Counts)),
+        GroupsReached = count < groups.Count ? groups[count - 1].Name : "",
+    };
+
+    private static void AddToGroup(List<(string Name, long[] Counts)> groups, string name, in StoredRow row)
+    {
+        if (groups.Count == 0 || groups[^1].Name != name)
+        {
+            groups.Add((name, new long[StateSet.StateCount]));
+        }
+
+        groups[^1].Counts[(int)CounterScan.StateOf(row) - 1] += JobCounters.CountOf(row);
+    }
+
+    private static string NameOf(in StoredRow row, int prefixBytes)
+    {
+        var rest = row.Key.Span[prefixBytes..];
+        return System.Text.Encoding.UTF8.GetString(rest[..rest.IndexOf((byte)0)]);
+    }
+
+    private static void MoveToClaimed(long[] counts, OpenClaim claim)
+    {
+        counts[(int)claim.RowState - 1]--;
+        counts[(int)JobState.Claimed - 1]++;
+    }
+}

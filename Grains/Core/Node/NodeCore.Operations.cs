@@ -1,0 +1,148 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Operations;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Node;
+
+/// <content>Runs the bulk operations of the vnodes that this node leads, and builds their indexes. Each turn reads for
+/// one step, and few steps are open at a time. So this work slows down when the node is busy.</content>
+public sealed partial class NodeCore
+{
+    private const int OpenStepsMax = 2;
+
+    /// <summary>The pause after a step was refused or could not be proposed, in ms.</summary>
+    private const int UpkeepRetryMs = 100;
+
+    private readonly Queue<Upkeep> _upkeeps = new();
+    private readonly Dictionary<ulong, Upkeep> _openSteps = [];
+    private MonoMs _upkeepHeldUntil;
+    private ulong _lastStep;
+
+    private MonoMs NextUpkeep =>
+        _upkeeps.Count == 0 || _openSteps.Count >= OpenStepsMax ? MonoMs.Never : _upkeepHeldUntil;
+
+    private void CallOperation(ulong token, GroupId group, VNodeQuery query, MonoMs now, NodeOutput output)
+    {
+        if (Engine.Level < FeatureLevel.Search || !TryTime(group, now, out var time))
+        {
+            output.Answers.Add(new CallAnswer(token, new JobAnswer(ErrorCode.Unavailable), default));
+            return;
+        }
+
+        _callCount++;
+        var command = query.ToCommand(group.VNode, time);
+        AddCommand(_replicas[group], command, new Waiter(WaiterKind.Client, token), now, output);
+    }
+
+    /// <summary>Queues a led vnode if it has new work.</summary>
+    private void FindUpkeep(GroupReplica replica, JobStateMachine jobs)
+    {
+        if (replica.Upkeep is null && (!jobs.IsIndexed || jobs.Operations.RunningCount > 0))
+        {
+            replica.Upkeep = new Upkeep(replica, jobs);
+            _upkeeps.Enqueue(replica.Upkeep);
+        }
+    }
+
+    private void AdvanceUpkeep(MonoMs now, NodeOutput output)
+    {
+        if (now < NextUpkeep || !_upkeeps.TryDequeue(out var upkeep))
+        {
+            return;
+        }
+
+        var replica = upkeep.Replica;
+        if (replica.Upkeep != upkeep || Find(replica.Group) != replica || replica.IsDamaged || upkeep.IsDone)
+        {
+            replica.Upkeep = replica.Upkeep == upkeep ? null : replica.Upkeep;
+            return;
+        }
+
+        var mayPropose = TryTime(replica.Group, now, out var time) && Engine.Level >= FeatureLevel.Search
+            && Routes.Revision >= upkeep.Jobs.RouteFloor;
+        if (!mayPropose)
+        {
+            Requeue(upkeep, isHeld: true, now);
+            return;
+        }
+
+        try
+        {
+            ProposeStep(upkeep, time, now, output);
+        }
+        catch (RowsDamagedException)
+        {
+            MarkDamaged(replica, now, output);
+        }
+    }
+
+    private void ProposeStep(Upkeep upkeep, UnixMs time, MonoMs now, NodeOutput output)
+    {
+        var group = upkeep.Replica.Group;
+        var operation = upkeep.Jobs.IsIndexed ? upkeep.NextOperation() : null;
+
+        // A cancel or a delete is allowed on a full disk, because it frees space.
+        if (Engine.IsStorageFull(group) && operation?.Spec.Action is not (BulkAction.Cancel or BulkAction.Delete))
+        {
+            Requeue(upkeep, isHeld: true, now);
+            return;
+        }
+
+        JobCommand? command = operation is null
+            ? new BuildIndex()
+            : upkeep.Plan(operation, route => RefusalFor(group, route) == ErrorCode.None);
+        if (command is null)
+        {
+            Requeue(upkeep, isHeld: false, now);
+            return;
+        }
+
+        if (command is AdvanceOperation step)
+        {
+            var terms = Trigger.RetentionOf(operation!.Spec.Filter.Database);
+            command = step with { Salt = _salts.Next(), RouteRevision = Routes.Revision, Terms = terms };
+        }
+
+        _openSteps.Add(++_lastStep, upkeep);
+        AddCommand(upkeep.Replica, command with { Time = time }, new Waiter(WaiterKind.Upkeep, _lastStep), now, output);
+    }
+
+    private void OnUpkeepAnswer(ulong token, ErrorCode code, MonoMs now)
+    {
+        if (!_openSteps.Remove(token, out var upkeep))
+        {
+            return;
+        }
+
+        if (code != ErrorCode.None)
+        {
+            upkeep.Reset();
+        }
+
+        Requeue(upkeep, isHeld: code != ErrorCode.None, now);
+    }
+
+    /// <summary>Ends the work for a vnode. Its open step may never get an answer, and must not block other vnodes.
+    /// </summary>
+    private void EndUpkeep(GroupReplica replica)
+    {
+        replica.Upkeep = null;
+        foreach (var (token, upkeep) in _openSteps)
+        {
+            if (upkeep.Replica == replica)
+            {
+                _openSteps.Remove(token);
+            }
+        }
+    }
+
+    private void Requeue(Upkeep upkeep, bool isHeld, MonoMs now)
+    {
+        _upkeeps.Enqueue(upkeep);
+
+        // Each held vnode takes its share of the pause, so that one of them slows the others only a little.
+        _upkeepHeldUntil = isHeld ? now + Math.Max(1, UpkeepRetryMs / _upkeeps.Count) : _upkeepHeldUntil;
+    }
+}

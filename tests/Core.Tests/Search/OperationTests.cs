@@ -1,0 +1,192 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Operations;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Core.Tests.Jobs;
+
+namespace TimeMachine.Core.Tests.Search;
+
+public sealed class OperationTests
+{
+    private static readonly JobFilter Shop = new() { Database = "shop" };
+    private readonly AVnode _vnode = new();
+
+    private OperationRow Operation => _vnode.Machine.AllOperations.Last();
+
+    [Theory]
+    [InlineData(BulkAction.Cancel)]
+    [InlineData(BulkAction.Run)]
+    [InlineData(BulkAction.Redrive)]
+    [InlineData(BulkAction.Move)]
+    [InlineData(BulkAction.Delete)]
+    public void An_operation_covers_once_each_job_that_matched_at_its_start_whatever_changes(BulkAction action)
+    {
+        var jobs = new MixedJobs((ulong)action);
+        for (var round = 1; round <= 5; round++)
+        {
+            jobs.Change(900);
+            var filter = round == 1 ? Shop : jobs.DrawFilter();
+            var expected = jobs.Matching(filter).Select(static job => job.Key).Order();
+            jobs.Vnode.Apply(Start(action, filter, id: round));
+
+            var covered = RunAmidChanges(jobs);
+
+            Assert.Equal(expected, covered.Order());
+        }
+
+        Assert.All(jobs.Vnode.Machine.AllOperations, static operation => Assert.True(operation.IsFinished));
+    }
+
+    [Fact]
+    public void A_move_adds_its_span_once_and_leaves_a_job_alone_that_a_client_has_replaced()
+    {
+        _vnode.Create("a", 1_000);
+        _vnode.Create("b", 2_000);
+        _vnode.Apply(Start(BulkAction.Move, Shop));
+        _vnode.Apply(_vnode.UpsertOf("b", 7_000));
+
+        RunToEnd();
+
+        Assert.Equal((_vnode.Now + 61_000, _vnode.Now + 7_000), (_vnode.Get("a")!.Due, _vnode.Get("b")!.Due));
+        Assert.Equal((1, 1), (Operation.ChangedCount, Operation.SkippedCount));
+    }
+
+    [Fact]
+    public void A_delete_of_dead_jobs_spares_one_that_a_client_has_redriven_since()
+    {
+        _vnode.Create("a");
+        _vnode.Resolve("a", _vnode.Claim("a"), OutcomeKind.Dead);
+        _vnode.Apply(Start(BulkAction.Delete, Shop with { States = StateSet.Of(JobState.Dead) }));
+        _vnode.Ask(JobCommandKind.Redrive, "a");
+
+        RunToEnd();
+
+        Assert.Equal(JobState.Retrying, _vnode.StateOf("a"));
+    }
+
+    [Fact]
+    public void A_delete_removes_a_waiting_job_and_stops_a_claimed_one()
+    {
+        _vnode.Create("waiting", 5_000);
+        _vnode.Create("claimed");
+        _vnode.Claim("claimed");
+        _vnode.Apply(Start(BulkAction.Delete, Shop));
+
+        RunToEnd();
+
+        Assert.Null(_vnode.Get("waiting"));
+        Assert.True(_vnode.Get("claimed")!.IsStopped);
+    }
+
+    [Fact]
+    public void A_job_without_a_route_is_not_redriven()
+    {
+        _vnode.Create("a");
+        _vnode.OnVersion(JobCommandKind.RouteGone, "a");
+        _vnode.Apply(Start(BulkAction.Redrive, Shop));
+
+        RunToEnd(hasRoute: false);
+
+        Assert.Equal((JobState.Dead, 1), (_vnode.StateOf("a"), Operation.SkippedCount));
+    }
+
+    [Fact]
+    public void An_operation_ends_at_its_quota()
+    {
+        Array.ForEach(["a", "b", "c"], id => _vnode.Create(id));
+        _vnode.Apply(Start(BulkAction.Cancel, Shop) with { Quota = 2 });
+
+        RunToEnd();
+
+        Assert.Equal((2, 1), (Operation.ChangedCount, _vnode.Machine.LiveCount));
+    }
+
+    [Fact]
+    public void A_step_that_was_planned_before_a_stop_changes_nothing()
+    {
+        _vnode.Create("a");
+        _vnode.Create("b");
+        _vnode.Apply(Start(BulkAction.Cancel, Shop with { States = StateSet.Of(JobState.Scheduled) }));
+        var step = Plan(_vnode, _vnode.Machine.PlannerOf(Operation), hasRoute: true);
+        _vnode.Claim("b");
+
+        _vnode.Apply(Start(BulkAction.Cancel, Shop) with { IsStop = true });
+        _vnode.Apply(step);
+
+        Assert.Equal((0, true, false), (Operation.ChangedCount, Operation.IsStopped, Operation.NeedsSteps));
+        Assert.Equal(JobState.Scheduled, _vnode.StateOf("a"));
+    }
+
+    [Fact]
+    public void A_start_that_is_repeated_or_arrives_after_its_stop_has_no_effect()
+    {
+        _vnode.Create("a");
+        _vnode.Apply(Start(BulkAction.Cancel, Shop) with { IsStop = true });
+
+        var answer = _vnode.Apply(Start(BulkAction.Cancel, Shop));
+
+        Assert.False(answer.IsNew);
+        Assert.False(Assert.Single(_vnode.Machine.AllOperations).NeedsSteps);
+    }
+
+    [Fact]
+    public void One_database_cannot_use_all_places_for_running_or_finished_operations()
+    {
+        var other = Shop with { Database = "other" };
+        _vnode.Apply(Start(BulkAction.Cancel, other) with { IsStop = true });
+
+        var codes = Enumerable.Range(1, 17).Select(id => _vnode.Apply(Start(BulkAction.Run, Shop, id)).Code).ToList();
+        Enumerable.Range(100, 99).ToList()
+            .ForEach(id => _vnode.Apply(Start(BulkAction.Cancel, Shop, id) with { IsStop = true }));
+
+        Assert.Equal([ErrorCode.None, ErrorCode.TooManyOperations], codes[^2..]);
+        Assert.Equal(1 + 64, _vnode.Machine.AllOperations.Count());
+        Assert.Equal(16, _vnode.Machine.AllOperations.Count(static operation => operation.NeedsSteps));
+        Assert.True(_vnode.Apply(Start(BulkAction.Cancel, other, id: 2)).IsNew);
+    }
+
+    private static PutOperation Start(BulkAction action, JobFilter filter, int id = 1) => new()
+    {
+        Time = new UnixMs(1_800_000_000_000),
+        Spec = new OperationSpec { Id = (UInt128)id, Action = action, Filter = filter, ByMs = 60_000 },
+    };
+
+    /// <summary>Jobs change between all reads and steps. Steps are lost or repeated, and the vnode restarts.</summary>
+    private static List<JobKey> RunAmidChanges(MixedJobs jobs)
+    {
+        var (vnode, covered) = (jobs.Vnode, new List<JobKey>());
+        OperationPlanner? planner = null;
+        while (vnode.Machine.AllOperations.Last() is { NeedsSteps: true } operation)
+        {
+            planner ??= vnode.Machine.PlannerOf(operation);
+            var step = planner.Plan(operation, static _ => true);
+            jobs.Change(40);
+            if (jobs.Draw(12) == 0)
+            {
+                vnode.Restart();
+                planner = null;
+            }
+            else if (step is not null)
+            {
+                vnode.ApplyAll(step with { Time = vnode.Now }, step with { Time = vnode.Now });
+                covered.AddRange(vnode.Output.Covered.Select(static job => job.Key));
+            }
+        }
+
+        return covered;
+    }
+
+    private static AdvanceOperation Plan(AVnode vnode, OperationPlanner planner, bool hasRoute) =>
+        planner.Plan(vnode.Machine.AllOperations.Last(), _ => hasRoute) is { } step
+            ? step with { Time = vnode.Now }
+            : Plan(vnode, planner, hasRoute);
+
+    private void RunToEnd(bool hasRoute = true)
+    {
+        var planner = _vnode.Machine.PlannerOf(Operation);
+        while (Operation.NeedsSteps)
+        {
+            _vnode.Apply(Plan(_vnode, planner, hasRoute));
+        }
+    }
+}
