@@ -20,4 +20,7 @@ public enum ApiScope
 
     /// <summary>To change the cluster, the limits of its databases and its keys.</summary>
     ClusterAdmin = 5,
+
+    /// <summary>Any valid key, whatever its scopes are.</summary>
+    AnyKey = 6,
 }

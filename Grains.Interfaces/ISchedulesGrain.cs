@@ -28,6 +28,12 @@ public interface ISchedulesGrain : IGrainWithStringKey
     [Alias("list")]
     public Task<SchedulePage> ListAsync(PageQuery query);
 
+    /// <summary>Reads the schedules of all collections of the database. The grain's own collection does not matter.
+    /// </summary>
+    [ResponseTimeout("00:00:30")]
+    [Alias("list-all")]
+    public Task<SchedulePage> ListAllAsync(PageQuery query);
+
     /// <summary>Deletes a schedule. Its jobs that are already due go on.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("delete")]

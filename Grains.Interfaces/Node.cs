@@ -41,4 +41,16 @@ public sealed record Node
     /// <summary>The address of its REST interface; null if it has none.</summary>
     [Id(8)]
     public string? RestAddress { get; init; }
+
+    /// <summary>How far its clock is ahead of the other nodes' clocks; null if it does not respond.</summary>
+    [Id(9)]
+    public long? ClockSkewMs { get; init; }
+
+    /// <summary>Whether it accepts no new jobs, because its log or a disk is full.</summary>
+    [Id(10)]
+    public bool IsStorageFull { get; init; }
+
+    /// <summary>The disks of its directories; empty if it does not respond.</summary>
+    [Id(11)]
+    public IReadOnlyList<NodeDisk> Disks { get; init; } = [];
 }

@@ -56,4 +56,8 @@ public sealed record Schedule
     /// <summary>The 32 newest ranges in which every time has had its job.</summary>
     [Id(11)]
     public ImmutableArray<ScheduleRange> Filled { get; init; } = [];
+
+    /// <summary>The collection of the schedule and its jobs.</summary>
+    [Id(12)]
+    public string Collection { get; init; } = "";
 }

@@ -70,7 +70,7 @@ internal sealed class AccessCheck(
     private static KeyScope? FindMissing(Caller caller, Operation operation, string? database)
     {
         var needed = KeyScope.Of(operation.Scope, database);
-        if (!caller.Allows(needed))
+        if (operation.Scope != ApiScope.AnyKey && !caller.Allows(needed))
         {
             return needed;
         }

@@ -52,7 +52,8 @@ internal static class ErrorResponses
         (string Code, bool Applies)[] codes =
         [
             (ErrorCodes.InvalidRequest, true), (ErrorCodes.BodyTooLarge, true), (ErrorCodes.Unauthorized, needsKey),
-            (ErrorCodes.Forbidden, needsKey), (ErrorCodes.TooManyWrongKeys, needsKey), (ErrorCodes.KeyReused, takesKey),
+            (ErrorCodes.Forbidden, needsKey && rules.Scope != ApiScope.AnyKey),
+            (ErrorCodes.TooManyWrongKeys, needsKey), (ErrorCodes.KeyReused, takesKey),
             (ErrorCodes.UnsupportedMediaType, hasBody), (ErrorCodes.BodyTooSlow, hasBody),
             (ErrorCodes.UnsupportedTransferCoding, hasBody), (ErrorCodes.Overloaded, needsKey),
             (ErrorCodes.OutcomeUnknown, rules.IsChange), (ErrorCodes.Unavailable, true),

@@ -23,6 +23,7 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(BatchResultsResponse))]
 [JsonSerializable(typeof(ClusterConfigurationRequest))]
 [JsonSerializable(typeof(ClusterResponse))]
+[JsonSerializable(typeof(CallerResponse))]
 [JsonSerializable(typeof(CreatedKeyResponse))]
 [JsonSerializable(typeof(DatabaseChangeResponse))]
 [JsonSerializable(typeof(DatabasePageResponse))]

@@ -1,3 +1,5 @@
+using TimeMachine.Grains.Interfaces;
+
 namespace TimeMachine.Grains.Cluster;
 
 [GenerateSerializer]
@@ -42,4 +44,14 @@ internal sealed record NodeReport
     /// <summary>The highest feature level that the node reads.</summary>
     [Id(9)]
     public int LevelMax { get; init; }
+
+    /// <summary>How far the node's clock is ahead of the lower median of all.</summary>
+    [Id(10)]
+    public long ClockSkewMs { get; init; }
+
+    [Id(11)]
+    public bool IsStorageFull { get; init; }
+
+    [Id(12)]
+    public List<NodeDisk> Disks { get; init; } = [];
 }

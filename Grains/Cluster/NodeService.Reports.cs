@@ -22,6 +22,7 @@ internal sealed partial class NodeService
             IsReady = IsReady(out _),
             MayLead = report.MayLead && !_isStopping,
             RestAddress = _options.RestAddress,
+            Disks = DiskMetrics.Read(_options.Node),
         };
     }
 

@@ -58,6 +58,9 @@ internal sealed class ClusterGrain(NodeService service) : Grain, IClusterGrain
             ReplicaCount = report?.Replicas.Count(replica => replica.Group != GroupId.System.Value) ?? 0,
             IsReady = report?.IsReady ?? false,
             RestAddress = report is { RestAddress.Length: > 0 } ? report.RestAddress : null,
+            ClockSkewMs = report?.ClockSkewMs,
+            IsStorageFull = report?.IsStorageFull ?? false,
+            Disks = report?.Disks ?? [],
         };
     }
 

@@ -37,6 +37,7 @@ internal static class ScheduleForms
         var next = isPaused ? [] : timeline?.Take(row.Cursor, (int)Math.Min(nextCount, row.CountLeft));
         return new Schedule
         {
+            Collection = view.Key.Collection,
             Spec = SpecOf(id, row.Definition),
             State = isPaused ? ScheduleStatus.Paused : next is [] ? ScheduleStatus.Finished : ScheduleStatus.Active,
             Version = row.Version.Value,

@@ -73,35 +73,10 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
             : new JobReply { Error = ErrorOf(answer) };
     }
 
-    public async Task<SchedulePage> ListAsync(PageQuery query)
-    {
-        if ((CheckName() ?? PageRules.Check(query) ?? CheckLevel(vnodes)) is { } error)
-        {
-            return new SchedulePage { Error = error };
-        }
+    public Task<SchedulePage> ListAsync(PageQuery query) => ReadPageAsync(Name.Collection, query, CheckName());
 
-        var cursor = query.Cursor is { } text
-            ? ListCursor.Decode(text, Name.Database, Name.Collection, vnodes.Count)
-            : new ListCursor(0, default);
-        if (cursor is null)
-        {
-            return new SchedulePage { Error = PageRules.BadCursor };
-        }
-
-        var request = new JobListRequest
-        {
-            Database = Name.Database,
-            Collection = Name.Collection,
-            IsOfSchedules = true,
-            After = cursor.After,
-        };
-        var page = await new JobLister(vnodes).ReadAsync(request, query.Limit, cursor.VNode);
-        return page.Code != ErrorCode.None ? new SchedulePage { Error = Replies.ErrorOf(page.Code) } : new SchedulePage
-        {
-            Schedules = [.. page.Jobs.Select(view => ScheduleForms.ScheduleOf(view, zones, nextCount: 1))],
-            Cursor = page.Next?.Encode(),
-        };
-    }
+    public Task<SchedulePage> ListAllAsync(PageQuery query) =>
+        ReadPageAsync(collection: "", query, NameRules.Check("db", Name.Database));
 
     public Task<PreviewReply> PreviewAsync(ScheduleTiming timing, int limit = 10, long? afterMs = null)
     {
@@ -164,6 +139,36 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         },
         _ => Replies.ErrorOf(answer),
     };
+
+    private async Task<SchedulePage> ReadPageAsync(string collection, PageQuery query, ErrorReply? badName)
+    {
+        if ((badName ?? PageRules.Check(query) ?? CheckLevel(vnodes)) is { } error)
+        {
+            return new SchedulePage { Error = error };
+        }
+
+        var cursor = query.Cursor is { } text
+            ? ListCursor.Decode(text, Name.Database, collection, vnodes.Count)
+            : new ListCursor(0, default);
+        if (cursor is null)
+        {
+            return new SchedulePage { Error = PageRules.BadCursor };
+        }
+
+        var request = new JobListRequest
+        {
+            Database = Name.Database,
+            Collection = collection,
+            IsOfSchedules = true,
+            After = cursor.After,
+        };
+        var page = await new JobLister(vnodes).ReadAsync(request, query.Limit, cursor.VNode);
+        return page.Code != ErrorCode.None ? new SchedulePage { Error = Replies.ErrorOf(page.Code) } : new SchedulePage
+        {
+            Schedules = [.. page.Jobs.Select(view => ScheduleForms.ScheduleOf(view, zones, nextCount: 1))],
+            Cursor = page.Next?.Encode(),
+        };
+    }
 
     private async Task<BackfillReply> FillAsync(List<BackfillSchedule> commands, FilledRanges filled)
     {

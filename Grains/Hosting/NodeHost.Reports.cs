@@ -33,6 +33,8 @@ public sealed partial class NodeHost
         IsLogLost = loop.IsLogLost,
         Level = loop.Core.Engine.Level.Value,
         LevelMax = loop.Core.Engine.LevelMax.Value,
+        ClockSkewMs = loop.Core.Clock.SkewMs(loop.Now),
+        IsStorageFull = loop.Core.Engine.IsStorageFullOn(loop.Core.Self),
     });
 
     /// <summary>Returns the members of all groups that have a replica on this node.</summary>

@@ -11,7 +11,7 @@ internal sealed record ListCursor(int VNode, JobKey After)
     public string Encode() =>
         string.Create(CultureInfo.InvariantCulture, $"{VNode}.{Base64Url.EncodeToString(After.Bytes)}");
 
-    /// <summary>Decodes a client's cursor; null if it is invalid.</summary>
+    /// <summary>Decodes a client's cursor; null if it is invalid. An empty collection stands for all.</summary>
     public static ListCursor? Decode(string text, string database, string collection, int vnodeCount)
     {
         var cut = text.IndexOf('.', StringComparison.Ordinal);
@@ -29,6 +29,8 @@ internal sealed record ListCursor(int VNode, JobKey After)
 
         var base64 = text.AsSpan(cut + 1);
         return Base64Url.IsValid(base64) && JobKey.TryDecode(Base64Url.DecodeFromChars(base64), out var key)
-            && key.Database == database && key.Collection == collection ? new ListCursor(vnode, key) : null;
+            && key.Database == database && (collection.Length == 0 || key.Collection == collection)
+            ? new ListCursor(vnode, key)
+            : null;
     }
 }

@@ -33,7 +33,25 @@ internal readonly struct NodeResponse(Node node)
 
     /// <summary>The number of replicas that it has.</summary>
     public int Replicas => node.ReplicaCount;
+
+    /// <summary>How many milliseconds its clock is ahead of the other nodes' clocks. Absent if it does not respond.
+    /// </summary>
+    public long? ClockSkewMs => node.ClockSkewMs;
+
+    /// <summary>True if it accepts no new jobs, because its log or a disk is full.</summary>
+    public bool StorageFull => node.IsStorageFull;
+
+    /// <summary>The disks of its directories. Empty if it does not respond.</summary>
+    public IEnumerable<DiskResponse> Disks =>
+        node.Disks.Select(disk => new DiskResponse(disk.Name, disk.FreeBytes, disk.SizeBytes));
 }
+
+/// <summary>The disk of one of a node's directories.</summary>
+/// <param name="Name">The directory.</param>
+/// <param name="FreeBytes">The space that the node may still use.</param>
+/// <param name="SizeBytes">The size of the disk.</param>
+internal sealed record DiskResponse(
+    [property: AllowedValues("data", "log")] string Name, long FreeBytes, long SizeBytes);
 
 /// <summary>The nodes.</summary>
 /// <param name="Nodes">Ordered by number.</param>

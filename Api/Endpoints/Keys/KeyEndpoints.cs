@@ -15,7 +15,12 @@ internal sealed class KeyEndpoints(IGrainFactory grains, KeyRing keys)
         api.MapGet("/key", ListAsync).WithName("listKeys").RequireScope(ApiScope.ClusterRead);
         api.MapGet("/key/{id}", GetAsync).WithName("getKey").RequireScope(ApiScope.ClusterRead);
         api.MapDelete("/key/{id}", DeleteAsync).WithName("deleteKey").RequireScope(ApiScope.ClusterAdmin);
+        api.MapGet("/whoami", WhoAmI).WithName("whoAmI").RequireScope(ApiScope.AnyKey);
     }
+
+    /// <summary>Read the scopes of your key</summary>
+    /// <remarks>Every valid key may send this request.</remarks>
+    private static ApiResult<CallerResponse> WhoAmI(ApiCall call) => new(CallerResponse.Of(call.Caller));
 
     /// <summary>Create a key</summary>
     /// <remarks>The response contains the key, which is never shown again. Every node accepts it when the response

@@ -16,6 +16,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         api.MapPost(Collection + "/preview", PreviewAsync).WithName("previewSchedule").RequireScope(ApiScope.Read);
         api.MapPost(Collection, CreateAsync).WithName("createSchedule").RequireScope(ApiScope.Write);
         api.MapGet(Collection, ListAsync).WithName("listSchedules").RequireScope(ApiScope.Read);
+        api.MapGet("/schedule/{db}", ListAllAsync).WithName("listAllSchedules").RequireScope(ApiScope.Read);
         api.MapPut(Schedule, PutAsync).WithName("putSchedule").RequireScope(ApiScope.Write);
         api.MapGet(Schedule, GetAsync).WithName("getSchedule").RequireScope(ApiScope.Read);
         api.MapDelete(Schedule, DeleteAsync).WithName("deleteSchedule").RequireScope(ApiScope.Write);
@@ -70,6 +71,19 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     {
         var page = await grains.Schedules(db, collection).ListAsync(Paging.QueryOf(limit, cursor));
         var schedules = page.Schedules.Select(schedule => new ScheduleResponse(new(db, collection), schedule));
+        return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);
+    }
+
+    /// <summary>List the schedules of all collections</summary>
+    /// <remarks>Returns the schedules of a database page by page, in a stable order. A page can be shorter than
+    /// <c>limit</c>, or empty. Only the last page has no <c>cursor</c>.</remarks>
+    private async Task<ApiResult<SchedulePageResponse>> ListAllAsync(
+        string db,
+        [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
+        [FromQuery, Description(Paging.Cursor)] string? cursor)
+    {
+        var page = await grains.Schedules(db, collection: "").ListAllAsync(Paging.QueryOf(limit, cursor));
+        var schedules = page.Schedules.Select(schedule => new ScheduleResponse(new(db, schedule.Collection), schedule));
         return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);
     }
 

@@ -16,7 +16,7 @@ public sealed record JobListRequest
     /// <summary>The database's name. In a backup, empty means all.</summary>
     public required string Database { get; init; }
 
-    /// <summary>The collection's name. In a backup, empty means all.</summary>
+    /// <summary>The collection's name. In a backup and in a list of schedules, empty means all.</summary>
     public required string Collection { get; init; }
 
     /// <summary>Whether each job comes as its <see cref="JobView.Row"/>, without most other fields.</summary>
@@ -100,7 +100,9 @@ public sealed record JobListRequest
         };
         var flags = reader.Closed(0, BackupFlag | SchedulesFlag);
         read = read with { IsBackup = (flags & BackupFlag) != 0, IsOfSchedules = (flags & SchedulesFlag) != 0 };
-        var isNamed = read.Collection.Length > 0 ? read.Database.Length > 0 : read.IsBackup;
+        var isNamed = read.Collection.Length > 0
+            ? read.Database.Length > 0
+            : read.IsBackup || (read.IsOfSchedules && read.Database.Length > 0);
         if (!reader.AtEnd || !isNamed || read.RowsMax == 0 || read.JobsMax == 0)
         {
             return ErrorCode.MalformedFormat;

@@ -21,6 +21,8 @@ internal static class KeyCommands
                 return ExitStatus.Done;
             }),
             session.Command("get", "Show a key's scopes", [id], () => session.ShowAsync(RequestOf(HttpMethod.Get))),
+            session.Command(
+                "whoami", "Show the scopes of your key", [], () => session.ShowAsync(new(HttpMethod.Get, "/whoami"))),
             session.Command("revoke", "Revoke a key", [id], () => session.ShowAsync(RequestOf(HttpMethod.Delete))),
             session.Command("generate", "Print a first key and its entry for the settings of a new cluster", [], () =>
             {

@@ -117,13 +117,26 @@ internal sealed class ScheduleCommands(Session session)
             });
     }
 
-    private Command List() => session.Command(
-        "list",
-        "List the schedules of a collection",
-        [_shared.Database, _collection, _shared.Limit],
-        () => _shared.ListAsync(
-            session.ListAsync(CollectionPath, "schedules"),
-            "id", "state", "cron", "every_ms", "time_zone", "next.local", "created_count", "skipped_count"));
+    private Command List()
+    {
+        var collection = new Argument<string?>("collection")
+        {
+            Description = "A collection, such as reports. Default: all",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        string[] columns =
+            ["id", "state", "cron", "every_ms", "time_zone", "next.local", "created_count", "skipped_count"];
+        return session.Command(
+            "list",
+            "List the schedules of a database or a collection",
+            [_shared.Database, collection, _shared.Limit],
+            () => session.Get(collection) is { } name
+                ? _shared.ListAsync(ReadAsync(RestPath.Of("schedule", session.Get(_shared.Database), name)), columns)
+                : _shared.ListAsync(
+                    ReadAsync(RestPath.Of("schedule", session.Get(_shared.Database))), ["collection", .. columns]));
+
+        IAsyncEnumerable<JsonElement> ReadAsync(string path) => session.ListAsync(path, "schedules");
+    }
 
     private Command Change(string name, string description) => session.Command(
         name,

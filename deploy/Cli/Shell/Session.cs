@@ -117,7 +117,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
             ("job" or "route" or "database", _) => ["version", "cursor", "ms"],
             ("schedule", _) => ["version", "cursor", "times", "status"],
             ("activity", _) => ["minutes"],
-            ("key", true) => ["scopes", "keys"],
+            ("key" or "whoami", true) => ["scopes", "keys"],
             ("key", false) => ["id"],
             ("cluster", true) => ["nodes"],
             ("restore", _) => ["restored"],

@@ -32,6 +32,17 @@ public sealed class KeyTests : IAsyncLifetime
         Assert.False(await keys.MayConnectAsync("unknown"));
     }
 
+    [Fact]
+    public async Task Every_valid_key_can_read_its_own_scopes()
+    {
+        var writer = await _host.SendAsync("GET", "/whoami", null, Keys.Header(Keys.Writer));
+        var unknown = await _host.SendAsync("GET", "/whoami", null, Keys.Header("unknown"));
+        var without = await _host.SendAsync("GET", "/whoami");
+
+        Assert.Equal("""{"name":"wri","scopes":["write:shop"]}""", writer.Text);
+        Assert.Equal((401, 401), (unknown.Status, without.Status));
+    }
+
     private sealed class NoSource : IKeySource
     {
         public ValueTask<StoredKeys?> ReadAsync() => ValueTask.FromResult<StoredKeys?>(null);

@@ -22,6 +22,8 @@ internal sealed class FakeSchedules(FakeCluster cluster) : ISchedulesGrain
     public Task<SchedulePage> ListAsync(PageQuery query) =>
         Task.FromResult(new SchedulePage { Schedules = [.. _schedules.Values] });
 
+    public Task<SchedulePage> ListAllAsync(PageQuery query) => ListAsync(query);
+
     public Task<ScheduleReply> DeleteAsync(string id, RequestOptions? options = null)
     {
         var found = GetAsync(id);

@@ -27,7 +27,7 @@ public sealed class ClusterTests : IAsyncLifetime
         Assert.Equal(cluster["nodes"]!.ToJsonString(), nodes["nodes"]!.ToJsonString());
         var expected = JsonNode.Parse("""
             {"node_id":"node1","number":1,"address":"127.0.0.1:11111","rest_address":null,"alive":true,"planned":true,
-             "ready":true,"leaders":0,"replicas":0}
+             "ready":true,"leaders":0,"replicas":0,"storage_full":false,"disks":[]}
             """);
         Assert.True(JsonNode.DeepEquals(expected, nodes["nodes"]![0]), nodes.ToJsonString());
     }

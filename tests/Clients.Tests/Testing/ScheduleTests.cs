@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Time.Testing;
 
 namespace TimeMachine.Clients.Tests.Testing;
@@ -130,6 +131,27 @@ public sealed class ScheduleTests : IAsyncLifetime
             _cluster.Deliveries.Select((delivery, i) => delivery.SentAt - (Start + (every * (i + 1)))).ToList();
         Assert.InRange(Assert.Single(delays.Distinct()), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
         Assert.Equal((3, ScheduleState.Finished), (delays.Count, (await Schedules.ListAsync().SingleAsync()).State));
+    }
+
+    [Fact]
+    public async Task The_list_of_a_database_has_the_schedules_of_all_its_collections_and_of_no_other_database()
+    {
+        foreach (var (database, collection) in ((string, string)[])[("a", "x"), ("a", "y"), ("ab", "z")])
+        {
+            await _cluster.Client.Routes(database).PutAsync("hook", new RouteSpec { WebhookUrl = "https://a.example" });
+            await _cluster.Client.Schedules(collection, database).PutAsync(Hourly);
+        }
+
+        using var http = new HttpClient { BaseAddress = new Uri(_cluster.Url) };
+        var found = new List<string>();
+        for (var query = ""; query is not null;)
+        {
+            var page = JsonNode.Parse(await http.GetStringAsync($"/schedule/a?limit=1{query}"))!;
+            found.AddRange(page["schedules"]!.AsArray().Select(item => $"{item!["collection"]}/{item["id"]}"));
+            query = page["cursor"] is { } cursor ? $"&cursor={cursor}" : null;
+        }
+
+        Assert.Equal(["x/s", "y/s"], found.Order(StringComparer.Ordinal));
     }
 
     [Theory]

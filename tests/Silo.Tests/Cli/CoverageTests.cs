@@ -49,7 +49,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, $"schedule preview {Timing} --exclude 2090-01-01 --after now --limit 3"),
         (0, "schedule preview --cron @daily"), (0, "schedule preview --date 2090-01-01T09:00 --db shop"),
         (0, "schedule get shop c a"), (0, "schedule list shop c"), (0, "schedule pause shop c a"),
-        (0, "schedule resume shop c a"), (0, "schedule run shop c a"),
+        (0, "schedule resume shop c a"), (0, "schedule run shop c a"), (0, "schedule list shop"),
         (0, "schedule backfill shop c a --from -1d --to -1h"), (0, "schedule delete shop c a"),
         (0, """
             database set shop --routes-max 9 --jobs-max 9999 --job-bytes-max 99999999 --claims-max 9
@@ -57,7 +57,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
             """),
         (0, "database get shop"), (0, "database list"),
         (0, "key create till --scope read:shop --expires +1d"), (0, "key list"), (1, "key get 0123456789abcdef"),
-        (1, "key revoke 0123456789abcdef"),
+        (1, "key revoke 0123456789abcdef"), (0, "key whoami"),
         (0, "backup create ~/backup --db shop"), (0, "backup restore ~/backup --db shop --overdue expire --cancelled"),
         (0, "cluster wait"), (0, "cluster nodes"), (0, "cluster configure --replicas 1"),
         (1, "cluster join nobody"), (1, "cluster remove node1"), (0, "cluster health --probe livez"),
@@ -89,6 +89,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         var missing = Operations(document).SelectMany(operation => Missing(document, operation, requests.Seen));
         Assert.Equal(
             NotNeeded.Concat(["listRoutes cursor", "listDatabases cursor", "listSchedules cursor"])
+                .Append("listAllSchedules cursor")
                 .Order(StringComparer.Ordinal),
             missing.Order(StringComparer.Ordinal));
     }

@@ -17,7 +17,8 @@ public sealed class NodeTests
 
             Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/livez")).Status);
             await node.Probe.WaitForAsync("/health", static () => false);
-            Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/cluster")).Status);
+            await node.Probe.WaitForAsync(
+                "/cluster", static () => false, "\"storage_full\":false,\"disks\":[{\"name\":\"data\",\"free_bytes\":");
             Assert.Equal(HttpStatusCode.OK, (await node.Probe.GetAsync("/swagger/index.html")).Status);
 
             // A busy machine may make the node unready for a moment.

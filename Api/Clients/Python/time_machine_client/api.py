@@ -110,6 +110,16 @@ class BatchResults(TypedDict):
     """In the order of the jobs."""
 
 
+class Caller(TypedDict):
+    """The key of the request."""
+    name: 'str'
+    """The name of the key. `anonymous` for a request without a key, if the settings allow such requests."""
+    scopes: 'list[str]'
+    """What the key allows."""
+    expires_at: NotRequired['int | None']
+    """When the key expires, in milliseconds since 1970. Absent if it never expires."""
+
+
 class Certificate(TypedDict):
     """A certificate."""
     subject: 'str'
@@ -250,6 +260,16 @@ class DatabaseSpec(TypedDict):
     """How long delivered, cancelled and expired jobs stay readable, in milliseconds."""
     dead_retention_ms: NotRequired['int | None']
     """How long dead and unknown jobs stay readable, in milliseconds."""
+
+
+class Disk(TypedDict):
+    """The disk of one of a node's directories."""
+    name: 'Literal["data", "log"]'
+    """The directory."""
+    free_bytes: 'int'
+    """The space that the node may still use."""
+    size_bytes: 'int'
+    """The size of the disk."""
 
 
 class Done(TypedDict):
@@ -500,6 +520,12 @@ class Node(TypedDict):
     """The number of vnodes that it leads."""
     replicas: 'int'
     """The number of replicas that it has."""
+    clock_skew_ms: NotRequired['int | None']
+    """How many milliseconds its clock is ahead of the other nodes' clocks. Absent if it does not respond."""
+    storage_full: 'bool'
+    """True if it accepts no new jobs, because its log or a disk is full."""
+    disks: 'list[Disk]'
+    """The disks of its directories. Empty if it does not respond."""
 
 
 class Nodes(TypedDict):
@@ -1214,6 +1240,21 @@ class Api:
             {},
             None))
 
+    def list_all_schedules(
+        self,
+        db: str,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> SchedulePage:
+        """List the schedules of all collections"""
+        return cast("SchedulePage", self._send(
+            "GET", "/schedule/{db}",
+            {"db": db},
+            {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
     def put_schedule(
         self,
         db: str,
@@ -1575,6 +1616,17 @@ class Api:
         return cast("KeyDeletion", self._send(
             "DELETE", "/key/{id}",
             {"id": id},
+            {},
+            {},
+            None))
+
+    def who_am_i(
+        self,
+    ) -> Caller:
+        """Read the scopes of your key"""
+        return cast("Caller", self._send(
+            "GET", "/whoami",
+            {},
             {},
             {},
             None))

@@ -192,6 +192,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/schedule/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the schedules of all collections
+         * @description Returns the schedules of a database page by page, in a stable order. A page can be shorter than `limit`, or empty. Only the last page has no `cursor`.
+         */
+        get: operations["listAllSchedules"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/schedule/{db}/{collection}/{id}": {
         parameters: {
             query?: never;
@@ -523,6 +543,26 @@ export interface paths {
          * @description No node accepts the key when the response arrives. A key in the settings cannot be revoked by a request.
          */
         delete: operations["deleteKey"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/whoami": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the scopes of your key
+         * @description Every valid key may send this request.
+         */
+        get: operations["whoAmI"];
+        put?: never;
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -907,6 +947,26 @@ export interface components {
             /** @description In the order of the jobs. */
             results: components["schemas"]["BatchResult"][];
         };
+        /** @description The key of the request. */
+        Caller: {
+            /**
+             * @description The name of the key. `anonymous` for a request without a key, if the settings allow such requests.
+             * @example checkout
+             */
+            name: string;
+            /**
+             * @description What the key allows.
+             * @example [
+             *       "write:shop"
+             *     ]
+             */
+            scopes: string[];
+            /**
+             * Format: int64
+             * @description When the key expires, in milliseconds since 1970. Absent if it never expires.
+             */
+            expires_at?: number | null;
+        };
         /** @description A certificate. */
         Certificate: {
             /**
@@ -1184,6 +1244,24 @@ export interface components {
              * @description How long dead and unknown jobs stay readable, in milliseconds.
              */
             dead_retention_ms?: number | null;
+        };
+        /** @description The disk of one of a node's directories. */
+        Disk: {
+            /**
+             * @description The directory.
+             * @enum {string}
+             */
+            name: "data" | "log";
+            /**
+             * Format: int64
+             * @description The space that the node may still use.
+             */
+            free_bytes: number;
+            /**
+             * Format: int64
+             * @description The size of the disk.
+             */
+            size_bytes: number;
         };
         /** @description The change was made. */
         Done: {
@@ -1622,6 +1700,15 @@ export interface components {
              * @description The number of replicas that it has.
              */
             replicas: number;
+            /**
+             * Format: int64
+             * @description How many milliseconds its clock is ahead of the other nodes' clocks. Absent if it does not respond.
+             */
+            clock_skew_ms?: number | null;
+            /** @description True if it accepts no new jobs, because its log or a disk is full. */
+            storage_full: boolean;
+            /** @description The disks of its directories. Empty if it does not respond. */
+            disks: components["schemas"]["Disk"][];
         };
         /** @description The nodes. */
         Nodes: {
@@ -3475,6 +3562,56 @@ export interface operations {
             };
         };
     };
+    listAllSchedules: {
+        parameters: {
+            query?: {
+                /** @description The number of entries per page. Default: 100. */
+                limit?: number;
+                /** @description The `cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SchedulePage"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     getSchedule: {
         parameters: {
             query?: never;
@@ -5192,6 +5329,45 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    whoAmI: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Caller"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 413, 429, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
