@@ -4,7 +4,7 @@ namespace TimeMachine.Core.Routing;
 /// reconciler moves them towards this map.</summary>
 public sealed partial class ShardMap : IEquatable<ShardMap>
 {
-    public const int VNodesMax = 4_096;
+    public const int VNodesMax = Jobs.JobPlacement.VNodesMax;
 
     public const int NodesMax = 256;
 

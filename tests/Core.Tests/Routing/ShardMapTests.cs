@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using CsCheck;
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routing;
 
 namespace TimeMachine.Core.Tests.Routing;
@@ -21,7 +22,7 @@ public sealed class ShardMapTests
     [InlineData("order9", "order9")]
     public void The_clustering_key_is_the_text_between_the_first_brace_and_the_next(string id, string key)
     {
-        var found = ShardMap.ClusteringKey(System.Text.Encoding.UTF8.GetBytes(id));
+        var found = JobPlacement.ClusteringKey(System.Text.Encoding.UTF8.GetBytes(id));
 
         Assert.Equal(key, System.Text.Encoding.UTF8.GetString(found));
     }
