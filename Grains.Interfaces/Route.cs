@@ -87,4 +87,8 @@ public sealed record Route
     /// <summary>The client certificate that is presented to the recipient; null for none.</summary>
     [Id(19)]
     public CertificateSummary? ClientCertificate { get; init; }
+
+    /// <summary>The id of the route that is notified of dead and unknown jobs; null for none.</summary>
+    [Id(20)]
+    public string? OnDead { get; init; }
 }

@@ -57,6 +57,9 @@ public enum RouteFields
     /// <summary><see cref="RouteSpec.Secrets"/>.</summary>
     Secrets = 1 << 15,
 
+    /// <summary><see cref="RouteSpec.OnDead"/>.</summary>
+    OnDead = 1 << 16,
+
     /// <summary>All fields.</summary>
-    All = (1 << 16) - 1,
+    All = (1 << 17) - 1,
 }

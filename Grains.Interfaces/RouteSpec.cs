@@ -85,6 +85,11 @@ public sealed record RouteSpec
     [Id(16)]
     public string? ClientCertificate { get; init; }
 
+    /// <summary>The id of another route of the database. It gets a notification job for each job that becomes dead or
+    /// unknown. Default: none.</summary>
+    [Id(17)]
+    public string? OnDead { get; init; }
+
     /// <summary>Returns only the id, without URL or secrets, so it is safe to log.</summary>
     public override string ToString() => $"route {Id}";
 }

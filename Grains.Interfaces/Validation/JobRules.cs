@@ -61,13 +61,15 @@ public static class JobRules
     }
 
     /// <summary>The jobs of schedules have ids like <c>{report}@2027-01-05T09:00:00</c> and <c>{report}@run-7</c>.
-    /// </summary>
+    /// Notifications have ids like <c>{order-7}@dead-5f0c</c>.</summary>
     private static ErrorReply? CheckNotReserved(string id)
     {
         var name = id[0] == '{' ? id.AsSpan(id.IndexOf('}', StringComparison.Ordinal) + 1) : [];
         var isDate = name is ['@', _, _, _, _, '-', ..] && !name[1..5].ContainsAnyExceptInRange('0', '9');
         return isDate || name.StartsWith("@run-", StringComparison.Ordinal)
             ? InvalidField.Because("id", "must not begin like {name}@2027- or {name}@run-: schedules use these ids")
+            : name.StartsWith("@dead-", StringComparison.Ordinal)
+            ? InvalidField.Because("id", "must not begin like {name}@dead-: notifications use these ids")
             : null;
     }
 

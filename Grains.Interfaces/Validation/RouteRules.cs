@@ -48,7 +48,13 @@ public static class RouteRules
             ?? CheckRange("backoff_initial_ms", route.BackoffInitialMs, Limits.BackoffMsMax)
             ?? CheckRange("backoff_max_ms", route.BackoffMaxMs, Limits.BackoffMsMax)
             ?? CheckRange("concurrency", route.Concurrency, Limits.ConcurrencyMax)
-            ?? CheckRange("rate_per_s", route.RatePerSecond, Limits.RatePerSecondMax);
+            ?? CheckRange("rate_per_s", route.RatePerSecond, Limits.RatePerSecondMax)
+            ?? CheckOnDead(route);
+
+    private static ErrorReply? CheckOnDead(RouteSpec route) =>
+        route.OnDead is null ? null
+        : route.OnDead == route.Id ? InvalidField.Because("on_dead", "must name another route")
+        : NameRules.Check("on_dead", route.OnDead);
 
     private static ErrorReply? CheckRequest(RouteSpec route, bool isNew) =>
         CheckMethod(route.Method)

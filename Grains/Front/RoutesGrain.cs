@@ -199,7 +199,7 @@ internal sealed class RoutesGrain(
         }
 
         var values = seal.Seal(RouteForms.ValuesOf(RouteKey.Of(Database, spec!.Id), spec));
-        var reply = await AskAsync(spec.Id, new SystemCommand
+        var command = new SystemCommand
         {
             Kind = kind,
             RequestId = RequestIdOf(kind.ToString(), spec.Id, options, HashOf(values, fields)),
@@ -207,11 +207,26 @@ internal sealed class RoutesGrain(
             Route = values,
             Fields = fields,
             IfMatch = RequestIds.IfMatchOf(options),
-        });
+        };
+        if (command.LevelNeeded > systemGroup.Level)
+        {
+            var needed = $"on_dead can be set when all nodes run version {command.LevelNeeded.Version} or later.";
+            error = Replies.ErrorOf(ErrorCode.Unavailable) with { Message = needed };
+            return new RouteReply { Error = error, Id = spec.Id };
+        }
+
+        var reply = await AskAsync(spec.Id, command);
         return reply.Error?.Code == ErrorCodes.InvalidRequest
             ? reply with { Error = await ExplainAsync(new RouteEdit(values, fields), options) ?? reply.Error }
-            : reply with { Warning = reply.IsOk ? target.Warning ?? WarningOf(spec) : null };
+            : reply.IsOk ? reply with { Warning = target.Warning ?? WarningOf(spec) ?? await WarningOfAsync(values) }
+            : reply;
     }
+
+    /// <summary>A missing route is no error, so that routes can be created in any order.</summary>
+    private async Task<string?> WarningOfAsync(CoreRoute route) =>
+        !route.OnDead.IsEmpty && await systemGroup.RoutesAsync() is { } routes && !routes.TryGet(route.OnDead, out _)
+            ? "The route in on_dead does not exist. Its notifications become dead until you create it."
+            : null;
 
     private string? WarningOf(RouteSpec spec)
     {

@@ -7,6 +7,9 @@ namespace TimeMachine.Grains.Routing;
 /// <summary>Changes and reads routes and databases. Thread-safe. The test server has its own implementation.</summary>
 internal interface ISystemGroup
 {
+    /// <summary>The cluster's feature level, as this node knows it.</summary>
+    public FeatureLevel Level { get; }
+
     /// <inheritdoc cref="SystemGroupClient.AskAsync"/>
     public Task<JobAnswer> AskAsync(SystemCommand command);
 

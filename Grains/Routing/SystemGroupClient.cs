@@ -27,6 +27,8 @@ internal sealed partial class SystemGroupClient(
     private NodeId _leader;
     private int _turn;
 
+    public FeatureLevel Level => service.Level;
+
     /// <summary>Sends a command to the system group's leader, and repeats it with the same request id.</summary>
     /// <returns>The answer. Unavailable if the command had no effect, OutcomeUnknown if it may take effect. A refusal
     /// is returned only if no earlier attempt can still take effect.</returns>

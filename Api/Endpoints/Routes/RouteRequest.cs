@@ -69,6 +69,11 @@ internal abstract class RouteRequest
     /// <summary>True to send jobs that have just become due before the backlog. Default: false.</summary>
     public bool? PreferNew { get; set => field = Note(value, RouteFields.PrefersNew); }
 
+    /// <summary>The id of another route of the database. It gets a notification job for each job that becomes dead or
+    /// unknown. Default: none.</summary>
+    [Name]
+    public string? OnDead { get; set => field = Note(value, RouteFields.OnDead); }
+
     /// <summary>The HTTP method. Default: <c>POST</c>.</summary>
     [AllowedValues("POST", "PUT", "PATCH")]
     public string? Method { get; set => field = Note(value, RouteFields.Method); }
@@ -113,6 +118,7 @@ internal abstract class RouteRequest
             RatePerSecond = (int?)RatePerS,
             IsPaused = Paused,
             PrefersNew = PreferNew,
+            OnDead = OnDead,
             Method = Method,
             Headers = Headers?.Select(header => new RouteHeader(header?.Name ?? "", header?.Value)).ToImmutableArray(),
             Authorities = Authorities?.Text,

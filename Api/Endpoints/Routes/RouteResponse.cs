@@ -55,6 +55,9 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersion
     /// <summary>True if jobs that have just become due are sent before the backlog.</summary>
     public bool PreferNew => route.PrefersNew;
 
+    /// <summary>The route that is notified of dead and unknown jobs. Absent if there is none.</summary>
+    public string? OnDead => route.OnDead;
+
     /// <summary>The HTTP method.</summary>
     /// <example>POST</example>
     public string Method => route.Method;

@@ -34,6 +34,8 @@ internal sealed record OpenClaim
 
     public bool IsStopped { get; init; }
 
+    public OnDeadTerms? OnDead { get; init; }
+
     /// <summary>The route in the job's row. It is not encoded.</summary>
     public RouteKey Route { get; init; }
 
@@ -54,7 +56,7 @@ internal sealed record OpenClaim
         writer.VarI64(Version.Value);
         writer.VarI64(Number.Value);
         writer.VarInt(Attempt);
-        writer.U8((byte)Mode);
+        OnDeadTerms.WriteWithMode(writer, Mode, OnDead);
         writer.VarI64(RouteRevision.Value);
         writer.VarInt(TimeoutMs);
         writer.VarInt(AttemptsMax);
@@ -71,7 +73,8 @@ internal sealed record OpenClaim
         Version = reader.Number(),
         Number = reader.Number(),
         Attempt = reader.VarInt(),
-        Mode = (DeliveryMode)reader.Closed(0, (byte)DeliveryMode.AtMostOnce),
+        Mode = OnDeadTerms.ReadWithMode(ref reader, out var onDead),
+        OnDead = onDead,
         RouteRevision = reader.Number(),
         TimeoutMs = reader.VarInt(),
         AttemptsMax = reader.VarInt(),

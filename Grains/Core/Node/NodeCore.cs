@@ -29,7 +29,8 @@ public sealed partial class NodeCore
         Routes = new RouteTable { Databases = new DatabaseTable { Defaults = options.Databases } };
         _usage = new DatabaseUsage(Routes, options.Databases, UseOf);
         Gate = new RouteGate(options.Gate, engine.Self, incarnation, draws.Next(), Routes);
-        Trigger = new TriggerEngine(options.Trigger, draws.Next(), Routes, Gate, Clock);
+        var trigger = options.Trigger with { VNodeCount = options.VNodeCount };
+        Trigger = new TriggerEngine(trigger, draws.Next(), Routes, Gate, Clock);
         _checkpoints = new CheckpointPolicy(options.Checkpoints);
         _planner = new SchedulePlanner(options.TimeZones);
         _salts = new SplitMix64(draws.Next());

@@ -35,6 +35,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// refused.</summary>
     public static readonly FeatureLevel Search = new(1);
 
+    /// <summary>Routes may name a route for notifications about dead jobs. Below this level none can.</summary>
+    public static readonly FeatureLevel OnDead = new(1);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(1);
 

@@ -57,6 +57,9 @@ public sealed record Route
     /// <summary>Whether jobs that have just become due are sent before the backlog.</summary>
     public bool PrefersNew { get; init; }
 
+    /// <summary>The route of the same database that is notified of dead and unknown jobs; empty for none.</summary>
+    public RouteKey OnDead { get; init; }
+
     public string Method { get; init; } = "POST";
 
     /// <summary>Headers that are added to each request. Values are never shown again.</summary>

@@ -8,9 +8,13 @@ public static class RouteCodec
 {
     public const byte FormatVersion = 1;
 
+    /// <summary>The version of a route that ends with <see cref="Route.OnDead"/>. Other routes keep version 1, which
+    /// all nodes read.</summary>
+    private const byte OnDeadVersion = 2;
+
     public static void Write(ByteWriter writer, Route route)
     {
-        writer.U8(FormatVersion);
+        writer.U8(route.OnDead.IsEmpty ? FormatVersion : OnDeadVersion);
         writer.Bytes(route.Key.Bytes);
         writer.VarI64(route.Revision.Value);
         writer.VarI64(route.Created.Value);
@@ -33,6 +37,11 @@ public static class RouteCodec
         {
             writer.Bytes(secret.Span);
         }
+
+        if (!route.OnDead.IsEmpty)
+        {
+            writer.Bytes(route.OnDead.Bytes);
+        }
     }
 
     /// <summary>Reads a route; fails the reader and returns null if a field is not within its limits.</summary>
@@ -50,9 +59,9 @@ public static class RouteCodec
     /// <summary>Reads the values of a <see cref="RouteEdit"/>: fields that it does not set may be empty.</summary>
     public static Route? ReadDraft(ref ByteReader reader)
     {
-        var isKnown = reader.U8() == FormatVersion;
+        var version = reader.U8();
         var isKey = RouteKey.TryDecode(reader.Bytes(RouteKey.BytesMax), out var key);
-        if (!isKnown || !isKey)
+        if (version is not (FormatVersion or OnDeadVersion) || !isKey)
         {
             reader.Fail();
             return null;
@@ -81,6 +90,7 @@ public static class RouteCodec
             Authorities = ReadText(ref reader, RouteLimits.PemBytesMax),
             ClientCertificate = ReadText(ref reader, RouteLimits.PemBytesMax),
             Secrets = ReadSecrets(ref reader),
+            OnDead = version == OnDeadVersion ? reader.Route() : default,
         };
         return reader.Failed ? null : route;
     }
@@ -89,7 +99,7 @@ public static class RouteCodec
     public static int BytesOf(Route route)
     {
         var bytes = route.Key.Bytes.Length + BytesOf(route.WebhookUrl) + BytesOf(route.Method)
-            + BytesOf(route.Authorities) + BytesOf(route.ClientCertificate);
+            + BytesOf(route.Authorities) + BytesOf(route.ClientCertificate) + route.OnDead.Bytes.Length;
         foreach (var header in route.Headers)
         {
             bytes += BytesOf(header.Name) + BytesOf(header.Value);
@@ -106,6 +116,7 @@ public static class RouteCodec
     /// <summary>Returns whether all fields are within <see cref="RouteLimits"/>.</summary>
     public static bool IsValid(Route route) =>
         !route.Key.IsEmpty
+        && (route.OnDead.IsEmpty || route.OnDead.Database == route.Key.Database)
         && route.Mode is DeliveryMode.AtLeastOnce or DeliveryMode.AtMostOnce
         && IsText(route.WebhookUrl, 1, RouteLimits.WebhookUrlBytesMax)
         && IsIn(route.TimeoutMs, 1, RouteLimits.TimeoutMsMax)

@@ -50,6 +50,7 @@ public readonly record struct RouteEdit(Route Values, RouteFields Fields)
             RatePerSecond = Has(RouteFields.RatePerSecond) ? Values.RatePerSecond : old.RatePerSecond,
             IsPaused = Has(RouteFields.IsPaused) ? Values.IsPaused : old.IsPaused,
             PrefersNew = Has(RouteFields.PrefersNew) ? Values.PrefersNew : old.PrefersNew,
+            OnDead = Has(RouteFields.OnDead) ? Values.OnDead : old.OnDead,
         };
     }
 

@@ -21,5 +21,6 @@ public enum RouteFields
     Authorities = 1 << 13,
     ClientCertificate = 1 << 14,
     Secrets = 1 << 15,
-    All = (1 << 16) - 1,
+    OnDead = 1 << 16,
+    All = (1 << 17) - 1,
 }

@@ -115,8 +115,10 @@ public sealed record SystemCommand
         get
         {
             Invariant.Require(Kind is >= SystemCommandKind.PutRoute and <= SystemCommandKind.DeleteKey);
-            return Kind is SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey
-                ? FeatureLevel.ApiKeys
+            var setsOnDead = Route is { OnDead.IsEmpty: false }
+                || (Kind == SystemCommandKind.PatchRoute && (Fields & RouteFields.OnDead) != 0);
+            return Kind is SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey ? FeatureLevel.ApiKeys
+                : setsOnDead ? FeatureLevel.OnDead
                 : FeatureLevel.First;
         }
     }

@@ -75,7 +75,7 @@ public static class SystemCommandCodec
         {
             case SystemCommandKind.PutRoute or SystemCommandKind.PatchRoute:
                 RouteCodec.Write(writer, command.Route!);
-                writer.VarInt((int)command.Fields);
+                writer.VarInt((int)(command.Fields & ~ImpliedBy(command.Kind)));
                 writer.VarInt(command.RoutesMax);
                 WriteOptional(writer, command.IfMatch);
                 break;
@@ -132,10 +132,11 @@ public static class SystemCommandCodec
         switch (head.Kind)
         {
             case SystemCommandKind.PutRoute or SystemCommandKind.PatchRoute:
+                var implied = ImpliedBy(head.Kind);
                 return head with
                 {
                     Route = RouteCodec.ReadDraft(ref reader),
-                    Fields = (RouteFields)reader.VarInt((int)RouteFields.All),
+                    Fields = (RouteFields)reader.VarInt((int)(RouteFields.All & ~implied)) | implied,
                     RoutesMax = reader.VarInt(),
                     IfMatch = ReadOptional(ref reader),
                 };
@@ -179,6 +180,11 @@ public static class SystemCommandCodec
                 return null;
         }
     }
+
+    /// <summary>A put always sets <see cref="Route.OnDead"/>. Its bit is not written, because older nodes refuse it.
+    /// </summary>
+    private static RouteFields ImpliedBy(SystemCommandKind kind) =>
+        kind == SystemCommandKind.PutRoute ? RouteFields.OnDead : RouteFields.None;
 
     private static void WriteLeases(ByteWriter writer, SystemCommand command)
     {

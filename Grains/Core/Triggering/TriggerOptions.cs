@@ -5,6 +5,9 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>The limits and intervals of a <see cref="TriggerEngine"/>. Their ranges are not checked here.</summary>
 public sealed record TriggerOptions
 {
+    /// <summary>The cluster's number of vnodes. The node sets it from its own options.</summary>
+    public int VNodeCount { get; init; } = 1;
+
     /// <summary>How far ahead jobs are kept in memory, in ms; at most 65,000. The window shrinks when memory is
     /// full.</summary>
     public int WindowMs { get; init; } = 60_000;

@@ -36,6 +36,7 @@ internal sealed class RouteCommands(Session session)
         Field.Number("--rate", "rate_per_s", "The most requests in any second. Default: no limit"),
         Field.Switch("--paused", "paused", "Whether the jobs wait"),
         Field.Switch("--prefer-new", "prefer_new", "Whether new jobs go first after an interruption"),
+        Field.Text("--on-dead", "on_dead", "route", "Another route that is notified of dead and unknown jobs"),
         Field.File("--authorities", "authorities", "The certificate authorities to trust (PEM)"),
         Field.File("--client-certificate", "client_certificate", "A client certificate with its private key (PEM)"),
     ];

@@ -142,6 +142,7 @@ internal sealed class FakeRoutes(FakeCluster cluster, string database) : IRoutes
             AttemptsMax = spec.AttemptsMax ?? 1_000,
             RetryForMs = spec.RetryForMs ?? Limits.RetryForMsDefault,
             PrefersNew = spec.PrefersNew ?? false,
+            OnDead = spec.OnDead,
             Method = spec.Method ?? "POST",
             HeaderNames = [.. (spec.Headers ?? []).Select(header => header.Name)],
             Authorities = [.. PemRules.Summaries(spec.Authorities ?? "")],

@@ -29,6 +29,8 @@ public sealed partial class LevelGateTests
         WriteJob: Salt TriggerTime Content RouteRevision Fingerprint
         RescheduleJob: Salt TriggerTime RouteRevision
         ClaimJob: Attempt Route RouteRevision RouteCreated Mode TimeoutMs AttemptsMax RetryForMs Due SendBy Supersedes
+          OnDead=1
+        OnDeadTerms: Route VNodeCount
         RecordOutcome: Claim Outcome At HttpStatus Error DurationMs Due WroteNothing
         RefileJob: ToBacklog
         AdvanceDueFloor: Floor AsOf
@@ -69,7 +71,7 @@ public sealed partial class LevelGateTests
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests RetentionShiftMs
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
-          Place IsStopped Route RowState
+          Place IsStopped Route RowState OnDead
         JobState: Scheduled Claimed Retrying Delivered Dead Unknown Cancelled Expired
         DeliveryMode: RouteDefault AtLeastOnce AtMostOnce
         OutcomeKind: Complete Retry Dead Unknown Release Abandon Postpone
@@ -86,10 +88,10 @@ public sealed partial class LevelGateTests
         LeaseChange: Route Node Session Slots Rate
         Route: Key Revision Created WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs
           BackoffMaxMs Concurrency RatePerSecond IsPaused IsDeleting IsDeleteForced PrefersNew Method Headers
-          Authorities ClientCertificate Secrets
+          Authorities ClientCertificate Secrets OnDead=1
         RouteFields: None WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs BackoffMaxMs
           Concurrency RatePerSecond IsPaused PrefersNew Method Headers Authorities ClientCertificate Secrets
-          All
+          OnDead=1 All
         Database: Name Revision RoutesMax JobsMax JobBytesMax ClaimsMax RequestBytesMax AllowNetworks
           FinishedRetentionMs DeadRetentionMs
         ApiKey: Id Name Revision Sha256 Scopes CreatedAt ExpiresAt
@@ -131,6 +133,6 @@ public sealed partial class LevelGateTests
         typeof(RaftMessageKind), typeof(RaftMessage), typeof(EntryKind), typeof(ConfigurationChangeKind),
         typeof(MemberKind), typeof(LogRecordKind), typeof(ScheduleDefinition), typeof(Timetable), typeof(ScheduleRow),
         typeof(SkipReason), typeof(OperationSpec), typeof(OperationRow), typeof(BulkAction), typeof(JobFilter),
-        typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult),
+        typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms),
     ];
 }

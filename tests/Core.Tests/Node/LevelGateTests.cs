@@ -37,6 +37,13 @@ public sealed partial class LevelGateTests
             new JobRequest { Kind = JobRequestKind.ChangeSchedule, Key = default }.LevelNeeded,
         ["SystemCommandKind.CreateKey"] = new SystemCommand { Kind = SystemCommandKind.CreateKey }.LevelNeeded,
         ["SystemCommandKind.DeleteKey"] = new SystemCommand { Kind = SystemCommandKind.DeleteKey }.LevelNeeded,
+        ["ClaimJob.OnDead"] = new ClaimJob { OnDead = new OnDeadTerms(default, 1) }.LevelNeeded,
+        ["Route.OnDead"] = new SystemCommand
+        {
+            Kind = SystemCommandKind.PutRoute,
+            Route = new() { Key = default, WebhookUrl = "", OnDead = RouteKey.Of("d", "r") },
+        }.LevelNeeded,
+        ["RouteFields.OnDead"] = new SystemCommand { Kind = SystemCommandKind.PatchRoute }.LevelNeeded,
         // No other kind writes the field.
         ["SystemCommand.ApiKey"] = new SystemCommand { Kind = SystemCommandKind.CreateKey }.LevelNeeded,
     };

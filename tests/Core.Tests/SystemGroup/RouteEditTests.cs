@@ -45,6 +45,7 @@ public sealed class RouteEditTests
             BackoffInitialMs = 4,
             BackoffMaxMs = 5_000,
             PrefersNew = true,
+            OnDead = RouteKey.Of(Key.Database, "alerts"),
             Method = "PUT",
         };
         var fields = Enum.GetValues<RouteFields>().Where(field => field is not (RouteFields.None or RouteFields.All));
@@ -58,7 +59,7 @@ public sealed class RouteEditTests
             Assert.True(Present().HasSameContent(before), $"{field} changed more than itself");
         }
 
-        Assert.Equal(16, fields.Count());
+        Assert.Equal(17, fields.Count());
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
@@ -24,6 +25,20 @@ public sealed class RouteRestoreTests
         Assert.True(route.IsPaused && route.Created == stored.Created && route.HasSameContent(
             stored with { IsPaused = true }));
         Assert.True(desk.Apply(Put(ARoute("b"))).Version > answer.Version);
+    }
+
+    [Fact]
+    public void A_route_keeps_on_dead_through_a_backup_and_a_restart()
+    {
+        var stored = StoredRoute() with { OnDead = RouteKey.Of(Key.Database, "alerts") };
+        var desk = new SystemDesk();
+
+        Assert.Equal(ErrorCode.None, BackupPage.TryRead(BackupPage.Encode([stored]), out var page));
+        desk.Apply(Restore(page!.Routes[0]));
+        desk.Restart();
+
+        Assert.True(desk.Machine.Routes.TryGet(Key, out var route));
+        Assert.Equal(stored.OnDead, route.OnDead);
     }
 
     [Fact]

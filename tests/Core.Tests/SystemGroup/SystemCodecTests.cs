@@ -1,5 +1,6 @@
 using CsCheck;
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
 using static TimeMachine.Core.Tests.SystemGroup.SystemDesk;
@@ -37,6 +38,20 @@ public sealed class SystemCodecTests
         Assert.Equal(GoldenAdmit, Convert.ToHexString(SystemCommandCodec.Encode(AnAdmission)));
         Assert.Equal(GoldenRequest, Convert.ToHexString(Bytes(writer => LeaseCodec.Write(writer, ARequest))));
         Assert.Equal(GoldenResponse, Convert.ToHexString(Bytes(writer => LeaseCodec.Write(writer, AResponse))));
+    }
+
+    [Fact]
+    public void A_route_with_on_dead_has_version_2_and_only_a_patch_writes_the_bit_of_the_field()
+    {
+        var put = APut with { Route = ARoute() with { OnDead = RouteKey.Of("shop", "a") } };
+        var patch = put with { Kind = SystemCommandKind.PatchRoute, Fields = RouteFields.OnDead };
+        var golden = GoldenPut.Replace("F96201", "F96202", StringComparison.Ordinal)
+            .Replace("FFFF03", "0673686F700061FFFF03", StringComparison.Ordinal);
+
+        Assert.Equal(golden, Convert.ToHexString(SystemCommandCodec.Encode(put)));
+        Assert.EndsWith("0673686F700061808004000101", Convert.ToHexString(SystemCommandCodec.Encode(patch)));
+        Assert.Equal(ErrorCode.None, SystemCommandCodec.TryDecode(Convert.FromHexString(golden), out var read));
+        Assert.Equal((put.Route.OnDead, RouteFields.All), (read[0].Route!.OnDead, read[0].Fields));
     }
 
     [Fact]

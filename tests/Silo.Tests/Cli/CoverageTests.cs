@@ -14,6 +14,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         --webhook-url http://127.0.0.1:9/ --secret whsec_dHV0b3JpYWwtc2VjcmV0LTI0LWJ5dGVz --header 'A: b' --method PUT
         --mode at_least_once --timeout 5s --attempts-max 3 --give-up-after 1d --backoff-initial 1s --backoff-max 1m
         --concurrency 5 --rate 9 --paused true --prefer-new true --authorities '' --client-certificate ''
+        --on-dead alerts
         """;
 
     private const string Timing = "--every 1h --anchor -9d --zone Asia/Tokyo --start -9d --end +9d --count 9";

@@ -131,4 +131,10 @@ public enum Reach
 
     /// <summary>A backfill created a job.</summary>
     Backfilled,
+
+    /// <summary>A dead or unknown job got its notification.</summary>
+    Notified,
+
+    /// <summary>A notification was given up on a route that has <c>on_dead</c> itself.</summary>
+    NotificationGivenUp,
 }

@@ -17,5 +17,6 @@ public static class MutantTable
         .. RecipientMutants.All,
         .. LevelMutants.All,
         .. ScheduleMutants.All,
+        .. NotificationMutants.All,
     ];
 }

@@ -71,7 +71,10 @@ public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false) : ISi
             clients.Add(client);
         }
 
-        var routes = new RouteLoad(world.Draws.Workload.Next(), observer);
+        var routes = new RouteLoad(world.Draws.Workload.Next(), observer)
+        {
+            AllowsOnDead = () => nodes.Exists(static node => node.Core?.Engine.Level >= FeatureLevel.OnDead),
+        };
         var admin = new SimAdmin(run, routes);
         admin.Host = run.AddOutsider(FirstClient - 1, admin);
         var scheduler = new SimScheduler(run, plan);

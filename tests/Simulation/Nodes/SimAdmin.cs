@@ -118,5 +118,6 @@ public sealed class SimAdmin(SimRun run, RouteLoad load) : ISimProcess
         BackoffMaxMs = plan.BackoffMaxMs,
         Concurrency = plan.Concurrency,
         RatePerSecond = plan.RatePerSecond,
+        OnDead = plan.OnDead is null ? default : RouteKey.Of(JobPlan.Database, plan.OnDead),
     };
 }

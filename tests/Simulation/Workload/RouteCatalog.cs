@@ -25,6 +25,11 @@ public static class RouteCatalog
         (Put("crowd-3") with { AttemptsMax = 3, TimeoutMs = 4_000, Concurrency = 3 }, default),
     ];
 
+    /// <summary>The routes that get <c>on_dead</c> during a run. Two name each other, and one names a route that may be
+    /// deleted.</summary>
+    public static IReadOnlyList<(string Route, string OnDead)> Notifying { get; } =
+        [("failing", "once"), ("once", "failing"), ("hanging", "passing")];
+
     /// <summary>Whether a route comes and goes: the others are never deleted.</summary>
     public static bool IsPassing(string route) => route is "passing" or "fleeting";
 

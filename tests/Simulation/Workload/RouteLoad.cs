@@ -28,6 +28,9 @@ public sealed class RouteLoad(ulong seed, SimObserver observer)
     /// <summary>Whether every route was put once and acknowledged.</summary>
     public bool AllPut => _pending.Count == 0 && Open is null;
 
+    /// <summary>Tells whether the cluster's feature level allows <c>on_dead</c>.</summary>
+    public Func<bool> AllowsOnDead { get; init; } = static () => false;
+
     /// <summary>Gives the recipients their tempers; call it once.</summary>
     public void SetScripts()
     {
@@ -45,7 +48,7 @@ public sealed class RouteLoad(ulong seed, SimObserver observer)
             return null;
         }
 
-        var plan = _pending.Count > 0 ? _pending.Dequeue() : Draw();
+        var plan = _pending.Count > 0 ? _pending.Dequeue() : NextOnDead() ?? Draw();
         return Begin(plan);
     }
 
@@ -87,6 +90,7 @@ public sealed class RouteLoad(ulong seed, SimObserver observer)
             case RoutePlanKind.Put:
                 observer.Routes.PutAnswered(plan.Key, _put, revision, nowUs);
                 _settings[plan.Route] = plan;
+                observer.Jobs.OnDeadSet(plan.Key, plan.OnDead, revision);
                 _paused.Remove(plan.Route);
                 break;
             case RoutePlanKind.Pause:
@@ -149,6 +153,12 @@ public sealed class RouteLoad(ulong seed, SimObserver observer)
         }
 
         return plan;
+    }
+
+    private RoutePlan? NextOnDead()
+    {
+        var (route, onDead) = RouteCatalog.Notifying.FirstOrDefault(next => _settings[next.Route].OnDead is null);
+        return route is not null && AllowsOnDead() ? _settings[route] with { OnDead = onDead } : null;
     }
 
     private RoutePlan Draw()

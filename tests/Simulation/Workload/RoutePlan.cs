@@ -49,6 +49,9 @@ public sealed record RoutePlan
     /// <summary>Put: requests begun in a second, 0: no limit.</summary>
     public int RatePerSecond { get; init; }
 
+    /// <summary>Put: the id of the route that is notified of dead jobs, or null.</summary>
+    public string? OnDead { get; init; }
+
     /// <summary>The route as the checkers name it.</summary>
     public string Key => $"{JobPlan.Database}/{Route}";
 }

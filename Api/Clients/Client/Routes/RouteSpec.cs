@@ -42,6 +42,9 @@ public sealed record RouteSpec
     [JsonPropertyName("rate_per_s")]
     public int? RatePerSecond { get; init; }
 
+    /// <summary>The id of another route, which gets a notification for each job that becomes dead or unknown.</summary>
+    public string? OnDead { get; init; }
+
     /// <summary>Whether the jobs wait. Null keeps the stored value.</summary>
     [JsonPropertyName("paused")]
     public bool? IsPaused { get; init; }

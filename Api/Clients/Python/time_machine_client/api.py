@@ -624,6 +624,8 @@ class Route(TypedDict):
     """True while the route is being deleted."""
     prefer_new: 'bool'
     """True if jobs that have just become due are sent before the backlog."""
+    on_dead: NotRequired['str | None']
+    """The route that is notified of dead and unknown jobs. Absent if there is none."""
     method: 'str'
     """The HTTP method."""
     headers: NotRequired['list[HeaderName] | None']
@@ -719,6 +721,9 @@ class RoutePatch(TypedDict):
     """True to send nothing for now. Default: false."""
     prefer_new: NotRequired['bool | None']
     """True to send jobs that have just become due before the backlog. Default: false."""
+    on_dead: NotRequired['str | None']
+    """The id of another route of the database. It gets a notification job for each job that becomes dead or
+    unknown. Default: none. 1 to 256 code points, no control characters, not one or two dots alone."""
     method: NotRequired['Literal["POST", "PUT", "PATCH"] | None']
     """The HTTP method. Default: `POST`."""
     headers: NotRequired['list[RouteHeader] | None']
@@ -765,6 +770,9 @@ class RouteSpec(TypedDict):
     """True to send nothing for now. Default: false."""
     prefer_new: NotRequired['bool | None']
     """True to send jobs that have just become due before the backlog. Default: false."""
+    on_dead: NotRequired['str | None']
+    """The id of another route of the database. It gets a notification job for each job that becomes dead or
+    unknown. Default: none. 1 to 256 code points, no control characters, not one or two dots alone."""
     method: NotRequired['Literal["POST", "PUT", "PATCH"] | None']
     """The HTTP method. Default: `POST`."""
     headers: NotRequired['list[RouteHeader] | None']

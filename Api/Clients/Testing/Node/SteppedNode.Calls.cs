@@ -16,6 +16,8 @@ internal sealed partial class SteppedNode : IVNodes, ISystemGroup
 
     FeatureLevel IVNodes.Level => FeatureLevel.Newest;
 
+    FeatureLevel ISystemGroup.Level => FeatureLevel.Newest;
+
     bool IVNodes.MayBegin(string database, int count, long bytes, out int retryAfterMs)
     {
         retryAfterMs = 0;

@@ -1866,6 +1866,8 @@ export interface components {
             deleting?: boolean | null;
             /** @description True if jobs that have just become due are sent before the backlog. */
             prefer_new: boolean;
+            /** @description The route that is notified of dead and unknown jobs. Absent if there is none. */
+            on_dead?: string | null;
             /**
              * @description The HTTP method.
              * @example POST
@@ -2029,6 +2031,8 @@ export interface components {
             paused?: boolean | null;
             /** @description True to send jobs that have just become due before the backlog. Default: false. */
             prefer_new?: boolean | null;
+            /** @description The id of another route of the database. It gets a notification job for each job that becomes dead or unknown. Default: none. 1 to 256 code points, no control characters, not one or two dots alone. */
+            on_dead?: string | null;
             /**
              * @description The HTTP method. Default: `POST`.
              * @enum {string|null}
@@ -2112,6 +2116,8 @@ export interface components {
             paused?: boolean | null;
             /** @description True to send jobs that have just become due before the backlog. Default: false. */
             prefer_new?: boolean | null;
+            /** @description The id of another route of the database. It gets a notification job for each job that becomes dead or unknown. Default: none. 1 to 256 code points, no control characters, not one or two dots alone. */
+            on_dead?: string | null;
             /**
              * @description The HTTP method. Default: `POST`.
              * @enum {string|null}

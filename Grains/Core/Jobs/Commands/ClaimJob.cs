@@ -40,6 +40,11 @@ public sealed record ClaimJob : VersionCommand
     /// <summary>The inherited claim that this one replaces; none for an unclaimed job.</summary>
     public CommandNumber Supersedes { get; init; }
 
+    /// <summary>Where to report the job if this attempt leaves it dead or unknown; null for no notification.</summary>
+    public OnDeadTerms? OnDead { get; init; }
+
+    public override FeatureLevel LevelNeeded => OnDead is null ? FeatureLevel.First : FeatureLevel.OnDead;
+
     internal static ClaimJob Read(in CommandHead head, ref ByteReader reader) => new()
     {
         Head = head,
@@ -49,7 +54,8 @@ public sealed record ClaimJob : VersionCommand
         Route = reader.Route(),
         RouteRevision = reader.Number(),
         RouteCreated = reader.Number(),
-        Mode = (DeliveryMode)reader.Closed(0, (byte)DeliveryMode.AtMostOnce),
+        Mode = OnDeadTerms.ReadWithMode(ref reader, out var onDead),
+        OnDead = onDead,
         TimeoutMs = reader.VarInt(),
         AttemptsMax = reader.VarInt(),
         RetryForMs = reader.VarI64(),
@@ -66,7 +72,7 @@ public sealed record ClaimJob : VersionCommand
         writer.Bytes(Route.Bytes);
         writer.VarI64(RouteRevision.Value);
         writer.VarI64(RouteCreated.Value);
-        writer.U8((byte)Mode);
+        OnDeadTerms.WriteWithMode(writer, Mode, OnDead);
         writer.VarInt(TimeoutMs);
         writer.VarInt(AttemptsMax);
         writer.VarI64(RetryForMs);
@@ -99,6 +105,7 @@ public sealed record ClaimJob : VersionCommand
             At = Time,
             SendBy = SendBy,
             Place = JobPlace.Of(row),
+            OnDead = OnDead,
             Route = row.Route,
             RowState = row.State,
         };

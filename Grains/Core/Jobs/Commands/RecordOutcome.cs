@@ -126,6 +126,11 @@ public sealed record RecordOutcome : VersionCommand
             vnode.Finish(Key, row, next, state);
         }
 
+        if (claim.OnDead is { } onDead && JobRow.IsKept(state))
+        {
+            Notification.Create(vnode, Key, next with { State = state }, onDead);
+        }
+
         return state;
     }
 

@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Jobs.Commands;
 public sealed record RedriveJob : ClientCommand
 {
     /// <summary>A redriven job uses whichever route has the name when it is sent.</summary>
-    private static readonly CommandNumber AnyRevision = new(long.MaxValue);
+    internal static readonly CommandNumber AnyRevision = new(long.MaxValue);
 
     public override JobCommandKind Kind => JobCommandKind.Redrive;
 

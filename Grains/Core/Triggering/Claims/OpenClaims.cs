@@ -244,6 +244,7 @@ internal sealed class OpenClaims
         Due = claim.Due,
         SendBy = time + Options.SendWithinMs,
         Supersedes = claim.Supersedes,
+        OnDead = claim.Route.OnDead.IsEmpty ? null : new OnDeadTerms(claim.Route.OnDead, Options.VNodeCount),
     };
 
     /// <summary>Passes a committed claim to the sender.</summary>

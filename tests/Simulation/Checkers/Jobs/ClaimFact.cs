@@ -50,4 +50,7 @@ public sealed record ClaimFact
 
     /// <summary>The most failed attempts that the route allows.</summary>
     public int AttemptsMax { get; init; }
+
+    /// <summary>The route to notify, as db/id; null for none.</summary>
+    public string? OnDead { get; init; }
 }

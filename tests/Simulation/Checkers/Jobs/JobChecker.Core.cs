@@ -41,6 +41,7 @@ public sealed partial class JobChecker
 
         for (var i = 0; i < commands.Count; i++)
         {
+            CheckNotifications(group, CommandNumber.At(index, i), commands[i], output);
             Committed(group, CommandNumber.At(index, i), term, (commands[i], output.Answers[i].Answer));
             Schedules.Committed(group, CommandNumber.At(index, i), commands[i], output.Answers[i].Answer, output);
         }
@@ -191,6 +192,7 @@ public sealed partial class JobChecker
         SendByMs = command.SendBy.Value,
         Supersedes = command.Supersedes,
         AttemptsMax = command.AttemptsMax,
+        OnDead = command.OnDead?.Route.ToString(),
     };
 
     private static OutcomeFact OutcomeFactOf(

@@ -56,6 +56,9 @@ public sealed class VersionRecord
     /// <summary>Whether it was given up because its route is gone.</summary>
     public bool IsRouteGone { get; internal set; }
 
+    /// <summary>Whether it reports another job that was given up.</summary>
+    public bool IsNotification { get; internal set; }
+
     /// <inheritdoc/>
     public override string ToString() => $"job {Key} version {Version} of group {Group}";
 }

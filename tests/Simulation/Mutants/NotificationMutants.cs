@@ -1,0 +1,13 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Bugs in the notifications about dead jobs.</summary>
+internal static class NotificationMutants
+{
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("notification-about-a-notification", "Notification.cs", "if (IsNotification(job))",
+            "if (IsNotification(job) && row.InBacklog)", "Two routes that name each other notify without end."),
+        new("unknown-job-is-not-reported", "RecordOutcome.cs", "onDead && JobRow.IsKept(state)",
+            "onDead && state == JobState.Dead"),
+    ];
+}
