@@ -7,6 +7,7 @@ using TimeMachine.Api.Documents;
 using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Endpoints.Activities;
 using TimeMachine.Api.Endpoints.Backups;
+using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Cluster;
 using TimeMachine.Api.Endpoints.Databases;
 using TimeMachine.Api.Endpoints.Health;
@@ -14,6 +15,7 @@ using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
+using TimeMachine.Api.Endpoints.Search;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Api.Http;
 
@@ -97,6 +99,8 @@ public static class TimeMachineApi
         var services = endpoints.ServiceProvider;
         var api = endpoints.MapGroup("");
         Create<JobEndpoints>().Map(api.MapGroup("").WithTags("Jobs"));
+        Create<SearchEndpoints>().Map(api.MapGroup("").WithTags("Search"));
+        Create<BulkEndpoints>().Map(api.MapGroup("").WithTags("Bulk operations"));
         Create<ScheduleEndpoints>().Map(api.MapGroup("").WithTags("Schedules"));
         Create<RouteEndpoints>().Map(api.MapGroup("").WithTags("Routes"));
         Create<ActivityEndpoints>().Map(api.MapGroup("").WithTags("Activity"));

@@ -79,4 +79,12 @@ public sealed record Job
     /// <summary>For the job of a schedule: the time that it stands for, in ms since 1970. Otherwise null.</summary>
     [Id(17)]
     public long? NominalTimeMs { get; init; }
+
+    /// <summary>The job's tags; null if it has none.</summary>
+    [Id(18)]
+    public IReadOnlyDictionary<string, string>? Tags { get; init; }
+
+    /// <summary>When the job finished, in ms since 1970; null if it is unfinished.</summary>
+    [Id(19)]
+    public long? FinishedAtMs { get; init; }
 }

@@ -34,4 +34,9 @@ public sealed record JobSpec
     /// <summary>The job expires if it is not sent within this many ms after its trigger time; null for never.</summary>
     [Id(6)]
     public long? ExpireAfterMs { get; init; }
+
+    /// <summary>Up to 8 tags by which searches and bulk operations find the job. A name has 1 to 64 ASCII letters,
+    /// digits or <c>_ - . : /</c>. A value has 1 to 128 code points, and no comma or control character.</summary>
+    [Id(7)]
+    public IReadOnlyDictionary<string, string>? Tags { get; init; }
 }

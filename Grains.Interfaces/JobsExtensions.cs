@@ -50,6 +50,20 @@ public static class JobsExtensions
         return grains.GetGrain<IActivityGrain>(database);
     }
 
+    /// <summary>Returns the grain that finds and counts the jobs of a database.</summary>
+    public static ISearchGrain Search(this IGrainFactory grains, string database)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return grains.GetGrain<ISearchGrain>(database);
+    }
+
+    /// <summary>Returns the grain for the bulk operations of a database.</summary>
+    public static IBulkGrain Bulk(this IGrainFactory grains, string database)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return grains.GetGrain<IBulkGrain>(database);
+    }
+
     /// <summary>Returns the grain for the limits of databases.</summary>
     public static IDatabasesGrain Databases(this IGrainFactory grains)
     {

@@ -57,6 +57,18 @@ public static class Limits
     /// <summary>The maximum nesting depth of a job's meta.</summary>
     public const int MetaDepthMax = 64;
 
+    /// <summary>The most tags of a job or a selector.</summary>
+    public const int TagsMax = 8;
+
+    /// <summary>The longest name of a tag, in ASCII characters.</summary>
+    public const int TagNameCharsMax = 64;
+
+    /// <summary>The longest value of a tag, in code points.</summary>
+    public const int TagValueCodePointsMax = 128;
+
+    /// <summary>The most steps of a histogram of due times: the minutes of a day.</summary>
+    public const int HistogramStepsMax = 1_440;
+
     /// <summary>The maximum length of a cursor, in characters.</summary>
     public const int CursorCharsMax = 8_192;
 

@@ -46,6 +46,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<INodes, ClusterNodes>();
         services.AddSingleton<IVNodes, RoutedVNodes>();
         services.AddSingleton<NodeJobs>();
+        services.AddSingleton<Searches>();
         services.AddSingleton<IJobCalls>(provider => provider.GetRequiredService<NodeJobs>());
         services.AddPlacementDirector<NodePinnedStrategy, NodePinnedDirector>();
         services.AddGrainDirectory(EmptyDirectory.Name, (_, _) => new EmptyDirectory());

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Reflection;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.OpenApi;
@@ -11,8 +10,8 @@ namespace TimeMachine.Api.Documents;
 
 /// <summary>Documents the parts of an operation that <see cref="OperationPipeline"/> implements: key, headers, body and
 /// errors.</summary>
-/// <remarks>People send the forms of Swagger UI unchanged. So only path parameters have examples, and they name the
-/// demo's database and route, or things called "swagger".</remarks>
+/// <remarks>People send the forms of Swagger UI unchanged. So only required parameters have examples, and they name
+/// the demo's database and route, or things called "swagger".</remarks>
 internal sealed class OperationFilter : IOperationFilter
 {
     public const string SecurityScheme = "key";
@@ -44,8 +43,16 @@ internal sealed class OperationFilter : IOperationFilter
         var schema = (OpenApiSchema)parameter.Schema!;
         if (rules.Query.FirstOrDefault(known => known.Name == parameter.Name) is { } query)
         {
-            schema.Description = query.GetCustomAttribute<DescriptionAttribute>()?.Description;
-            schema.Enum = SchemaFilter.WordsOf(query.GetCustomAttribute<AllowedValuesAttribute>());
+            schema.Description = query.Find<DescriptionAttribute>()?.Description;
+            schema.Enum = SchemaFilter.WordsOf(query.Find<AllowedValuesAttribute>());
+            parameter.Example = (rules.Id, parameter.Name) switch
+            {
+                ("countDueJobs", "due_from") => "2030-01-01T00:00:00Z",
+                ("countDueJobs", "due_to") => "2030-01-02T00:00:00Z",
+                ("countDueJobs", "step_ms") => 3_600_000,
+                _ => (JsonNode?)null,
+            };
+            parameter.Required = parameter.Example is not null;
         }
         else
         {
@@ -58,6 +65,7 @@ internal sealed class OperationFilter : IOperationFilter
                 ("id", "Jobs") => ("The job.", id),
                 ("id", "Schedules") => ("The schedule. Its id has no braces, and at most 200 code points.", id),
                 ("id", "Routes") => ("The route.", rules.IsChange ? id : "hook"),
+                ("id", "Bulk operations") => ("The id of the operation.", "5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f"),
                 ("id", "Keys") => ("The id of the key.", "settings:first"),
                 _ => throw new InvalidOperationException($"The path parameter {parameter.Name} has no description."),
             };

@@ -110,6 +110,8 @@ internal static class SwaggerSetup
             swaggerDoc.Tags = new HashSet<OpenApiTag>
             {
                 new() { Name = "Jobs", Description = "Create, read, change and cancel jobs." },
+                new() { Name = "Search", Description = "Find and count the jobs of a database." },
+                new() { Name = "Bulk operations", Description = "Change all jobs that match a filter." },
                 new() { Name = "Schedules", Description = "Create jobs again and again." },
                 new() { Name = "Routes", Description = "Define where jobs are sent." },
                 new() { Name = "Activity", Description = "See what happens in a database." },

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing.Patterns;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Http;
@@ -22,7 +21,7 @@ internal sealed class Operation
         Method = metadata.OfType<IHttpMethodMetadata>().Last().HttpMethods[0];
         (Scope, ScopesForAll) = metadata.OfType<RequiredScope>().Single();
         TakesVersion = metadata.OfType<TakesVersionAttribute>().Any();
-        Query = [.. parameters.Where(parameter => parameter.IsDefined(typeof(FromQueryAttribute)))];
+        Query = [.. parameters.SelectMany(QueryParameter.AllOf)];
         BodyType = parameters.Select(parameter => parameter.ParameterType)
             .SingleOrDefault(type => type.IsAssignableTo(typeof(IJsonBody)));
         Body = BodyType is null ? null : metadata.OfType<BodyAttribute>().Single();
@@ -40,7 +39,7 @@ internal sealed class Operation
 
     public bool TakesVersion { get; }
 
-    public ParameterInfo[] Query { get; }
+    public QueryParameter[] Query { get; }
 
     public Type? BodyType { get; }
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Reflection;
+using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Http;
 
@@ -8,7 +8,7 @@ namespace TimeMachine.Api.Http;
 internal static class QueryChecks
 {
     /// <summary>Refuses unknown and repeated parameters, and bad escapes.</summary>
-    public static ErrorReply? CheckNames(string? query, ParameterInfo[] known)
+    public static ErrorReply? CheckNames(string? query, QueryParameter[] known)
     {
         if (string.IsNullOrEmpty(query))
         {
@@ -39,11 +39,11 @@ internal static class QueryChecks
     }
 
     /// <summary>Refuses values that do not fit the type or the attributes of their parameter.</summary>
-    public static ErrorReply? CheckValues(HttpRequest request, ParameterInfo[] known)
+    public static ErrorReply? CheckValues(HttpRequest request, QueryParameter[] known)
     {
         foreach (var parameter in known)
         {
-            if (request.Query[parameter.Name!] is [{ } text] && CheckValue(parameter, text) is { } refusal)
+            if (request.Query[parameter.Name] is [{ } text] && CheckValue(parameter, text) is { } refusal)
             {
                 return refusal;
             }
@@ -52,19 +52,21 @@ internal static class QueryChecks
         return null;
     }
 
-    private static ErrorReply? CheckValue(ParameterInfo parameter, string text)
+    private static ErrorReply? CheckValue(QueryParameter parameter, string text)
     {
-        var name = parameter.Name!;
-        if (parameter.GetCustomAttribute<RangeAttribute>() is { Minimum: int min, Maximum: int max })
+        var name = parameter.Name;
+        if (parameter.Find<RangeAttribute>() is { } range)
         {
+            var limits = new IntegerConverter(range);
+            var (min, max) = (limits.Min, limits.Max);
             var isNumber = !text.AsSpan().ContainsAnyExceptInRange('0', '9')
-                & int.TryParse(text, CultureInfo.InvariantCulture, out var number);
+                & long.TryParse(text, CultureInfo.InvariantCulture, out var number);
             return isNumber && number >= min && number <= max ? null : InvalidField.NotWithin(name, min, max);
         }
 
-        var words = parameter.ParameterType == typeof(bool?)
+        var words = parameter.Type == typeof(bool?)
             ? ["true", "false"]
-            : parameter.GetCustomAttribute<AllowedValuesAttribute>()?.Values;
+            : parameter.Find<AllowedValuesAttribute>()?.Values;
         return words is null || words.Contains(text) ? null : Refusals.NotOneOf(name, words);
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json.Serialization.Metadata;
 using TimeMachine.Api.Endpoints.Activities;
 using TimeMachine.Api.Endpoints.Backups;
+using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Cluster;
 using TimeMachine.Api.Endpoints.Databases;
 using TimeMachine.Api.Endpoints.Health;
@@ -10,6 +11,7 @@ using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
+using TimeMachine.Api.Endpoints.Search;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Json;
@@ -24,13 +26,16 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(ClusterConfigurationRequest))]
 [JsonSerializable(typeof(ClusterResponse))]
 [JsonSerializable(typeof(CallerResponse))]
+[JsonSerializable(typeof(CountResponse))]
 [JsonSerializable(typeof(CreatedKeyResponse))]
 [JsonSerializable(typeof(DatabaseChangeResponse))]
 [JsonSerializable(typeof(DatabasePageResponse))]
 [JsonSerializable(typeof(DatabaseResponse))]
 [JsonSerializable(typeof(DatabaseSpecRequest))]
 [JsonSerializable(typeof(DoneResponse))]
+[JsonSerializable(typeof(GroupPageResponse))]
 [JsonSerializable(typeof(HealthResponse))]
+[JsonSerializable(typeof(HistogramResponse))]
 [JsonSerializable(typeof(JobChangeResponse))]
 [JsonSerializable(typeof(JobDeletionResponse))]
 [JsonSerializable(typeof(JobMoveRequest))]
@@ -43,6 +48,9 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(KeySpecRequest))]
 [JsonSerializable(typeof(KeysResponse))]
 [JsonSerializable(typeof(NodesResponse))]
+[JsonSerializable(typeof(OperationResponse))]
+[JsonSerializable(typeof(OperationSpecRequest))]
+[JsonSerializable(typeof(OperationsResponse))]
 [JsonSerializable(typeof(ProblemResponse))]
 [JsonSerializable(typeof(RemovedNodeRequest))]
 [JsonSerializable(typeof(RestorePageRequest))]

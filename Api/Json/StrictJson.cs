@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using System.Text.Unicode;
+using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Http;
@@ -93,6 +94,7 @@ internal static class StrictJson
             // If an entry of a list has the wrong type, the type of the whole list is the better hint.
             var own = (error as FieldException)?.Describe(name);
             return names.Count(other => other == name) > 1 ? Refusals.Repeated(name)
+                : failed.PropertyType == typeof(FilterSpecRequest) ? ExplainObject(json, name, failed.PropertyType)
                 : own is not null && (path.Length == 2 || own.Details["reason"] == HalfPair) ? own
                 : InvalidField.Because(name, ExpectedOf(failed.PropertyType));
         }
@@ -105,6 +107,25 @@ internal static class StrictJson
             [var unknown, ..] =>
                 Refusals.UnknownName(unknown, $"is not a field of {SubjectOf(type)}", string.Join(", ", known)),
         };
+    }
+
+    /// <summary>Explains why a field that holds an object was refused.</summary>
+    private static ErrorReply ExplainObject(ReadOnlySpan<byte> json, string name, Type type)
+    {
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
+        reader.Read();
+        while (reader.Read() && !reader.ValueTextEquals(name))
+        {
+            reader.Skip();
+        }
+
+        ErrorReply? refusal = null;
+        if (reader.Read() && reader.TokenType == JsonTokenType.StartObject)
+        {
+            Read(json[(int)reader.TokenStartIndex..], type, out refusal);
+        }
+
+        return refusal ?? InvalidField.Because(name, "must be an object");
     }
 
     /// <summary>Lists the field names of an object, up to a syntax error. A name that is not valid Unicode is null.

@@ -29,7 +29,8 @@ public static class JobRules
             ?? NameRules.Check("route", job.Route)
             ?? MetaRules.CheckLength(job.Meta.Length)
             ?? CheckMode(job.Mode)
-            ?? CheckExpiry(job.ExpireAfterMs);
+            ?? CheckExpiry(job.ExpireAfterMs)
+            ?? TagRules.Check(job.Tags);
     }
 
     /// <summary>Returns the error if a new trigger time is invalid; otherwise null.</summary>

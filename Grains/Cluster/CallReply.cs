@@ -1,11 +1,13 @@
 using Orleans.Concurrency;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Node;
 
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Encodes the reply to a call between nodes: the known leader, the answer, and a page of a list.</summary>
+/// <summary>Encodes the reply to a call between nodes: the known leader, the answer, a page of a list, and only
+/// for a query its result.</summary>
 internal static class CallReply
 {
     private const byte Version = 1;
@@ -22,6 +24,7 @@ internal static class CallReply
         writer.VarInt(call.Leader.Value);
         writer.Bytes(answer.Written);
         writer.Bytes(page.Written);
+        call.Answer.Result?.Write(writer);
         return new Immutable<byte[]>(writer.Written.ToArray());
     }
 
@@ -37,7 +40,8 @@ internal static class CallReply
         var answerBytes = Part(bytes, ref reader);
         var pageBytes = Part(bytes, ref reader);
         JobListPage? page = null;
-        var isRead = reader.AtEnd && version == Version
+        var result = reader.Remaining > 0 ? QueryResult.Read(bytes.AsMemory(reader.Position)) : null;
+        var isRead = (reader.AtEnd || result is not null) && version == Version
             && JobAnswer.TryRead(answerBytes, out _) == ErrorCode.None
             && (pageBytes.Length == 0 || JobListPage.TryRead(pageBytes, out page) == ErrorCode.None);
         if (!isRead)
@@ -46,7 +50,7 @@ internal static class CallReply
         }
 
         JobAnswer.TryRead(answerBytes, out var answer);
-        return new CallAnswer(0, answer with { Page = page }, new NodeId(leader));
+        return new CallAnswer(0, answer with { Page = page, Result = result }, new NodeId(leader));
     }
 
     private static ReadOnlyMemory<byte> Part(byte[] bytes, ref ByteReader reader)

@@ -1,5 +1,6 @@
 using Orleans.Concurrency;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 
 namespace TimeMachine.Grains.Cluster;
 
@@ -20,4 +21,11 @@ internal interface IVnodeGrain : IGrainWithStringKey
     [ResponseTimeout("00:00:02")]
     [Alias("list")]
     public Task<Immutable<byte[]>> ListAsync(Immutable<byte[]> request);
+
+    /// <summary>Passes a query to the vnode, if this replica leads it.</summary>
+    /// <param name="query">An encoded <see cref="VNodeQuery"/>.</param>
+    /// <returns>An encoded <see cref="CallReply"/>.</returns>
+    [ResponseTimeout("00:00:04")]
+    [Alias("query")]
+    public Task<Immutable<byte[]>> QueryAsync(Immutable<byte[]> query);
 }

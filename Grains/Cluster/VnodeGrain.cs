@@ -3,6 +3,7 @@ using Orleans.Concurrency;
 using Orleans.GrainDirectory;
 using Orleans.Placement;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
@@ -51,4 +52,9 @@ internal sealed class VnodeGrain(NodeService service) : Grain, IVnodeGrain
             ? CallReply.Encode(await host.ListAsync(_group, decoded!))
             : CallReply.Refusal(error);
     }
+
+    public async Task<Immutable<byte[]>> QueryAsync(Immutable<byte[]> query) =>
+        service.Host is not { } host ? CallReply.Refusal(ErrorCode.NotLeader)
+        : VNodeQuery.Read(query.Value) is not { } decoded ? CallReply.Refusal(ErrorCode.MalformedFormat)
+        : CallReply.Encode(await host.QueryAsync(_group, decoded));
 }

@@ -121,6 +121,11 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, TimePr
     {
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var error = CollectionErrorOf() ?? RequestRules.Check(options) ?? JobRules.Check(job, nowMs);
+        if (error is null && job!.Tags is { Count: > 0 } && (vnodes.Count == 0 || vnodes.Level < FeatureLevel.Search))
+        {
+            error = Replies.ErrorOf(ErrorCode.Unavailable);
+        }
+
         return error is null ? null : new JobReply { Error = error, Id = job?.Id ?? "" };
     }
 
@@ -147,6 +152,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, TimePr
         Meta = job.Meta,
         Trace = TraceContext.TryParse(options?.TraceParent, out var trace) ? trace : default,
         ExpireAfterMs = job.ExpireAfterMs ?? 0,
+        Tags = SearchForms.TagsOf(job.Tags),
     };
 
     private async Task<JobReply> ActAsync(

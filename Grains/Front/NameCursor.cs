@@ -33,6 +33,9 @@ internal static class NameCursor
         }
 
         page.RemoveAt(limit);
-        return (page, Base64Url.EncodeToString(Encoding.UTF8.GetBytes(nameOf(page[^1]))));
+        return (page, Of(nameOf(page[^1])));
     }
+
+    /// <summary>Returns the cursor of the page that begins after a name.</summary>
+    public static string Of(string name) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name));
 }

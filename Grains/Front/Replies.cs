@@ -105,6 +105,8 @@ internal static class Replies
         IsStopped = view.IsStopped,
         DueMs = view.Due.Value,
         NominalTimeMs = TimingForms.OrNull(view.Content.Nominal.Value),
+        Tags = SearchForms.TagsOf(view.Content.Tags),
+        FinishedAtMs = TimingForms.OrNull(view.EndedAt.Value),
     };
 
     private static Attempt AttemptOf(AttemptRecord attempt) => new(
@@ -131,7 +133,8 @@ internal static class Replies
     {
         ErrorCode.NotLeader or ErrorCode.Overloaded or ErrorCode.ProposalLost or ErrorCode.OutcomeUnknown
             or ErrorCode.Unavailable or ErrorCode.StorageFull or ErrorCode.VNodeFull or ErrorCode.DatabaseJobsFull
-            or ErrorCode.DatabaseBytesFull or ErrorCode.TooManyTests => SoonMs,
+            or ErrorCode.DatabaseBytesFull or ErrorCode.TooManyTests or ErrorCode.TooManyOperations
+            or ErrorCode.IndexBuilding => SoonMs,
         ErrorCode.TooManyRequests => CalmMs,
         _ => 0,
     };

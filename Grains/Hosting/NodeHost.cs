@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Routes;
@@ -69,6 +70,15 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     {
         var (token, call) = Begin();
         _machine.Post(loop => loop.CallList(token, group, request));
+        return call;
+    }
+
+    /// <summary>Sends a query to a vnode.</summary>
+    /// <returns>The answer with the query's result.</returns>
+    public Task<CallAnswer> QueryAsync(GroupId group, VNodeQuery query)
+    {
+        var (token, call) = Begin();
+        _machine.Post(loop => loop.CallQuery(token, group, query));
         return call;
     }
 

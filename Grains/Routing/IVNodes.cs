@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 
 namespace TimeMachine.Grains.Routing;
 
@@ -21,4 +22,7 @@ internal interface IVNodes
 
     /// <summary>Reads one page of one vnode.</summary>
     public Task<JobAnswer> ListAsync(VNodeId vnode, JobListRequest request);
+
+    /// <summary>Sends a query to one vnode. A successful answer has a result.</summary>
+    public Task<JobAnswer> QueryAsync(VNodeId vnode, VNodeQuery query);
 }

@@ -2,8 +2,10 @@ using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Node;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Routing;
 
@@ -13,6 +15,10 @@ internal sealed partial class RoutedVNodes(
 {
     private const int TriesMax = 12;
     private const int RetryMs = 100;
+
+    private delegate Task<CallAnswer> LocalCall(NodeHost host);
+
+    private delegate Task<Immutable<byte[]>> RemoteCall(IVnodeGrain grain);
 
     public int Count => service.Router?.VNodeCount ?? 0;
 
@@ -25,15 +31,30 @@ internal sealed partial class RoutedVNodes(
 
     public Task<JobAnswer[]> AskAllAsync(IReadOnlyList<JobRequest> requests) => service.Router!.AskAllAsync(requests);
 
-    public async Task<JobAnswer> ListAsync(VNodeId vnode, JobListRequest request)
+    public Task<JobAnswer> ListAsync(VNodeId vnode, JobListRequest request) => AskLeaderAsync(
+        vnode, host => host.ListAsync(GroupId.Of(vnode), request), grain => grain.ListAsync(Encode(request.Write)));
+
+    public Task<JobAnswer> QueryAsync(VNodeId vnode, VNodeQuery query) => AskLeaderAsync(
+        vnode, host => host.QueryAsync(GroupId.Of(vnode), query), grain => grain.QueryAsync(Encode(query.Write)));
+
+    private static Immutable<byte[]> Encode(Action<ByteWriter> write)
+    {
+        var writer = new ByteWriter();
+        write(writer);
+        return new Immutable<byte[]>(writer.Written.ToArray());
+    }
+
+    /// <summary>Sends a request that may be repeated until it finds the leader.</summary>
+    private async Task<JobAnswer> AskLeaderAsync(VNodeId vnode, LocalCall local, RemoteCall remote)
     {
         var answer = new JobAnswer(ErrorCode.Unavailable);
         for (var tries = 0; tries < TriesMax; tries++)
         {
             var node = service.Router!.LeaderOf(vnode);
-            var call = await TryAsync(node, vnode, request).ConfigureAwait(false);
+            var call = await TryAsync(node, vnode, local, remote).ConfigureAwait(false);
             answer = call.Answer;
-            var isRetried = answer.Code is ErrorCode.NotLeader or ErrorCode.Overloaded or ErrorCode.Unavailable;
+            var isRetried = answer.Code is ErrorCode.NotLeader or ErrorCode.Overloaded or ErrorCode.Unavailable
+                or ErrorCode.ProposalLost or ErrorCode.OutcomeUnknown;
             var leads = answer.Code is not (ErrorCode.NotLeader or ErrorCode.Unavailable);
             service.Router!.Learn(vnode, node, leads, call.Leader);
             if (!isRetried)
@@ -48,27 +69,24 @@ internal sealed partial class RoutedVNodes(
         return answer.Code == ErrorCode.NotLeader ? new JobAnswer(ErrorCode.Unavailable) : answer;
     }
 
-    private async Task<CallAnswer> TryAsync(NodeId target, VNodeId vnode, JobListRequest request)
+    private async Task<CallAnswer> TryAsync(NodeId target, VNodeId vnode, LocalCall local, RemoteCall remote)
     {
         try
         {
             if (target == service.Self && service.Host is { } host)
             {
-                return await host.ListAsync(GroupId.Of(vnode), request).ConfigureAwait(false);
+                return await local(host).ConfigureAwait(false);
             }
 
             if (service.NameOfActive(target) is { } node)
             {
-                var writer = new ByteWriter();
-                request.Write(writer);
-                var bytes = new Immutable<byte[]>(writer.Written.ToArray());
-                var reply = await grains.Vnode(vnode, node).ListAsync(bytes).ConfigureAwait(false);
+                var reply = await remote(grains.Vnode(vnode, node)).ConfigureAwait(false);
                 return CallReply.Decode(reply.Value);
             }
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // A read has no side effect, so it can be repeated.
+            // A repeat has no further effect, so the caller may try again.
             LogUnavailable(log, vnode.Value, error);
         }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Json;
 
@@ -9,7 +8,6 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
 {
     private const string Collection = "/job/{db}/{collection}";
     private const string Job = Collection + "/{id}";
-    private const string TimeForms = "milliseconds since 1970, or RFC 3339.";
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -52,8 +50,8 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
         string collection,
         [FromQuery, JobStates, Description("Only jobs in this state.")] string? state,
         [FromQuery, Description("Only jobs of this route.")] string? route,
-        [FromQuery, Description("Only jobs with this trigger time or a later one: " + TimeForms)] string? from,
-        [FromQuery, Description("Only jobs with an earlier trigger time: " + TimeForms)] string? to,
+        [FromQuery, Description("Only jobs with this trigger time or a later one: " + QueryTimes.Forms)] string? from,
+        [FromQuery, Description("Only jobs with an earlier trigger time: " + QueryTimes.Forms)] string? to,
         [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
         [FromQuery, Description(Paging.Cursor)] string? cursor)
     {
@@ -62,8 +60,8 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
         {
             State = state is null ? null : JobStateConverter.Parse(state),
             Route = route,
-            FromMs = ReadTime(nameof(from), from, ref refusal),
-            ToMs = ReadTime(nameof(to), to, ref refusal),
+            FromMs = QueryTimes.Read(nameof(from), from, ref refusal),
+            ToMs = QueryTimes.Read(nameof(to), to, ref refusal),
             Limit = Paging.QueryOf(limit, cursor).Limit,
             Cursor = cursor,
         };
@@ -188,24 +186,4 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
 
     private static ApiResult<JobChangeResponse> Changed(JobReply reply) =>
         new(new JobChangeResponse(reply), reply.Error, reply.IsNew);
-
-    private static long? ReadTime(string name, string? text, ref ErrorReply? refusal)
-    {
-        const int dateChars = 10;
-        if (text is null)
-        {
-            return null;
-        }
-
-        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var ms))
-        {
-            return ms;
-        }
-
-        // An unescaped plus sign arrives as a space. After the date, it can only be the sign of the offset.
-        var plus = text.LastIndexOf(' ');
-        var problem = Rfc3339.Read(plus > dateChars ? $"{text[..plus]}+{text[(plus + 1)..]}" : text, out ms);
-        refusal ??= problem is null ? null : InvalidField.Because(name, $"{problem}, or milliseconds since 1970");
-        return ms;
-    }
 }

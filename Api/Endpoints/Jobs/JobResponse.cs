@@ -45,8 +45,14 @@ internal readonly struct JobResponse(Job job) : IVersioned
     /// <summary>The data to send. Absent after it was deleted.</summary>
     public RawJson? Meta => job.Meta.IsEmpty ? null : new RawJson(job.Meta);
 
+    /// <summary>The tags of the job. Absent if it has none.</summary>
+    public IReadOnlyDictionary<string, string>? Tags => job.Tags;
+
     /// <summary>When the job was created, in milliseconds since 1970.</summary>
     public long CreatedAt => job.CreatedAtMs;
+
+    /// <summary>When the job finished, in milliseconds since 1970. Absent if it is unfinished.</summary>
+    public long? FinishedAt => job.FinishedAtMs;
 
     /// <summary>The number of attempts, including one under way.</summary>
     public int AttemptCount => job.AttemptCount;

@@ -40,6 +40,12 @@ internal sealed record JobSpecRequest : IJsonBody<JobSpecRequest>, IHasMeta
     [Range(1, Limits.HorizonMs)]
     public long? ExpireAfterMs { get; set; }
 
+    /// <summary>Up to 8 tags by which searches and bulk operations find the job, such as <c>{"customer":"7"}</c>. A
+    /// name has 1 to 64 ASCII letters, digits or <c>_ - . : /</c>. A value has 1 to 128 code points and no comma.
+    /// </summary>
+    [JsonConverter(typeof(TagsConverter))]
+    public IReadOnlyDictionary<string, string>? Tags { get; set; }
+
     /// <summary>Converts the request, and returns why it is invalid, or null.</summary>
     public ErrorReply? Check(string? pathId, long nowMs, out JobSpec job)
     {
@@ -52,6 +58,7 @@ internal sealed record JobSpecRequest : IJsonBody<JobSpecRequest>, IHasMeta
             Meta = Meta.Bytes,
             Mode = ModesAttribute.Parse(Mode) ?? Delivery.RouteDefault,
             ExpireAfterMs = ExpireAfterMs,
+            Tags = Tags,
         };
         return Refusals.CheckSameId(Id, pathId) ?? JobRules.CheckFields(job, nowMs);
     }

@@ -22,21 +22,24 @@ internal sealed class JobCommands(Session session)
         Field.Json("--meta", "meta", "The body of the webhook. Default: {}"),
         Field.Choice("--mode", "mode", "Default: the mode of the route", "at_least_once", "at_most_once"),
         Field.Duration("--expire-after", "expire_after_ms", "The job is not sent if it would be later than this"),
+        Field.Tags("A tag by which you can find the job, such as customer=7. Up to 8"),
     ];
 
     private string CollectionPath => RestPath.Of("job", session.Get(_shared.Database), session.Get(_collection));
 
     private string JobPath => CollectionPath + RestPath.Of(session.Get(_id));
 
+    private JobSelection Selection => field ??= new JobSelection(session, _shared);
+
     public static Command Create(Session session)
     {
         var jobs = new JobCommands(session);
-        var selection = new JobSelection(session, jobs._shared, jobs._collection);
         return Symbols.Group(
             "job",
             "Schedule, find, change and cancel jobs",
             [
-                jobs.CreateJob(), jobs.Get(), selection.List(), jobs.Move(), jobs.Replace(), .. selection.Actions(),
+                jobs.CreateJob(), jobs.Get(), jobs.List(), .. new JobSearches(session, jobs._shared).Create(),
+                jobs.Move(), jobs.Replace(), .. jobs.Selection.Actions(),
                 new JobImport(session, jobs._shared, jobs._collection).Create(),
             ]);
     }
@@ -84,19 +87,47 @@ internal sealed class JobCommands(Session session)
             return ExitStatus.Done;
         });
 
-    private Command Move()
+    private Command List()
     {
-        var by = Field.Duration("--by", "by", "Postpones the job by this time");
+        Field[] filters =
+        [
+            Field.Choice("--state", "state", "Only jobs in this state", JobFilters.AllStates),
+            Field.Text("--route", "route", "id", "Only jobs of this route"),
+            Field.Time("--from", "from", "Only jobs due at this time or later, such as now, -1d or 2030-01-31T18:00Z"),
+            Field.Time("--to", "to", "Only jobs due before this time, such as +1h"),
+        ];
         return session.Command(
-            "move",
-            $"Change the trigger time of a job\n\n{Times}",
-            [_shared.Database, _collection, _id, .. _when, by, _shared.IfVersion, _shared.IdempotencyKey],
-            () => by.JsonIn(session) is { } ms
-                ? PostponeAsync(Values.NumberOf(ms))
-                : MoveAsync(BodyOf([], hasMeta: false), _shared.Change));
+            "list",
+            "List the jobs of a collection, in no particular order. 'tm job search' sorts them, and has more filters",
+            [_shared.Database, _collection, .. filters, _shared.Limit],
+            () => _shared.ListAsync(
+                session.ListAsync(CollectionPath, "jobs", JobFilters.QueryOf(Field.Read(session, filters))),
+                ["id", "state", "trigger_time", "route", "attempt_count", Output.LastError]));
     }
 
-    private async Task<int> PostponeAsync(long byMs)
+    private Command Move()
+    {
+        var by = Field.Shift("--by", "by_ms", "Postpones by this time. With a minus sign, makes earlier");
+        return Selection.CommandOf(
+            "move",
+            $"""
+            Change the trigger time of one job or many
+
+              tm job move shop orders order-42 --in 2h
+              tm job move shop --tag customer=7 --by 1d --dry-run
+
+            {Times}
+            """,
+            [.. _when, by],
+            path => by.JsonIn(session) is { } ms
+                ? ShiftAsync(path, long.Parse(ms, CultureInfo.InvariantCulture))
+                : MoveAsync(path, BodyOf([], hasMeta: false), _shared.Change),
+            () => Field.Read(session, _when).Count == 0 && by.JsonIn(session) is not null
+                ? Field.Read(session, [by])
+                : throw new FormatException("Many jobs can only be moved with --by, such as --by 1h."));
+    }
+
+    private async Task<int> ShiftAsync(string path, long byMs)
     {
         if (Field.Read(session, _when).Count > 0)
         {
@@ -104,16 +135,17 @@ internal sealed class JobCommands(Session session)
         }
 
         // With a version, the cluster would also replace a job that may already have arrived.
-        var job = await session.SendAsync(new(HttpMethod.Get, JobPath));
+        var job = await session.SendAsync(new(HttpMethod.Get, path));
         var isWaiting = job.GetProperty("state").ValueEquals("scheduled");
         var version = _shared.Change.IfVersion ?? (isWaiting ? job.GetProperty("version").GetInt64() : null);
         return await MoveAsync(
+            path,
             $$"""{"trigger_time":{{job.GetProperty("trigger_time").GetInt64() + byMs}}}""",
             _shared.Change with { IfVersion = version });
     }
 
-    private Task<int> MoveAsync(string body, ChangeOptions options) =>
-        session.ShowAsync(new(HttpMethod.Post, JobPath + "/move", body) { Options = options });
+    private Task<int> MoveAsync(string path, string body, ChangeOptions options) =>
+        session.ShowAsync(new(HttpMethod.Post, path + "/move", body) { Options = options });
 
     private string BodyOf(Field[] fields, bool hasMeta)
     {

@@ -8,7 +8,7 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
     private const int JobsPerStep = 5_000;
     private const int ErrorsShownMax = 20;
     private static readonly string[] Known =
-        ["id", "trigger_time", "delay_ms", "route", "meta", "mode", "expire_after_ms"];
+        ["id", "trigger_time", "delay_ms", "route", "meta", "mode", "expire_after_ms", "tags"];
 
     private readonly Argument<string> _file = new("file") { Description = "The file, or - for the standard input" };
     private int _openCount;
@@ -146,6 +146,8 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
             TriggerTime = Find("trigger_time") is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(MsOf(time)) : null,
             Delay = Find("delay_ms") is { } delay ? TimeSpan.FromMilliseconds(delay.GetInt64()) : null,
             ExpireAfter = Find("expire_after_ms") is { } after ? TimeSpan.FromMilliseconds(after.GetInt64()) : null,
+            Tags = Find("tags")?.EnumerateObject()
+                .ToDictionary(static tag => tag.Name, static tag => tag.Value.GetString() ?? ""),
             Mode = Find("mode")?.GetString() switch
             {
                 null => null,

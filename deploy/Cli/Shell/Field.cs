@@ -55,6 +55,29 @@ internal sealed class Field : Option<string[]>
             Arity = ArgumentArity.OneOrMore,
         };
 
+    /// <summary>The option <c>--tag</c>, which may be repeated.</summary>
+    public static Field Tags(string help) =>
+        new("--tag", "tags", "name=value", help, static (texts, _) => ObjectOf(Values.TagsOf(texts)))
+        {
+            Arity = ArgumentArity.OneOrMore,
+        };
+
+    /// <summary>A duration that may have a minus sign.</summary>
+    public static Field Shift(string name, string json, string help) => new(
+        name,
+        json,
+        "duration",
+        help,
+        static (texts, _) => texts[0] is ['-', .. var back]
+            ? $"{-(long)Values.DurationOf(back).TotalMilliseconds}"
+            : $"{(long)Values.DurationOf(texts[0]).TotalMilliseconds}");
+
+    public Field WithAlias(string alias)
+    {
+        Aliases.Add(alias);
+        return this;
+    }
+
     public Field AsRequired()
     {
         Required = true;

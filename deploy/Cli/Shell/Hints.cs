@@ -25,6 +25,7 @@ internal static class Hints
         { Code: "E031" } => "'tm route update' changes it.",
         { Code: "E070" } => "'tm schedule list DATABASE COLLECTION' shows the schedules.",
         { Code: "E071" } => "'tm schedule set' replaces it.",
+        { Code: "E080" or "E081" } => "'tm operation list DATABASE' shows the operations.",
         { Code: { } code } => $"More: {session.Target.Urls[0].TrimEnd('/')}/errors/{code}",
         _ => null,
     };

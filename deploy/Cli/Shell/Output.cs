@@ -133,11 +133,13 @@ internal sealed class Output(TextWriter writer, string format)
         return text.Length <= CellLengthMax ? text : text[..CellLengthMax] + "...";
     }
 
+    private static bool IsTime(string name) => name is "trigger_time" or "nominal_time" or "at" or [.., '_', 'a', 't']
+        or "from" or "due_from" or "due_to" or "finished_from" or "finished_to";
+
     private static string TextOf(string name, JsonElement value) => Printable(value.ValueKind switch
     {
         JsonValueKind.Null => "-",
-        JsonValueKind.Number when name is "trigger_time" or "nominal_time" or "at" or [.., '_', 'a', 't'] =>
-            TextOfTime(value.GetInt64()),
+        JsonValueKind.Number when IsTime(name) => TextOfTime(value.GetInt64()),
         JsonValueKind.Number when name is [.., '_', 'm', 's'] && value.GetInt64() is >= 1_000 and var ms =>
             $"{ms} ({Values.TextOfDuration(ms)})",
         JsonValueKind.Array when value.GetArrayLength() == 0 => "-",

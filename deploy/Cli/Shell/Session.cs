@@ -4,6 +4,7 @@ namespace TimeMachine.Cli.Shell;
 internal sealed class Session(Terminal terminal) : IDisposable
 {
     public const string DefaultUrl = "http://127.0.0.1:8001";
+    private const int PageItemsMax = 1_000;
 
     /// <summary>Long work continues through the restart of a node.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -116,6 +117,8 @@ internal sealed class Session(Terminal terminal) : IDisposable
         {
             ("job" or "route" or "database", _) => ["version", "cursor", "ms"],
             ("schedule", _) => ["version", "cursor", "times", "status"],
+            ("count", _) => ["exact", "cursor"],
+            ("operation", _) => ["action", "operations"],
             ("activity", _) => ["minutes"],
             ("key" or "whoami", true) => ["scopes", "keys"],
             ("key", false) => ["id"],
@@ -140,13 +143,19 @@ internal sealed class Session(Terminal terminal) : IDisposable
     /// <param name="path">The list's path, without a query.</param>
     /// <param name="itemsName">The name of the array in each page.</param>
     /// <param name="filter">More parameters of the query.</param>
+    public IAsyncEnumerable<JsonElement> ListAsync(
+        string path, string itemsName, params IReadOnlyList<(string, string?)> filter) =>
+        ListAsync(path, itemsName, PageItemsMax, filter);
+
+    /// <summary>Reads a list in pages of at most <paramref name="itemsNeeded"/> items.</summary>
     public async IAsyncEnumerable<JsonElement> ListAsync(
-        string path, string itemsName, params IReadOnlyList<(string, string?)> filter)
+        string path, string itemsName, int itemsNeeded, IReadOnlyList<(string, string?)> filter)
     {
+        var limit = $"{Math.Min(itemsNeeded, PageItemsMax)}";
         string? cursor = null;
         do
         {
-            var query = RestPath.QueryOf([.. filter, ("limit", "1000"), ("cursor", cursor)]);
+            var query = RestPath.QueryOf([.. filter, ("limit", limit), ("cursor", cursor)]);
             var page = await SendAsync(new RestRequest(HttpMethod.Get, path + query));
             foreach (var item in page.GetProperty(itemsName).EnumerateArray())
             {

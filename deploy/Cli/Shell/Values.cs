@@ -55,6 +55,22 @@ internal static partial class Values
             ? number
             : throw new FormatException($"'{text}' is not a whole number.");
 
+    /// <summary>Parses tags such as <c>customer=7,region=eu</c>, and returns each name with its value as JSON.
+    /// </summary>
+    public static Dictionary<string, string> TagsOf(IEnumerable<string> texts)
+    {
+        var tags = new Dictionary<string, string>();
+        foreach (var tag in texts.SelectMany(static text => text.Split(',')))
+        {
+            if (tag.Split('=', 2) is not [var name, var value] || !tags.TryAdd(name, Quoted(value)))
+            {
+                throw new FormatException($"'{tag}' is not valid. Write tags like customer=7, with each name once.");
+            }
+        }
+
+        return tags;
+    }
+
     /// <summary>Checks that a text is one JSON value, and returns it unchanged.</summary>
     public static string JsonOf(string text)
     {

@@ -57,6 +57,7 @@ public sealed class OpenApiTests : IAsyncLifetime
 
             // The key that the form of createKey made.
             var path = form.Path.Replace("settings%3Afirst", FakeKeys.FirstId, StringComparison.Ordinal);
+            path = path.Replace("5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f", FakeBulk.Id, StringComparison.Ordinal);
             var answer = await _host.SendAsync(form.Method, path, Working.GetValueOrDefault(form.Id, form.Body));
 
             Assert.True(answer.Status is 200 or 201, $"{form.Id}: {answer.Status} {answer.Text}");

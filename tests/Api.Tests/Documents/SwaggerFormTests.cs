@@ -15,6 +15,8 @@ public sealed partial class SwaggerFormTests(RealCluster cluster) : IClassFixtur
     private static readonly Dictionary<string, (int, string)> Refused = new()
     {
         ["redriveJob"] = (409, "E008"),
+        ["getOperation"] = (404, "E080"),
+        ["stopOperation"] = (404, "E080"),
         ["configureCluster"] = (409, "E030"),
         ["joinCluster"] = (404, "E032"),
         ["removeFromCluster"] = (404, "E032"),

@@ -49,6 +49,8 @@ internal sealed class FakeCluster(TimeProvider clock) : IGrainFactory
         where TGrainInterface : IGrainWithStringKey =>
         (TGrainInterface)(typeof(TGrainInterface) == typeof(IJobsGrain) ? JobsOf(primaryKey)
             : typeof(TGrainInterface) == typeof(IActivityGrain) ? new FakeActivity(this)
+            : typeof(TGrainInterface) == typeof(ISearchGrain) ? new FakeSearch()
+            : typeof(TGrainInterface) == typeof(IBulkGrain) ? new FakeBulk(primaryKey)
             : typeof(TGrainInterface) == typeof(IRoutesGrain) ? RoutesOf(primaryKey)
             : (IGrainWithStringKey)_schedules.GetOrAdd(primaryKey, _ => new FakeSchedules(this)));
 

@@ -38,6 +38,7 @@ public sealed class EndpointTests
 
         var bodies = host.Endpoints.Where(endpoint => NameOf(endpoint) is not null)
             .SelectMany(endpoint => endpoint.Metadata.GetRequiredMetadata<MethodInfo>().GetParameters())
+            .Where(parameter => !parameter.IsDefined(typeof(AsParametersAttribute)))
             .Select(parameter => parameter.ParameterType)
             .Where(type => type.Assembly == typeof(ApiOptions).Assembly && type.Name != "ApiCall").ToList();
 

@@ -18,7 +18,7 @@ internal static class BadHeads
         Of("the root", "GET /", 404, "E026"),
         Of("an unknown word", "GET /jobs/shop/timeouts", 404, "E026"),
         Of("a word in capitals", "GET /JOB/shop/timeouts", 404, "E026"),
-        Of("a database alone", "GET /job/shop", 404, "E026"),
+        Of("no database", "GET /job", 404, "E026"),
         Of("too deep", "GET /job/shop/timeouts/a/b", 404, "E026"),
         Of("far too deep", "GET /job" + string.Concat(Enumerable.Repeat("/a", 200)), 404, "E026"),
         Of("a cluster's unknown part", "GET /cluster/leaders", 404, "E026"),

@@ -17,6 +17,11 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         --on-dead alerts
         """;
 
+    private const string Filter = """
+        --state scheduled,dead --route hook --id-prefix a --tag a=1 --tag b=2 --due-from -1d --due-to +1d
+        --finished-from -1d --finished-to now
+        """;
+
     private const string Timing = "--every 1h --anchor -9d --zone Asia/Tokyo --start -9d --end +9d --count 9";
     private const string Policies =
         "--exclude 2090-01-01 --missed all --missed-window 1h --overlap wait --jitter 1s --keep-last 3";
@@ -29,18 +34,27 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         "joinCluster raft_address",
     ];
 
+    /// <summary>The script creates too few items for a second page of these lists.</summary>
+    private static readonly string[] OnePage =
+        ["listRoutes", "listDatabases", "listSchedules", "listAllSchedules", "listCollections", "countByRoute"];
+
     private static readonly (int Status, string Line)[] Script =
     [
         (0, $"route create shop hook {Route}"), (0, $"route set shop hook {Route}"),
         (0, $"route update shop hook {Route}"), (0, "route update shop hook --reset rate --secret keep"),
         (0, "route get shop hook"), (0, "route list shop"), (1, "route test shop hook --meta 1"),
         (0, "route resume shop hook"), (0, "route pause shop hook"), (0, "activity shop"),
-        (0, $"job create shop c --id a --in 1h {Job}"), (0, $"job create shop c --at +1h {Job}"),
-        (0, $"job replace shop c a --in 2h {Job}"), (0, $"job replace shop c a --at +2h {Job}"),
+        (0, $"job create shop c --id a --in 1h --tag a=1 {Job}"), (0, $"job create shop c --at +1h {Job}"),
+        (0, $"job replace shop c a --in 2h --tag a=1 {Job}"), (0, $"job replace shop c a --at +2h {Job}"),
         (0, "job move shop c a --in 3h"), (0, "job move shop c a --at 2090-01-01T00:00+01:00"),
         (0, "job get shop c a"), (0, "job list shop c --state scheduled --route hook --from -1d --to +1d"),
         (0, "job import shop c ~/jobs.ndjson"), (0, "job list shop c --limit 1500"), (0, "job run shop c a"),
         (1, "job redrive shop c a"), (0, "job cancel shop c a"),
+        (0, $"job search shop c {Filter}"), (0, "job search shop --limit 1001"), (0, $"job count shop c {Filter}"),
+        (0, $"job due shop c {Filter} --step 1h"), (0, "job due shop"), (0, "job count shop --by collection"),
+        (0, "job count shop --by route"), (0, "job move shop --all --by -1s --limit 2 --yes"),
+        (0, $"job delete shop c {Filter} --dry-run"), (0, "operation list shop"), (1, "operation stop shop none"),
+        (1, "operation get shop none"), (1, "operation wait shop none"),
         (0, $"schedule create shop c a {Timing} {Policies} {Job}"),
         (0, $"schedule set shop c a {Timing} {Policies} {Job}"),
         (0, $"schedule create shop c b --cron @daily {Job}"),
@@ -89,9 +103,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         var document = JsonNode.Parse((await probe.GetAsync("/swagger/v1/swagger.json")).Text)!;
         var missing = Operations(document).SelectMany(operation => Missing(document, operation, requests.Seen));
         Assert.Equal(
-            NotNeeded.Concat(["listRoutes cursor", "listDatabases cursor", "listSchedules cursor"])
-                .Append("listAllSchedules cursor")
-                .Order(StringComparer.Ordinal),
+            NotNeeded.Concat(OnePage.Select(list => $"{list} cursor")).Order(StringComparer.Ordinal),
             missing.Order(StringComparer.Ordinal));
     }
 

@@ -35,7 +35,7 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
 
         Assert.Equal((0, 2, 1, 0), (dryRun.Status, unasked.Status, declined.Status, confirmed.Status));
         Assert.Contains("would cancel 2 jobs", dryRun.Errors, StringComparison.Ordinal);
-        Assert.Equal(2, (int)JsonNode.Parse(confirmed.Output)!["won"]!);
+        Assert.Equal(2, (int)JsonNode.Parse(confirmed.Output)!["changed"]!);
         Assert.Equal(["c"], await WaitingAsync("bulk"));
     }
 

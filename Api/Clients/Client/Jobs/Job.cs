@@ -22,8 +22,14 @@ public sealed record Job
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Meta { get; init; }
 
+    /// <summary>Its tags; null if it has none.</summary>
+    public IReadOnlyDictionary<string, string>? Tags { get; init; }
+
     /// <summary>When this version was stored.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
+
+    /// <summary>When it finished; null if it is unfinished.</summary>
+    public DateTimeOffset? FinishedAt { get; init; }
 
     /// <summary>The number of attempts, including one in progress. Attempts without a connection do not count.
     /// </summary>

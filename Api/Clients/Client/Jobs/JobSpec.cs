@@ -26,6 +26,9 @@ public sealed record JobSpec
     /// <summary>The job expires if it cannot be sent within this time after its trigger time; null for never.</summary>
     [JsonPropertyName("expire_after_ms")]
     public TimeSpan? ExpireAfter { get; init; }
+
+    /// <summary>Up to 8 tags by which searches and bulk operations find the job; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Tags { get; init; }
 }
 
 /// <summary>How often a recipient may get a job.</summary>

@@ -154,6 +154,16 @@ class ClusterConfiguration(TypedDict):
     """The number of replicas of each vnode."""
 
 
+class Count(TypedDict):
+    """The number of matching jobs."""
+    total: 'int'
+    """The number in all states together."""
+    states: 'StateCounts'
+    """The number in each state."""
+    exact: 'bool'
+    """False if the time for counting ran out. The numbers are then lower bounds."""
+
+
 class CreatedKey(TypedDict):
     """A new API key."""
     id: 'str'
@@ -302,6 +312,69 @@ class FailedAttempt(TypedDict):
     """Its job."""
 
 
+class Filter(TypedDict):
+    """The conditions of a bulk operation."""
+    collection: NotRequired['str | None']
+    """Only jobs of this collection."""
+    route: NotRequired['str | None']
+    """Only jobs of this route."""
+    states: NotRequired['list[str] | None']
+    """Only jobs in one of these states."""
+    id_prefix: NotRequired['str | None']
+    """Only jobs whose ids begin with this text."""
+    tags: NotRequired['dict[str, Any] | None']
+    """Only jobs that have all of these tags."""
+    due_from: NotRequired['int | None']
+    """Only jobs that are due at this time or later, in milliseconds since 1970."""
+    due_to: NotRequired['int | None']
+    """Only jobs that are due before this time, in milliseconds since 1970."""
+    finished_from: NotRequired['int | None']
+    """Only jobs that finished at this time or later, in milliseconds since 1970."""
+    finished_to: NotRequired['int | None']
+    """Only jobs that finished before this time, in milliseconds since 1970."""
+
+
+class FilterSpec(TypedDict):
+    """Selects jobs. A job must meet every condition that is set."""
+    collection: NotRequired['str | None']
+    """Only jobs of this collection. 1 to 256 code points, no control characters, not one or two dots alone."""
+    route: NotRequired['str | None']
+    """Only jobs of this route. 1 to 256 code points, no control characters, not one or two dots alone."""
+    states: NotRequired['list[str] | None']
+    """Only jobs in one of these states. By default, `cancel` takes all unfinished jobs, `run` scheduled and
+    retrying ones, `move` scheduled ones, `redrive` dead and unknown ones, and `delete` all."""
+    id_prefix: NotRequired['str | None']
+    """Only jobs whose ids begin with this text."""
+    tags: NotRequired['dict[str, Any] | None']
+    """Only jobs that have all of these tags."""
+    due_from: NotRequired['int | None | str']
+    """Only jobs that are due at this time or later: milliseconds since 1970, or an RFC 3339 time."""
+    due_to: NotRequired['int | None | str']
+    """Only jobs that are due before this time."""
+    finished_from: NotRequired['int | None | str']
+    """Only jobs that finished at this time or later."""
+    finished_to: NotRequired['int | None | str']
+    """Only jobs that finished before this time."""
+
+
+class Group(TypedDict):
+    """A collection or a route, with the number of its jobs."""
+    name: 'str'
+    """The name of the collection, or the id of the route."""
+    total: 'int'
+    """The number of jobs in all states together."""
+    states: 'StateCounts'
+    """The number in each state."""
+
+
+class GroupPage(TypedDict):
+    """A page of collections or routes."""
+    groups: 'list[Group]'
+    """Ordered by name. A page that is not the last may be short or empty."""
+    cursor: 'str | None'
+    """Send it as `cursor` to get the next page. `null` on the last page."""
+
+
 class HeaderName(TypedDict):
     """A header."""
     name: 'str'
@@ -314,6 +387,14 @@ class Health(TypedDict):
     """Always `ok`."""
     reason: 'str'
     """The reason."""
+
+
+Histogram = TypedDict('Histogram', {
+    'from': 'int',
+    'step_ms': 'int',
+    'counts': 'list[int]',
+    'exact': 'bool',
+})
 
 
 class Job(TypedDict):
@@ -340,8 +421,12 @@ class Job(TypedDict):
     """If the job is later than this number of milliseconds, it expires. Absent if it never expires."""
     meta: NotRequired['Any']
     """The data to send. Absent after it was deleted."""
+    tags: NotRequired['dict[str, Any] | None']
+    """The tags of the job. Absent if it has none."""
     created_at: 'int'
     """When the job was created, in milliseconds since 1970."""
+    finished_at: NotRequired['int | None']
+    """When the job finished, in milliseconds since 1970. Absent if it is unfinished."""
     attempt_count: 'int'
     """The number of attempts, including one under way."""
     attempts: NotRequired['list[Attempt] | None']
@@ -436,6 +521,9 @@ class JobSpec(TypedDict):
     """How often the job may be sent. Default: the `mode` of the route."""
     expire_after_ms: NotRequired['int | None']
     """If the job is later than this, it is not sent, but `expired`. Milliseconds. Default: it never expires."""
+    tags: NotRequired['dict[str, Any] | None']
+    """Up to 8 tags by which searches and bulk operations find the job, such as `{'customer':'7'}`. A name has 1 to
+    64 ASCII letters, digits or `_ - . : /`. A value has 1 to 128 code points and no comma."""
 
 
 class JoiningNode(TypedDict):
@@ -532,6 +620,58 @@ class Nodes(TypedDict):
     """The nodes."""
     nodes: 'list[Node]'
     """Ordered by number."""
+
+
+class Operation(TypedDict):
+    """A bulk operation and its progress."""
+    id: NotRequired['str | None']
+    """The id of the operation. Absent in a dry run."""
+    db: 'str'
+    """The database of its jobs."""
+    action: 'Literal["cancel", "run", "redrive", "move", "delete"]'
+    """The change that it makes to each job."""
+    filter: 'Filter'
+    """The jobs that it covers, with the states that the action has implied."""
+    by_ms: NotRequired['int | None']
+    """For `move`: the milliseconds that it moves each job by."""
+    limit: NotRequired['int | None']
+    """It covers at most this number of jobs. Absent if there is no limit."""
+    state: 'Literal["dry_run", "running", "done", "stopped", "incomplete"]'
+    """How far it has come. `incomplete`: the start failed on some vnodes. Repeat it with the same `Idempotency-
+    Key`, or stop the operation."""
+    expected: NotRequired['int | None']
+    """The number of jobs that were counted just before the start. Absent if counting took too long."""
+    changed: 'int'
+    """The number of jobs that it has changed."""
+    skipped: 'int'
+    """The number of jobs that matched at the start, but that it could not change. For example, they were delivered
+    or replaced meanwhile, or their route no longer exists."""
+    created_at: 'int'
+    """When it was requested, in milliseconds since 1970."""
+    finished_at: NotRequired['int | None']
+    """When it ended, in milliseconds since 1970."""
+
+
+class OperationSpec(TypedDict):
+    """A bulk operation to start. Unknown fields are refused."""
+    action: 'Literal["cancel", "run", "redrive", "move", "delete"]'
+    """The change to make to each job. `delete` removes jobs as if they had never existed."""
+    filter: NotRequired['FilterSpec | None']
+    """The jobs to change."""
+    all: NotRequired['bool | None']
+    """Must be true if the filter has no condition, so that a forgotten filter changes nothing."""
+    by_ms: NotRequired['int | None']
+    """For `move`: the milliseconds to move each job by. A negative number makes jobs earlier."""
+    limit: NotRequired['int | None']
+    """Cover at most this number of jobs. It is unspecified which ones."""
+    dry_run: NotRequired['bool | None']
+    """Only count the jobs, for up to 20 seconds, and change nothing."""
+
+
+class Operations(TypedDict):
+    """The recent bulk operations of a database."""
+    operations: 'list[Operation]'
+    """The running operations and the 50 newest ones, newest first."""
 
 
 class Problem(TypedDict):
@@ -1012,6 +1152,26 @@ class ScheduleTimes(TypedDict):
     """The version of the time-zone data that the node used."""
 
 
+class StateCounts(TypedDict):
+    """The number of jobs in each state. Finished jobs count until their retention ends."""
+    scheduled: 'int'
+    """Jobs that wait for their first attempt."""
+    claimed: 'int'
+    """Jobs with an attempt under way."""
+    retrying: 'int'
+    """Jobs that wait for another attempt."""
+    delivered: 'int'
+    """Jobs that the recipient accepted."""
+    dead: 'int'
+    """Jobs that were given up."""
+    unknown: 'int'
+    """At-most-once jobs that may or may not have arrived."""
+    cancelled: 'int'
+    """Jobs that a client cancelled."""
+    expired: 'int'
+    """Jobs that expired before they could be sent."""
+
+
 class Usage(TypedDict):
     """The present usage."""
     routes: 'int'
@@ -1200,6 +1360,160 @@ class Api:
             {"db": db, "collection": collection, "id": id},
             {},
             {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def search_jobs(
+        self,
+        db: str,
+        *,
+        collection: str | None = None,
+        route: str | None = None,
+        state: str | None = None,
+        id_prefix: str | None = None,
+        tags: str | None = None,
+        due_from: str | None = None,
+        due_to: str | None = None,
+        finished_from: str | None = None,
+        finished_to: str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> JobPage:
+        """Search the jobs of a database"""
+        return cast("JobPage", self._send(
+            "GET", "/job/{db}",
+            {"db": db},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "limit": limit, "cursor": cursor},
+            {},
+            None))
+
+    def count_jobs(
+        self,
+        db: str,
+        *,
+        collection: str | None = None,
+        route: str | None = None,
+        state: str | None = None,
+        id_prefix: str | None = None,
+        tags: str | None = None,
+        due_from: str | None = None,
+        due_to: str | None = None,
+        finished_from: str | None = None,
+        finished_to: str | None = None,
+    ) -> Count:
+        """Count jobs by state"""
+        return cast("Count", self._send(
+            "GET", "/count/{db}",
+            {"db": db},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to},
+            {},
+            None))
+
+    def count_due_jobs(
+        self,
+        db: str,
+        *,
+        collection: str | None = None,
+        route: str | None = None,
+        state: str | None = None,
+        id_prefix: str | None = None,
+        tags: str | None = None,
+        due_from: str | None = None,
+        due_to: str | None = None,
+        finished_from: str | None = None,
+        finished_to: str | None = None,
+        step_ms: int | None = None,
+    ) -> Histogram:
+        """Count unfinished jobs by when they are due"""
+        return cast("Histogram", self._send(
+            "GET", "/count/{db}/due",
+            {"db": db},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "step_ms": step_ms},
+            {},
+            None))
+
+    def list_collections(
+        self,
+        db: str,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> GroupPage:
+        """List the collections of a database"""
+        return cast("GroupPage", self._send(
+            "GET", "/count/{db}/collections",
+            {"db": db},
+            {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
+    def count_by_route(
+        self,
+        db: str,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> GroupPage:
+        """Count jobs by route"""
+        return cast("GroupPage", self._send(
+            "GET", "/count/{db}/routes",
+            {"db": db},
+            {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
+    def start_operation(
+        self,
+        db: str,
+        body: OperationSpec,
+        *,
+        idempotency_key: str | None = None,
+    ) -> Operation:
+        """Cancel, run, redrive, move or delete all matching jobs"""
+        return cast("Operation", self._send(
+            "POST", "/operation/{db}",
+            {"db": db},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
+
+    def list_operations(
+        self,
+        db: str,
+    ) -> Operations:
+        """List bulk operations"""
+        return cast("Operations", self._send(
+            "GET", "/operation/{db}",
+            {"db": db},
+            {},
+            {},
+            None))
+
+    def get_operation(
+        self,
+        db: str,
+        id: str,
+    ) -> Operation:
+        """Read a bulk operation"""
+        return cast("Operation", self._send(
+            "GET", "/operation/{db}/{id}",
+            {"db": db, "id": id},
+            {},
+            {},
+            None))
+
+    def stop_operation(
+        self,
+        db: str,
+        id: str,
+        *,
+        idempotency_key: str | None = None,
+    ) -> Operation:
+        """Stop a bulk operation"""
+        return cast("Operation", self._send(
+            "POST", "/operation/{db}/{id}/stop",
+            {"db": db, "id": id},
+            {},
+            {"Idempotency-Key": idempotency_key},
             None))
 
     def preview_schedule(

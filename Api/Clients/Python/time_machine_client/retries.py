@@ -18,7 +18,8 @@ UNREPEATABLE_PATHS = ("/key", "/key/{id}", "/route/{db}/{id}/test")
 """These operations ignore idempotency keys."""
 CONCLUSIVE_CODES = ("E002", "E003", "E004", "E005", "E006", "E008")
 """A node returns these codes only after it has looked for the key. So no earlier try has succeeded."""
-KNOWN_FIELDS = {"version", "cursor", "results", "ms", "scopes", "keys", "nodes", "restored", "reason", "minutes"}
+KNOWN_FIELDS = {"version", "cursor", "results", "ms", "scopes", "keys", "nodes", "restored", "reason", "minutes",
+                "exact", "action", "operations", "times"}
 """Each successful response of a node has one of these fields."""
 CONNECT_TIMEOUT = 3
 

@@ -17,7 +17,7 @@ internal class LocalGrains : DispatchProxy
 
     public static IGrainFactory Create(SteppedNode node, IRouteSender sender, RouteSeal seal, TimeProvider time)
     {
-        var (jobs, tests) = (new NodeJobs(node, time), new RouteTests(time));
+        var (jobs, tests, searches) = (new NodeJobs(node, time), new RouteTests(time), new Searches(node, time));
         var options = new NodeServiceOptions { Node = new NodeSettings() };
         var factory = Create<IGrainFactory, LocalGrains>();
         ((LocalGrains)factory)._create = (type, key) => type.Name switch
@@ -27,6 +27,8 @@ internal class LocalGrains : DispatchProxy
                 new SchedulesGrain(node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
             nameof(IRoutesGrain) => new RoutesGrain(node, sender, tests, seal, time) { Database = key },
             nameof(IActivityGrain) => new ActivityGrain(node, node, time) { Database = key },
+            nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },
+            nameof(IBulkGrain) => new BulkGrain(searches, node, time) { Database = key },
             nameof(IDatabasesGrain) => new DatabasesGrain(node, options),
             _ => throw new NotSupportedException($"The test server has no {type.Name}."),
         };

@@ -1,5 +1,6 @@
 using System.Text;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Routing;
@@ -31,6 +32,9 @@ internal sealed partial class SteppedNode : IVNodes, ISystemGroup
 
     Task<JobAnswer> IVNodes.ListAsync(VNodeId vnode, JobListRequest request) =>
         CallAsync(token => _loop.CallList(token, VNode, request));
+
+    Task<JobAnswer> IVNodes.QueryAsync(VNodeId vnode, VNodeQuery query) =>
+        CallAsync(token => _loop.CallQuery(token, VNode, query));
 
     Task<JobAnswer> ISystemGroup.AskAsync(SystemCommand command) =>
         CallAsync(token => _loop.CallSystem(token, command));

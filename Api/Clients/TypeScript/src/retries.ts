@@ -24,7 +24,10 @@ const unsentCodes = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_
 /** A node returns these codes only after it has looked for the key. So no earlier try has succeeded. */
 const conclusiveCodes = ['E002', 'E003', 'E004', 'E005', 'E006', 'E008'];
 /** Each successful response of a node has one of these fields. */
-const knownFields = ['version', 'cursor', 'results', 'ms', 'scopes', 'keys', 'nodes', 'restored', 'reason', 'minutes'];
+const knownFields = [
+  'version', 'cursor', 'results', 'ms', 'scopes', 'keys', 'nodes', 'restored', 'reason', 'minutes', 'exact', 'action',
+  'operations', 'times',
+];
 /** These operations ignore idempotency keys. */
 const unrepeatablePaths = ['/key', '/key/{id}', '/route/{db}/{id}/test'];
 

@@ -146,6 +146,174 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/job/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Search the jobs of a database
+         * @description Unfinished jobs come first, in the order in which they are due. Finished jobs follow, newest first.
+         *
+         *     An index finds the states, the time window and one tag. Other conditions are checked for about 50 ms, so a page can be short or empty. Only the last page has no `cursor`.
+         */
+        get: operations["searchJobs"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/count/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Count jobs by state
+         * @description Counters give the numbers by collection, route and state at once. Any other condition needs a search, which ends after five seconds: `exact` is then false.
+         */
+        get: operations["countJobs"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/count/{db}/due": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Count unfinished jobs by when they are due
+         * @description `due_from`, `due_to` and `step_ms` are required. Counters give the numbers at once if all three are whole hours and there is no other condition. Otherwise a search counts for up to five seconds.
+         */
+        get: operations["countDueJobs"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/count/{db}/collections": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the collections of a database
+         * @description Returns the collections that have jobs, ordered by name, with their numbers of jobs.
+         */
+        get: operations["listCollections"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/count/{db}/routes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Count jobs by route
+         * @description Returns the routes that have jobs, ordered by id, with their numbers of jobs. Deleted routes are included.
+         */
+        get: operations["countByRoute"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/operation/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List bulk operations
+         * @description Returns the running operations and the 50 newest ones, newest first.
+         */
+        get: operations["listOperations"];
+        put?: never;
+        /**
+         * Cancel, run, redrive, move or delete all matching jobs
+         * @description The operation runs in the background, and cannot be undone. Try it with `dry_run` first: `expected` then has the number of jobs.
+         *
+         *     It covers the jobs that match at its start, and handles each of them once, even if nodes fail. Jobs that are created or replaced later are left alone. A database can have four running operations.
+         */
+        post: operations["startOperation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/operation/{db}/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a bulk operation
+         * @description Shows its progress or its result. The 50 newest operations of a database are kept.
+         */
+        get: operations["getOperation"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/operation/{db}/{id}/stop": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stop a bulk operation
+         * @description After the response, it changes no further job. The jobs that it has changed stay changed.
+         */
+        post: operations["stopOperation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/schedule/{db}/{collection}/preview": {
         parameters: {
             query?: never;
@@ -1032,6 +1200,19 @@ export interface components {
              */
             replicas: number;
         };
+        /** @description The number of matching jobs. */
+        Count: {
+            /**
+             * Format: int64
+             * @description The number in all states together.
+             * @example 12
+             */
+            total: number;
+            /** @description The number in each state. */
+            states: components["schemas"]["StateCounts"];
+            /** @description False if the time for counting ran out. The numbers are then lower bounds. */
+            exact: boolean;
+        };
         /** @description A new API key. */
         CreatedKey: {
             /**
@@ -1316,6 +1497,90 @@ export interface components {
             /** @description Its job. */
             job: components["schemas"]["JobName"];
         };
+        /** @description The conditions of a bulk operation. */
+        Filter: {
+            /** @description Only jobs of this collection. */
+            collection?: string | null;
+            /** @description Only jobs of this route. */
+            route?: string | null;
+            /** @description Only jobs in one of these states. */
+            states?: string[] | null;
+            /** @description Only jobs whose ids begin with this text. */
+            id_prefix?: string | null;
+            /** @description Only jobs that have all of these tags. */
+            tags?: {
+                [key: string]: string;
+            } | null;
+            /**
+             * Format: int64
+             * @description Only jobs that are due at this time or later, in milliseconds since 1970.
+             */
+            due_from?: number | null;
+            /**
+             * Format: int64
+             * @description Only jobs that are due before this time, in milliseconds since 1970.
+             */
+            due_to?: number | null;
+            /**
+             * Format: int64
+             * @description Only jobs that finished at this time or later, in milliseconds since 1970.
+             */
+            finished_from?: number | null;
+            /**
+             * Format: int64
+             * @description Only jobs that finished before this time, in milliseconds since 1970.
+             */
+            finished_to?: number | null;
+        };
+        /** @description Selects jobs. A job must meet every condition that is set. */
+        FilterSpec: {
+            /**
+             * @description Only jobs of this collection. 1 to 256 code points, no control characters, not one or two dots alone.
+             * @example orders
+             */
+            collection?: string | null;
+            /** @description Only jobs of this route. 1 to 256 code points, no control characters, not one or two dots alone. */
+            route?: string | null;
+            /** @description Only jobs in one of these states. By default, `cancel` takes all unfinished jobs, `run` scheduled and retrying ones, `move` scheduled ones, `redrive` dead and unknown ones, and `delete` all. */
+            states?: string[] | null;
+            /** @description Only jobs whose ids begin with this text. */
+            id_prefix?: string | null;
+            /** @description Only jobs that have all of these tags. */
+            tags?: {
+                [key: string]: string;
+            } | null;
+            /** @description Only jobs that are due at this time or later: milliseconds since 1970, or an RFC 3339 time. */
+            due_from?: (number | null) | string;
+            /** @description Only jobs that are due before this time. */
+            due_to?: (number | null) | string;
+            /** @description Only jobs that finished at this time or later. */
+            finished_from?: (number | null) | string;
+            /** @description Only jobs that finished before this time. */
+            finished_to?: (number | null) | string;
+        };
+        /** @description A collection or a route, with the number of its jobs. */
+        Group: {
+            /**
+             * @description The name of the collection, or the id of the route.
+             * @example orders
+             */
+            name: string;
+            /**
+             * Format: int64
+             * @description The number of jobs in all states together.
+             * @example 12
+             */
+            total: number;
+            /** @description The number in each state. */
+            states: components["schemas"]["StateCounts"];
+        };
+        /** @description A page of collections or routes. */
+        GroupPage: {
+            /** @description Ordered by name. A page that is not the last may be short or empty. */
+            groups: components["schemas"]["Group"][];
+            /** @description Send it as `cursor` to get the next page. `null` on the last page. */
+            cursor: string | null;
+        };
         /** @description A header. */
         HeaderName: {
             /**
@@ -1336,6 +1601,25 @@ export interface components {
              * @example alive
              */
             reason: string;
+        };
+        /** @description The numbers of unfinished jobs that are due in consecutive steps of time. */
+        Histogram: {
+            /**
+             * Format: int64
+             * @description The start of the first step, in milliseconds since 1970.
+             * @example 1893456000000
+             */
+            from: number;
+            /**
+             * Format: int64
+             * @description The width of a step, in milliseconds. The last one may be shorter.
+             * @example 3600000
+             */
+            step_ms: number;
+            /** @description One number for each step. */
+            counts: number[];
+            /** @description False if the time for counting ran out. The numbers are then lower bounds. */
+            exact: boolean;
         };
         /** @description A job. */
         Job: {
@@ -1390,11 +1674,20 @@ export interface components {
             expire_after_ms?: number | null;
             /** @description The data to send. Absent after it was deleted. */
             meta?: unknown;
+            /** @description The tags of the job. Absent if it has none. */
+            tags?: {
+                [key: string]: string;
+            } | null;
             /**
              * Format: int64
              * @description When the job was created, in milliseconds since 1970.
              */
             created_at: number;
+            /**
+             * Format: int64
+             * @description When the job finished, in milliseconds since 1970. Absent if it is unfinished.
+             */
+            finished_at?: number | null;
             /**
              * Format: int64
              * @description The number of attempts, including one under way.
@@ -1559,6 +1852,10 @@ export interface components {
              * @description If the job is later than this, it is not sent, but `expired`. Milliseconds. Default: it never expires.
              */
             expire_after_ms?: number | null;
+            /** @description Up to 8 tags by which searches and bulk operations find the job, such as `{"customer":"7"}`. A name has 1 to 64 ASCII letters, digits or `_ - . : /`. A value has 1 to 128 code points and no comma. */
+            tags?: {
+                [key: string]: string;
+            } | null;
         };
         /**
          * @description The state of the job.
@@ -1714,6 +2011,95 @@ export interface components {
         Nodes: {
             /** @description Ordered by number. */
             nodes: components["schemas"]["Node"][];
+        };
+        /** @description A bulk operation and its progress. */
+        Operation: {
+            /**
+             * @description The id of the operation. Absent in a dry run.
+             * @example 5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f
+             */
+            id?: string | null;
+            /**
+             * @description The database of its jobs.
+             * @example demo
+             */
+            db: string;
+            /**
+             * @description The change that it makes to each job.
+             * @enum {string}
+             */
+            action: "cancel" | "run" | "redrive" | "move" | "delete";
+            /** @description The jobs that it covers, with the states that the action has implied. */
+            filter: components["schemas"]["Filter"];
+            /**
+             * Format: int64
+             * @description For `move`: the milliseconds that it moves each job by.
+             */
+            by_ms?: number | null;
+            /**
+             * Format: int64
+             * @description It covers at most this number of jobs. Absent if there is no limit.
+             */
+            limit?: number | null;
+            /**
+             * @description How far it has come. `incomplete`: the start failed on some vnodes. Repeat it with the same `Idempotency-Key`, or stop the operation.
+             * @enum {string}
+             */
+            state: "dry_run" | "running" | "done" | "stopped" | "incomplete";
+            /**
+             * Format: int64
+             * @description The number of jobs that were counted just before the start. Absent if counting took too long.
+             */
+            expected?: number | null;
+            /**
+             * Format: int64
+             * @description The number of jobs that it has changed.
+             */
+            changed: number;
+            /**
+             * Format: int64
+             * @description The number of jobs that matched at the start, but that it could not change. For example, they were delivered or replaced meanwhile, or their route no longer exists.
+             */
+            skipped: number;
+            /**
+             * Format: int64
+             * @description When it was requested, in milliseconds since 1970.
+             */
+            created_at: number;
+            /**
+             * Format: int64
+             * @description When it ended, in milliseconds since 1970.
+             */
+            finished_at?: number | null;
+        };
+        /** @description A bulk operation to start. Unknown fields are refused. */
+        OperationSpec: {
+            /**
+             * @description The change to make to each job. `delete` removes jobs as if they had never existed.
+             * @enum {string}
+             */
+            action: "cancel" | "run" | "redrive" | "move" | "delete";
+            /** @description The jobs to change. */
+            filter?: components["schemas"]["FilterSpec"] | null;
+            /** @description Must be true if the filter has no condition, so that a forgotten filter changes nothing. */
+            all?: boolean | null;
+            /**
+             * Format: int64
+             * @description For `move`: the milliseconds to move each job by. A negative number makes jobs earlier.
+             */
+            by_ms?: number | null;
+            /**
+             * Format: int64
+             * @description Cover at most this number of jobs. It is unspecified which ones.
+             */
+            limit?: number | null;
+            /** @description Only count the jobs, for up to 20 seconds, and change nothing. */
+            dry_run?: boolean | null;
+        };
+        /** @description The recent bulk operations of a database. */
+        Operations: {
+            /** @description The running operations and the 50 newest ones, newest first. */
+            operations: components["schemas"]["Operation"][];
         };
         /** @description An error, with the members of RFC 9457 (Problem Details). */
         Problem: {
@@ -2505,6 +2891,49 @@ export interface components {
              * @example 2026a
              */
             time_zone_data: string;
+        };
+        /** @description The number of jobs in each state. Finished jobs count until their retention ends. */
+        StateCounts: {
+            /**
+             * Format: int64
+             * @description Jobs that wait for their first attempt.
+             */
+            scheduled: number;
+            /**
+             * Format: int64
+             * @description Jobs with an attempt under way.
+             */
+            claimed: number;
+            /**
+             * Format: int64
+             * @description Jobs that wait for another attempt.
+             */
+            retrying: number;
+            /**
+             * Format: int64
+             * @description Jobs that the recipient accepted.
+             */
+            delivered: number;
+            /**
+             * Format: int64
+             * @description Jobs that were given up.
+             */
+            dead: number;
+            /**
+             * Format: int64
+             * @description At-most-once jobs that may or may not have arrived.
+             */
+            unknown: number;
+            /**
+             * Format: int64
+             * @description Jobs that a client cancelled.
+             */
+            cancelled: number;
+            /**
+             * Format: int64
+             * @description Jobs that expired before they could be sent.
+             */
+            expired: number;
         };
         /** @description The present usage. */
         Usage: {
@@ -3335,6 +3764,550 @@ export interface operations {
             };
             /** @description E004 Version mismatch */
             412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    searchJobs: {
+        parameters: {
+            query?: {
+                /** @description Only jobs of this collection. */
+                collection?: string;
+                /** @description Only jobs of this route. */
+                route?: string;
+                /** @description Only jobs in one of these states, such as `dead,unknown`. */
+                state?: string;
+                /** @description Only jobs whose ids begin with this text. */
+                id_prefix?: string;
+                /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
+                tags?: string;
+                /** @description Only jobs that are due at this time or later: milliseconds since 1970, or RFC 3339. */
+                due_from?: string;
+                /** @description Only jobs that are due before this time: milliseconds since 1970, or RFC 3339. */
+                due_to?: string;
+                /** @description Only jobs that finished then or later: milliseconds since 1970, or RFC 3339. */
+                finished_from?: string;
+                /** @description Only jobs that finished before this time: milliseconds since 1970, or RFC 3339. */
+                finished_to?: string;
+                /** @description The number of entries per page. Default: 100. */
+                limit?: number;
+                /** @description The `cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JobPage"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    countJobs: {
+        parameters: {
+            query?: {
+                /** @description Only jobs of this collection. */
+                collection?: string;
+                /** @description Only jobs of this route. */
+                route?: string;
+                /** @description Only jobs in one of these states, such as `dead,unknown`. */
+                state?: string;
+                /** @description Only jobs whose ids begin with this text. */
+                id_prefix?: string;
+                /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
+                tags?: string;
+                /** @description Only jobs that are due at this time or later: milliseconds since 1970, or RFC 3339. */
+                due_from?: string;
+                /** @description Only jobs that are due before this time: milliseconds since 1970, or RFC 3339. */
+                due_to?: string;
+                /** @description Only jobs that finished then or later: milliseconds since 1970, or RFC 3339. */
+                finished_from?: string;
+                /** @description Only jobs that finished before this time: milliseconds since 1970, or RFC 3339. */
+                finished_to?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Count"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    countDueJobs: {
+        parameters: {
+            query: {
+                /** @description Only jobs of this collection. */
+                collection?: string;
+                /** @description Only jobs of this route. */
+                route?: string;
+                /** @description Only jobs in one of these states, such as `dead,unknown`. */
+                state?: string;
+                /** @description Only jobs whose ids begin with this text. */
+                id_prefix?: string;
+                /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
+                tags?: string;
+                /**
+                 * @description Only jobs that are due at this time or later: milliseconds since 1970, or RFC 3339.
+                 * @example 2030-01-01T00:00:00Z
+                 */
+                due_from: string;
+                /**
+                 * @description Only jobs that are due before this time: milliseconds since 1970, or RFC 3339.
+                 * @example 2030-01-02T00:00:00Z
+                 */
+                due_to: string;
+                /** @description Only jobs that finished then or later: milliseconds since 1970, or RFC 3339. */
+                finished_from?: string;
+                /** @description Only jobs that finished before this time: milliseconds since 1970, or RFC 3339. */
+                finished_to?: string;
+                /**
+                 * @description The width of a step, in milliseconds. At most 1,440 steps.
+                 * @example 3600000
+                 */
+                step_ms: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Histogram"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listCollections: {
+        parameters: {
+            query?: {
+                /** @description The number of entries per page. Default: 100. */
+                limit?: number;
+                /** @description The `cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GroupPage"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    countByRoute: {
+        parameters: {
+            query?: {
+                /** @description The number of entries per page. Default: 100. */
+                limit?: number;
+                /** @description The `cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GroupPage"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listOperations: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Operations"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    startOperation: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "action": "redrive",
+                 *       "filter": {
+                 *         "route": "hook"
+                 *       },
+                 *       "dry_run": true
+                 *     }
+                 */
+                "application/json": components["schemas"]["OperationSpec"];
+            };
+        };
+        responses: {
+            /** @description This was a dry run, or a repeat with the same `Idempotency-Key`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Operation"];
+                };
+            };
+            /** @description It was started. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Operation"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    getOperation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The id of the operation. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example 5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Operation"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E080 Operation not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    stopOperation: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The id of the operation. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example 5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Operation"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E080 Operation not found */
+            404: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -1,0 +1,53 @@
+namespace TimeMachine.Api.Endpoints.Bulk;
+
+/// <summary>Starts, shows and stops bulk operations.</summary>
+internal sealed class BulkEndpoints(IGrainFactory grains)
+{
+    private const string All = "/operation/{db}";
+
+    public void Map(RouteGroupBuilder api)
+    {
+        api.MapPost(All, StartAsync).WithName("startOperation").RequireScope(ApiScope.Write);
+        api.MapGet(All, ListAsync).WithName("listOperations").RequireScope(ApiScope.Read);
+        api.MapGet(All + "/{id}", GetAsync).WithName("getOperation").RequireScope(ApiScope.Read);
+        api.MapPost(All + "/{id}/stop", StopAsync).WithName("stopOperation").RequireScope(ApiScope.Write);
+    }
+
+    /// <summary>Cancel, run, redrive, move or delete all matching jobs</summary>
+    /// <remarks>
+    /// The operation runs in the background, and cannot be undone. Try it with <c>dry_run</c> first: <c>expected</c>
+    /// then has the number of jobs.
+    ///
+    /// It covers the jobs that match at its start, and handles each of them once, even if nodes fail. Jobs that are
+    /// created or replaced later are left alone. A database can have four running operations.
+    /// </remarks>
+    /// <response code="201">It was started.</response>
+    /// <response code="200">This was a dry run, or a repeat with the same <c>Idempotency-Key</c>.</response>
+    [Body("""{"action":"redrive","filter":{"route":"hook"},"dry_run":true}""")]
+    [Errors(ErrorCodes.TooManyOperations, ErrorCodes.IndexBuilding)]
+    private async Task<ApiResult<OperationResponse>> StartAsync(string db, OperationSpecRequest body, ApiCall call) =>
+        body.Check(out var operation) ?? ResultOf(await grains.Bulk(db).StartAsync(operation, call.Options));
+
+    /// <summary>List bulk operations</summary>
+    /// <remarks>Returns the running operations and the 50 newest ones, newest first.</remarks>
+    private async Task<ApiResult<OperationsResponse>> ListAsync(string db)
+    {
+        var list = await grains.Bulk(db).ListAsync();
+        return new(new OperationsResponse(list.Operations.Select(one => new OperationResponse(one))), list.Error);
+    }
+
+    /// <summary>Read a bulk operation</summary>
+    /// <remarks>Shows its progress or its result. The 50 newest operations of a database are kept.</remarks>
+    [Errors(ErrorCodes.OperationNotFound)]
+    private async Task<ApiResult<OperationResponse>> GetAsync(string db, string id) =>
+        ResultOf(await grains.Bulk(db).GetAsync(id));
+
+    /// <summary>Stop a bulk operation</summary>
+    /// <remarks>After the response, it changes no further job. The jobs that it has changed stay changed.</remarks>
+    [Errors(ErrorCodes.OperationNotFound)]
+    private async Task<ApiResult<OperationResponse>> StopAsync(string db, string id) =>
+        ResultOf(await grains.Bulk(db).StopAsync(id));
+
+    private static ApiResult<OperationResponse> ResultOf(BulkReply reply) =>
+        new(new OperationResponse(reply.Operation!), reply.Error, reply.IsNew);
+}

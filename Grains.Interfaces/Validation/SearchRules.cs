@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+
+namespace TimeMachine.Grains.Interfaces.Validation;
+
+/// <summary>Validates selectors, histograms and bulk operations. Each check returns the error, or null.</summary>
+public static class SearchRules
+{
+    private static readonly ImmutableArray<JobStatus> Waiting = [JobStatus.Scheduled, JobStatus.Retrying];
+    private static readonly ImmutableArray<JobStatus> Unfinished = [.. Waiting, JobStatus.Claimed];
+    private static readonly ImmutableArray<JobStatus> Undelivered = [JobStatus.Dead, JobStatus.Unknown];
+
+    /// <summary>Checks the conditions of a search.</summary>
+    public static ErrorReply? Check(JobSelector? selector) => selector is null
+        ? InvalidField.Because("filter", "is required")
+        : (selector.Collection is null ? null : NameRules.Check("collection", selector.Collection))
+            ?? (selector.Route is null ? null : NameRules.Check("route", selector.Route))
+            ?? (selector.IdPrefix is null or "." or ".." ? null : NameRules.Check("id_prefix", selector.IdPrefix))
+            ?? CheckStates(selector.States)
+            ?? TagRules.Check(selector.Tags)
+            ?? CheckWindow("due", selector.DueFromMs, selector.DueToMs)
+            ?? CheckWindow("finished", selector.FinishedFromMs, selector.FinishedToMs);
+
+    /// <summary>Checks the conditions and the steps of a histogram.</summary>
+    public static ErrorReply? Check(JobSelector? selector, long stepMs) => Check(selector) ?? selector switch
+    {
+        { DueFromMs: null } => InvalidField.Because("due_from", "is required"),
+        { DueToMs: null } => InvalidField.Because("due_to", "is required"),
+        _ when stepMs < 1 => InvalidField.Because("step_ms", "is required, and must be at least 1", "1"),
+        { DueFromMs: { } from, DueToMs: { } to } when (to - from - 1) / stepMs >= Limits.HistogramStepsMax =>
+            InvalidField.Because("step_ms", "must divide the due window into at most 1,440 steps", "1440"),
+        _ => null,
+    };
+
+    /// <summary>Checks a bulk operation.</summary>
+    public static ErrorReply? Check(BulkSpec? operation) => operation switch
+    {
+        null => InvalidField.Because("operation", "is required"),
+        { Action: < BulkKind.Cancel or > BulkKind.Delete } =>
+            InvalidField.Because("action", "is required: cancel, run, redrive, move or delete"),
+        _ when Check(operation.Selector) is { } error => error,
+        { IsForAll: false } when HasNoCondition(operation.Selector) =>
+            InvalidField.Because("filter", "must have a condition. To change all jobs, set all to true"),
+        { Action: BulkKind.Move, ByMs: null or 0 } => InvalidField.Because("by_ms", "is required, and must not be 0"),
+        { Action: not BulkKind.Move, ByMs: not null } => InvalidField.Because("by_ms", "is only for a move"),
+        { ByMs: < -Limits.HorizonMs or > Limits.HorizonMs } =>
+            InvalidField.NotWithin("by_ms", -Limits.HorizonMs, Limits.HorizonMs),
+        { Limit: < 1 } => InvalidField.Because("limit", "must be at least 1", "1"),
+        _ => CheckFit(operation.Action, operation.Selector),
+    };
+
+    /// <summary>Returns the states that an action takes if the selector has none. Empty stands for all.</summary>
+    public static ImmutableArray<JobStatus> DefaultStatesOf(BulkKind action) => action switch
+    {
+        BulkKind.Cancel => Unfinished,
+        BulkKind.Run => Waiting,
+        BulkKind.Move => [JobStatus.Scheduled],
+        BulkKind.Redrive => Undelivered,
+        _ => [],
+    };
+
+    private static ErrorReply? CheckFit(BulkKind action, JobSelector selector)
+    {
+        var (possible, words) = action switch
+        {
+            BulkKind.Cancel => ([.. Unfinished, .. Undelivered], "scheduled, claimed, retrying, dead, unknown"),
+            BulkKind.Run or BulkKind.Move => (Waiting, "scheduled, retrying"),
+            BulkKind.Redrive => (Undelivered, "dead, unknown"),
+            _ => (selector.States, ""),
+        };
+        return selector.States.All(possible.Contains)
+            ? null
+            : InvalidField.Because("states", $"must be among those that the action can change: {words}", words);
+    }
+
+    private static bool HasNoCondition(JobSelector selector) =>
+        selector is { Collection: null, Route: null, IdPrefix: null, States: [], Tags: null or { Count: 0 } }
+            and { DueFromMs: null, DueToMs: null, FinishedFromMs: null, FinishedToMs: null };
+
+    private static ErrorReply? CheckStates(ImmutableArray<JobStatus> states) =>
+        states.IsDefault || states.Any(static state => state == JobStatus.None || !Enum.IsDefined(state))
+            ? InvalidField.Because(
+                "state", "must be among scheduled, claimed, retrying, delivered, dead, unknown, cancelled and expired")
+            : null;
+
+    private static ErrorReply? CheckWindow(string name, long? from, long? to) =>
+        CheckTime($"{name}_from", from)
+        ?? CheckTime($"{name}_to", to)
+        ?? (to <= (from ?? 0) ? InvalidField.Because($"{name}_to", $"must be later than {name}_from") : null);
+
+    private static ErrorReply? CheckTime(string field, long? ms) =>
+        ms < 0 ? InvalidField.Because(field, "must not be negative", "0") : JobRules.CheckUnit(field, ms);
+}

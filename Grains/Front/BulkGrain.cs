@@ -1,0 +1,184 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using Orleans.Concurrency;
+using TimeMachine.Core.Jobs.Operations;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Interfaces.Validation;
+using TimeMachine.Grains.Routing;
+
+namespace TimeMachine.Grains.Front;
+
+/// <summary>Starts and stops the bulk operations of one database on all vnodes, and sums up their progress. The vnodes
+/// run an operation by themselves, so it does not depend on this grain.</summary>
+[StatelessWorker]
+[Reentrant]
+internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider time) : Grain, IBulkGrain
+{
+    /// <summary>Further starts are refused with TooManyOperations.</summary>
+    private const int RunningMax = 4;
+
+    /// <summary>Vnodes keep a few more operations than are shown, so each shown one is known to all of them.</summary>
+    private const int ShownMax = 50;
+
+    private static readonly TimeSpan DryRunTime = TimeSpan.FromSeconds(20);
+
+    /// <summary>A start counts only to show progress, and to divide its limit.</summary>
+    private static readonly TimeSpan StartCountTime = TimeSpan.FromSeconds(3);
+
+    /// <summary>The database that the grain's key names. The test server sets it.</summary>
+    public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
+
+    public Task<BulkReply> StartAsync(BulkSpec operation, RequestOptions? options = null) =>
+        searches.RunAsync(Database, RequestRules.Check(options) ?? SearchRules.Check(operation), async search =>
+        {
+            var spec = SpecOf(operation, options);
+            if (operation.IsDryRun)
+            {
+                var counted = OperationOf(await CountAsync(search, spec, DryRunTime), []);
+                return new BulkReply { Operation = counted with { Id = null, State = BulkStatus.DryRun } };
+            }
+
+            var all = await ReadAllAsync(search);
+            if (all.Find(known => known.Spec.Id == spec.Id) is { } repeated)
+            {
+                return !repeated.Spec.IsSameRequest(spec) ? Refusal(ErrorCode.KeyReused)
+                    : repeated.Operation.State == BulkStatus.Incomplete ? await StartAsync(search, repeated.Spec)
+                    : new BulkReply { Operation = repeated.Operation };
+            }
+
+            return all.Count(static known => known.IsRunning) >= RunningMax
+                ? Refusal(ErrorCode.TooManyOperations)
+                : await StartAsync(search, await CountAsync(search, spec, StartCountTime));
+        });
+
+    public Task<BulkReply> GetAsync(string id) => searches.RunAsync(Database, NameRules.Check("id", id), async search =>
+        await FindAsync(search, id) is { } known
+            ? new BulkReply { Operation = known.Operation }
+            : Refusal(ErrorCode.OperationNotFound));
+
+    public Task<BulkReply> StopAsync(string id) =>
+        searches.RunAsync(Database, NameRules.Check("id", id), async search => await FindAsync(search, id) is { } known
+            ? await WriteAsync(search, QueryKind.StopOperation, known.Spec)
+            : Refusal(ErrorCode.OperationNotFound));
+
+    public Task<BulkList> ListAsync() => searches.RunAsync(Database, invalid: null, async search =>
+        new BulkList { Operations = [.. (await ReadAllAsync(search)).Select(static known => known.Operation)] });
+
+    private OperationSpec SpecOf(BulkSpec operation, RequestOptions? options)
+    {
+        var selector = operation.Selector;
+        var states = selector.States.IsEmpty ? SearchRules.DefaultStatesOf(operation.Action) : selector.States;
+        var id = options?.IdempotencyKey is { } key
+            ? RequestIds.HashOf(key, 0, "operation", Database)
+            : Guid.NewGuid().ToByteArray();
+        return new OperationSpec
+        {
+            Id = BinaryPrimitives.ReadUInt128BigEndian(id),
+            Action = (BulkAction)operation.Action,
+            Filter = SearchForms.FilterOf(Database, selector with { States = states }),
+            ByMs = operation.ByMs ?? 0,
+            Limit = operation.Limit ?? 0,
+            CreatedAt = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds()),
+        };
+    }
+
+    /// <summary>Returns the operation with its expected number of jobs, and with its limit divided among the vnodes.
+    /// </summary>
+    private static async Task<OperationSpec> CountAsync(VNodeSearch search, OperationSpec spec, TimeSpan timeMax)
+    {
+        var limit = spec.Limit == 0 ? long.MaxValue : spec.Limit;
+        var parts = await search.CountAsync(new VNodeQuery(QueryKind.Count, spec.Filter), timeMax, limit);
+        var (quotas, left) = (new long[parts.Length], limit);
+        for (var vnode = 0; vnode < parts.Length; vnode++)
+        {
+            quotas[vnode] = Math.Min(left, parts[vnode].Counts.Sum());
+            left -= quotas[vnode];
+        }
+
+        // The rest of the limit is for the jobs that were not counted, or that appear before the start.
+        var isKnown = left == 0 || parts.All(static part => part.IsExact);
+        var (each, odd) = Math.DivRem(left, parts.Length);
+        var shares = quotas.Select((quota, vnode) => quota + each + (vnode < odd ? 1 : 0));
+        return spec with { ExpectedCount = isKnown ? limit - left : -1, Quotas = spec.Limit == 0 ? [] : [.. shares] };
+    }
+
+    /// <summary>The first vnode decides between concurrent repeats, so that all vnodes get the same quotas.</summary>
+    private async Task<BulkReply> StartAsync(VNodeSearch search, OperationSpec spec)
+    {
+        var start = new VNodeQuery(QueryKind.StartOperation, spec.Filter) { Operation = spec };
+        var first = await vnodes.QueryAsync(new VNodeId(0), start);
+        if (first.Result?.Operations[0].Spec is not { } stored)
+        {
+            return first.Code == ErrorCode.TooManyOperations ? Refusal(first.Code) : Unknown(spec);
+        }
+
+        return stored.IsSameRequest(spec)
+            ? await WriteAsync(search, QueryKind.StartOperation, stored) with { IsNew = first.IsNew }
+            : Refusal(ErrorCode.KeyReused);
+    }
+
+    private async Task<BulkReply> WriteAsync(VNodeSearch search, QueryKind kind, OperationSpec spec)
+    {
+        try
+        {
+            var results = await search.AskAllAsync(new VNodeQuery(kind, spec.Filter) { Operation = spec });
+            return new BulkReply { Operation = OperationOf(spec, [.. results.Select(result => result.Operations[0])]) };
+        }
+        catch (QueryRefusedException)
+        {
+            return Unknown(spec);
+        }
+    }
+
+    private async Task<Known?> FindAsync(VNodeSearch search, string id) =>
+        (await ReadAllAsync(search)).Find(known => known.Operation.Id == id);
+
+    private async Task<List<Known>> ReadAllAsync(VNodeSearch search)
+    {
+        var query = new VNodeQuery(QueryKind.Operations, new JobFilter { Database = Database });
+        return [.. (await search.AskAllAsync(query)).SelectMany(static result => result.Operations)
+            .GroupBy(static row => row.Spec.Id, (_, rows) => rows.ToList())
+            .Select(rows => new Known(
+                rows[0].Spec, OperationOf(rows[0].Spec, rows), rows.Exists(static row => !row.IsFinished)))
+            .OrderByDescending(static known => (known.Spec.CreatedAt, known.Spec.Id))
+            .Where(static (known, age) => age < ShownMax || known.IsRunning)];
+    }
+
+    private BulkOperation OperationOf(OperationSpec spec, List<OperationRow> rows)
+    {
+        var state = rows.Count < vnodes.Count ? BulkStatus.Incomplete
+            : rows.Exists(static row => !row.IsFinished) ? BulkStatus.Running
+            : rows.Exists(static row => row.IsStopped) ? BulkStatus.Stopped
+            : BulkStatus.Done;
+        var hasEnded = state is BulkStatus.Done or BulkStatus.Stopped;
+        return new BulkOperation
+        {
+            Id = IdOf(spec),
+            Database = Database,
+            Action = (BulkKind)spec.Action,
+            Selector = SearchForms.SelectorOf(spec.Filter),
+            ByMs = spec.ByMs == 0 ? null : spec.ByMs,
+            Limit = spec.Limit == 0 ? null : spec.Limit,
+            State = state,
+            ExpectedCount = spec.ExpectedCount < 0 ? null : spec.ExpectedCount,
+            ChangedCount = rows.Sum(static row => row.ChangedCount),
+            SkippedCount = rows.Sum(static row => row.SkippedCount),
+            CreatedAtMs = spec.CreatedAt.Value,
+            FinishedAtMs = hasEnded ? rows.Max(static row => row.FinishedAt.Value) : null,
+        };
+    }
+
+    private static string IdOf(OperationSpec spec) => spec.Id.ToString("x32", CultureInfo.InvariantCulture);
+
+    private static BulkReply Refusal(ErrorCode code) => new() { Error = Replies.ErrorOf(code) };
+
+    /// <summary>Some vnodes may have the change. The id lets the client see how far it came.</summary>
+    private static BulkReply Unknown(OperationSpec spec)
+    {
+        var error = Replies.ErrorOf(ErrorCode.OutcomeUnknown);
+        return new BulkReply { Error = error with { Details = error.Details.Add("operation", IdOf(spec)) } };
+    }
+
+    private sealed record Known(OperationSpec Spec, BulkOperation Operation, bool IsRunning);
+}

@@ -1,0 +1,78 @@
+using Orleans.Concurrency;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Interfaces.Validation;
+using TimeMachine.Grains.Routing;
+
+namespace TimeMachine.Grains.Front;
+
+/// <summary>Validates the searches of one database, and sends them to all vnodes.</summary>
+[StatelessWorker]
+[Reentrant]
+internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
+{
+    private static readonly TimeSpan CountTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>The database that the grain's key names. The test server sets it.</summary>
+    public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
+
+    public Task<JobPage> FindAsync(JobSelector selector, PageQuery query)
+    {
+        var error = SearchRules.Check(selector) ?? PageRules.Check(query);
+        var after = error is null ? SearchForms.PositionOf(query.Cursor) : null;
+        return searches.RunAsync(Database, error ?? (after is null ? PageRules.BadCursor : null), async search =>
+        {
+            var (jobs, next) = await search.FindAsync(FilterOf(selector), after!.Value, query.Limit);
+            return new JobPage { Jobs = [.. jobs.Select(Replies.JobOf)], Cursor = SearchForms.CursorOf(next) };
+        });
+    }
+
+    public Task<CountReply> CountAsync(JobSelector selector) =>
+        searches.RunAsync(Database, SearchRules.Check(selector), async search =>
+        {
+            var (counts, isExact) = await SumAsync(search, new VNodeQuery(QueryKind.Count, FilterOf(selector)));
+            return new CountReply { States = SearchForms.StatesOf(counts), IsExact = isExact };
+        });
+
+    public Task<HistogramReply> CountDueAsync(JobSelector selector, long stepMs) =>
+        searches.RunAsync(Database, SearchRules.Check(selector, stepMs), async search =>
+        {
+            var filter = FilterOf(selector);
+            filter = filter with { States = filter.States.Intersect(StateSet.Unfinished) };
+            var (counts, isExact) =
+                await SumAsync(search, new VNodeQuery(QueryKind.Histogram, filter) { StepMs = stepMs });
+            return new HistogramReply { Counts = [.. counts], IsExact = isExact };
+        });
+
+    public Task<JobGroupPage> CountByCollectionAsync(PageQuery query) => CountGroupsAsync(QueryKind.Collections, query);
+
+    public Task<JobGroupPage> CountByRouteAsync(PageQuery query) => CountGroupsAsync(QueryKind.Routes, query);
+
+    private Task<JobGroupPage> CountGroupsAsync(QueryKind kind, PageQuery query)
+    {
+        var after = "";
+        var error = PageRules.Check(query) ?? (NameCursor.TryRead(query, out after) ? null : PageRules.BadCursor);
+        return searches.RunAsync(Database, error, async search =>
+        {
+            var all = new JobFilter { Database = Database };
+            var (groups, next) =
+                await search.CountGroupsAsync(new VNodeQuery(kind, all) { AfterName = after, Limit = query.Limit });
+            return new JobGroupPage
+            {
+                Groups = [.. groups.Select(GroupOf)],
+                Cursor = next is null ? null : NameCursor.Of(next),
+            };
+        });
+    }
+
+    private JobFilter FilterOf(JobSelector selector) => SearchForms.FilterOf(Database, selector);
+
+    private static JobGroup GroupOf(CountedGroup group) =>
+        new() { Name = group.Name, States = SearchForms.StatesOf(group.Counts) };
+
+    private static async Task<(long[] Counts, bool IsExact)> SumAsync(VNodeSearch search, VNodeQuery query)
+    {
+        var parts = await search.CountAsync(query, CountTime, enough: long.MaxValue);
+        return (VNodeSearch.Sum(parts.Select(static part => part.Counts)), parts.All(static part => part.IsExact));
+    }
+}

@@ -1,0 +1,66 @@
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Interfaces.Validation;
+using TimeMachine.Grains.Routing;
+
+namespace TimeMachine.Grains.Front;
+
+/// <summary>Runs a node's searches. Each asks all vnodes, so their number is limited, and one database cannot use the
+/// whole limit. Thread-safe.</summary>
+internal sealed class Searches(IVNodes vnodes, TimeProvider time)
+{
+    /// <summary>Further searches are refused with Overloaded.</summary>
+    private const int PerDatabaseMax = 16;
+
+    private const int OpenMax = 64;
+    private readonly List<string> _open = [];
+    private readonly Lock _gate = new();
+
+    /// <summary>Runs a search, or returns a reply with the reason why it was refused.</summary>
+    /// <param name="database">The name that the client has sent.</param>
+    /// <param name="invalid">The error in the other arguments, if there is one.</param>
+    /// <param name="run">The search.</param>
+    public async Task<T> RunAsync<T>(string database, ErrorReply? invalid, Func<VNodeSearch, Task<T>> run)
+        where T : Reply, new()
+    {
+        if ((NameRules.Check("db", database) ?? invalid) is { } error)
+        {
+            return new T { Error = error };
+        }
+
+        var isServed = vnodes.Count > 0 && vnodes.Level >= FeatureLevel.Search;
+        if (!isServed || !TryBegin(database))
+        {
+            return new T { Error = Replies.ErrorOf(isServed ? ErrorCode.Overloaded : ErrorCode.Unavailable) };
+        }
+
+        try
+        {
+            return await run(new VNodeSearch(vnodes, time));
+        }
+        catch (QueryRefusedException refused)
+        {
+            return new T { Error = Replies.ErrorOf(refused.Code) };
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _open.Remove(database);
+            }
+        }
+    }
+
+    private bool TryBegin(string database)
+    {
+        lock (_gate)
+        {
+            if (_open.Count >= OpenMax || _open.Count(open => open == database) >= PerDatabaseMax)
+            {
+                return false;
+            }
+
+            _open.Add(database);
+            return true;
+        }
+    }
+}

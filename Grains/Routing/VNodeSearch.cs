@@ -1,0 +1,152 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
+
+namespace TimeMachine.Grains.Routing;
+
+/// <summary>Sends a query to all vnodes, and merges their results.</summary>
+/// <remarks>Its methods throw <see cref="QueryRefusedException"/> if a vnode does not answer, because a result without
+/// that vnode would be wrong.</remarks>
+internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
+{
+    /// <summary>The most vnodes that work on one search at a time.</summary>
+    private const int ParallelMax = 16;
+
+    /// <summary>A page also ends after this many rounds, in case the clock stands still.</summary>
+    private const int RoundsMax = 32;
+
+    /// <summary>A page ends with the job at which its metas reach this size.</summary>
+    private const long PageBytesMax = 4 * 1024 * 1024;
+
+    /// <summary>After every vnode has answered once, a page is filled for this long.</summary>
+    private static readonly TimeSpan FillTime = TimeSpan.FromMilliseconds(50);
+
+    private static readonly Comparer<byte[]> ByBytes =
+        Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right));
+
+    /// <summary>Sends the same query to each vnode once. The results are in the order of the vnodes.</summary>
+    public Task<QueryResult[]> AskAllAsync(VNodeQuery query) => AskAsync(Enumerable.Range(0, vnodes.Count), _ => query);
+
+    public async Task<QueryResult[]> AskAsync(IEnumerable<int> asked, Func<int, VNodeQuery> queryOf)
+    {
+        using var turns = new SemaphoreSlim(ParallelMax);
+        var refusal = ErrorCode.None;
+        var results = await Task.WhenAll(asked.Select(async vnode =>
+        {
+            await turns.WaitAsync().ConfigureAwait(false);
+            var query = queryOf(vnode);
+
+            // After a refusal, further reads would be wasted. Further writes still complete more of the work.
+            var answer = refusal == ErrorCode.None || query.IsWrite
+                ? await vnodes.QueryAsync(new VNodeId(vnode), query).ConfigureAwait(false)
+                : new JobAnswer(refusal);
+            refusal = answer.IsOk ? refusal : answer.Code;
+            turns.Release();
+            return answer;
+        })).ConfigureAwait(false);
+        return [.. results.Select(static answer => answer.Result ?? throw new QueryRefusedException(answer.Code))];
+    }
+
+    /// <summary>Finds the jobs after a position.</summary>
+    /// <returns>The jobs, and the position after which the next page begins.</returns>
+    public async Task<(List<JobView> Jobs, JobPosition Next)> FindAsync(JobFilter filter, JobPosition after, int limit)
+    {
+        var (found, reached) = (new List<JobView>(), Enumerable.Repeat(after, vnodes.Count).ToArray());
+        var share = Math.Min(limit, (2 * limit / vnodes.Count) + 4);
+        var (asked, begun) = (Enumerable.Range(0, vnodes.Count).ToList(), 0L);
+        for (var round = 0; ; round++)
+        {
+            var query = new VNodeQuery(QueryKind.Jobs, filter) { Limit = Math.Min(limit, share << Math.Min(round, 8)) };
+            var results = await AskAsync(asked, vnode => query with { After = reached[vnode] }).ConfigureAwait(false);
+            foreach (var (vnode, result) in asked.Zip(results))
+            {
+                found.AddRange(result.Jobs);
+                reached[vnode] = result.Reached;
+            }
+
+            // Only vnodes that have not passed the last job of the page can still have one for it.
+            var end = CutToPage(found, limit);
+            asked = [.. Enumerable.Range(0, vnodes.Count).Where(vnode => reached[vnode] < end)];
+            begun = round == 0 ? time.GetTimestamp() : begun;
+            if (asked.Count == 0 || round == RoundsMax || time.GetElapsedTime(begun) >= FillTime)
+            {
+                var next = JobPosition.Min(end, reached.Min());
+                return (found.FindAll(job => JobPosition.Of(job) <= next), next);
+            }
+        }
+    }
+
+    /// <summary>Runs a count or a histogram until all vnodes have finished, the time is over, or
+    /// <paramref name="enough"/> jobs are counted.</summary>
+    /// <returns>The counts of each vnode, and whether it has finished.</returns>
+    public async Task<(long[] Counts, bool IsExact)[]> CountAsync(VNodeQuery query, TimeSpan timeMax, long enough)
+    {
+        var (sums, reached) = (new long[vnodes.Count][], new JobPosition[vnodes.Count]);
+        var (asked, begun, total) = (Enumerable.Range(0, vnodes.Count).ToList(), time.GetTimestamp(), 0L);
+        do
+        {
+            var results = await AskAsync(asked, vnode => query with { After = reached[vnode] }).ConfigureAwait(false);
+            foreach (var (vnode, result) in asked.Zip(results))
+            {
+                sums[vnode] = Sum([sums[vnode] ?? [], result.Counts]);
+                reached[vnode] = result.Reached;
+                total += result.Counts.Sum();
+            }
+
+            asked.RemoveAll(vnode => reached[vnode] == JobPosition.End);
+        }
+        while (asked.Count > 0 && total < enough && time.GetElapsedTime(begun) < timeMax);
+
+        return [.. sums.Select((counts, vnode) => (counts, reached[vnode] == JobPosition.End))];
+    }
+
+    /// <summary>Counts the jobs of the next collections or routes.</summary>
+    /// <returns>The groups, and the name after which the next page begins; null on the last page.</returns>
+    public async Task<(List<CountedGroup> Groups, string? Next)> CountGroupsAsync(VNodeQuery query)
+    {
+        var results = await AskAllAsync(query).ConfigureAwait(false);
+        var next = results.Select(static result => result.GroupsReached).Where(static name => name.Length > 0)
+            .MinBy(Utf8, ByBytes);
+        var groups = results.SelectMany(static result => result.Groups).GroupBy(static group => group.Name)
+            .Where(same => next is null || ByBytes.Compare(Utf8(same.Key), Utf8(next)) <= 0)
+            .Select(static same => new CountedGroup(same.Key, Sum(same.Select(static group => group.Counts))))
+            .OrderBy(static group => Utf8(group.Name), ByBytes).ToList();
+        return groups.Count > query.Limit ? (groups[..query.Limit], groups[query.Limit - 1].Name) : (groups, next);
+    }
+
+    /// <summary>Adds lists of counts item by item.</summary>
+    public static long[] Sum(IEnumerable<IReadOnlyList<long>> lists)
+    {
+        long[] sums = [];
+        foreach (var counts in lists)
+        {
+            Array.Resize(ref sums, Math.Max(sums.Length, counts.Count));
+            for (var i = 0; i < counts.Count; i++)
+            {
+                sums[i] += counts[i];
+            }
+        }
+
+        return sums;
+    }
+
+    /// <summary>Sorts the jobs, and removes those that a page cannot hold.</summary>
+    /// <returns>The position of the last job if the page is full; otherwise the end.</returns>
+    private static JobPosition CutToPage(List<JobView> jobs, int limit)
+    {
+        jobs.Sort(static (left, right) => JobPosition.Of(left).CompareTo(JobPosition.Of(right)));
+        var bytes = 0L;
+        for (var i = 0; i < jobs.Count; i++)
+        {
+            bytes += jobs[i].Content.Meta.Length;
+            if (i + 1 == limit || bytes >= PageBytesMax)
+            {
+                jobs.RemoveRange(i + 1, jobs.Count - i - 1);
+                return JobPosition.Of(jobs[i]);
+            }
+        }
+
+        return JobPosition.End;
+    }
+
+    private static byte[] Utf8(string name) => System.Text.Encoding.UTF8.GetBytes(name);
+}

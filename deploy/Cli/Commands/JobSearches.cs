@@ -1,0 +1,117 @@
+using System.Text.Json.Nodes;
+
+namespace TimeMachine.Cli.Commands;
+
+/// <summary>The commands that find and count the jobs of a database.</summary>
+internal sealed class JobSearches(Session session, Symbols shared)
+{
+    private const long HourMs = 3_600_000;
+
+    /// <summary>A node counts for up to five seconds.</summary>
+    private static readonly TimeSpan CountTime = TimeSpan.FromSeconds(5);
+
+    private readonly JobFilters _filters = new(session);
+    private readonly Option<int> _limit =
+        Values.Count("--limit", "The most jobs to show; 0 for all", 100, 0, int.MaxValue);
+
+    private readonly Field _step = Field.Duration("--step", "step_ms", "The time that each row covers. Default: 1h");
+    private readonly Option<string> _by =
+        new Option<string>("--by") { Description = "Counts each collection or each route. Takes no filter" }
+            .AcceptOnlyFromAmong("collection", "route");
+
+    private Symbol[] Selection => [shared.Database, _filters.Collection, .. _filters.Options];
+
+    private string CountPath => RestPath.Of("count", session.Get(shared.Database));
+
+    public IEnumerable<Command> Create() =>
+    [
+        session.Command(
+            "search",
+            """
+            Find jobs: unfinished ones in the order in which they are due, then finished ones with the newest first
+
+              tm job search shop --state dead --finished-from -1d
+              tm job search shop orders --tag customer=7
+            """,
+            [.. Selection, _limit],
+            SearchAsync),
+        session.Command(
+            "count",
+            """
+            Count jobs by state, or list the collections or routes with their numbers of jobs
+
+              tm job count shop --tag customer=7
+              tm job count shop --by collection
+            """,
+            [.. Selection, _by],
+            () => session.Get(_by) is { } group ? CountGroupsAsync(group) : CountAsync()),
+        session.Command(
+            "due",
+            """
+            Count unfinished jobs by when they are due. By default: 24 hours, from the start of the current one
+
+              tm job due shop --due-from now --due-to +1h --step 5m
+            """,
+            [.. Selection, _step],
+            CountDueAsync),
+    ];
+
+    private async Task<int> SearchAsync()
+    {
+        var limit = session.Get(_limit) is > 0 and var given ? given : int.MaxValue;
+        var path = RestPath.Of("job", session.Get(shared.Database));
+        var count = await session.Output.WriteListAsync(
+            session.ListAsync(path, "jobs", limit, JobFilters.QueryOf(_filters.Read())).Take(limit),
+            ["collection", "id", "state", "next_attempt_at", "finished_at", "route", Output.LastError]);
+        session.Note(count == limit ? "There may be more jobs. --limit 0 shows all." : null);
+        return ExitStatus.Done;
+    }
+
+    private async Task<int> CountAsync()
+    {
+        session.Output.WriteObject(await ReadCountAsync(CountPath, _filters.Read()));
+        return ExitStatus.Done;
+    }
+
+    private async Task<int> CountGroupsAsync(string group)
+    {
+        if (_filters.Read().Count > 0)
+        {
+            throw new FormatException("--by takes no collection and no filter.");
+        }
+
+        await session.Output.WriteListAsync(
+            session.ListAsync($"{CountPath}/{group}s", "groups"),
+            ["name", "total", .. JobFilters.AllStates.Select(static state => $"states.{state}")]);
+        return ExitStatus.Done;
+    }
+
+    private async Task<int> CountDueAsync()
+    {
+        var fields = _filters.Read();
+        fields.TryAdd("due_from", $"{Values.TimeMsOf("now") / HourMs * HourMs}");
+        fields.TryAdd("due_to", $"{long.Parse(fields["due_from"], CultureInfo.InvariantCulture) + (24 * HourMs)}");
+        fields["step_ms"] = _step.JsonIn(session) ?? $"{HourMs}";
+        var histogram = await ReadCountAsync(CountPath + "/due", fields);
+        if (!session.Output.IsTable)
+        {
+            session.Output.WriteObject(histogram);
+            return ExitStatus.Done;
+        }
+
+        var (fromMs, stepMs) = (histogram.GetProperty("from").GetInt64(), histogram.GetProperty("step_ms").GetInt64());
+        var rows = histogram.GetProperty("counts").EnumerateArray().Select((count, step) =>
+            Output.ElementOf(new JsonObject { ["from"] = fromMs + (step * stepMs), ["jobs"] = count.GetInt64() }));
+        await session.Output.WriteListAsync(rows.ToAsyncEnumerable(), "from", "jobs");
+        return ExitStatus.Done;
+    }
+
+    private async Task<JsonElement> ReadCountAsync(string path, Dictionary<string, string> fields)
+    {
+        var query = RestPath.QueryOf(JobFilters.QueryOf(fields));
+        var count = await session.SendAsync(new(HttpMethod.Get, path + query) { ExtraTime = CountTime });
+        session.Note(
+            count.GetProperty("exact").GetBoolean() ? null : "Counting took too long. There are at least this many:");
+        return count;
+    }
+}
