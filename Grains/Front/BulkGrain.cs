@@ -9,7 +9,7 @@ using TimeMachine.Grains.Routing;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Starts and stops the bulk operations of one database on all vnodes, and sums up their progress. The vnodes
+/// <summary>Starts and stops the bulk operations of one database on all vnodes, and totals their progress. The vnodes
 /// run an operation by themselves, so it does not depend on this grain.</summary>
 [StatelessWorker]
 [Reentrant]
@@ -103,7 +103,8 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         return spec with { ExpectedCount = isKnown ? limit - left : -1, Quotas = spec.Limit == 0 ? [] : [.. shares] };
     }
 
-    /// <summary>The first vnode decides between concurrent repeats, so that all vnodes get the same quotas.</summary>
+    /// <summary>Starts on vnode 0 first and uses the spec stored there, so concurrent repeats get the same quotas.
+    /// </summary>
     private async Task<BulkReply> StartAsync(VNodeSearch search, OperationSpec spec)
     {
         var start = new VNodeQuery(QueryKind.StartOperation, spec.Filter) { Operation = spec };
@@ -173,7 +174,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
 
     private static BulkReply Refusal(ErrorCode code) => new() { Error = Replies.ErrorOf(code) };
 
-    /// <summary>Some vnodes may have the change. The id lets the client see how far it came.</summary>
+    /// <summary>Some vnodes may have applied the change. With the id, the client can read the state.</summary>
     private static BulkReply Unknown(OperationSpec spec)
     {
         var error = Replies.ErrorOf(ErrorCode.OutcomeUnknown);

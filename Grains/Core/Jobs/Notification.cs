@@ -22,7 +22,7 @@ internal static class Notification
 
     /// <summary>Writes the notification about a job that has just been given up, unless that job is a notification.
     /// </summary>
-    /// <remarks>No limit and no fence refuses it, because there is no client to tell. It takes the place of the job
+    /// <remarks>Limits and fences do not apply, because no client could retry it. It takes the place of the job
     /// that has finished, so the number of unfinished jobs does not grow. If its route is missing, it becomes dead
     /// itself and can be redriven.</remarks>
     public static void Create(ApplyContext vnode, JobKey job, JobRow row, OnDeadTerms terms)
@@ -63,7 +63,7 @@ internal static class Notification
     private static JobKey KeyOf(JobKey job, string prefix, ulong salt) =>
         JobKey.Of(job.Database, job.Collection, prefix + salt.ToString("x16", Digits));
 
-    /// <summary>A redrive keeps the job's salt, so the command's number tells its deaths apart.</summary>
+    /// <summary>Includes the command's number, because a redriven job keeps its salt and can fail again.</summary>
     private static ulong SaltOf(JobRow row, CommandNumber number)
     {
         Span<byte> bytes = stackalloc byte[sizeof(long)];

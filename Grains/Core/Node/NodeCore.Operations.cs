@@ -142,7 +142,7 @@ public sealed partial class NodeCore
     {
         _upkeeps.Enqueue(upkeep);
 
-        // Each held vnode takes its share of the pause, so that one of them slows the others only a little.
+        // The pause stops all vnodes, so it is divided by their number. One blocked vnode then costs little time.
         _upkeepHeldUntil = isHeld ? now + Math.Max(1, UpkeepRetryMs / _upkeeps.Count) : _upkeepHeldUntil;
     }
 }

@@ -18,7 +18,7 @@ public sealed record AdvanceOperation : JobCommand
     /// <summary>The number of the command that started the operation.</summary>
     public CommandNumber Operation { get; init; }
 
-    /// <summary>The number of earlier steps. Any other step is refused.</summary>
+    /// <summary>The number of earlier steps. The command is refused if the operation has another count.</summary>
     public long Step { get; init; }
 
     /// <summary>The operation's new cursor.</summary>
@@ -67,7 +67,8 @@ public sealed record AdvanceOperation : JobCommand
             return new JobAnswer(ErrorCode.VersionMismatch);
         }
 
-        // A stop ends the search, so a step that was planned before it finds only marks, and is owed nothing.
+        // A stop moves the cursor to the end and leaves no quota. So a step that was planned before the stop can only
+        // remove marks.
         var marksRemoved = 0;
         var covered = operation.Cursor == JobPosition.End
             ? TakeMarked(vnode, operation, ref marksRemoved)
@@ -136,8 +137,8 @@ public sealed record AdvanceOperation : JobCommand
         return isChanged;
     }
 
-    /// <summary>A job is left alone if a client has replaced it since the start, or if it has finished or was redriven
-    /// and the filter asked only for jobs of the other kind.</summary>
+    /// <summary>Returns false if the job has a new version since the start. Also returns false if it is now finished
+    /// and the filter selects only unfinished jobs, or the reverse.</summary>
     private static bool IsStillMeant(OperationRow operation, JobRow row)
     {
         var filter = operation.Spec.Filter;
@@ -151,7 +152,7 @@ public sealed record AdvanceOperation : JobCommand
         BulkAction.Run => item.HasRoute && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
         BulkAction.Redrive => item.HasRoute && Run(vnode, new RedriveJob { Key = item.Key }, row),
 
-        // A retrying job may have arrived, so it is moved only if the filter names that state.
+        // A retrying job may have reached its recipient, so it is moved only if the filter names that state.
         BulkAction.Move => item.HasRoute && spec.Filter.States.Contains(row.State) && Run(
             vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = row.Due + spec.ByMs }, row),
         BulkAction.Delete => Delete(vnode, item.Key, row),

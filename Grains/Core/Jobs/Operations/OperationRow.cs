@@ -17,7 +17,7 @@ public sealed record OperationRow
     /// <summary>The most jobs that it covers in this vnode.</summary>
     public required long Quota { get; init; }
 
-    /// <summary>The position up to which its search has come.</summary>
+    /// <summary>The position that its search has reached.</summary>
     public JobPosition Cursor { get; init; }
 
     /// <summary>The number of steps that were applied.</summary>
@@ -62,7 +62,7 @@ public sealed record OperationRow
         };
     }
 
-    /// <summary>Ends the search if the operation may change no further job, and notes when it has finished.</summary>
+    /// <summary>Ends the search if the operation may change no further job, and records the finish time.</summary>
     internal OperationRow Settled(UnixMs time) => IsFinished || (QuotaLeft > 0 && NeedsSteps)
         ? this
         : this with { Cursor = JobPosition.End, FinishedAt = new UnixMs(Math.Max(1, time.Value)) };

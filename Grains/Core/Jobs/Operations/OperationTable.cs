@@ -19,10 +19,11 @@ internal sealed class OperationTable(IRowStore store)
     /// not refused by only some vnodes.</summary>
     private const int RunningPerDatabaseMax = 16;
 
-    /// <summary>Each change of a job is compared with all unfinished operations.</summary>
+    /// <summary>The most unfinished operations of all databases. Each change of a job is compared with all of them.
+    /// </summary>
     private const int RunningMax = 256;
 
-    /// <summary>The oldest finished operations are forgotten beyond these numbers.</summary>
+    /// <summary>Above this limit or the next one, the oldest finished operations are removed.</summary>
     private const int KeptPerDatabaseMax = 64;
 
     private const int KeptMax = 4_096;
@@ -63,11 +64,11 @@ internal sealed class OperationTable(IRowStore store)
         }
     }
 
-    /// <summary>Returns whether the search of an operation would yet find this job.</summary>
+    /// <summary>Returns whether the search of an operation still has this job ahead of its cursor.</summary>
     public bool IsAhead(OperationRow operation, JobKey key, JobRow? row, bool isClaimed) =>
         IsAhead(operation, _running.Find(running => running.Start == operation.Start).Matcher, key, (row, isClaimed));
 
-    /// <summary>Marks a job that changes, if an operation needs that. A null row stands for a missing job.</summary>
+    /// <summary>Marks a job if its change would mislead a search. A null row stands for a missing job.</summary>
     public void OnChange(JobKey key, (JobRow? Row, bool IsClaimed) old, (JobRow? Row, bool IsClaimed) next)
     {
         for (var i = 0; i < _running.Count; i++)
@@ -147,7 +148,8 @@ internal sealed class OperationTable(IRowStore store)
         }
     }
 
-    /// <summary>Vnodes start operations in different orders, but agree on the times of their creation.</summary>
+    /// <summary>Removes the oldest finished operations that exceed a limit. They are ordered by creation time, because
+    /// each vnode may have started them in a different order.</summary>
     private void Forget(List<OperationRow> rows, int countMax)
     {
         var excess = rows.Count - countMax;

@@ -1,5 +1,5 @@
 namespace TimeMachine.Core.Jobs.Search;
 
-/// <summary>A collection or a route, with the number of its jobs in each state, in the order of their numbers.
-/// </summary>
+/// <summary>A collection or a route, with its number of jobs in each state. The counts are in the order of
+/// <see cref="JobState"/>.</summary>
 public sealed record CountedGroup(string Name, IReadOnlyList<long> Counts);

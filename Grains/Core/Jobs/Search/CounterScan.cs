@@ -42,8 +42,8 @@ internal sealed class CounterScan(IRowStore store, JobTable jobs, byte[] from, b
         return rows;
     }
 
-    /// <summary>Visits the open claims whose jobs are counted in the rows of the last read, by route or by collection.
-    /// </summary>
+    /// <summary>Visits each open claim whose job is counted in a row of the last <see cref="Read"/>. The scan must be
+    /// by route or by collection.</summary>
     public void ForEachClaimRead(Action<OpenClaim> visit)
     {
         foreach (var claim in jobs.Claims)

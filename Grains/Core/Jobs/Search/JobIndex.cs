@@ -11,7 +11,7 @@ namespace TimeMachine.Core.Jobs.Search;
 /// </remarks>
 internal sealed class JobIndex(IRowStore store)
 {
-    /// <summary>The bytes of an entry beside the job's key, the tag and the route.</summary>
+    /// <summary>The size of an entry without the job's key, the tag and the route.</summary>
     private const int EntryBytes = 20;
 
     private const byte FormatVersion = 1;
@@ -48,7 +48,7 @@ internal sealed class JobIndex(IRowStore store)
         return reader.Raw(reader.Remaining);
     }
 
-    /// <summary>Follows the change of a job's row. Null stands for a job that does not exist.</summary>
+    /// <summary>Updates the index for a changed row. Null stands for a job that does not exist.</summary>
     public void OnChange(JobKey key, JobRow? old, JobRow? next)
     {
         if (_builtBelow is not null && key.Bytes.SequenceCompareTo(_builtBelow) >= 0)
@@ -67,7 +67,7 @@ internal sealed class JobIndex(IRowStore store)
         }
     }
 
-    /// <summary>Adds further jobs that were written before the index existed.</summary>
+    /// <summary>Indexes the next jobs that were written before the index existed.</summary>
     public void Build(JobTable jobs, int rowsMax)
     {
         if (_builtBelow is null)

@@ -46,7 +46,7 @@ internal sealed partial class JobSearch
         return scan.IsAtEnd ? _matcher.States.Intersect(present) : _matcher.States;
     }
 
-    /// <returns>The position up to which all ranges were read; null if they all ended before the rank.</returns>
+    /// <returns>The position up to which all ranges were read; null if all were read to their ends.</returns>
     private JobPosition? ReadStates(StateSet states, JobPosition from, long endRank)
     {
         from = JobPosition.Max(from, Position);

@@ -16,8 +16,8 @@ public sealed record QueryResult
     /// <summary>The position up to which jobs were found or counted.</summary>
     public JobPosition Reached { get; init; } = JobPosition.End;
 
-    /// <summary>Numbers of jobs: for each state in the order of their numbers, or for each step of a histogram.
-    /// </summary>
+    /// <summary>The number of jobs in each state, in the order of <see cref="JobState"/>, or in each step of a
+    /// histogram.</summary>
     public IReadOnlyList<long> Counts { get; init; } = [];
 
     /// <summary>Collections or routes in the order of their names in UTF-8.</summary>

@@ -2,7 +2,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs.Search;
 
-/// <summary>Answers the reads among the kinds of <see cref="VNodeQuery"/>. Each method is an iterator that yields null
+/// <summary>Answers a read-only <see cref="VNodeQuery"/>. Each method is an iterator that yields null
 /// after a limited amount of work, and finally the result. The node runs one such piece per turn.</summary>
 internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
 {
@@ -147,7 +147,7 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
         }
     }
 
-    /// <summary>Tombstones also make groups, so that a result can end among them.</summary>
+    /// <summary>Deleted counters form empty groups. They are not returned, but a page may end at one.</summary>
     private static QueryResult ResultOf(List<(string Name, long[] Counts)> groups, int count) => new()
     {
         Groups = groups.GetRange(0, count).FindAll(static group => Array.Exists(group.Counts, static jobs => jobs != 0))

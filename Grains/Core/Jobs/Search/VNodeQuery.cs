@@ -32,12 +32,12 @@ public enum QueryKind : byte
     StopOperation = 8,
 }
 
-/// <summary>A request that the front sends to the leaders of all vnodes. It may be repeated. The work for one is
-/// limited, and its <see cref="QueryResult"/> says where to continue.</summary>
+/// <summary>A request that the front sends to the leaders of all vnodes. It may be repeated. Each query does
+/// limited work, and its <see cref="QueryResult"/> says where to continue.</summary>
 /// <remarks>Format: docs/formats/search.md.</remarks>
 public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
 {
-    /// <summary>The limit of <see cref="Limit"/>, and the most steps of a histogram.</summary>
+    /// <summary>The highest <see cref="Limit"/>, and the most steps of a histogram.</summary>
     public const int ItemsMax = 1_440;
 
     private const byte FormatVersion = 1;
