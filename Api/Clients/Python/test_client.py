@@ -35,7 +35,7 @@ class ClientTests(unittest.TestCase):
                     self.end_headers()
                     self.wfile.write(json.dumps(response[1]).encode())
 
-            do_DELETE = do_POST
+            do_DELETE = do_GET = do_POST
 
         server = HTTPServer(("127.0.0.1", 0), Node)
         threading.Thread(target=server.serve_forever, args=[0.01]).start()
@@ -103,6 +103,15 @@ class ClientTests(unittest.TestCase):
         client = self.connect((200, {"results": [{"status": 201}, {"status": 400, "code": "E001"}]}))
         error = self.error_of(lambda: client.schedule_many("c", [{}, {}]))
         self.assertEqual((type(error), error.may_have_taken_effect), (BatchError, True))
+
+    def test_tags_are_sent_with_a_job(self):
+        self.connect(CREATED).schedule("c", 1, route="hook", after=timedelta(), tags={"customer": "7"})
+        self.assertEqual(json.loads(self.seen[0]["body"])["tags"], {"customer": "7"})
+
+    def test_the_responses_of_counts_and_operations_are_results(self):
+        client = self.connect((200, {"action": "cancel"}), (200, {"exact": True}))
+        self.assertEqual(client.api.stop_operation("shop", "a"), {"action": "cancel"})
+        self.assertEqual(client.api.count_jobs("shop"), {"exact": True})
 
     def test_a_time_is_rounded_up_and_needs_a_zone(self):
         client = self.connect(CREATED)

@@ -51,9 +51,10 @@ class TimeMachine:
         after: timedelta | None = None,
         at: datetime | None = None,
         id: str | None = None,
+        tags: dict[str, str] | None = None,
     ) -> JobChange:
         """Creates a job. Succeeds without a change if the same job is waiting. Fails with E003 if the id is taken."""
-        job = cast(JobSpec, {"id": id, "route": route, "meta": meta, **_time_of(after, at)})
+        job = cast(JobSpec, {"id": id, "route": route, "meta": meta, "tags": tags, **_time_of(after, at)})
         return self.api.create_job(self.database, collection, job)
 
     def schedule_many(self, collection: str, jobs: Sequence[JobSpec]) -> list[BatchResult]:
