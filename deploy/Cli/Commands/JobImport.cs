@@ -21,7 +21,7 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
           {"id":"order-42","route":"hook","trigger_time":"2030-01-31T18:00Z","meta":{"order":42}}
           {"id":"order-43","route":"hook","delay_ms":60000,"meta":{"order":43}}
 
-        Further fields are mode and expire_after_ms. Nothing is sent if a line is malformed.
+        Further fields are mode, expire_after_ms and tags. Nothing is sent if a line is malformed.
         If all jobs have ids, you can repeat the import without creating a job twice.
         """,
         [shared.Database, collection, _file, shared.DryRun],
