@@ -3,7 +3,7 @@ namespace TimeMachine.Api.Json;
 /// <summary>Reads an object of strings. It stops at the limit, so that a long object uses no memory.</summary>
 internal sealed class TagsConverter : JsonConverter<IReadOnlyDictionary<string, string>>
 {
-    private const string Expected = """must be an object of strings, such as {"customer":"7"}""";
+    private const string Expected = "must be an object whose values are strings";
 
     public override IReadOnlyDictionary<string, string> Read(
         ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

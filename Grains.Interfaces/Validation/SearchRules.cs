@@ -10,15 +10,7 @@ public static class SearchRules
     private static readonly ImmutableArray<JobStatus> Undelivered = [JobStatus.Dead, JobStatus.Unknown];
 
     /// <summary>Checks the conditions of a search.</summary>
-    public static ErrorReply? Check(JobSelector? selector) => selector is null
-        ? InvalidField.Because("filter", "is required")
-        : (selector.Collection is null ? null : NameRules.Check("collection", selector.Collection))
-            ?? (selector.Route is null ? null : NameRules.Check("route", selector.Route))
-            ?? (selector.IdPrefix is null or "." or ".." ? null : NameRules.Check("id_prefix", selector.IdPrefix))
-            ?? CheckStates(selector.States)
-            ?? TagRules.Check(selector.Tags)
-            ?? CheckWindow("due", selector.DueFromMs, selector.DueToMs)
-            ?? CheckWindow("finished", selector.FinishedFromMs, selector.FinishedToMs);
+    public static ErrorReply? Check(JobSelector? selector) => CheckSelector(selector, statesField: "state");
 
     /// <summary>Checks the conditions and the steps of a histogram.</summary>
     public static ErrorReply? Check(JobSelector? selector, long stepMs) => Check(selector) ?? selector switch
@@ -37,7 +29,7 @@ public static class SearchRules
         null => InvalidField.Because("operation", "is required"),
         { Action: < BulkKind.Cancel or > BulkKind.Delete } =>
             InvalidField.Because("action", "is required: cancel, run, redrive, move or delete"),
-        _ when Check(operation.Selector) is { } error => error,
+        _ when CheckSelector(operation.Selector, statesField: "states") is { } error => error,
         { IsForAll: false } when HasNoCondition(operation.Selector) =>
             InvalidField.Because("filter", "must have a condition. To change all jobs, set all to true"),
         { Action: BulkKind.Move, ByMs: null or 0 } => InvalidField.Because("by_ms", "is required, and must not be 0"),
@@ -58,6 +50,16 @@ public static class SearchRules
         _ => [],
     };
 
+    private static ErrorReply? CheckSelector(JobSelector? selector, string statesField) => selector is null
+        ? InvalidField.Because("filter", "is required")
+        : (selector.Collection is null ? null : NameRules.Check("collection", selector.Collection))
+            ?? (selector.Route is null ? null : NameRules.Check("route", selector.Route))
+            ?? (selector.IdPrefix is null or "." or ".." ? null : NameRules.Check("id_prefix", selector.IdPrefix))
+            ?? CheckStates(statesField, selector.States)
+            ?? TagRules.Check(selector.Tags)
+            ?? CheckWindow("due", selector.DueFromMs, selector.DueToMs)
+            ?? CheckWindow("finished", selector.FinishedFromMs, selector.FinishedToMs);
+
     private static ErrorReply? CheckFit(BulkKind action, JobSelector selector)
     {
         var (possible, words) = action switch
@@ -76,10 +78,10 @@ public static class SearchRules
         selector is { Collection: null, Route: null, IdPrefix: null, States: [], Tags: null or { Count: 0 } }
             and { DueFromMs: null, DueToMs: null, FinishedFromMs: null, FinishedToMs: null };
 
-    private static ErrorReply? CheckStates(ImmutableArray<JobStatus> states) =>
+    private static ErrorReply? CheckStates(string field, ImmutableArray<JobStatus> states) =>
         states.IsDefault || states.Any(static state => state == JobStatus.None || !Enum.IsDefined(state))
             ? InvalidField.Because(
-                "state", "must be among scheduled, claimed, retrying, delivered, dead, unknown, cancelled and expired")
+                field, "must be among scheduled, claimed, retrying, delivered, dead, unknown, cancelled and expired")
             : null;
 
     private static ErrorReply? CheckWindow(string name, long? from, long? to) =>

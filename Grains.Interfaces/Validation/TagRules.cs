@@ -17,7 +17,8 @@ public static class TagRules
         tags is null ? null
         : tags.Count > Limits.TagsMax ? TooMany
         : !tags.Keys.All(IsName)
-            ? InvalidField.Because("tags", "must have names of 1 to 64 ASCII letters, digits or _ - . : /")
+            ? InvalidField.Because(
+                "tags", "must have names of 1 to 64 characters: _ - . : / or ASCII letters and digits")
         : !tags.Values.All(IsValue)
             ? InvalidField.Because("tags", "must have values of 1 to 128 code points, without commas and controls")
         : null;

@@ -22,7 +22,9 @@ internal static class SearchForms
             : StateSet.Of([.. selector.States.Select(static state => (JobState)state)]),
         Tags = TagsOf(selector.Tags),
         Due = WindowOf(selector.DueFromMs, selector.DueToMs),
-        Finished = WindowOf(selector.FinishedFromMs, selector.FinishedToMs),
+
+        // A window from 0 would be the unbounded one, which unfinished jobs match too.
+        Finished = WindowOf(selector.FinishedFromMs == 0 ? 1 : selector.FinishedFromMs, selector.FinishedToMs),
     };
 
     public static JobSelector SelectorOf(JobFilter filter) => new()
@@ -34,7 +36,7 @@ internal static class SearchForms
         Tags = TagsOf(filter.Tags),
         DueFromMs = OrNull(filter.Due.From, TimeWindow.Always.From),
         DueToMs = OrNull(filter.Due.To, TimeWindow.Always.To),
-        FinishedFromMs = OrNull(filter.Finished.From, TimeWindow.Always.From),
+        FinishedFromMs = filter.Finished.From.Value == 1 ? 0 : OrNull(filter.Finished.From, TimeWindow.Always.From),
         FinishedToMs = OrNull(filter.Finished.To, TimeWindow.Always.To),
     };
 

@@ -112,6 +112,30 @@ public sealed class KeyTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(Keys.Reader, "GET", "/job/shop", 200)]
+    [InlineData(Keys.Writer, "GET", "/job/shop", 403)]
+    [InlineData(Keys.Reader, "GET", "/count/shop", 200)]
+    [InlineData(Keys.Writer, "GET", "/count/shop", 403)]
+    [InlineData(Keys.Reader, "GET", "/count/shop/collections", 200)]
+    [InlineData(Keys.Writer, "GET", "/count/shop/collections", 403)]
+    [InlineData(Keys.Reader, "GET", "/count/shop/routes", 200)]
+    [InlineData(Keys.Writer, "GET", "/count/shop/routes", 403)]
+    [InlineData(Keys.Reader, "GET", "/operation/shop", 200)]
+    [InlineData(Keys.Writer, "GET", "/operation/shop", 403)]
+    [InlineData(Keys.Reader, "GET", "/job/other", 403)]
+    [InlineData(Keys.Reader, "GET", "/count/shop/due", 400)]
+    [InlineData(Keys.Writer, "GET", "/count/shop/due", 403)]
+    [InlineData(Keys.Reader, "GET", "/operation/shop/none", 404)]
+    [InlineData(Keys.Writer, "GET", "/operation/shop/none", 403)]
+    [InlineData(Keys.Reader, "POST", "/operation/shop", 403)]
+    [InlineData(Keys.Writer, "POST", "/operation/other", 403)]
+    [InlineData(Keys.Reader, "POST", "/operation/shop/none/stop", 403)]
+    [InlineData(Keys.Writer, "POST", "/operation/shop/none/stop", 404)]
+    public async Task A_search_needs_to_read_and_a_bulk_change_to_write(
+        string key, string method, string path, int status) =>
+        Assert.Equal(status, (await _host.SendAsync(method, path, null, Keys.Header(key))).Status);
+
+    [Theory]
     [InlineData(null)]
     [InlineData("")]
     [InlineData("Bearer")]

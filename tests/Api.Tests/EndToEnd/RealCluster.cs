@@ -13,7 +13,7 @@ using TimeMachine.Grains.Tests.Delivery;
 namespace TimeMachine.Api.Tests.EndToEnd;
 
 /// <summary>The REST interface before a real node on a real disk, with a recipient for its webhooks.</summary>
-public sealed class RealCluster : IAsyncLifetime
+public class RealCluster : IAsyncLifetime
 {
     private const int PatienceMs = 300_000;
     private readonly RawRecipient _recipient = new(Manner.Answer);
@@ -37,9 +37,11 @@ public sealed class RealCluster : IAsyncLifetime
     /// <summary>Where the recipient listens.</summary>
     public string Webhook => _recipient.Url;
 
+    protected virtual int NodeCount => 1;
+
     public async ValueTask InitializeAsync()
     {
-        _silos = await SiloCluster.StartAsync(nodeCount: 1);
+        _silos = await SiloCluster.StartAsync(NodeCount, Configure);
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -66,6 +68,7 @@ public sealed class RealCluster : IAsyncLifetime
         }
 
         _recipient.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     /// <summary>Sends a request; one that is told to come again comes again.</summary>
@@ -97,7 +100,7 @@ public sealed class RealCluster : IAsyncLifetime
         }
     }
 
-    private async Task<ApiAnswer> SendOnceAsync(
+    internal async Task<ApiAnswer> SendOnceAsync(
         string method, string path, string? body, (string Name, string Value)[] headers)
     {
         var asWritten = new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true };
@@ -115,5 +118,10 @@ public sealed class RealCluster : IAsyncLifetime
 
         using var response = await _client.SendAsync(request);
         return await ApiAnswer.ReadAsync(response);
+    }
+
+    /// <summary>Replaces services of a node.</summary>
+    protected virtual void Configure(IServiceCollection node)
+    {
     }
 }

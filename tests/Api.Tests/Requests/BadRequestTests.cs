@@ -8,7 +8,7 @@ public sealed class BadRequestTests(SharedHost shared) : IClassFixture<SharedHos
 {
     private static readonly Dictionary<string, BadRequest> Table = new[]
     {
-        BadJobs.All, BadRoutes.All, BadHeads.All, BadWires.All,
+        BadJobs.All, BadRoutes.All, BadSearches.All, BadHeads.All, BadWires.All,
     }.SelectMany(requests => requests).ToDictionary(request => request.Name);
 
     private readonly ApiHost _host = shared.Host;

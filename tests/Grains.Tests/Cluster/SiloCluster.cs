@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.Hosting;
 using Orleans.TestingHost;
 using TimeMachine.Grains.Cluster;
@@ -19,7 +20,7 @@ internal sealed class SiloCluster : IAsyncDisposable
     private readonly List<InProcessSiloHandle> _restarted = [];
     private readonly InProcessTestCluster _silos;
 
-    private SiloCluster(int nodeCount)
+    private SiloCluster(int nodeCount, Action<IServiceCollection>? configure = null)
     {
         var builder = new InProcessTestClusterBuilder((short)nodeCount);
         builder.Options.ConfigureFileLogging = false;
@@ -27,6 +28,7 @@ internal sealed class SiloCluster : IAsyncDisposable
         {
             silo.Services.AddGrainStorage("control", (_, _) => _storage);
             silo.AddTimeMachineNode(OptionsOf(options.SiloName));
+            configure?.Invoke(silo.Services);
         });
         _silos = builder.Build();
     }
@@ -36,9 +38,9 @@ internal sealed class SiloCluster : IAsyncDisposable
     /// <summary>The services of each silo.</summary>
     public IEnumerable<IServiceProvider> Services => _silos.Silos.Select(silo => silo.ServiceProvider);
 
-    public static async Task<SiloCluster> StartAsync(int nodeCount)
+    public static async Task<SiloCluster> StartAsync(int nodeCount, Action<IServiceCollection>? configure = null)
     {
-        var cluster = new SiloCluster(nodeCount);
+        var cluster = new SiloCluster(nodeCount, configure);
         await cluster._silos.DeployAsync();
         await cluster.WaitForAsync(view => IsWhole(view, nodeCount));
         return cluster;

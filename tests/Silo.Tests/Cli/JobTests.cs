@@ -40,6 +40,23 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
     }
 
     [Fact]
+    public async Task Jobs_are_found_counted_and_moved_by_their_tags()
+    {
+        const string Tagged = """{"id":"a","route":"one","trigger_time":"2090-01-01T05:00Z","tags":{"c":"7"}}""";
+        await ImportAsync("tags", Tagged, JobOf("b", "one"));
+        await _tm.OutputAsync("job create shop tags --id c --route one --at 2090-01-01T04:00Z --tag c=7 --tag d=a=b");
+
+        await _tm.OutputAsync("job move shop --tag c=7 --by -1h --yes");
+        var found = await _tm.OutputAsync("job search shop --tag c=7 --state scheduled,dead");
+        var count = await _tm.OutputAsync("job count shop tags --tag c=7,d=a=b");
+        var due = await _tm.OutputAsync("job due shop tags --from 2090-01-01T00:00Z --step 4h");
+
+        Assert.Matches("\ntags +c +scheduled +2090-01-01T03:00:00Z .*\ntags +a +scheduled .*\n$", found);
+        Assert.Matches("^total +1\n", count);
+        Assert.Matches("T00:00:00Z +1\n2090-01-01T04:00:00Z +1\n", due);
+    }
+
+    [Fact]
     public async Task An_import_names_the_lines_that_fail_and_can_be_repeated()
     {
         var malformed = await ImportAsync("import", JobOf("a", "one"), "", """{"id":"b","rout":"one"}""");
