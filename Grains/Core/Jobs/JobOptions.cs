@@ -56,6 +56,10 @@ public sealed record JobOptions
     /// cancels one that is due later.</summary>
     public int StopWaitMs { get; init; } = 250;
 
+    /// <summary>The most rows that one step of a search reads from each range, 16 to 1,024. The other limits of a step,
+    /// and the jobs in a step of a bulk operation, are proportional to it.</summary>
+    public int SearchRowsMax { get; init; } = 256;
+
     /// <summary>Describes the first option that is out of range; null if all are valid.</summary>
     public string? Check() => this switch
     {
@@ -73,6 +77,7 @@ public sealed record JobOptions
         { RequestsNewerMin: < 0 } => "RequestsNewerMin must not be negative.",
         _ when RequestsNewerMin >= RequestsMax => "RequestsNewerMin must be below RequestsMax.",
         { ClaimLeadMs: < 0 or > 1_000 } => "ClaimLeadMs must be from 0 to 1,000.",
+        { SearchRowsMax: < 16 or > 1_024 } => "SearchRowsMax must be from 16 to 1,024.",
         _ => null,
     };
 }

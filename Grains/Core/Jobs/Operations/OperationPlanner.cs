@@ -7,22 +7,23 @@ namespace TimeMachine.Core.Jobs.Operations;
 /// discards the planner, and a new one continues at the stored cursor.</summary>
 internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
 {
-    /// <summary>Applying a step delays the node's triggers by a few milliseconds at most.</summary>
-    private const int ItemsMax = 128;
-
     /// <summary>A step ends with the job at which the keys and metas reach this size.</summary>
     private const int BytesMax = 512 * 1024;
 
     /// <summary>The cursor is saved after this many reads, even if they have found few jobs.</summary>
     private const int ReadsMax = 64;
 
-    private const int MarksPerRead = 32;
     private readonly JobSearch _search = new(vnode, started.Spec.Filter, started.Cursor, needsRows: true);
     private readonly List<FoundJob> _found = [];
     private List<OperationItem> _items = [];
     private JobKey _marksAfter;
     private int _bytes;
     private int _readCount;
+
+    /// <summary>Applying a step delays the node's triggers by a few milliseconds at most.</summary>
+    private int ItemsMax => vnode.Options.SearchRowsMax / 2;
+
+    private int MarksPerRead => ItemsMax / 4;
 
     /// <summary>Does a limited amount of reading. Returns the step once it is complete; otherwise null. The next call
     /// must wait until that step is applied.</summary>

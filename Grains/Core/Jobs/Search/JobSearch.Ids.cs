@@ -4,8 +4,6 @@ namespace TimeMachine.Core.Jobs.Search;
 /// between millions of others.</content>
 internal sealed partial class JobSearch
 {
-    private const int IdsMax = 512;
-
     /// <summary>The due index mixes all databases, and the other ranges mix all collections.</summary>
     private bool _readsIds =
         filter.Collection.Length > 0 || (filter.Tags.IsEmpty && filter.States.Contains(JobState.Scheduled));
@@ -24,12 +22,12 @@ internal sealed partial class JobSearch
 
     private bool TryScanIds()
     {
-        const int RowsPerScan = 64;
+        var (idsMax, rowsPerScan) = (2 * RowsMax, RowsMax / 4);
         byte[] from = [RowSpace.Jobs, .. _matcher.KeyPrefix];
         var end = RowKeys.After(from);
-        for (var count = 0; count < IdsMax && _bytesRead <= BytesMax; count += RowsPerScan)
+        for (var count = 0; count < idsMax && _bytesRead <= BytesMax; count += rowsPerScan)
         {
-            Scan(from, end, RowsPerScan);
+            Scan(from, end, rowsPerScan);
             foreach (var stored in _rows)
             {
                 if (!stored.IsDeleted && _matcher.MatchesKey(stored.Key.Span[1..]))
@@ -38,7 +36,7 @@ internal sealed partial class JobSearch
                 }
             }
 
-            if (_rows.Count < RowsPerScan)
+            if (_rows.Count < rowsPerScan)
             {
                 return true;
             }

@@ -10,19 +10,13 @@ namespace TimeMachine.Core.Jobs.Search;
 /// </remarks>
 internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, JobPosition after, bool needsRows)
 {
-    /// <summary>A row that is not in memory may take a tenth of a millisecond or more to look up.</summary>
-    private const int LookupsMax = 32;
-
-    private const int RowsMin = 16;
-    private const int RowsMax = 256;
-
     /// <summary>After a step has read this many bytes, the next one reads few rows.</summary>
     private const int BytesMax = 512 * 1024;
 
     private readonly JobMatcher _matcher = new(filter);
     private readonly List<StoredRow> _rows = [];
     private readonly List<FoundJob> _candidates = [];
-    private int _rowsPerRange = RowsMin;
+    private int _rowsPerRange = vnode.Options.SearchRowsMax / 16;
     private long _bytesRead;
 
     /// <summary>All matching jobs up to this position have been returned.</summary>
@@ -31,6 +25,13 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
     public bool IsAtEnd => Position == JobPosition.End;
 
     private JobTable Jobs => vnode.Jobs;
+
+    private int RowsMax => vnode.Options.SearchRowsMax;
+
+    private int RowsMin => RowsMax / 16;
+
+    /// <summary>A row that is not in memory may take a tenth of a millisecond or more to look up.</summary>
+    private int LookupsMax => RowsMax / 8;
 
     /// <summary>Finds the next matching jobs. There may be none, even before the end.</summary>
     /// <param name="jobsMax">The most jobs to find, at least 1.</param>
