@@ -79,6 +79,26 @@ public sealed class OperationTests
     }
 
     [Fact]
+    public void A_job_is_covered_if_it_keeps_its_due_time_in_a_state_that_no_job_had_when_the_search_began()
+    {
+        var vnode = new AVnode(new JobOptions { SearchRowsMax = 16 });
+        Enumerable.Range(0, 40).ToList().ForEach(number => vnode.Create($"early-{number}", -1_000));
+        vnode.Create("last");
+        vnode.Apply(Start(BulkAction.Cancel, Shop));
+        var planner = vnode.Machine.PlannerOf(vnode.Machine.AllOperations.Single());
+        vnode.Apply(Plan(vnode, planner, hasRoute: true));
+
+        vnode.Apply(vnode.ClaimOf("last", supersedes: vnode.Claim("last")) with { Attempt = 2 });
+        Assert.Equal(JobState.Retrying, vnode.Resolve("last", vnode.Last, OutcomeKind.Release).State);
+        while (vnode.Machine.AllOperations.Single().NeedsSteps)
+        {
+            vnode.Apply(Plan(vnode, planner, hasRoute: true));
+        }
+
+        Assert.Equal(JobState.Cancelled, vnode.StateOf("last"));
+    }
+
+    [Fact]
     public void A_job_without_a_route_is_not_redriven()
     {
         _vnode.Create("a");

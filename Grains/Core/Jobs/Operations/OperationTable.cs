@@ -81,7 +81,7 @@ internal sealed class OperationTable(IRowStore store)
 
             var operation = _rows[start];
             var (was, isNow) = (IsAhead(operation, matcher, key, old), IsAhead(operation, matcher, key, next));
-            var isMisleading = was != isNow || (was && JobPosition.RankOf(old.Row!) != JobPosition.RankOf(next.Row!));
+            var isMisleading = was != isNow || (was && HasMoved(old.Row!, next.Row!));
             if (isMisleading && !TryFindMark(operation, key, out _))
             {
                 store.Put(MarkKeyOf(start, key), [was ? (byte)1 : (byte)0]);
@@ -132,6 +132,11 @@ internal sealed class OperationTable(IRowStore store)
         && JobPosition.Of(key, row) > operation.Cursor
         && matcher.MatchesKey(key.Bytes)
         && matcher.MatchesRow(row, job.IsClaimed ? JobState.Claimed : row.State);
+
+    /// <summary>A new state counts as a move, because a search omits the states that no job had when it began.
+    /// </summary>
+    private static bool HasMoved(JobRow old, JobRow next) =>
+        old.State != next.State || JobPosition.RankOf(old) != JobPosition.RankOf(next);
 
     private void Track(OperationRow row)
     {
