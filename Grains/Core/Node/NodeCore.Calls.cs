@@ -54,6 +54,13 @@ public sealed partial class NodeCore
             return;
         }
 
+        // A trace may be dropped, but a job without its tags would escape searches and bulk operations.
+        if (!request.Content.Tags.IsEmpty && Engine.Level < FeatureLevel.Search)
+        {
+            output.Answers.Add(new CallAnswer(token, new JobAnswer(ErrorCode.Unavailable), default));
+            return;
+        }
+
         if (isNewWork && RefusalFor(group, request.Content.Route) != ErrorCode.None)
         {
             AwaitRoute(token, group, request, now, output);

@@ -1,3 +1,5 @@
+using TimeMachine.Core.Engine;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 
 namespace TimeMachine.Core.Tests.Node;
@@ -23,6 +25,18 @@ public sealed class LevelFlowTests
 
         Assert.Throws<InvariantViolationException>(message.Encode);
         Assert.NotEmpty((message with { Level = FeatureLevel.OpenAttempts }).Encode());
+    }
+
+    [Fact]
+    public void A_leader_below_the_level_of_tags_refuses_a_job_instead_of_dropping_its_tags()
+    {
+        var world = new NodeWorld(engine: new EngineOptions { LevelMax = FeatureLevel.First });
+        Assert.True(world.Answer(world.Ask(world.Leader!, NodeWorld.Put(1))).IsOk);
+
+        var plain = world.Answer(world.Create(world.Nodes[0], 0, "plain"));
+        var tagged = world.Answer(world.Create(world.Nodes[0], 0, "tagged", tags: JobTags.Of([new("customer", "7")])));
+
+        Assert.Equal((ErrorCode.None, ErrorCode.Unavailable), (plain.Code, tagged.Code));
     }
 
     [Fact]

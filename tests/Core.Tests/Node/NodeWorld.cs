@@ -18,9 +18,9 @@ internal sealed class NodeWorld
     private readonly List<(NodeId From, NodeId To, bool IsBatch, byte[] Bytes)> _onTheWay = [];
     private ulong _token;
 
-    public NodeWorld(TriggerOptions? trigger = null)
+    public NodeWorld(TriggerOptions? trigger = null, EngineOptions? engine = null)
     {
-        var options = Options with { Trigger = trigger ?? Options.Trigger };
+        var options = Options with { Trigger = trigger ?? Options.Trigger, Engine = engine ?? Options.Engine };
         Nodes = [.. Enumerable.Range(1, 3).Select(node => new TestNode(node, options))];
         var system = new Configuration(Enumerable.Range(1, 3).Select(node => VoterOn(node)));
         foreach (var node in Nodes)
@@ -92,7 +92,7 @@ internal sealed class NodeWorld
     }
 
     /// <summary>Asks a node to create a job; without another delay it is due in an hour.</summary>
-    public ulong Create(TestNode node, int vnode, string id, long delayMs = 3_600_000)
+    public ulong Create(TestNode node, int vnode, string id, long delayMs = 3_600_000, JobTags tags = default)
     {
         var request = new JobRequest
         {
@@ -100,7 +100,7 @@ internal sealed class NodeWorld
             Key = JobKey.Of("shop", "carts", id),
             RequestId = new RequestId(++_token),
             DelayMs = delayMs,
-            Content = new JobContent { Route = Mail },
+            Content = new JobContent { Route = Mail, Tags = tags },
         };
         node.Core.Call(_token, VNode(vnode), request, Now, node.Output);
         return _token;
