@@ -111,6 +111,30 @@ public enum Reach
     /// <summary>A leader handed its group over without an open claim.</summary>
     PlannedTransfer,
 
+    /// <summary>A search returned a job.</summary>
+    JobFound,
+
+    /// <summary>A search or a count needed a further page.</summary>
+    QueryContinued,
+
+    /// <summary>A job's retention ended.</summary>
+    RetentionEnded,
+
+    /// <summary>A bulk operation changed a job.</summary>
+    ChangedByOperation,
+
+    /// <summary>A bulk operation handled a job that had changed since its start.</summary>
+    CoveredAfterChange,
+
+    /// <summary>The start of a bulk operation was applied again.</summary>
+    OperationRepeated,
+
+    /// <summary>A bulk operation was stopped after it had changed some jobs.</summary>
+    OperationStopped,
+
+    /// <summary>A bulk operation ended at its quota.</summary>
+    OperationLimited,
+
     /// <summary>A schedule's time got no job.</summary>
     OccurrenceSkipped,
 

@@ -33,4 +33,7 @@ public sealed class RunDraws(ulong seed)
 
     /// <summary>The schedules, and the time-zone data of the nodes.</summary>
     public Draws Schedules { get; } = new(seed, 13);
+
+    /// <summary>Searches, counts and bulk operations.</summary>
+    public Draws Queries { get; } = new(seed, 15);
 }

@@ -18,5 +18,6 @@ public static class MutantTable
         .. LevelMutants.All,
         .. ScheduleMutants.All,
         .. NotificationMutants.All,
+        .. SearchMutants.All,
     ];
 }

@@ -59,6 +59,7 @@ public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false) : ISi
         {
             ClientCount = 12,
             CommonClock = world.CommonClock,
+            MayTag = () => !versions.IsMixed || nodes.Exists(node => node.Core?.Engine.Level >= FeatureLevel.Search),
             StartMs = SimClock.EpochMs,
             DurationMs = (run.Swarm.FaultsEndUs / 1_000) - 5_000,
         };
@@ -77,8 +78,7 @@ public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false) : ISi
         };
         var admin = new SimAdmin(run, routes);
         admin.Host = run.AddOutsider(FirstClient - 1, admin);
-        var scheduler = new SimScheduler(run, plan);
-        scheduler.Host = run.AddOutsider(FirstClient - 2, scheduler);
+        AddSchedulerAndSearcher(run, plan);
         var driver = new ClusterDriver(run, plan, nodes);
         var health = new GroupHealth(run, nodes);
         clients.ForEach(client => client.Health = health);
@@ -91,13 +91,21 @@ public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false) : ISi
         return driver;
     }
 
+    private static void AddSchedulerAndSearcher(SimRun run, ClusterPlan plan)
+    {
+        var scheduler = new SimScheduler(run, plan);
+        scheduler.Host = run.AddOutsider(FirstClient - 2, scheduler);
+        var searcher = new SimSearcher(run);
+        searcher.Host = run.AddOutsider(FirstClient - 3, searcher);
+    }
+
     private static SimHerd AddHerd(SimRun run, JobChecker jobs)
     {
         var herd = new SimHerd(run, jobs);
         herd.Host = run.AddOutsider(FirstHerd, herd);
         for (var number = 1; number <= ListerCount; number++)
         {
-            var lister = new SimLister(run, herd);
+            var lister = new SimLister(run, herd, jobs);
             lister.Host = run.AddOutsider(FirstHerd + number, lister);
         }
 

@@ -72,6 +72,7 @@ public sealed class RunJudge : IChecker
         {
             node.CheckSlots();
             node.CheckLevel();
+            node.CheckIndexes();
             world.Trace($"node {node.Host.Address}: {node.Core?.Describe(node.Host.Clock.Mono) ?? "down"}");
             foreach (var raft in node.Core?.Engine.Groups ?? [])
             {
@@ -86,6 +87,7 @@ public sealed class RunJudge : IChecker
         var figures = _observer.Jobs.CheckEnd([.. _load.Operations, .. Herd?.Operations ?? []], _calmUs);
         _observer.Jobs.Schedules.CheckEnd(
             new UnixMs((_observer.Violations.NowUs + world.CommonClock.OffsetUs) / 1_000));
+        _observer.Jobs.Operations.CheckEnd();
         world.Count(NodeCounters.Jobs, figures.Jobs);
         CountDuplicates(world);
         _observer.Reach.PublishTo(world.Counters);

@@ -135,7 +135,8 @@ public sealed class SimClient : ISimProcess
     {
         if (call.Plan.Kind != JobActionKind.Get)
         {
-            var vnode = ShardMap.VNodeOf(JobPlan.Database, JobPlan.Collection, call.Plan.Id, _map.VNodeCount);
+            var id = call.Plan.Id;
+            var vnode = ShardMap.VNodeOf(JobPlan.Database, JobPlan.CollectionOf(id), id, _map.VNodeCount);
             Health?.Ended(GroupId.Of(vnode), call.Operation.InvokeUs - NodeSetup.EpochUs, code);
         }
     }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Runner;
 using TimeMachine.Simulation.Workload;
@@ -6,7 +7,7 @@ using TimeMachine.Simulation.Workload;
 namespace TimeMachine.Simulation.Nodes;
 
 /// <summary>A client that lists the jobs of one group after the other, page by page, while a herd is due.</summary>
-public sealed class SimLister(SimRun run, SimHerd herd) : ISimProcess
+public sealed class SimLister(SimRun run, SimHerd herd, JobChecker jobs) : ISimProcess
 {
     private const int TryMs = 5_000;
     private const int RetryMs = 200;
@@ -100,12 +101,17 @@ public sealed class SimLister(SimRun run, SimHerd herd) : ISimProcess
         }
     }
 
-    /// <summary>Checks that the list has all jobs that were acknowledged before its first page was requested.</summary>
+    /// <summary>Checks that the list has all jobs that were acknowledged before its first page was requested, unless
+    /// they have been removed.</summary>
     private void CheckPass(GroupId group)
     {
-        if (herd.WholeOf(group) is var (count, sinceUs) && sinceUs < _passSinceUs && count != _herdCount)
+        if (herd.WholeOf(group) is var (count, sinceUs) && sinceUs < _passSinceUs && count != _herdCount
+            && (_herdCount > count || _herdCount < count - RemovedCountOf(group)))
         {
             run.World.Violate("list-misses", $"a list of group {group} has {_herdCount} of {count} jobs of the herd");
         }
     }
+
+    private int RemovedCountOf(GroupId group) => jobs.Keys.Values.Count(key =>
+        key.Group == group && key.RemovedAt != default && key.Key.Contains("/herd-", StringComparison.Ordinal));
 }

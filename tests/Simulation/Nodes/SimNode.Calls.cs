@@ -85,6 +85,12 @@ public sealed partial class SimNode
             return;
         }
 
+        if (attachment is QueryCall query)
+        {
+            TakeQuery(loop, token, query);
+            return;
+        }
+
         var call = (ClientCall)attachment;
         _calls.Add(token, call);
         NoteRead(token, call);
@@ -125,6 +131,7 @@ public sealed partial class SimNode
         }
 
         output.ScheduleEvents.ForEach(happened => _run.World.Trace($"group {group} at {index}: {happened}"));
+        output.Covered.ForEach(covered => _run.World.Trace($"group {group} at {index}: {covered}"));
     }
 
     private void OnHandover(GroupId group, Term term)
@@ -161,6 +168,10 @@ public sealed partial class SimNode
         {
             _run.Network.Send(Host, list.Client, CallLane, [], new ListAnswer(list, answer.Answer, answer.Leader));
         }
+        else if (_queryCalls.Remove(answer.Token, out var query))
+        {
+            AnswerQuery(query.Call, query.Since, answer);
+        }
         else if (_routeCalls.Remove(answer.Token, out var route))
         {
             CheckInForce(route.Command.Kind, answer.Answer);
@@ -183,6 +194,7 @@ public sealed partial class SimNode
         _calls.Clear();
         _routeCalls.Clear();
         _listCalls.Clear();
+        _queryCalls.Clear();
         _ending.Clear();
         _wheelMissed = 0;
         (_hasHeardClocks, _clockErrorMs) = (false, null);

@@ -140,7 +140,8 @@ public sealed partial class SimNode
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
                 && commands.Any(static command =>
-                    command is WriteJob { Content.Trace.IsNone: false } or ScheduleCommand or AdvanceSchedule))
+                    command is WriteJob { Content: { Trace.IsNone: false } or { Tags.IsEmpty: false } }
+                        or ScheduleCommand or AdvanceSchedule or PutOperation or AdvanceOperation))
             {
                 _run.World.Violate("unknown-kind", $"node {Id} cannot read entry {entry.Index} of group {raft.Group}");
             }

@@ -26,6 +26,10 @@ public sealed partial class SimNode
     private const int SmallShareEvery = 5;
     private const int SmallShare = 4;
     private const int LargeShare = 3_072;
+
+    /// <summary>In one run of this many, the retention of finished jobs ends during the run.</summary>
+    private const int ShortRetentionEvery = 3;
+
     private const long NotingUsMax = 20_000_000;
     private readonly List<(GroupId Group, ReplicaId Replica, long Batch)> _ending = [];
     private uint _tagWithoutLog;
@@ -339,19 +343,32 @@ public sealed partial class SimNode
                     AgeMsMax = 80_000,
                     FreshBytesMax = _run.World.Seed % SmallMemoryEvery == 0 ? SmallMemoryBytes : LargeMemoryBytes,
                 },
-                Trigger = new TriggerOptions
+                Trigger = TriggerOptionsOf(),
+                Jobs = new JobOptions
                 {
-                    TurnJobsMax = TurnMeter.JobsMax / 4,
-                    TurnRowsMax = TurnMeter.RowsMax / 6,
-                    ScanRowsMax = TurnMeter.RowsMax / 6,
-                    RouteArmedMax = _run.World.Seed % SmallShareEvery == 2 ? SmallShare : LargeShare,
+                    DrawnAgeMs = JobCheckOptions.DrawnAgeMs,
+                    LevelMax = LevelMax,
+                    SearchRowsMax = Id.Value % 2 == 0 ? 32 : 16,
                 },
-                Jobs = new JobOptions { DrawnAgeMs = JobCheckOptions.DrawnAgeMs, LevelMax = LevelMax },
             },
             Formation = _incarnation == 1 && !_disk!.Identity.IsFormed ? Formation : null,
             NewTag = _plan.TagOf(Host.Address, _disk!.Identity.Tag == 0 ? 1 : Host.Life + 1),
             Seed = _run.World.Draws.Nodes.Next(),
         };
+    }
+
+    private TriggerOptions TriggerOptionsOf()
+    {
+        var options = new TriggerOptions
+        {
+            TurnJobsMax = TurnMeter.JobsMax / 4,
+            TurnRowsMax = TurnMeter.RowsMax / 6,
+            ScanRowsMax = TurnMeter.RowsMax / 6,
+            RouteArmedMax = _run.World.Seed % SmallShareEvery == 2 ? SmallShare : LargeShare,
+        };
+        return _run.World.Seed % ShortRetentionEvery == 0
+            ? options with { FinishedRetentionMs = 90_000, DeadRetentionMs = 180_000, FinishedFloorEveryMs = 60_000 }
+            : options;
     }
 
     private EngineOptions EngineOptionsOf(LogOptions log) => new()

@@ -97,6 +97,7 @@ public sealed class JobDraws(ulong seed, WorkloadOptions options)
             Route = route,
             Mode = _draws.Chance(8, 10) ? (byte)0 : (byte)_draws.Between(1, 2),
             Tag = _draws.Chance(1, 20) ? _tag : ++_tag,
+            Tags = options.MayTag() ? QueryDraws.TagsOf(_draws.Next()) : default,
             ExpireAfterMs = _draws.Chance(1, 8) ? _draws.Between(50, 20_000) : 0,
             IfMatch = kind == JobActionKind.Upsert ? Precondition(id) : default,
         };

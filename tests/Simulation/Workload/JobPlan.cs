@@ -9,8 +9,11 @@ public sealed record JobPlan
     /// <summary>The database of all jobs of the simulation.</summary>
     public const string Database = "sim";
 
-    /// <summary>The collection of all jobs of the simulation.</summary>
+    /// <summary>The collection of most jobs of the simulation.</summary>
     public const string Collection = "jobs";
+
+    /// <summary>The collection of the others. The name of the first collection is a prefix of it.</summary>
+    public const string OtherCollection = "jobs-2";
 
     /// <summary>What it asks.</summary>
     public required JobActionKind Kind { get; init; }
@@ -33,6 +36,9 @@ public sealed record JobPlan
     /// <summary>Unique for each body written.</summary>
     public ulong Tag { get; init; }
 
+    /// <summary>The tags by which searches find the job.</summary>
+    public JobTags Tags { get; init; }
+
     /// <summary>How long after its trigger time the job is still of use, in milliseconds; 0: for ever.</summary>
     public long ExpireAfterMs { get; init; }
 
@@ -40,10 +46,13 @@ public sealed record JobPlan
     public CommandNumber IfMatch { get; init; }
 
     /// <summary>The job as the checkers name it.</summary>
-    public string Key => $"{Database}/{Collection}/{Id}";
+    public string Key => $"{Database}/{CollectionOf(Id)}/{Id}";
 
     /// <summary>A hash of the fields as sent; never 0.</summary>
     public ulong Fingerprint => JobChecker.FingerprintOf(ToRequest(RequestId.None).Fingerprint());
+
+    /// <summary>Returns the collection of an id.</summary>
+    public static string CollectionOf(string id) => id is ['j', .., >= 'c'] ? OtherCollection : Collection;
 
     /// <summary>One request in four belongs to a trace.</summary>
     private bool HasTrace(RequestId request) => request != RequestId.None && (request.Value & 3) == 0
@@ -54,7 +63,7 @@ public sealed record JobPlan
     public JobRequest ToRequest(RequestId request) => new()
     {
         Kind = (JobRequestKind)(byte)Kind,
-        Key = JobKey.Of(Database, Collection, Id),
+        Key = JobKey.Of(Database, CollectionOf(Id), Id),
         RequestId = request,
         TriggerTime = TriggerMs is { } at ? new UnixMs(at) : null,
         DelayMs = DelayMs ?? 0,
@@ -65,6 +74,7 @@ public sealed record JobPlan
             Meta = Tag == 0 ? default : BitConverter.GetBytes(Tag),
             Trace = HasTrace(request) ? new TraceContext(request.Value, ParentId: 1, Flags: 0) : default,
             ExpireAfterMs = ExpireAfterMs,
+            Tags = Tags,
         },
         IfMatch = IfMatch == default ? null : IfMatch,
     };

@@ -37,6 +37,9 @@ public sealed record WorkloadOptions
     /// <summary>The error that the clients' clocks share with those of the nodes, if the run has one.</summary>
     public CommonClock? CommonClock { get; init; }
 
+    /// <summary>Returns whether the cluster accepts tags yet.</summary>
+    public Func<bool> MayTag { get; init; } = static () => true;
+
     /// <summary>True time of the start, in milliseconds since 1970.</summary>
     public long StartMs { get; init; } = 1_800_000_000_000;
 }

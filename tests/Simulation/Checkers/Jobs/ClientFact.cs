@@ -45,6 +45,9 @@ public sealed record ClientFact
     /// <summary>Create, upsert: how long after its trigger time the job is still of use; 0: for ever.</summary>
     public long ExpireAfterMs { get; init; }
 
+    /// <summary>Whether a bulk operation made the change, so that no client's history has it.</summary>
+    public bool IsOfOperation { get; init; }
+
     /// <summary>Whether it changed the job, so that its answer must be remembered.</summary>
     public bool IsEffective => Answer.Code == ErrorCode.None && (Kind != JobActionKind.Create || Answer.IsNew);
 }

@@ -35,4 +35,7 @@ public enum JobActionKind : byte
 
     /// <summary>The job's route is gone.</summary>
     RouteGone = 11,
+
+    /// <summary>A bulk operation deletes the job, or its retention ends.</summary>
+    Remove = 12,
 }

@@ -21,8 +21,10 @@ public sealed partial class JobChecker
     {
         TermApplied(group, term);
         _writingIndex = index;
+        var rows = Operations.RowsOf(group);
         if (payload.IsEmpty)
         {
+            rows.Apply(term, [], payload);
             return;
         }
 
@@ -43,9 +45,12 @@ public sealed partial class JobChecker
         {
             CheckNotifications(group, CommandNumber.At(index, i), commands[i], output);
             Committed(group, CommandNumber.At(index, i), term, (commands[i], output.Answers[i].Answer));
+            Operations.Committed(rows, commands, i, output);
             Schedules.Committed(group, CommandNumber.At(index, i), commands[i], output.Answers[i].Answer, output);
         }
 
+        rows.Apply(term, commands, payload);
+        Searches.CheckTotals(rows);
         NoteArmed(output);
         CheckDueFloors(group, commands, output);
     }
@@ -130,10 +135,9 @@ public sealed partial class JobChecker
             case FenceRoute fence:
                 RouteFenced(group, fence.Route.ToString(), fence.RouteRevision, answer.UnfinishedCount);
                 break;
-            case ScheduleCommand or AdvanceSchedule:
-                break;
-            case AdvanceDueFloor or AdvanceFinishedFloor:
-                // Floors hide only what is long over, later than a run lasts.
+            case ScheduleCommand or AdvanceSchedule or AdvanceDueFloor:
+            case PutOperation or AdvanceOperation or AdvanceFinishedFloor:
+                // Other checks follow these commands.
                 break;
             default:
                 throw new InvariantViolationException($"unknown command {command.Kind}");

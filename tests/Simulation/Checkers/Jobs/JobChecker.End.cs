@@ -101,7 +101,7 @@ public sealed partial class JobChecker
     private void CheckFinal(KeyRecord key, long calmUs)
     {
         var row = key.Row;
-        if (!_versions.TryGetValue((key.Group, row.Version), out var version))
+        if (!_versions.TryGetValue((key.Key, row.Version), out var version))
         {
             return;
         }
@@ -213,7 +213,7 @@ public sealed partial class JobChecker
     {
         var isCommitted = _requests.TryGetValue(operation.Request, out var record);
         var isIdle = operation.Answer is null && !(isCommitted && record!.First.IsEffective);
-        if (operation.Answer is { IsRefusedOutside: true } || isIdle)
+        if (operation.Answer is { IsRefusedOutside: true } || isIdle || _forgotten.Contains(operation.Request))
         {
             return null;
         }

@@ -53,7 +53,8 @@ public sealed partial class JobChecker
             return null;
         }
 
-        var isNotification = _versions.GetValueOrDefault((group, outcome.Version)) is { IsNotification: true };
+        var isNotification =
+            _versions.GetValueOrDefault((outcome.Key.ToString(), outcome.Version)) is { IsNotification: true };
         _reach.Hit(isNotification ? Reach.NotificationGivenUp : Reach.Notified);
         return isNotification ? null : route;
     }
@@ -73,7 +74,7 @@ public sealed partial class JobChecker
             TriggerMs = job.Due.Value,
             Route = job.Route.ToString(),
         });
-        var version = _versions[(group, job.Version)];
+        var version = _versions[(job.Key.ToString(), job.Version)];
         (version.IsNotification, version.IsOfAnyLife) = (true, true);
     }
 }

@@ -69,13 +69,13 @@ public sealed partial class JobChecker
             Closed(old);
         }
 
-        RouteGone(fact.Group, fact.Version);
+        RouteGone(fact.Key, fact.Version);
     }
 
-    private void RouteGone(GroupId group, CommandNumber number)
+    private void RouteGone(string job, CommandNumber number)
     {
         _reach.Hit(Reach.RouteGone);
-        if (!_versions.TryGetValue((group, number), out var version))
+        if (!_versions.TryGetValue((job, number), out var version))
         {
             return;
         }
@@ -90,7 +90,7 @@ public sealed partial class JobChecker
     private bool TryGetUnfinished(KeyRecord key, string route, out VersionRecord version)
     {
         var isUnfinished = key.Row.Status is JobStatus.Scheduled or JobStatus.Retrying or JobStatus.Claimed;
-        return _versions.TryGetValue((key.Group, key.Row.Version), out version!) && isUnfinished
+        return _versions.TryGetValue((key.Key, key.Row.Version), out version!) && isUnfinished
             && version.Route == route;
     }
 }

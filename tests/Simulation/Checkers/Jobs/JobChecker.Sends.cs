@@ -21,7 +21,7 @@ public sealed partial class JobChecker : ISendObserver
         _limits.Begin(send, _routes, _options, _violations);
         _holds.Begin(send, _violations);
         CheckRevision(info, send.StartUs);
-        if (!_versions.TryGetValue((info.Group, info.Version), out var version))
+        if (!_versions.TryGetValue((info.Key, info.Version), out var version))
         {
             _violations.Add("send-without-claim", $"{info.Key}: version {info.Version} was never committed");
             return;

@@ -10,6 +10,7 @@ public sealed partial class JobChecker
     /// <summary>A group's due time may move back so far: a clock that is wrong becomes the lower of two.</summary>
     private const long ClockMovesMs = 300_000;
 
+    private readonly HashSet<(GroupId Group, CommandNumber Number)> _writers = [];
     private readonly Dictionary<GroupId, Term> _terms = [];
     private readonly Dictionary<NodeId, long> _confirmedUs = [];
 
@@ -47,7 +48,7 @@ public sealed partial class JobChecker
 
     private void Note(ClientFact fact, KeyRecord key, in JobRow before)
     {
-        _versions.TryGetValue((fact.Group, before.Version), out var old);
+        _versions.TryGetValue((fact.Key, before.Version), out var old);
         if (key.Row.Version == fact.Number && before.Version != fact.Number)
         {
             Written(fact, old);
@@ -121,12 +122,16 @@ public sealed partial class JobChecker
             Route = isKept ? old?.Route ?? "" : fact.Route,
             RouteRevision = fact.RouteRevision,
             IsOfAnyLife = isKept && old is { IsOfAnyLife: true },
+            IsNotification = isKept && old is { IsNotification: true },
             ExpiresAtMs = !isKept && fact.ExpireAfterMs > 0 ? triggerMs + fact.ExpireAfterMs : 0,
         };
         version.DueMs = triggerMs;
-        if (!_versions.TryAdd((fact.Group, fact.Number), version))
+
+        // The jobs that one step of a bulk operation writes have the same version number.
+        if (!_versions.TryAdd((fact.Key, fact.Number), version)
+            || (!_writers.Add((fact.Group, fact.Number)) && !fact.IsOfOperation))
         {
-            _violations.Add("version-shared", $"{version} is also {_versions[(fact.Group, fact.Number)]}");
+            _violations.Add("version-shared", $"{version} is not the only one with its number");
         }
     }
 
@@ -155,7 +160,7 @@ public sealed partial class JobChecker
         _reach.Hit(Reach.DeadLetter, fact.Result == JobStatus.Dead ? 1 : 0);
         _reach.Hit(Reach.Unknown, fact.Result == JobStatus.Unknown ? 1 : 0);
         if (fact.Result is JobStatus.Retrying or JobStatus.Scheduled && isFailed
-            && _versions.TryGetValue((fact.Group, fact.Version), out var version))
+            && _versions.TryGetValue((fact.Key, fact.Version), out var version))
         {
             version.DueMs = Math.Max(version.DueMs, fact.NextDueMs);
             Duplicates.Allow(DuplicateCause.Failed);
@@ -299,7 +304,7 @@ public sealed partial class JobChecker
             return send.EndUs == long.MaxValue;
         }
 
-        var isStopped = _versions.TryGetValue((claim.Fact.Group, claim.Fact.Version), out var version)
+        var isStopped = _versions.TryGetValue((claim.Fact.Key, claim.Fact.Version), out var version)
             && version.StoppedAt != default;
         var sendWithinMs = claim.Fact.SendByMs - claim.Fact.TimeMs;
         var isInTime = (_violations.NowUs - claim.AppendedUs) / 1_000

@@ -16,7 +16,7 @@ public sealed partial class JobChecker
     private readonly RaftChecker _raft;
     private readonly RouteHistory _routes;
     private readonly Dictionary<string, KeyRecord> _keys = [];
-    private readonly Dictionary<(GroupId Group, CommandNumber Version), VersionRecord> _versions = [];
+    private readonly Dictionary<(string Key, CommandNumber Version), VersionRecord> _versions = [];
     private readonly Dictionary<(GroupId Group, CommandNumber Claim), ClaimRecord> _claims = [];
     private readonly Dictionary<RequestId, RequestRecord> _requests = [];
     private readonly Dictionary<GroupId, (long AgeMs, long LastMs)> _ages = [];
@@ -53,6 +53,7 @@ public sealed partial class JobChecker
     public void ClientCommitted(ClientFact fact)
     {
         var key = KeyOf(fact.Group, fact.Key);
+        ForgetIfRemoved(key, fact.Request);
         if (IsRepeat(fact))
         {
             _reach.Hit(Reach.RequestIdRepeated);
@@ -60,14 +61,12 @@ public sealed partial class JobChecker
         }
 
         var before = key.Row;
-        Step(key, new JobAction
+        Step(key, ActionOf(fact));
+        if (fact.IsOfOperation || _forgotten.Contains(fact.Request))
         {
-            Kind = fact.Kind,
-            Number = fact.Number,
-            Fingerprint = fact.Fingerprint,
-            IfMatch = fact.IfMatch,
-            Answer = fact.Answer,
-        });
+            AddToHistory(key, ActionOf(fact));
+        }
+
         Remember(fact);
         if (fact.Answer.Code == ErrorCode.None)
         {
@@ -90,7 +89,7 @@ public sealed partial class JobChecker
         }
 
         Step(key, ActionOf(fact));
-        if (!fact.TookEffect || !_versions.TryGetValue((fact.Group, fact.Version), out var version))
+        if (!fact.TookEffect || !_versions.TryGetValue((fact.Key, fact.Version), out var version))
         {
             return;
         }
@@ -131,7 +130,7 @@ public sealed partial class JobChecker
 
         if (fact.IsRouteGone && fact.TookEffect)
         {
-            RouteGone(fact.Group, fact.Version);
+            RouteGone(fact.Key, fact.Version);
         }
 
         if (before.Status == JobStatus.Unknown && key.Row.Status != JobStatus.Unknown)
@@ -164,12 +163,12 @@ public sealed partial class JobChecker
 
         if (fact.Kind == JobActionKind.RouteGone)
         {
-            RouteGone(fact.Group, fact.Version);
+            RouteGone(fact.Key, fact.Version);
             return;
         }
 
         _reach.Hit(Reach.Expired);
-        var isKnown = _versions.TryGetValue((fact.Group, fact.Version), out var version);
+        var isKnown = _versions.TryGetValue((fact.Key, fact.Version), out var version);
         var nowUs = _violations.NowUs + ClockRangeUs(AppendedUs(fact.Group, fact.Number)).MostUs;
         var earlyUs = isKnown ? (version!.ExpiresAtMs * 1_000) - _options.ClockErrorUs - nowUs : 0;
         if (earlyUs > 0)
@@ -181,6 +180,15 @@ public sealed partial class JobChecker
     /// <summary>The errors of the wall clocks that a node may have gone by since a moment of true time.</summary>
     private (long LeastUs, long MostUs) ClockRangeUs(long sinceUs) =>
         _options.CommonClock?.RangeUs(_violations.NowUs - sinceUs) ?? default;
+
+    private static JobAction ActionOf(ClientFact fact) => new()
+    {
+        Kind = fact.Kind,
+        Number = fact.Number,
+        Fingerprint = fact.Fingerprint,
+        IfMatch = fact.IfMatch,
+        Answer = fact.Answer,
+    };
 
     private static JobAction ActionOf(ClaimFact fact) => new()
     {
@@ -280,8 +288,7 @@ public sealed partial class JobChecker
 
         if (action.Kind >= JobActionKind.Claim)
         {
-            var appendedUs = AppendedUs(key.Group, action.Number);
-            key.System.Add(new TimedAction(action, appendedUs, _violations.NowUs, MayBeLost: false));
+            AddToHistory(key, action);
         }
 
         if (next != key.Row)
@@ -289,6 +296,9 @@ public sealed partial class JobChecker
             (key.Row, key.ChangedUs) = (next, _violations.NowUs);
         }
     }
+
+    private void AddToHistory(KeyRecord key, JobAction action) => key.System.Add(
+        new TimedAction(action, AppendedUs(key.Group, action.Number), _violations.NowUs, MayBeLost: false));
 
     private long AppendedUs(GroupId group, CommandNumber number) =>
         _raft.TryGetAppended(group, number.Index, out var trueUs, out _) ? trueUs : 0;

@@ -30,6 +30,7 @@ public static class JobModel
             JobActionKind.Outcome => Outcome(row, action, out next),
             JobActionKind.Expire => Expire(row, action, out next),
             JobActionKind.RouteGone => RouteGone(row, action, out next),
+            JobActionKind.Remove => Remove(row, out next),
             _ => throw new InvariantViolationException($"unknown action {action.Kind}"),
         };
     }
@@ -286,6 +287,12 @@ public static class JobModel
         var isInherited = row.Status == JobStatus.Claimed && !row.IsStopped && action.Claim == row.Claim
             && action.Claim != default;
         return !action.TookEffect || ((row.IsWaiting || isInherited) && row.Version == action.Version);
+    }
+
+    private static bool Remove(in JobRow row, out JobRow next)
+    {
+        next = default;
+        return row.Status is not (JobStatus.Absent or JobStatus.Claimed);
     }
 
     private static JobRow Written(JobAction action, ulong fingerprint) => new()

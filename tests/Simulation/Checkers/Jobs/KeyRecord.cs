@@ -22,6 +22,9 @@ public sealed class KeyRecord(GroupId group, string key)
     /// <summary>When the row last changed, by true time.</summary>
     public long ChangedUs { get; internal set; }
 
+    /// <summary>The command that last removed the job and its memory of requests, or none.</summary>
+    public CommandNumber RemovedAt { get; internal set; }
+
     /// <summary>Claims, outcomes, expiries: with the times of their first append and first apply.</summary>
     public List<TimedAction> System { get; } = [];
 }

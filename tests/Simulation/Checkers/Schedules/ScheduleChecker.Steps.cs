@@ -92,7 +92,8 @@ public sealed partial class ScheduleChecker
         ScheduleModel schedule, AdvanceSchedule step, Timeline timeline, in ScheduleEvent created, Applied applied)
     {
         var definition = schedule.Definition;
-        if (definition.Overlap != OverlapPolicy.Allow && schedule.Jobs is [.., var last] && IsOpen(last.Key))
+        if (definition.Overlap != OverlapPolicy.Allow && schedule.Jobs is [.., var last] && IsOpen(last.Key)
+            && !_redriven.Contains(last.Key))
         {
             violations.Add("schedule-overlap", $"{created.Key} is created while {last.Key} is unfinished");
         }

@@ -15,6 +15,7 @@ public sealed partial class ScheduleChecker(
     private readonly Dictionary<JobKey, ScheduleModel> _schedules = [];
     private readonly HashSet<RequestId> _applied = [];
     private readonly Dictionary<RequestId, JobKey> _effective = [];
+    private readonly HashSet<string> _redriven = [];
 
     /// <summary>Returns whether a replica has applied a request.</summary>
     public bool WasApplied(RequestId request) => _applied.Contains(request);
@@ -50,6 +51,24 @@ public sealed partial class ScheduleChecker(
             else if (asked is PutSchedule && answer is { IsOk: true, View: { } view })
             {
                 schedule!.RouteRevision = ScheduleRow.Decode(view.Row)!.RouteRevision;
+            }
+        }
+    }
+
+    /// <summary>A bulk operation gave a schedule's job another due time. A schedule does not follow a redriven job.
+    /// </summary>
+    public void JobRescheduled(string job, UnixMs due, bool isRedriven)
+    {
+        if (isRedriven)
+        {
+            _redriven.Add(job);
+        }
+
+        foreach (var known in _schedules.Values.Select(schedule => schedule.Jobs))
+        {
+            if (known.FindLastIndex(other => other.Key == job) is >= 0 and var index)
+            {
+                known[index] = known[index] with { Due = due };
             }
         }
     }
@@ -162,7 +181,7 @@ public sealed partial class ScheduleChecker(
     {
         var tracked = schedule.Written.TakeLast(ScheduleRow.OpenMax).ToHashSet();
         foreach (var job in schedule.Jobs.TakeLast(ScheduleRow.OpenMax)
-            .Where(job => job.Due > time && tracked.Contains(job.Key)))
+            .Where(job => job.Due > time && tracked.Contains(job.Key) && !_redriven.Contains(job.Key)))
         {
             if (jobs.Keys[job.Key].Row is { Status: JobStatus.Scheduled }
                 or { Status: JobStatus.Claimed, Former: JobStatus.Scheduled, IsStopped: false })

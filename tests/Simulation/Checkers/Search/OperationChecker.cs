@@ -1,0 +1,125 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Checkers.Jobs;
+
+namespace TimeMachine.Simulation.Checkers.Search;
+
+/// <summary>The rules <c>operation-cover</c> and <c>operation-stuck</c>. A bulk operation handles the jobs that matched
+/// at its start, each once, until its quota is used or it is stopped. Its changes go to the <see cref="JobChecker"/>,
+/// whose rules then apply to them.</summary>
+public sealed partial class OperationChecker(
+    JobChecker jobs, RouteHistory routes, ViolationLog violations, ReachCounters reach)
+{
+    private const string Cover = "operation-cover";
+    private readonly Dictionary<GroupId, (VNodeRows Rows, List<OperationModel> Operations)> _vnodes = [];
+
+    /// <summary>Returns the rows of a vnode.</summary>
+    public VNodeRows RowsOf(GroupId group) =>
+        (_vnodes.TryGetValue(group, out var vnode) ? vnode : _vnodes[group] = (new VNodeRows(group), [])).Rows;
+
+    /// <summary>A command was applied for the first time anywhere. The rows do not include its entry yet.</summary>
+    public void Committed(VNodeRows rows, IReadOnlyList<JobCommand> commands, int position, ApplyOutput output)
+    {
+        var answer = output.Answers[position].Answer;
+        if (commands[position] is not (PutOperation or AdvanceOperation or AdvanceFinishedFloor) || !answer.IsOk)
+        {
+            return;
+        }
+
+        var (operations, number) = (_vnodes[rows.Group].Operations, CommandNumber.At(answer.Offset, position));
+        var after = rows.StateAfter(commands, position + 1);
+        if (commands[position] is PutOperation put)
+        {
+            var operation = operations.Find(known => known.First.Spec.Id == put.Spec.Id);
+            reach.Hit(Reach.OperationRepeated, operation is not null && !put.IsStop ? 1 : 0);
+            if (operation is null)
+            {
+                var owed = rows.JobsAfter(commands, position).Where(job => JobOracle.Matches(put.Spec.Filter, job));
+                operation = new OperationModel(rows.Group, number, put) { Owed = owed.ToDictionary(job => job.Key) };
+                operations.Add(operation);
+            }
+
+            Started(operation, put, answer.IsNew != (operation.Start == number));
+            CheckProgress(operation, after);
+        }
+        else if (commands[position] is AdvanceOperation advance)
+        {
+            var operation = operations.Single(known => known.Start == advance.Operation);
+            var step = new Step(rows.Group, number, advance, rows.StateAfter(commands, position), after, output);
+            var covered = output.Covered.FindAll(job => job.Operation == operation.Start);
+            covered.ForEach(job => Handled(operation, step, job));
+            CheckProgress(operation, after);
+        }
+        else
+        {
+            var old = rows.JobsAfter(commands, position).Where(job => VNodeRows.MayBeOver(job, after.PurgeFilter));
+            old.Where(job => after.Get(job.Key) is null).ToList().ForEach(job => Lapsed(operations, job.Key, number));
+        }
+    }
+
+    /// <summary>Checks, long after the faults and the last start, that all operations have ended.</summary>
+    public void CheckEnd()
+    {
+        foreach (var (rows, _) in _vnodes.Values)
+        {
+            foreach (var row in rows.Machine.AllOperations.Where(row => row.NeedsSteps || !row.IsFinished))
+            {
+                violations.Add("operation-stuck", $"group {rows.Group} has not ended {row}");
+            }
+        }
+    }
+
+    private void Started(OperationModel operation, PutOperation put, bool isAnswerWrong)
+    {
+        if (isAnswerWrong)
+        {
+            violations.Add(Cover, $"{operation} is started twice, or not at all");
+        }
+
+        var isStopped = put.IsStop && !operation.IsFinished;
+        reach.Hit(Reach.OperationStopped, isStopped && operation.ChangedCount > 0 ? 1 : 0);
+        operation.IsStopped |= isStopped;
+    }
+
+    private void Lapsed(List<OperationModel> operations, JobKey key, CommandNumber number)
+    {
+        reach.Hit(Reach.RetentionEnded);
+        jobs.Removed(key.ToString(), number);
+        operations.FindAll(known => known.Owed.ContainsKey(key)).ForEach(known => known.Lapsed.Add(key));
+    }
+
+    /// <summary>The stored progress is true, and an operation finishes only when it owes nothing.</summary>
+    private void CheckProgress(OperationModel operation, JobStateMachine after)
+    {
+        var row = after.AllOperations.Single(row => row.Start == operation.Start);
+        if ((row.ChangedCount, row.SkippedCount, row.IsStopped)
+            != (operation.ChangedCount, operation.SkippedCount, operation.IsStopped))
+        {
+            violations.Add(Cover, $"{operation} has changed {operation.ChangedCount} jobs and skipped "
+                + $"{operation.SkippedCount}, but reports {row}");
+        }
+
+        if (operation.IsFinished || !row.IsFinished)
+        {
+            return;
+        }
+
+        operation.IsFinished = true;
+        var missed = operation.Owed.Values.FirstOrDefault(job => !operation.Lapsed.Contains(job.Key));
+        reach.Hit(Reach.OperationLimited, missed is not null && !operation.IsStopped ? 1 : 0);
+        if (missed is not null && operation.QuotaLeft > 0)
+        {
+            violations.Add(Cover, $"{operation} has finished without {JobOracle.Describe(missed)}");
+        }
+    }
+
+    /// <summary>An applied step, the states around it, and the output of its whole entry.</summary>
+    private sealed record Step(
+        GroupId Group,
+        CommandNumber Number,
+        AdvanceOperation Command,
+        JobStateMachine Before,
+        JobStateMachine After,
+        ApplyOutput Output);
+}

@@ -1,0 +1,133 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Simulation.Workload;
+
+namespace TimeMachine.Simulation.Checkers.Search;
+
+/// <summary>The rules <c>counts-rows</c> and <c>search-rows</c>: counts and searches agree with the rows.</summary>
+/// <remarks>A query may see any state between its call and its answer. So the jobs that have changed since the call may
+/// be missing or present, and all others must be exact.</remarks>
+public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
+{
+    private static readonly JobFilter All = new() { Database = JobPlan.Database };
+    private static readonly VNodeQuery CountAll = new(QueryKind.Count, All);
+
+    /// <summary>Checks after an entry that the counters have the number of jobs in each state.</summary>
+    public void CheckTotals(VNodeRows rows)
+    {
+        var counts = rows.Machine.Query(CountAll).Last()!.Counts;
+        if (!counts.SequenceEqual(rows.Totals))
+        {
+            violations.Add("counts-rows", $"group {rows.Group} counts {string.Join(' ', counts)} at "
+                + $"{rows.Machine.Applied}, the rows are {string.Join(' ', rows.Totals)}");
+        }
+    }
+
+    /// <summary>Checks all counters of a replica, its index by state, and a part of its index by tag.</summary>
+    public void CheckReplica(VNodeRows rows, JobStateMachine replica)
+    {
+        VNodeQuery[] queries =
+        [
+            new(QueryKind.Routes, All),
+            new(QueryKind.Collections, All),
+            QueryDraws.HoursAroundTheRun,
+            new(QueryKind.Count, All with { Due = TimeWindow.Always with { From = new UnixMs(1) } }),
+            new(QueryKind.Count, All with { Tags = JobTags.Of([new("region", "0")]) }),
+        ];
+        foreach (var first in queries)
+        {
+            for (var query = first with { Limit = VNodeQuery.ItemsMax }; query is not null && violations.Count == 0;)
+            {
+                var result = replica.Query(query).Last()!;
+                Check(rows, replica.Applied, query, result);
+                query = QueryDraws.NextPage(query, result);
+            }
+        }
+    }
+
+    /// <summary>Checks one page of a query. The pages have no gaps between them, so this covers the whole query.
+    /// </summary>
+    /// <param name="rows">The vnode's rows now.</param>
+    /// <param name="since">The oldest state that the query may have seen.</param>
+    /// <param name="query">A read of jobs or counts.</param>
+    /// <param name="result">Its result.</param>
+    public void Check(VNodeRows rows, LogIndex since, VNodeQuery query, QueryResult result)
+    {
+        if (result.Reached <= query.After)
+        {
+            violations.Add("search-rows", $"{query} of group {rows.Group} makes no progress");
+        }
+
+        var changes = rows.ChangesAfter(since);
+        var changed = changes.ToHashSet();
+        var matching = rows.Jobs.Where(job => IsOnPage(query, result, job) && !changed.Contains(job.Key));
+        reach.Hit(Reach.QueryContinued, QueryDraws.NextPage(query, result) is null ? 0 : 1);
+        if (query.Kind == QueryKind.Jobs)
+        {
+            CheckJobs(rows.Group, query, result, JobOracle.InOrder(matching).ToList(), changed);
+            return;
+        }
+
+        var excess = CountsOf(query, result).ToDictionary();
+        foreach (var (cell, count) in matching.CountBy(job => CellOf(query, job)))
+        {
+            excess[cell] = excess.GetValueOrDefault(cell) - count;
+        }
+
+        if (excess.Values.Any(count => count < 0) || excess.Values.Sum() > changes.Count)
+        {
+            violations.Add("counts-rows", $"{query} of group {rows.Group} differs from the rows by "
+                + $"{string.Join(' ', excess.Where(cell => cell.Value != 0))} after {changes.Count} changes");
+        }
+    }
+
+    private static bool IsOnPage(VNodeQuery query, QueryResult result, JobView job)
+    {
+        if (query.Kind is not (QueryKind.Collections or QueryKind.Routes))
+        {
+            return JobPosition.Of(job) > query.After && JobPosition.Of(job) <= result.Reached
+                && JobOracle.Matches(query.Filter, job);
+        }
+
+        var name = CellOf(query, job).Name;
+        return string.CompareOrdinal(name, query.AfterName) > 0
+            && (result.GroupsReached.Length == 0 || string.CompareOrdinal(name, result.GroupsReached) <= 0);
+    }
+
+    /// <summary>Returns the place in a result at which a job is counted.</summary>
+    private static (string Name, long Index) CellOf(VNodeQuery query, JobView job) => query.Kind switch
+    {
+        QueryKind.Count => ("", (int)job.State - 1),
+        QueryKind.Histogram => ("", (job.Due - query.Filter.Due.From) / query.StepMs),
+        QueryKind.Collections => (job.Key.Collection, (int)job.State - 1),
+        QueryKind.Routes => (job.Content.Route.Id, (int)job.State - 1),
+        _ => throw new InvariantViolationException($"{query.Kind} counts nothing."),
+    };
+
+    private static IEnumerable<((string Name, long Index), long Count)> CountsOf(VNodeQuery query, QueryResult result)
+    {
+        var groups = query.Kind is QueryKind.Count or QueryKind.Histogram ? [new("", result.Counts)] : result.Groups;
+        return groups.SelectMany(group => group.Counts.Select((count, index) => ((group.Name, (long)index), count)));
+    }
+
+    private void CheckJobs(
+        GroupId group, VNodeQuery query, QueryResult result, List<JobView> expected, HashSet<JobKey> changed)
+    {
+        reach.Hit(Reach.JobFound, result.Jobs.Count);
+        if (result.Jobs.Count > query.Limit || !result.Jobs.SequenceEqual(JobOracle.InOrder(result.Jobs))
+            || !result.Jobs.All(job => IsOnPage(query, result, job)))
+        {
+            violations.Add("search-rows", $"{query} of group {group} returns too many, unsorted or unwanted jobs: "
+                + string.Join(", ", result.Jobs.Select(JobOracle.Describe)));
+        }
+
+        var found = result.Jobs.Where(job => !changed.Contains(job.Key)).ToList();
+        var sameCount = found.Zip(expected).TakeWhile(pair => JobOracle.IsSame(pair.First, pair.Second)).Count();
+        if (sameCount < Math.Max(found.Count, expected.Count))
+        {
+            violations.Add("search-rows", $"{query} of group {group} returns "
+                + $"{JobOracle.Describe(found.ElementAtOrDefault(sameCount))} in place of "
+                + JobOracle.Describe(expected.ElementAtOrDefault(sameCount)));
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Core.Raft;
+using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Checkers.Jobs;
+using TimeMachine.Simulation.Rows;
+using TimeMachine.Simulation.Workload;
+
+namespace TimeMachine.Simulation.Checkers.Search;
+
+/// <summary>The jobs of a vnode after all entries that any replica has applied. They come from a further replica that
+/// no fault affects. They are read only by id, never through an index or a counter.</summary>
+public sealed class VNodeRows
+{
+    private static readonly JobOptions Options = new() { DrawnAgeMs = JobCheckOptions.DrawnAgeMs };
+    private readonly MemoryRowStore _store = new();
+    private readonly ApplyOutput _output = new();
+    private readonly Dictionary<JobKey, JobView> _jobs = [];
+    private readonly List<(LogIndex Index, JobKey Key)> _changes = [];
+    private readonly long[] _totals = new long[StateSet.StateCount];
+
+    /// <summary>Makes the rows of a vnode whose log is empty.</summary>
+    public VNodeRows(GroupId group) => (Group, Machine) = (group, JobStateMachine.Load(_store, Options));
+
+    /// <summary>The vnode's group.</summary>
+    public GroupId Group { get; }
+
+    /// <summary>The state machine of the further replica.</summary>
+    public JobStateMachine Machine { get; }
+
+    /// <summary>All jobs, in no particular order.</summary>
+    public IEnumerable<JobView> Jobs => _jobs.Values;
+
+    /// <summary>The number of jobs in each state.</summary>
+    public IReadOnlyList<long> Totals => _totals;
+
+    /// <summary>Returns the key of each change of a job after an entry. A key may occur more than once.</summary>
+    public List<JobKey> ChangesAfter(LogIndex index) =>
+        [.. _changes.Skip(_changes.FindLastIndex(change => change.Index <= index) + 1).Select(change => change.Key)];
+
+    /// <summary>Applies the next entry, and reads the jobs that it may have changed.</summary>
+    public void Apply(Term term, IReadOnlyList<JobCommand> commands, ReadOnlyMemory<byte> payload)
+    {
+        var floors = Machine.PurgeFilter;
+        _output.Clear();
+        Machine.Apply(
+            Machine.Applied + 1, term, payload.IsEmpty ? EntryKind.Empty : EntryKind.Commands, payload, _output);
+        foreach (var command in commands)
+        {
+            if (command is KeyedCommand keyed)
+            {
+                Read(keyed.Key);
+            }
+        }
+
+        _output.Effects.ForEach(effect => Read(effect.Key));
+        _output.ScheduleEvents.ForEach(happened => Read(happened.Key));
+        _output.Covered.ForEach(covered => Read(covered.Key));
+        if (floors != Machine.PurgeFilter)
+        {
+            Jobs.Where(job => MayBeOver(job, Machine.PurgeFilter)).ToList().ForEach(job => Read(job.Key));
+        }
+    }
+
+    /// <summary>Returns whether a job finished before one of the floors of the retention.</summary>
+    public static bool MayBeOver(JobView job, PurgeFilter floors) =>
+        job.EndedAt != default && (job.EndedAt < floors.FinishedFloor || job.EndedAt < floors.DeadFloor);
+
+    /// <summary>Returns the state after the first commands of the next entry.</summary>
+    public JobStateMachine StateAfter(IReadOnlyList<JobCommand> commands, int count)
+    {
+        if (count == 0)
+        {
+            return Machine;
+        }
+
+        var batch = new CommandBatch { Level = FeatureLevel.Newest };
+        Invariant.Require(commands.Take(count).All(batch.TryAdd));
+        Machine.WriteCheckpoint();
+        var copy = JobStateMachine.Load(_store.Clone(), Options);
+        copy.Apply(copy.Applied + 1, default, EntryKind.Commands, batch.Payload.ToArray(), new ApplyOutput());
+        return copy;
+    }
+
+    /// <summary>Returns all jobs after the first commands of the next entry.</summary>
+    public IEnumerable<JobView> JobsAfter(IReadOnlyList<JobCommand> commands, int count)
+    {
+        var all = new JobListRequest
+        {
+            Database = JobPlan.Database,
+            Collection = "",
+            RowsMax = int.MaxValue,
+            JobsMax = int.MaxValue,
+            BytesMax = int.MaxValue,
+        };
+        return count == 0 ? Jobs : StateAfter(commands, count).List(all).Jobs;
+    }
+
+    private void Read(JobKey key)
+    {
+        var (old, job) = (_jobs.GetValueOrDefault(key), key.IsEmpty ? null : Machine.Get(key));
+        if (JobOracle.IsSame(old, job))
+        {
+            return;
+        }
+
+        _changes.Add((Machine.Applied, key));
+        if (old is not null)
+        {
+            _totals[(int)old.State - 1]--;
+            _jobs.Remove(key);
+        }
+
+        if (job is not null)
+        {
+            _totals[(int)job.State - 1]++;
+            _jobs.Add(key, job);
+        }
+    }
+}

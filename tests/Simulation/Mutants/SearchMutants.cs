@@ -1,0 +1,53 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Bugs in counters, searches and bulk operations.</summary>
+internal static class SearchMutants
+{
+    private const string Counts = "counts-rows";
+    private const string Search = "search-rows";
+    private const string Cover = "operation-cover";
+    private const string Stuck = "operation-stuck";
+    private const string Advance = "AdvanceOperation.cs";
+    private const string Index = "JobIndex.cs";
+    private const string Ranges = "JobSearch.Ranges.cs";
+    private const string Table = "OperationTable.cs";
+    private const string MoveCursor =
+        "vnode.Operations.Put(operation with { Cursor = JobPosition.Max(Cursor, operation.Cursor) });";
+
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("counters-not-flushed-at-checkpoint", Index, "Counters.Flush();", "") { Rule = Counts },
+        new("expiry-not-subtracted", "JobCounters.cs",
+            "AddToTotals(row.Key.Span[MinutePrefixBytes..], -CountOf(row));", "") { Rule = Counts },
+        new("claims-counted-twice", "QueryRun.cs", "counts[(int)claim.RowState - 1]--;", "") { Rule = Counts },
+        new("index-entry-not-deleted", Index, "store.Delete(_key.Written);", "") { Rule = Counts },
+        new("backlog-not-indexed", Index, " || row.InBacklog", ""),
+        new("search-checks-one-tag", "JobMatcher.cs", "&& row.Content.Tags.ContainsAll(filter.Tags)",
+            "&& (filter.Tags.IsEmpty || !row.Content.Tags.IsEmpty)"),
+        new("search-passes-an-unread-range", Ranges, "left is null || right < left ? right : left", "right ?? left")
+        {
+            Rule = Search,
+        },
+        new("search-exceeds-its-limit", "JobSearch.cs", " || into.Count == jobsMax", "") { Rule = Search },
+        new("search-ignores-the-order", "QueryRun.cs", "jobs.Add(vnode", "jobs.Insert(0, vnode") { Rule = Search },
+        new("operation-without-marks", Table, "isMisleading && !TryFindMark", "false && !TryFindMark") { Rule = Cover },
+        new("every-mark-is-owed", Table, "[was ? (byte)1 : (byte)0]", "[1]") { Rule = Cover },
+        new("operation-changes-a-replaced-job", Advance, "row.Version < operation.Start && ", "") { Rule = Cover },
+        new("cursor-moved-after-the-changes", Advance, MoveCursor, "")
+        {
+            Also = (Advance, "StepCount = Step + 1,",
+                "StepCount = Step + 1, Cursor = JobPosition.Max(Cursor, operation.Cursor),"),
+            Rule = Cover,
+        },
+        new("step-exceeds-the-quota", Advance, "Math.Clamp(operation.QuotaLeft, 0, covered.Count)",
+            "(operation.QuotaLeft > 0 ? covered.Count : 0)") { Rule = Cover },
+        new("stopped-operation-goes-on", "OperationRow.cs", "IsStopped ? 0 : Quota", "Quota") { Rule = Cover },
+        new("repeated-start-runs-again", "PutOperation.cs", "row.Spec.Id == Spec.Id",
+            "row.Spec.Id == Spec.Id && !row.IsFinished") { Rule = Cover },
+        new("removed-marks-still-counted", Advance, "operation.MarkCount - marksRemoved", "operation.MarkCount")
+        {
+            Also = ("NodeCore.Operations.cs", "isHeld: code != ErrorCode.None", "isHeld: true"),
+            Rule = Stuck,
+        },
+    ];
+}
