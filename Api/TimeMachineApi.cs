@@ -104,6 +104,7 @@ public static class TimeMachineApi
         Create<ScheduleEndpoints>().Map(api.MapGroup("").WithTags("Schedules"));
         Create<RouteEndpoints>().Map(api.MapGroup("").WithTags("Routes"));
         Create<ActivityEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
+        Create<EventEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
         Create<DatabaseEndpoints>().Map(api.MapGroup("").WithTags("Databases"));
         Create<KeyEndpoints>().Map(api.MapGroup("").WithTags("Keys"));
         Create<ClusterEndpoints>().Map(api.MapGroup("").WithTags("Cluster"));

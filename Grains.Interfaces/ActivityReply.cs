@@ -27,7 +27,7 @@ public sealed record ActivityReply : Reply
     [Id(3)]
     public Lateness? Lateness { get; init; }
 
-    /// <summary>The routes: held ones first, then by failed attempts, by succeeded attempts, and by id.</summary>
+    /// <summary>The routes: held ones first, then by failed attempts, dead jobs, succeeded attempts, and id.</summary>
     [Id(4)]
     public ImmutableArray<RouteActivity> Routes { get; init; } = [];
 }

@@ -6,7 +6,15 @@ namespace TimeMachine.Grains.Interfaces;
 public interface IActivityGrain : IGrainWithStringKey
 {
     /// <summary>Reads the attempts of the last hour, by minute and by route.</summary>
-    [ResponseTimeout("00:00:15")]
+    [ResponseTimeout("00:00:30")]
     [Alias("get")]
     public Task<ActivityReply> GetAsync();
+
+    /// <summary>Reads the changes of jobs since a cursor. It does not wait for new ones.</summary>
+    /// <param name="selector">The jobs, and their states after a change. It must have no time window.</param>
+    /// <param name="cursor">The cursor of a page or an event of the last five minutes. With null, the page is empty,
+    /// and its cursor stands for the present.</param>
+    [ResponseTimeout("00:00:05")]
+    [Alias("events")]
+    public Task<EventPage> ReadAsync(JobSelector selector, string? cursor = null);
 }

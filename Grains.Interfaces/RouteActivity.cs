@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The attempts of one route in the last hour.</summary>
@@ -29,6 +31,10 @@ public sealed record RouteActivity
     /// <summary>Null if no request was sent.</summary>
     [Id(5)]
     public Lateness? Lateness { get; init; }
+
+    /// <summary>The route's present jobs by state; null if they could not be counted.</summary>
+    [Id(6)]
+    public ImmutableDictionary<JobStatus, long>? States { get; init; }
 }
 
 /// <summary>A failed attempt and its job.</summary>

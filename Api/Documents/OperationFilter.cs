@@ -151,6 +151,11 @@ internal sealed class OperationFilter : IOperationFilter
         }
 
         ok.Description = ok.Description == "OK" ? "Done." : ok.Description;
+        if (ok.Content!.ContainsKey(MediaType.Events))
+        {
+            ok.Content[MediaType.Events] = new OpenApiMediaType { Schema = Text("Server-sent events.") };
+        }
+
         var version = new OpenApiHeader { Schema = Text("The version, in quotes.", ["\"65536\""]) };
         foreach (var response in responses.Values.Cast<OpenApiResponse>())
         {

@@ -16,6 +16,7 @@ internal static class MediaType
 {
     public const string Json = "application/json";
     public const string Lines = "application/x-ndjson";
+    public const string Events = "text/event-stream";
 
     /// <summary>The media type of errors (RFC 9457).</summary>
     public const string Problem = "application/problem+json";

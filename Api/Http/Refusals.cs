@@ -22,6 +22,9 @@ internal static class Refusals
     public static ErrorReply Busy { get; } =
         new(ErrorCodes.Overloaded, "Too many request bodies are being processed. Nothing was done.");
 
+    public static ErrorReply TooManyStreams { get; } =
+        new(ErrorCodes.Overloaded, "Too many event streams are open. Close one, or use another node.");
+
     public static ErrorReply OutcomeUnknown { get; } =
         new(ErrorCodes.OutcomeUnknown, "No response came in time. The change may or may not take effect.");
 

@@ -34,6 +34,7 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(DatabaseSpecRequest))]
 [JsonSerializable(typeof(DoneResponse))]
 [JsonSerializable(typeof(GroupPageResponse))]
+[JsonSerializable(typeof(EventPageResponse))]
 [JsonSerializable(typeof(HealthResponse))]
 [JsonSerializable(typeof(HistogramResponse))]
 [JsonSerializable(typeof(JobChangeResponse))]

@@ -23,6 +23,12 @@ public static class SearchRules
         _ => null,
     };
 
+    /// <summary>Checks the conditions of an event stream.</summary>
+    public static ErrorReply? CheckForEvents(JobSelector? selector) => Check(selector)
+        ?? (selector is { DueFromMs: null, DueToMs: null, FinishedFromMs: null, FinishedToMs: null }
+            ? null
+            : InvalidField.Because("filter", "must have no time window"));
+
     /// <summary>Checks a bulk operation.</summary>
     public static ErrorReply? Check(BulkSpec? operation) => operation switch
     {

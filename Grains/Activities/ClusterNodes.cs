@@ -7,11 +7,18 @@ namespace TimeMachine.Grains.Activities;
 internal sealed partial class ClusterNodes(NodeService service, IGrainFactory grains, ILogger<ClusterNodes> log)
     : INodes
 {
-    /// <remarks>A node that is being removed is included while it runs: it may still lead vnodes.</remarks>
-    public Task<NodeActivity?[]> ReadActivityAsync(string database, int lastMinute) => Task.WhenAll(
+    public Task<NodeActivity?[]> ReadActivityAsync(string database, int lastMinute) =>
+        AskAllAsync(node => node.ReadActivityAsync(database, lastMinute));
+
+    public async Task<VNodeChanges[]> ReadChangesAsync(ChangeQuery query) =>
+        [.. (await AskAllAsync(node => node.ReadChangesAsync(query))).SelectMany(static replicas => replicas ?? [])];
+
+    /// <summary>A node that is being removed is asked while it runs, because it may still lead vnodes.</summary>
+    private Task<T?[]> AskAllAsync<T>(Func<IRaftLogGrain, Task<T?>> ask)
+        where T : class => Task.WhenAll(
         from planned in service.Plan?.Nodes ?? []
         where planned.IsIn || service.NameOfActive(new NodeId(planned.Id)) is not null
-        select TryAskAsync(new NodeId(planned.Id), node => node.ReadActivityAsync(database, lastMinute)));
+        select TryAskAsync(new NodeId(planned.Id), ask));
 
     private async Task<T?> TryAskAsync<T>(NodeId target, Func<IRaftLogGrain, Task<T?>> ask)
         where T : class

@@ -57,6 +57,11 @@ internal interface IRaftLogGrain : IGrainWithStringKey
     [Alias("activity")]
     public Task<NodeActivity?> ReadActivityAsync(string database, int lastMinute);
 
+    /// <summary>Returns an item for each vnode's replica on the node; null while the node is not open.</summary>
+    [ResponseTimeout("00:00:01")]
+    [Alias("changes")]
+    public Task<VNodeChanges[]?> ReadChangesAsync(ChangeQuery query);
+
     /// <summary>Returns the node's report; null while the node is not open.</summary>
     [ResponseTimeout("00:00:02")]
     [Alias("report")]

@@ -342,6 +342,7 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
             {
                 VNodeCount = plan.VNodeCount,
                 Databases = _options.DatabaseDefaults.ToDefaults(_options.DatabaseMaxima),
+                ChangeBytesMax = (long)_options.Node.EventMemoryMib << 20,
                 TimeZones = _options.TimeZones,
                 Checkpoints = _options.Checkpoints.ToOptions(),
                 Trigger = new TriggerOptions

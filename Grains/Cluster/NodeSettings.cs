@@ -49,6 +49,11 @@ public sealed class NodeSettings
     [Range(0, 100_000)]
     public int RouteMetricsMax { get; set; } = 1_000;
 
+    /// <summary>The memory for the recent changes of jobs, from which event streams resume: 1 to 1,024 MiB. At the
+    /// limit, the oldest changes are dropped.</summary>
+    [Range(1, 1_024)]
+    public int EventMemoryMib { get; set; } = 64;
+
     /// <summary>A file with newer time-zone data for schedules, in Noda Time's format NZD. If it is empty, the node
     /// uses
     /// its built-in data.</summary>

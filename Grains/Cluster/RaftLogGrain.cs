@@ -64,9 +64,12 @@ internal sealed class RaftLogGrain(NodeService service) : Grain, IRaftLogGrain
         return [use.Jobs, use.Bytes];
     }
 
-    // Adding up thousands of routes must not delay the Raft messages that this grain receives.
+    // This read and the next one can take milliseconds. They must not delay the Raft messages that this grain receives.
     public Task<NodeActivity?> ReadActivityAsync(string database, int lastMinute) =>
         Task.Run(() => service.ReadActivityAsync(database, lastMinute));
+
+    public Task<VNodeChanges[]?> ReadChangesAsync(ChangeQuery query) => Task.Run(async () =>
+        service.Host is { } host ? query.Search(service.Self, await host.TakeChangesAsync(query)) : null);
 
     public Task<NodeReport?> ReportAsync() => service.ReportAsync();
 

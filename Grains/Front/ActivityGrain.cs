@@ -11,7 +11,9 @@ namespace TimeMachine.Grains.Front;
 /// <summary>Combines what the nodes remember of one database.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class ActivityGrain(ISystemGroup systemGroup, INodes nodes, TimeProvider time) : Grain, IActivityGrain
+internal sealed class ActivityGrain(
+    ISystemGroup systemGroup, IVNodes vnodes, INodes nodes, Searches searches, TimeProvider time)
+    : Grain, IActivityGrain
 {
     /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
@@ -29,6 +31,7 @@ internal sealed class ActivityGrain(ISystemGroup systemGroup, INodes nodes, Time
         }
 
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var counting = RouteCounts.ReadAsync(searches, Database);
         var asked = await nodes.ReadActivityAsync(Database, AttemptHour.MinuteOf(nowMs));
         var parts = asked.OfType<NodeActivity>().ToList();
         var lateness = new LatenessHistogram();
@@ -39,8 +42,21 @@ internal sealed class ActivityGrain(ISystemGroup systemGroup, INodes nodes, Time
             IsComplete = parts.Count == asked.Length,
             Minutes = [.. MinutesOf(parts, AttemptHour.MinuteOf(nowMs))],
             Lateness = lateness.Summarize(),
-            Routes = [.. RoutesOf(parts, routes).Take(ActivityReply.RoutesMax)],
+            Routes = [.. RoutesOf(parts, await counting, routes).Take(ActivityReply.RoutesMax)],
         };
+    }
+
+    public async Task<EventPage> ReadAsync(JobSelector selector, string? cursor = null)
+    {
+        var error = NameRules.Check("db", Database) ?? SearchRules.CheckForEvents(selector)
+            ?? (vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null);
+        if (error is not null || (cursor is null ? [] : EventCursor.Decode(cursor, vnodes.Count)) is not { } positions)
+        {
+            return new EventPage { Error = error ?? PageRules.BadCursor };
+        }
+
+        return await new EventReader(nodes.ReadChangesAsync, vnodes.Count)
+            .ReadAsync(new ChangeQuery { Database = Database, Selector = selector, Positions = positions });
     }
 
     private static IEnumerable<ActivityMinute> MinutesOf(List<NodeActivity> parts, int lastMinute) =>
@@ -68,17 +84,17 @@ internal sealed class ActivityGrain(ISystemGroup systemGroup, INodes nodes, Time
         };
     }
 
-    /// <summary>Lists the existing routes that had attempts, and the first idle ones. Failing routes come first.
-    /// </summary>
-    private IEnumerable<RouteActivity> RoutesOf(List<NodeActivity> parts, RouteTable routes)
+    /// <summary>Lists the existing routes that have attempts or jobs, and the first idle ones.</summary>
+    private IEnumerable<RouteActivity> RoutesOf(List<NodeActivity> parts, RouteCounts counts, RouteTable routes)
     {
         var held = parts.SelectMany(static part => part.Held).ToHashSet();
         var first = routes.ListFrom(RouteKey.Of(Database, RoutesGrain.FirstId), ActivityReply.RoutesMax)
             .Where(route => route.Key.Database == Database).Select(static route => route.Key.Id);
-        return parts.SelectMany(static part => part.Routes.Keys).Union(held)
+        return parts.SelectMany(static part => part.Routes.Keys).Union(held).Union(counts.Routes)
             .Where(id => routes.TryGet(RouteKey.Of(Database, id), out _)).Union(first)
-            .Select(id => ActivityOf(id, parts, held.Contains(id)))
-            .OrderByDescending(static route => (route.IsHeld, route.FailedCount, route.SucceededCount))
+            .Select(id => ActivityOf(id, parts, held.Contains(id)) with { States = counts.Of(id) })
+            .OrderByDescending(static route =>
+                (route.IsHeld, route.FailedCount, route.States?[JobStatus.Dead], route.SucceededCount))
             .ThenBy(static route => route.Id, StringComparer.Ordinal);
     }
 }

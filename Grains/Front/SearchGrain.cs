@@ -44,31 +44,13 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
             return new HistogramReply { Counts = [.. counts], IsExact = isExact };
         });
 
-    public Task<JobGroupPage> CountByCollectionAsync(PageQuery query) => CountGroupsAsync(QueryKind.Collections, query);
+    public Task<JobGroupPage> CountByCollectionAsync(PageQuery query) =>
+        searches.CountGroupsAsync(Database, QueryKind.Collections, query);
 
-    public Task<JobGroupPage> CountByRouteAsync(PageQuery query) => CountGroupsAsync(QueryKind.Routes, query);
-
-    private Task<JobGroupPage> CountGroupsAsync(QueryKind kind, PageQuery query)
-    {
-        var after = "";
-        var error = PageRules.Check(query) ?? (NameCursor.TryRead(query, out after) ? null : PageRules.BadCursor);
-        return searches.RunAsync(Database, error, async search =>
-        {
-            var all = new JobFilter { Database = Database };
-            var (groups, next) =
-                await search.CountGroupsAsync(new VNodeQuery(kind, all) { AfterName = after, Limit = query.Limit });
-            return new JobGroupPage
-            {
-                Groups = [.. groups.Select(GroupOf)],
-                Cursor = next is null ? null : NameCursor.Of(next),
-            };
-        });
-    }
+    public Task<JobGroupPage> CountByRouteAsync(PageQuery query) =>
+        searches.CountGroupsAsync(Database, QueryKind.Routes, query);
 
     private JobFilter FilterOf(JobSelector selector) => SearchForms.FilterOf(Database, selector);
-
-    private static JobGroup GroupOf(CountedGroup group) =>
-        new() { Name = group.Name, States = SearchForms.StatesOf(group.Counts) };
 
     private static async Task<(long[] Counts, bool IsExact)> SumAsync(VNodeSearch search, VNodeQuery query)
     {

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Routing;
@@ -49,6 +50,27 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
             }
         }
     }
+
+    /// <summary>Reads a page of the collections or the routes that have jobs.</summary>
+    public Task<JobGroupPage> CountGroupsAsync(string database, QueryKind kind, PageQuery query)
+    {
+        var after = "";
+        var error = PageRules.Check(query) ?? (NameCursor.TryRead(query, out after) ? null : PageRules.BadCursor);
+        return RunAsync(database, error, async search =>
+        {
+            var all = new JobFilter { Database = database };
+            var (groups, next) =
+                await search.CountGroupsAsync(new VNodeQuery(kind, all) { AfterName = after, Limit = query.Limit });
+            return new JobGroupPage
+            {
+                Groups = [.. groups.Select(GroupOf)],
+                Cursor = next is null ? null : NameCursor.Of(next),
+            };
+        });
+    }
+
+    private static JobGroup GroupOf(CountedGroup group) =>
+        new() { Name = group.Name, States = SearchForms.StatesOf(group.Counts) };
 
     private bool TryBegin(string database)
     {

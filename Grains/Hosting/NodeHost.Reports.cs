@@ -1,7 +1,9 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Routes;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Grains.Hosting;
@@ -50,6 +52,10 @@ public sealed partial class NodeHost
     /// <inheritdoc cref="Core.Triggering.TriggerEngine.HeldRoutesOf"/>
     internal Task<List<string>> ListHeldAsync(string database) =>
         AskLoopAsync(loop => loop.Core.Trigger.HeldRoutesOf(database));
+
+    /// <summary>Takes the excerpts for a query. They are not copied, so this is fast.</summary>
+    internal Task<List<ReplicaChanges>> TakeChangesAsync(ChangeQuery query) =>
+        AskLoopAsync(loop => loop.Core.ReadChanges(query.CopyPositions(), query.CopySources(), loop.Now));
 
     /// <summary>Returns the routes of the system group if this node leads it; otherwise null.</summary>
     internal Task<RouteTable?> CopyRoutesIfLeadingAsync() => AskLoopAsync<RouteTable?>(static loop =>

@@ -17,7 +17,7 @@ internal sealed class ActivityResponse(ActivityReply reply)
     /// <summary>The lateness of all routes. Absent if no request was sent.</summary>
     public LatenessResponse? Lateness => LatenessResponse.Of(reply.Lateness);
 
-    /// <summary>The routes: held ones first, then by failed attempts, by succeeded attempts, and by id.</summary>
+    /// <summary>The routes: held ones first, then by failed attempts, dead jobs, succeeded attempts, and id.</summary>
     [MaxLength(ActivityReply.RoutesMax)]
     public IEnumerable<RouteActivityResponse> Routes =>
         reply.Routes.Select(static route => new RouteActivityResponse(route));

@@ -7,6 +7,15 @@ internal sealed class RouteActivityResponse(RouteActivity route)
     /// <example>hook</example>
     public string Id => route.Id;
 
+    /// <summary>The jobs that are scheduled or retrying. Absent if jobs cannot be counted at the moment.</summary>
+    public long? Waiting => route.States?[JobStatus.Scheduled] + route.States?[JobStatus.Retrying];
+
+    /// <summary>The jobs that are being sent. Absent like <c>waiting</c>.</summary>
+    public long? Open => route.States?[JobStatus.Claimed];
+
+    /// <summary>The dead jobs, also those of earlier hours. Absent like <c>waiting</c>.</summary>
+    public long? Dead => route.States?[JobStatus.Dead];
+
     /// <summary>The attempts that the recipient accepted.</summary>
     public long Succeeded => route.SucceededCount;
 

@@ -45,6 +45,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         Number = CommandNumber.At(Applied + NumbersAhead, position);
         Time = command.Time;
         (Clock, _terms) = (Clock.After(Time), command.Terms);
+        Jobs.Changes = Output.Changes;
+        Jobs.Changes.BeginCommand(Time);
         return command.Apply(this);
     }
 

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Changes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Replication;
@@ -31,6 +32,9 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
     /// <summary>The open claims, in no particular order.</summary>
     public Dictionary<JobKey, OpenClaim>.ValueCollection Claims => _claims.Values;
+
+    /// <summary>Collects the changes of the entry that is being applied; null before the first one.</summary>
+    public AppliedChanges? Changes { get; set; }
 
     public PurgeFilter Floors { get; private set; }
 
@@ -142,6 +146,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     public void Put(JobKey key, JobRow? old, JobRow next)
     {
         OnChange(key, old, next);
+        Changes?.OnPut(key, old, next);
         JobPlace? from = old is { IsUnfinished: true } ? JobPlace.Of(old) : null;
         JobPlace? to = next.IsUnfinished ? JobPlace.Of(next) : null;
         if (old is not null)
@@ -176,6 +181,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     {
         Invariant.Require(!IsClaimed(key));
         OnChange(key, row, null);
+        Changes?.OnRemoved(key, row);
         Count(key, row, Encode(row), sign: -1);
         if (row.IsUnfinished)
         {
@@ -203,6 +209,10 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         Operations.OnChange(claim.Key, (row, replaced is not null), (row, true));
         _claims[claim.Key] = claim;
         _claimsHash += claim.Hash(_claimWriter) - (replaced?.Hash(_claimWriter) ?? 0);
+        if (replaced is null)
+        {
+            Changes?.OnClaimed(claim.Key, row);
+        }
     }
 
     public void DropClaim(JobKey key, JobRow row)
@@ -210,6 +220,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         if (_claims.Remove(key, out var claim))
         {
             Operations.OnChange(key, (row, true), (row, false));
+            Changes?.OnClaimEnded(key, row);
             _claimsHash -= claim.Hash(_claimWriter);
         }
     }

@@ -80,6 +80,9 @@ public readonly struct JobTags : IEquatable<JobTags>
 
     public static bool operator !=(JobTags left, JobTags right) => !left.Equals(right);
 
+    /// <summary>Copies the <see cref="Bytes"/> of other tags.</summary>
+    internal static JobTags Copy(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? default : new JobTags(bytes.ToArray());
+
     internal static JobTags Read(ref ByteReader reader)
     {
         var bytes = reader.Bytes(CountMax * (TagBytesMax + 1));

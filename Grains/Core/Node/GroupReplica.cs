@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Changes;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
@@ -16,6 +17,9 @@ public sealed class GroupReplica(
     public IRowStore Store { get; } = store;
 
     public IStateMachine Machine { get; } = machine;
+
+    /// <summary>The recent changes of the replica's jobs.</summary>
+    public required ChangeHistory Changes { get; init; }
 
     /// <summary>The last entry that the rows include.</summary>
     public AppliedPoint Point { get; private set; } = point;

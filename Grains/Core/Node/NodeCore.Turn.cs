@@ -124,6 +124,7 @@ public sealed partial class NodeCore
     {
         _applied.Clear();
         replica.Apply(entry, _applied);
+        replica.Changes.Add(entry.Index, _applied.Changes.All, now);
         AppliedObserver?.Invoke(replica, entry, _applied);
         OnEffects(replica, core, entry, now);
         var isOurs = replica.Proposed.Take(entry.Index, entry.Term, out var proposed, _lost);

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Changes;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
@@ -32,6 +33,7 @@ public sealed partial class NodeCore
         var trigger = options.Trigger with { VNodeCount = options.VNodeCount };
         Trigger = new TriggerEngine(trigger, draws.Next(), Routes, Gate, Clock);
         _checkpoints = new CheckpointPolicy(options.Checkpoints);
+        _changeMemory = new ChangeMemory(options.ChangeBytesMax);
         _planner = new SchedulePlanner(options.TimeZones);
         _salts = new SplitMix64(draws.Next());
     }
@@ -172,7 +174,10 @@ public sealed partial class NodeCore
 
     private void Add(GroupId group, ReplicaId id, IRowStore store, in AppliedPoint point)
     {
-        var replica = new GroupReplica(group, id, store, LoadMachine(group, store), point);
+        var replica = new GroupReplica(group, id, store, LoadMachine(group, store), point)
+        {
+            Changes = new ChangeHistory(_changeMemory, point.Index),
+        };
         _replicas[group] = replica;
         _order.Add(replica);
         _checkpoints.Add(group, point.Index);

@@ -36,6 +36,9 @@ public sealed record NodeOptions
     /// <summary>The most client calls that may be open on a node; more are refused with Overloaded.</summary>
     public int CallsMax { get; init; } = 65_536;
 
+    /// <summary>The memory for the recent changes of jobs, in bytes. At the limit, the oldest are dropped.</summary>
+    public long ChangeBytesMax { get; init; } = 64 << 20;
+
     /// <summary>How many vnodes the cluster has; fixed at its formation, the same on every node.</summary>
     public int VNodeCount { get; init; } = 64;
 

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Changes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 
@@ -25,6 +26,9 @@ public sealed class ApplyOutput
     /// <summary>The jobs that bulk operations have handled, in order.</summary>
     public List<CoveredJob> Covered { get; } = [];
 
+    /// <summary>The new states and versions of jobs, for event streams.</summary>
+    public AppliedChanges Changes { get; } = new();
+
     /// <summary>How many jobs were created, for the leader's metrics.</summary>
     public int CreatedCount { get; set; }
 
@@ -36,6 +40,7 @@ public sealed class ApplyOutput
         Undelivered.Clear();
         ScheduleEvents.Clear();
         Covered.Clear();
+        Changes.Clear();
         CreatedCount = 0;
     }
 }

@@ -2,9 +2,72 @@ namespace TimeMachine.Cli.Commands;
 
 internal sealed class ActivityCommands(Session session)
 {
-    private readonly Symbols _shared = new(session);
+    private static readonly string[] Columns =
+        ["id", "waiting", "open", "dead", "succeeded", "failed", "held", "lateness.p99_ms", Output.LastError];
 
-    public static IEnumerable<Command> Create(Session session) => [new ActivityCommands(session).Activity()];
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private readonly Symbols _shared = new(session);
+    private readonly Field _cursor = Field.Text("--cursor", "cursor", "text", "Where to continue. Default: now");
+    private readonly Option<bool> _once = new("--once")
+    {
+        Description = "Ends when no more changes are waiting, and shows the cursor for the next run",
+    };
+
+    private readonly Field[] _filters =
+    [
+        Field.Text("--collection", "collection", "name", "Only jobs of this collection"),
+        Field.Text("--route", "route", "id", "Only jobs of this route"),
+        Field.Text("--state", "state", "states", "Only changes to these states, such as dead,unknown"),
+        Field.Text("--id-prefix", "id_prefix", "text", "Only jobs whose ids begin with this text"),
+        Field.Text("--tags", "tags", "name=value,...", "Only jobs with all of these tags"),
+    ];
+
+    public static IEnumerable<Command> Create(Session session)
+    {
+        var commands = new ActivityCommands(session);
+        return [commands.Activity(), commands.Events()];
+    }
+
+    private Command Events() => session.Command(
+        "events",
+        "Follow the changes of jobs until you press Ctrl+C",
+        [_shared.Database, .. _filters, _cursor, _once],
+        FollowAsync);
+
+    /// <summary>Reads pages instead of a stream, so the client's retries also cover the failure of a node.</summary>
+    private async Task<int> FollowAsync()
+    {
+        var client = await session.PatientClientAsync();
+        var path = RestPath.Of("event", session.Get(_shared.Database));
+        var filter = Array.ConvertAll(_filters, field => (field.JsonName, session.Get(field)?.FirstOrDefault()));
+        for (var cursor = session.Get(_cursor)?.FirstOrDefault(); ;)
+        {
+            var query = RestPath.QueryOf([.. filter, ("cursor", cursor)]);
+            var page = await session.SendAsync(new(HttpMethod.Get, path + query), client);
+            Show(page);
+            cursor = page.GetProperty("cursor").GetString();
+            var hasMore = page.GetProperty("more").GetBoolean();
+            if (!hasMore && session.Get(_once))
+            {
+                session.Note($"Continue with --cursor {cursor}");
+                return ExitStatus.Done;
+            }
+
+            await Task.Delay(hasMore ? TimeSpan.Zero : Pause, session.Token);
+        }
+    }
+
+    private void Show(JsonElement page)
+    {
+        session.Note(page.GetProperty("gap").GetBoolean() ? "Changes are lost. Continuing with the present." : null);
+        foreach (var change in page.GetProperty("events").EnumerateArray())
+        {
+            var state = change.TryGetProperty("deleted", out _) ? "deleted" : $"{change.GetProperty("state")}";
+            var at = Output.TextOfTime(change.GetProperty("at").GetInt64());
+            var job = $"{change.GetProperty("collection")}/{change.GetProperty("id")}";
+            session.Output.WriteResult($"{at,-24}  {state,-9}  {change.GetProperty("route")}  {job}", change);
+        }
+    }
 
     private Command Activity() => session.Command(
         "activity",
@@ -18,9 +81,7 @@ internal sealed class ActivityCommands(Session session)
         var activity = await session.SendAsync(new(HttpMethod.Get, path));
         if (session.Output.IsTable)
         {
-            await session.Output.WriteListAsync(
-                activity.GetProperty("routes"),
-                ["id", "succeeded", "failed", "held", "lateness.p99_ms", Output.LastError, "last_error.job.id"]);
+            await session.Output.WriteListAsync(activity.GetProperty("routes"), Columns);
         }
         else
         {

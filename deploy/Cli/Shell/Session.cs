@@ -121,6 +121,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
             ("operation", _) => ["action", "operations"],
             ("activity", _) => ["minutes"],
             ("key" or "whoami", true) => ["scopes", "keys"],
+            ("event", _) => ["events"],
             ("key", false) => ["id"],
             ("cluster", true) => ["nodes"],
             ("restore", _) => ["restored"],

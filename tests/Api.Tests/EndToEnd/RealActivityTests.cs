@@ -12,6 +12,8 @@ public sealed class RealActivityTests(RealCluster cluster) : IClassFixture<RealC
         await cluster.SendAsync("PUT", "/route/busy/x", """{"webhook_url":"http://127.0.0.1:1/","retry_for_ms":1}""");
         await cluster.SendAsync("PUT", "/job/busy/orders/a", """{"delay_ms":0,"route":"working","meta":1}""");
         await cluster.SendAsync("PUT", "/job/busy/orders/b", """{"delay_ms":0,"route":"x","meta":1}""");
+        await cluster.SendAsync("PUT", "/job/busy/orders/c", """{"delay_ms":3600000,"route":"working","meta":1}""");
+        await cluster.SendAsync("GET", "/count/busy");
         await cluster.UntilAsync("/job/busy/orders/a", "delivered");
         await cluster.UntilAsync("/job/busy/orders/b", "dead");
 
@@ -25,5 +27,7 @@ public sealed class RealActivityTests(RealCluster cluster) : IClassFixture<RealC
         Assert.Equal((long)activity["lateness"]!["max_ms"]!, (long)routes[1]!["lateness"]!["p99_ms"]!);
         Assert.Equal(1, activity["minutes"]!.AsArray().Sum(minute => (int)minute!["succeeded"]!));
         Assert.True((bool)activity["complete"]!);
+        Assert.Equal([1, 0, 0], routes.Select(route => (int?)route!["dead"]));
+        Assert.Equal([0, 1, 0], routes.Select(route => (int?)route!["waiting"]));
     }
 }

@@ -116,6 +116,7 @@ public class RealCluster : IAsyncLifetime
             request.Headers.TryAddWithoutValidation(name, value);
         }
 
+        request.Headers.Add("Accept", ApiHost.Json);
         using var response = await _client.SendAsync(request);
         return await ApiAnswer.ReadAsync(response);
     }

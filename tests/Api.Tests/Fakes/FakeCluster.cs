@@ -15,6 +15,8 @@ internal sealed class FakeCluster(TimeProvider clock) : IGrainFactory
 
     public FakeDatabases Databases => field ??= new FakeDatabases(this);
 
+    public FakeActivity Activity => field ??= new FakeActivity(this);
+
     public FakeBackups Backups { get; } = new();
 
     public FakeKeys Keys => field ??= new FakeKeys(this);
@@ -48,9 +50,9 @@ internal sealed class FakeCluster(TimeProvider clock) : IGrainFactory
     public TGrainInterface GetGrain<TGrainInterface>(string primaryKey, string? grainClassNamePrefix = null)
         where TGrainInterface : IGrainWithStringKey =>
         (TGrainInterface)(typeof(TGrainInterface) == typeof(IJobsGrain) ? JobsOf(primaryKey)
-            : typeof(TGrainInterface) == typeof(IActivityGrain) ? new FakeActivity(this)
             : typeof(TGrainInterface) == typeof(ISearchGrain) ? new FakeSearch()
             : typeof(TGrainInterface) == typeof(IBulkGrain) ? new FakeBulk(primaryKey)
+            : typeof(TGrainInterface) == typeof(IActivityGrain) ? Activity
             : typeof(TGrainInterface) == typeof(IRoutesGrain) ? RoutesOf(primaryKey)
             : (IGrainWithStringKey)_schedules.GetOrAdd(primaryKey, _ => new FakeSchedules(this)));
 

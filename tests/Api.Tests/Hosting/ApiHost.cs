@@ -100,6 +100,11 @@ internal sealed class ApiHost : IAsyncDisposable
             request.Headers.TryAddWithoutValidation(name, value);
         }
 
+        if (request.Headers.Accept.Count == 0)
+        {
+            request.Headers.Add("Accept", Json);
+        }
+
         using var response = await _client.SendAsync(request);
         return await ApiAnswer.ReadAsync(response);
     }

@@ -31,11 +31,47 @@ public sealed class ActivityTests : IAsyncLifetime
         Assert.Equal(_cluster.Deliveries.Count - 20, (int)working["failed"]!);
     }
 
+    [Fact]
+    public async Task Events_can_be_read_for_five_minutes_and_are_then_a_gap()
+    {
+        var cursor = "?cursor=" + (await ReadAsync("/event/default"))["cursor"];
+        await _cluster.Client.Jobs("timers").CreateAsync(Job("a"));
+
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(5));
+        var inTime = await ReadAsync("/event/default" + cursor);
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+        var tooLate = await ReadAsync("/event/default" + cursor);
+
+        var states = inTime["events"]!.AsArray().Select(change => (string?)change!["state"]);
+        Assert.Equal(["scheduled", "claimed", "delivered"], states);
+        Assert.Equal((false, true), ((bool)inTime["gap"]!, (bool)tooLate["gap"]!));
+        Assert.False((bool)(await ReadAsync($"/event/default?cursor={inTime["cursor"]}"))["gap"]!);
+    }
+
+    [Fact]
+    public async Task A_filtered_stream_shows_a_job_that_a_bulk_operation_deletes()
+    {
+        const string jobs = """
+            [{"id":"a-1","delay_ms":9000,"route":"hook","meta":1,"tags":{"customer":"7"}},
+             {"id":"a-2","delay_ms":9000,"route":"hook","meta":1,"tags":{"customer":"8"}},
+             {"id":"b-1","delay_ms":9000,"route":"hook","meta":1,"tags":{"customer":"7"}}]
+            """;
+        var cursor = (await ReadAsync("/event/default"))["cursor"];
+        await _cluster.Client.SendAsync(new RestRequest(HttpMethod.Post, "/job/default/timers/batch", jobs));
+
+        await _cluster.Client.SendAsync(
+            new RestRequest(HttpMethod.Post, "/operation/default", """{"action":"delete","all":true}"""));
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(2));
+
+        var page = await ReadAsync($"/event/default?id_prefix=a-&tags=customer=7&cursor={cursor}");
+        var events = page["events"]!.AsArray().Select(change => $"{change!["id"]} {change["deleted"]}");
+        Assert.Equal(["a-1 ", "a-1 true"], events);
+    }
+
     private static JobSpec Job(string id) => new() { Id = id, Route = "hook", Delay = TimeSpan.Zero, Meta = "1" };
 
-    private async Task<JsonNode> ReadRouteAsync()
-    {
-        var response = await _cluster.Client.SendAsync(new RestRequest(HttpMethod.Get, "/activity/default"));
-        return JsonNode.Parse(response.Body)!["routes"]![0]!;
-    }
+    private async Task<JsonNode> ReadRouteAsync() => (await ReadAsync("/activity/default"))["routes"]![0]!;
+
+    private async Task<JsonNode> ReadAsync(string path) =>
+        JsonNode.Parse((await _cluster.Client.SendAsync(new RestRequest(HttpMethod.Get, path))).Body)!;
 }

@@ -37,6 +37,7 @@ public sealed partial class ModelTests
 
     private readonly VnodeModel _model = new(Options);
     private readonly HashSet<(JobKey Key, CommandNumber Version, UnixMs Due)> _armed = [];
+    private readonly Dictionary<JobKey, (JobState State, CommandNumber Version)> _changed = [];
     private readonly List<JobCommand> _recent = [];
     private readonly List<(JobKey Key, CommandNumber Version, CommandNumber Number)> _claims = [];
     private readonly ApplyOutput _output = new();
@@ -140,6 +141,7 @@ public sealed partial class ModelTests
         }
 
         FollowEffects();
+        FollowChanges();
         return payload;
     }
 
@@ -178,6 +180,18 @@ public sealed partial class ModelTests
                 _armed.Add((effect.Key, effect.Version, effect.Due));
             }
         }
+    }
+
+    /// <summary>A reader of events knows the state and the version of each job, and gets no event twice.</summary>
+    private void FollowChanges()
+    {
+        foreach (var change in _output.Changes.All)
+        {
+            Assert.NotEqual(_changed.GetValueOrDefault(change.Key), (change.State, change.Version));
+            _changed[change.Key] = (change.State, change.Version);
+        }
+
+        Assert.All(_model.Jobs, job => Assert.Equal((job.Value.Shown, job.Value.Version), _changed[job.Key]));
     }
 
     private void Compare()

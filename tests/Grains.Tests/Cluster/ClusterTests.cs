@@ -63,12 +63,13 @@ public sealed class ClusterTests
     }
 
     [Fact]
-    public async Task Three_nodes_keep_every_job_when_one_of_them_is_killed()
+    public async Task Three_nodes_keep_every_job_and_event_when_one_of_them_is_killed()
     {
         using var recipient = new RawRecipient(Manner.Answer);
         await using var cluster = await SiloCluster.StartAsync(nodeCount: 3);
         await PutRouteAsync(cluster, recipient.Url);
         var jobs = cluster.Client.Jobs("shop", "timeouts");
+        var cursor = (await cluster.Client.Activity("shop").ReadAsync(new JobSelector())).OrThrow().Cursor;
 
         await CreateAsync(jobs, Enumerable.Range(0, 100).Select(number => ASpec($"{number}", 1_500)));
         await cluster.KillAsync("Silo_1");
@@ -80,6 +81,10 @@ public sealed class ClusterTests
 
         Assert.Equal(100, recipient.Requests.Select(BodyOf).Distinct().Count());
         await cluster.RestartAsync(1, nodeCount: 3);
+        var events = await ReadEventsAsync(cluster, cursor, count: 200);
+        Assert.All(
+            events.GroupBy(change => change.Id, change => change.State),
+            states => Assert.Equal([JobStatus.Scheduled, JobStatus.Delivered], states));
     }
 
     [Fact]
@@ -264,6 +269,21 @@ public sealed class ClusterTests
         Route = "hook",
         Meta = Encoding.UTF8.GetBytes($"\"{id}\""),
     };
+
+    private static async Task<List<JobEvent>> ReadEventsAsync(SiloCluster cluster, string cursor, int count)
+    {
+        var selector = new JobSelector { States = [JobStatus.Scheduled, JobStatus.Delivered] };
+        var events = new List<JobEvent>();
+        for (var watch = Stopwatch.StartNew(); events.Count < count;)
+        {
+            var page = await cluster.Client.Activity("shop").ReadAsync(selector, cursor);
+            Assert.True(!page.IsGap && watch.ElapsedMilliseconds < PatienceMs);
+            events.AddRange(page.Events);
+            cursor = page.IsOk ? page.Cursor : cursor;
+        }
+
+        return events;
+    }
 
     private static async Task CreateAsync(IJobsGrain jobs, IEnumerable<JobSpec> specs)
     {

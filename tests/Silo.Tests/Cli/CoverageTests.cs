@@ -70,6 +70,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
             database set shop --routes-max 9 --jobs-max 9999 --job-bytes-max 99999999 --claims-max 9
             --request-bytes-max 9999999 --allow-network 127.0.0.1 --finished-retention 1h --dead-retention 1d
             """),
+        (0, "events shop --once --collection c --route hook --state dead --id-prefix a --tags a=1"),
+        (1, "events shop --cursor none"),
         (0, "database get shop"), (0, "database list"),
         (0, "key create till --scope read:shop --expires +1d"), (0, "key list"), (1, "key get 0123456789abcdef"),
         (1, "key revoke 0123456789abcdef"), (0, "key whoami"),

@@ -96,6 +96,7 @@ internal sealed class RestConnection : IDisposable
         }
 
         var current = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null;
+        Add("Accept", "application/json");
         Add("Idempotency-Key", key);
         Add("If-Match", request.Options?.IfVersion is { } version ? $"\"{version}\"" : null);
         Add("If-None-Match", request.Options is { IfAbsent: true } ? "*" : null);

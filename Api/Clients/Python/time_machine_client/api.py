@@ -14,7 +14,7 @@ class Activity(TypedDict):
     lateness: NotRequired['Lateness | None']
     """The lateness of all routes. Absent if no request was sent."""
     routes: 'list[RouteActivity]'
-    """The routes: held ones first, then by failed attempts, by succeeded attempts, and by id."""
+    """The routes: held ones first, then by failed attempts, dead jobs, succeeded attempts, and id."""
 
 
 class ActivityMinute(TypedDict):
@@ -300,6 +300,18 @@ class ErrorDetails(TypedDict):
     """After a delete of a route: its number of unfinished jobs."""
 
 
+class EventPage(TypedDict):
+    """The changes of jobs since a cursor."""
+    events: 'list[JobEvent]'
+    """The changes. Those of one job are in their order."""
+    gap: 'bool'
+    """True if changes are lost. The page is then empty, and its cursor stands for the present."""
+    more: 'bool'
+    """True if the next page should be read at once. Otherwise, wait for a moment."""
+    cursor: 'str'
+    """Send it as `cursor` to get the next page."""
+
+
 class FailedAttempt(TypedDict):
     """A failed attempt."""
     at: 'int'
@@ -475,6 +487,24 @@ class JobDeletion(TypedDict):
     """`won`: the job was never attempted. `stopped`: it was attempted. `erased`: it was dead or unknown."""
     attempts: 'int'
     """The number of attempts, including one under way."""
+
+
+class JobEvent(TypedDict):
+    """A job got a new state or a new version, or was deleted."""
+    collection: 'str'
+    """The collection."""
+    id: 'str'
+    """The id of the job."""
+    route: 'str'
+    """The route of the job."""
+    state: 'JobState'
+    """The state after the change. For a deleted job, its last state."""
+    version: 'int'
+    """The version after the change."""
+    at: 'int'
+    """When the change was made, in milliseconds since 1970."""
+    deleted: NotRequired['bool | None']
+    """True if a bulk operation or a schedule has removed the job."""
 
 
 class JobMove(TypedDict):
@@ -784,6 +814,12 @@ class RouteActivity(TypedDict):
     """The attempts of one route in the last hour."""
     id: 'str'
     """The id of the route."""
+    waiting: NotRequired['int | None']
+    """The jobs that are scheduled or retrying. Absent if jobs cannot be counted at the moment."""
+    open: NotRequired['int | None']
+    """The jobs that are being sent. Absent like `waiting`."""
+    dead: NotRequired['int | None']
+    """The dead jobs, also those of earlier hours. Absent like `waiting`."""
     succeeded: 'int'
     """The attempts that the recipient accepted."""
     failed: 'int'
@@ -1849,6 +1885,25 @@ class Api:
             "GET", "/activity/{db}",
             {"db": db},
             {},
+            {},
+            None))
+
+    def stream_events(
+        self,
+        db: str,
+        *,
+        collection: str | None = None,
+        route: str | None = None,
+        state: str | None = None,
+        id_prefix: str | None = None,
+        tags: str | None = None,
+        cursor: str | None = None,
+    ) -> EventPage:
+        """Follow the changes of jobs"""
+        return cast("EventPage", self._send(
+            "GET", "/event/{db}",
+            {"db": db},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "cursor": cursor},
             {},
             None))
 

@@ -96,7 +96,7 @@ class Retries:
         given = {name: str(value).lower() if isinstance(value, bool) else value
                  for name, value in query.items() if value is not None}
         is_change = method != "GET"
-        defaults = {"Idempotency-Key": uuid.uuid4().hex if is_change else None,
+        defaults = {"Idempotency-Key": uuid.uuid4().hex if is_change else None, "Accept": "application/json",
                     "Content-Type": None if body is None else "application/json", **self.headers()}
         slow = 120 if template.endswith(("/batch", "/test")) else 0 if template.startswith("/job/") else 20
         return Request(

@@ -26,7 +26,7 @@ internal class LocalGrains : DispatchProxy
             nameof(ISchedulesGrain) =>
                 new SchedulesGrain(node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
             nameof(IRoutesGrain) => new RoutesGrain(node, sender, tests, seal, time) { Database = key },
-            nameof(IActivityGrain) => new ActivityGrain(node, node, time) { Database = key },
+            nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },
             nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },
             nameof(IBulkGrain) => new BulkGrain(searches, node, time) { Database = key },
             nameof(IDatabasesGrain) => new DatabasesGrain(node, options),

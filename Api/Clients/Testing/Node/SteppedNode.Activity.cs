@@ -9,4 +9,7 @@ internal sealed partial class SteppedNode : INodes
 
     Task<NodeActivity?[]> INodes.ReadActivityAsync(string database, int lastMinute) => Task.FromResult<NodeActivity?[]>(
         [_recent.Read(database, lastMinute) with { Held = Read(loop => loop.Core.Trigger.HeldRoutesOf(database)) }]);
+
+    Task<VNodeChanges[]> INodes.ReadChangesAsync(ChangeQuery query) => Task.FromResult(Read(loop =>
+        query.Search(loop.Core.Self, loop.Core.ReadChanges(query.CopyPositions(), query.CopySources(), loop.Now))));
 }

@@ -85,6 +85,7 @@ export class Retries {
   async #initOf(request: Request, isChange: boolean): Promise<RequestInit> {
     const headers = new Headers(request.headers);
     const defaults = {
+      accept: 'application/json',
       authorization: this.options.apiKey && `Bearer ${this.options.apiKey.trim().split(' ').at(-1)}`,
       'idempotency-key': isChange && crypto.randomUUID(),
       traceparent: this.options.traceparent?.(),

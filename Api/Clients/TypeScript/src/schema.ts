@@ -624,6 +624,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/event/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Follow the changes of jobs
+         * @description Streams server-sent events: `job` for a new state or version, `deleted` for a removed job, and `gap` if changes are lost. To continue within five minutes, on any node, send the last `id` as the header `Last-Event-ID` or as `cursor`.
+         *
+         *     With `Accept: application/json`, the response is one page. The first page is empty, and has a cursor.
+         */
+        get: operations["streamEvents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/database": {
         parameters: {
             query?: never;
@@ -954,7 +976,7 @@ export interface components {
             minutes: components["schemas"]["ActivityMinute"][];
             /** @description The lateness of all routes. Absent if no request was sent. */
             lateness?: components["schemas"]["Lateness"] | null;
-            /** @description The routes: held ones first, then by failed attempts, by succeeded attempts, and by id. */
+            /** @description The routes: held ones first, then by failed attempts, dead jobs, succeeded attempts, and id. */
             routes: components["schemas"]["RouteActivity"][];
         };
         /** @description The attempts that ended in one minute. */
@@ -1476,6 +1498,17 @@ export interface components {
         } & {
             [key: string]: string;
         };
+        /** @description The changes of jobs since a cursor. */
+        EventPage: {
+            /** @description The changes. Those of one job are in their order. */
+            events: components["schemas"]["JobEvent"][];
+            /** @description True if changes are lost. The page is then empty, and its cursor stands for the present. */
+            gap: boolean;
+            /** @description True if the next page should be read at once. Otherwise, wait for a moment. */
+            more: boolean;
+            /** @description Send it as `cursor` to get the next page. */
+            cursor: string;
+        };
         /** @description A failed attempt. */
         FailedAttempt: {
             /**
@@ -1784,6 +1817,40 @@ export interface components {
              * @example 0
              */
             attempts: number;
+        };
+        /** @description A job got a new state or a new version, or was deleted. */
+        JobEvent: {
+            /**
+             * @description The collection.
+             * @example orders
+             */
+            collection: string;
+            /**
+             * @description The id of the job.
+             * @example order-42
+             */
+            id: string;
+            /**
+             * @description The route of the job.
+             * @example hook
+             */
+            route: string;
+            /** @description The state after the change. For a deleted job, its last state. */
+            state: components["schemas"]["JobState"];
+            /**
+             * Format: int64
+             * @description The version after the change.
+             * @example 131072
+             */
+            version: number;
+            /**
+             * Format: int64
+             * @description When the change was made, in milliseconds since 1970.
+             * @example 1893456000000
+             */
+            at: number;
+            /** @description True if a bulk operation or a schedule has removed the job. */
+            deleted?: boolean | null;
         };
         /** @description A new trigger time. Set either `trigger_time` or `delay_ms`. */
         JobMove: {
@@ -2283,6 +2350,21 @@ export interface components {
              * @example hook
              */
             id: string;
+            /**
+             * Format: int64
+             * @description The jobs that are scheduled or retrying. Absent if jobs cannot be counted at the moment.
+             */
+            waiting?: number | null;
+            /**
+             * Format: int64
+             * @description The jobs that are being sent. Absent like `waiting`.
+             */
+            open?: number | null;
+            /**
+             * Format: int64
+             * @description The dead jobs, also those of earlier hours. Absent like `waiting`.
+             */
+            dead?: number | null;
             /**
              * Format: int64
              * @description The attempts that the recipient accepted.
@@ -5906,6 +5988,65 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Activity"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    streamEvents: {
+        parameters: {
+            query?: {
+                /** @description Only jobs of this collection. */
+                collection?: string;
+                /** @description Only jobs of this route. */
+                route?: string;
+                /** @description Only changes to these states, such as `dead,unknown`. */
+                state?: string;
+                /** @description Only jobs whose ids begin with this text. */
+                id_prefix?: string;
+                /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
+                tags?: string;
+                /** @description Where to continue: the `id` of an event, or the `cursor` of a page. Default: now. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EventPage"];
+                    "text/event-stream": string;
                 };
             };
             /** @description E001 Invalid request */

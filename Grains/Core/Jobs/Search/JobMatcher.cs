@@ -23,6 +23,12 @@ public sealed class JobMatcher(JobFilter filter)
     internal bool MatchesName(ReadOnlySpan<byte> name) =>
         name.StartsWith(_collection) && name[(name.IndexOf((byte)0) + 1)..].StartsWith(_idPrefix);
 
+    /// <summary>Tests an encoded <see cref="RouteKey"/>.</summary>
+    internal bool MatchesRoute(ReadOnlySpan<byte> route) =>
+        filter.Route.IsEmpty || route.SequenceEqual(filter.Route.Bytes);
+
+    internal bool MatchesTags(JobTags tags) => tags.ContainsAll(filter.Tags);
+
     /// <summary>Tests all conditions except those on the key. The state is Claimed during an attempt.</summary>
     internal bool MatchesRow(JobRow row, JobState state) =>
         States.Contains(state)

@@ -1,0 +1,115 @@
+using Microsoft.Extensions.Hosting;
+using TimeMachine.Api.Tests.Access;
+using TimeMachine.Api.Tests.Hosting;
+using TimeMachine.Grains.Interfaces;
+
+namespace TimeMachine.Api.Tests.Operations;
+
+public sealed class EventTests : IAsyncLifetime
+{
+    private const string Data = """data: {"collection":"c","id":"a","route":"r","state":"dead","version":7,"at":9""";
+
+    private static readonly JobEvent Change = new()
+    {
+        Collection = "c",
+        Id = "a",
+        Route = "r",
+        State = JobStatus.Dead,
+        Version = 7,
+        AtMs = 9,
+        Cursor = "after-a",
+    };
+
+    private ApiHost _host = null!;
+    private IHostApplicationLifetime _life = null!;
+
+    public async ValueTask InitializeAsync() => _host = await ApiHost.StartEmptyAsync(
+        Keys.Options(allowsAnonymous: true), configure: (app, _) => _life = app.Lifetime);
+
+    public ValueTask DisposeAsync() => _host.DisposeAsync();
+
+    [Fact]
+    public async Task A_stream_begins_with_its_cursor_and_names_each_kind_of_event()
+    {
+        using var stream = await OpenAsync();
+
+        _host.Cluster.Activity.Pages.Enqueue(new() { Events = [Change, Change with { IsDeleted = true }] });
+        _host.Cluster.Activity.Pages.Enqueue(new() { IsGap = true });
+
+        Assert.Equal("text/event-stream", stream.MediaType);
+        Assert.Equal(["id: 0"], await stream.ReadAsync());
+        Assert.Equal(["event: job", Data + "}", "id: after-a"], await stream.ReadAsync());
+        Assert.Equal(["event: deleted", Data + ",\"deleted\":true}", "id: after-a"], await stream.ReadAsync());
+        Assert.Equal(["event: gap", "data: {}", "id: 2"], await stream.ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_quiet_stream_repeats_its_cursor_and_the_header_overrides_the_parameter()
+    {
+        using var stream = await OpenAsync("shop?cursor=1", ("Last-Event-ID", "5"));
+        Assert.Equal(["id: 5"], await stream.ReadAsync());
+
+        // The stream may note the time of its first message after an advance.
+        var next = stream.ReadAsync();
+        while (!next.IsCompleted)
+        {
+            _host.Clock.Advance(TimeSpan.FromSeconds(5));
+            await _host.SendAsync("GET", "/livez");
+        }
+
+        Assert.Equal(["id: 5"], await next);
+    }
+
+    [Fact]
+    public async Task A_deleted_key_ends_its_stream()
+    {
+        var key = await _host.SendAsync("POST", "/key", """{"name":"till","scopes":["read:shop"]}""");
+        using var stream = await OpenAsync("shop", Keys.Header((string)key.Json["key"]!));
+        Assert.NotEmpty(await stream.ReadAsync());
+
+        await _host.SendAsync("DELETE", $"/key/{key.Json["id"]}");
+        _host.Clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Empty(await stream.ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_stream_ends_when_the_cluster_does_not_respond()
+    {
+        using var stream = await OpenAsync();
+        Assert.NotEmpty(await stream.ReadAsync());
+
+        _host.Cluster.Fault = new TimeoutException();
+
+        Assert.Empty(await stream.ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_stream_ends_when_its_process_begins_to_stop()
+    {
+        using var stream = await OpenAsync();
+        Assert.NotEmpty(await stream.ReadAsync());
+
+        _life.StopApplication();
+
+        Assert.Empty(await stream.ReadAsync());
+    }
+
+    [Fact]
+    public async Task The_streams_of_one_database_leave_room_for_others_and_a_closed_one_frees_its_place()
+    {
+        var streams = await Task.WhenAll(Enumerable.Range(0, 33).Select(_ => OpenAsync()));
+        using var other = await OpenAsync("other");
+
+        Assert.Equal([.. Enumerable.Repeat(200, 32), 429], streams.Select(stream => stream.Status).Order());
+        Assert.Equal(200, other.Status);
+        Array.ForEach(streams, stream => stream.Dispose());
+        for (var tries = 0; (await _host.SendAsync("HEAD", "/event/shop", null, ("Accept", "*/*"))).Status != 200;)
+        {
+            Assert.True(tries++ < 100_000);
+        }
+    }
+
+    private Task<EventStream> OpenAsync(string rest = "shop", params (string Name, string Value)[] headers) =>
+        EventStream.OpenAsync(_host.Address, "/event/" + rest, headers);
+}
