@@ -77,12 +77,20 @@ internal static class CreateWorkloads
         await host.StopAsync();
     }
 
-    public static async Task BulkAsync(Target target, WorkloadResult result)
+    public static Task BulkAsync(Target target, WorkloadResult result) => BulkAsync(target, result, JobText.Later);
+
+    public static Task TaggedAsync(Target target, WorkloadResult result) =>
+        BulkAsync(target, result, static () => JobText.Tagged(JobText.Later(), Random.Shared.Next(100, 100_000)));
+
+    private static async Task BulkAsync(Target target, WorkloadResult result, Func<string> newJob)
     {
         using var clients = target.Connect(Target.BatchClients);
         var livez = await RawLimits.LivezAsync(target);
         var rate = await MeasureAsync(
-            target, result, () => Loops.ClosedAsync(clients, target.Length, CreateManyAsync), Target.BatchJobs);
+            target,
+            result,
+            () => Loops.ClosedAsync(clients, target.Length, client => CreateManyAsync(client, newJob)),
+            Target.BatchJobs);
         result.Add("apply lag at the end, ms", (await NodeCosts.MeasureApplyLagAsync(target)).TotalMilliseconds);
         result.AddRatio(rate, "livez", livez);
         result.AddMemory(await NodeCosts.ReadAsync(target));
@@ -147,9 +155,9 @@ internal static class CreateWorkloads
         return reply.Error is null ? 201 : 0;
     }
 
-    private static async ValueTask<int> CreateManyAsync(RawConnection client)
+    private static async ValueTask<int> CreateManyAsync(RawConnection client, Func<string> newJob)
     {
-        var jobs = Enumerable.Range(0, Target.BatchJobs).Select(static _ => JobText.Later());
+        var jobs = Enumerable.Range(0, Target.BatchJobs).Select(_ => newJob());
         var status = await client.SendAsync(Target.CreateMany, JobText.ArrayOf(jobs));
         return status == 200 && JobText.CountStored(client.Body) != Target.BatchJobs ? 0 : status;
     }

@@ -22,6 +22,10 @@ internal static class JobText
     public static string Of(string route, long triggerMs, int number) =>
         $$"""{"id":"{{NewId()}}","route":"{{route}}","trigger_time":{{triggerMs}},"meta":{{MetaOf(number)}}}""";
 
+    /// <summary>Adds two tags to a job: one with many values, and one with few.</summary>
+    public static string Tagged(string job, int customer) =>
+        $$"""{"tags":{"customer":"{{customer}}","region":"r{{customer % 4}}"},{{job[1..]}}""";
+
     public static JobSpec SpecOf(string route, long triggerMs, int number) => new()
     {
         Id = NewId(),

@@ -10,10 +10,10 @@ internal sealed record LoadOptions
                dotnet run -c Release --project tests/Benchmarks -- load [WORKLOAD...] [OPTION VALUE]...
                  by default:    idle create-one create create-open orleans
                                 triggers-1000 triggers-5000 triggers-10000 bulk
-                 only if named: triggers-RATE peak kill overload herd pending
+                 only if named: triggers-RATE peak kill overload herd pending bulk-tags search
                                 schedules-second schedules-minute schedules-herd schedules-stored
                  --seconds N    length of each measurement (10)       --rounds N    repeats; medians are shown (5)
-                 --warm-up N    seconds of load before a round (30)   --jobs N      for herd, pending and schedules-*
+                 --warm-up N    seconds of load before a round (30)   --jobs N      for the workloads that store many
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
                  --cluster URL,URL,URL  a running test cluster        --key-file FILE  its API key

@@ -95,7 +95,7 @@ internal static class TriggerWorkloads
         return JobText.NowMs + 2_000 + (2 * watch.ElapsedMilliseconds * count / sampleCount);
     }
 
-    private static async Task<Recipient> StoreAsync(Target target, string route, long firstMs, int perSecond, int count)
+    public static async Task<Recipient> StoreAsync(Target target, string route, long firstMs, int perSecond, int count)
     {
         var recipient = new Recipient(target.Options.Listen, count);
         await target.PutRouteAsync(route, recipient.Url);

@@ -19,6 +19,8 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
         new("client", CreateWorkloads.ClientAsync),
         new("orleans", CreateWorkloads.OrleansAsync) { NeedsOwnCluster = true },
         new("bulk", CreateWorkloads.BulkAsync),
+        new("bulk-tags", CreateWorkloads.TaggedAsync),
+        new("search", SearchWorkloads.RunAsync),
         new("overload", CreateWorkloads.OverloadAsync),
         new("pending", CreateWorkloads.PendingAsync),
         new("peak", TriggerWorkloads.PeakAsync),
