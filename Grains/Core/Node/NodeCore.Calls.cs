@@ -281,7 +281,7 @@ public sealed partial class NodeCore
 
         if (refusal.IsOk && pending.List is { } list)
         {
-            _lists.Enqueue(new OpenList(pending.Token, Find(pending.Group)!, list));
+            _lists.Enqueue(list.Database, new OpenList(pending.Token, Find(pending.Group)!, list));
             return;
         }
 

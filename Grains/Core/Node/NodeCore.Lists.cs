@@ -11,17 +11,18 @@ public sealed partial class NodeCore
     /// <summary>A row that is not in memory may take a tenth of a millisecond or more.</summary>
     private const int ListRowsPerTurn = 32;
 
-    private readonly Queue<OpenList> _lists = new();
+    /// <summary>A database's further searches are refused with Overloaded, so that the open ones end in time.</summary>
+    private const int OpenSearchesMax = 64;
 
-    /// <summary>Reads a vnode in pieces. Each item but the last is null.</summary>
-    private delegate IEnumerable<JobAnswer?> LongRead(JobStateMachine machine);
+    private readonly FairQueue<OpenList> _lists = new();
 
     /// <summary>Handles a request to list a vnode's jobs. See <see cref="Call"/> for the token.</summary>
     public void CallList(ulong token, GroupId group, JobListRequest request, MonoMs now, NodeOutput output)
     {
         if (MayServe(token, group, output))
         {
-            BeginRead(new PendingRead(token, group, List: machine => ReadList(machine, request)), output);
+            var read = new LongRead(request.Database, machine => ReadList(machine, request));
+            BeginRead(new PendingRead(token, group, List: read), output);
         }
     }
 
@@ -37,13 +38,18 @@ public sealed partial class NodeCore
         {
             CallOperation(token, group, query, now, output);
         }
+        else if (query.Kind != QueryKind.Operations && _lists.CountOf(query.Filter.Database) >= OpenSearchesMax)
+        {
+            output.Answers.Add(new CallAnswer(token, new JobAnswer(ErrorCode.Overloaded), default));
+        }
         else
         {
-            BeginRead(new PendingRead(token, group, List: machine => ReadQuery(machine, query)), output);
+            var read = new LongRead(query.Filter.Database, machine => ReadQuery(machine, query));
+            BeginRead(new PendingRead(token, group, List: read), output);
         }
     }
 
-    /// <summary>Continues one open list, in round-robin order.</summary>
+    /// <summary>Continues one open list. Databases take turns, and so do the lists of each.</summary>
     private void AdvanceLists(MonoMs now, NodeOutput output)
     {
         if (!_lists.TryDequeue(out var list))
@@ -59,7 +65,7 @@ public sealed partial class NodeCore
         }
         else
         {
-            _lists.Enqueue(list);
+            _lists.Enqueue(list.Read.Database, list);
         }
     }
 
@@ -79,7 +85,7 @@ public sealed partial class NodeCore
 
         try
         {
-            list.Pieces ??= list.Read(machine).GetEnumerator();
+            list.Pieces ??= list.Read.Pieces(machine).GetEnumerator();
             var hasPiece = list.Pieces.MoveNext();
             Invariant.Require(hasPiece);
             return list.Pieces.Current;
@@ -130,6 +136,9 @@ public sealed partial class NodeCore
             yield return result is null ? null : new JobAnswer(ErrorCode.None) { Result = result };
         }
     }
+
+    /// <summary>Reads a vnode in pieces. Each item but the last is null.</summary>
+    private sealed record LongRead(string Database, Func<JobStateMachine, IEnumerable<JobAnswer?>> Pieces);
 
     private sealed record OpenList(ulong Token, GroupReplica Replica, LongRead Read)
     {

@@ -17,7 +17,7 @@ public sealed partial class NodeCore
 
     /// <summary>Whether a turn now would produce output.</summary>
     public bool HasWork(MonoMs now) =>
-        _open.Count > 0 || _lists.Count > 0 || _scans.Count > 0 || _hasSystemNews || Engine.HasWork
+        _open.Count > 0 || !_lists.IsEmpty || _scans.Count > 0 || _hasSystemNews || Engine.HasWork
         || Trigger.NextDeadline <= now || _nextRoundAt <= now || NextUpkeep <= now;
 
     /// <summary>Returns a one-line summary of the node's pending work, for logs and traces.</summary>

@@ -74,6 +74,27 @@ public sealed class ListTurnsTests
         Assert.Equal(ErrorCode.NotLeader, _world.Answer(list).Code);
     }
 
+    [Fact]
+    public void Many_lists_of_one_database_do_not_delay_the_list_of_another()
+    {
+        _world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1)));
+        var created = Enumerable.Range(0, JobCount).Select(number => _world.Create(Node, 0, $"job-{number}")).ToList();
+        created.ForEach(token => Assert.True(_world.Answer(token).IsOk));
+        for (var token = 2_000_000UL; token < 2_000_100; token++)
+        {
+            var request = new JobListRequest { Database = "shop", Collection = "carts" };
+            Node.Core.CallList(token, NodeWorld.VNode(0), request, _world.Now, Node.Output);
+        }
+
+        var list = List(new JobListRequest { Database = "other", Collection = "carts" });
+        for (; !_world.IsAnswered(list); _turns++)
+        {
+            Node.Turn(_world.Now);
+        }
+
+        Assert.InRange(_turns, 1, 5);
+    }
+
     private ulong List(JobListRequest request)
     {
         const ulong Token = 1_000_000;

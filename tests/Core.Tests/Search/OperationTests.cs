@@ -52,16 +52,43 @@ public sealed class OperationTests
     }
 
     [Fact]
-    public void A_delete_of_dead_jobs_spares_one_that_a_client_has_redriven_since()
+    public void A_move_skips_a_job_that_it_would_put_more_than_100_years_ahead()
+    {
+        _vnode.Create("a", 3_155_760_000_000);
+        _vnode.Apply(Start(BulkAction.Move, Shop));
+
+        RunToEnd();
+
+        Assert.Equal((0, 1), (Operation.ChangedCount, Operation.SkippedCount));
+    }
+
+    [Fact]
+    public void An_operation_that_the_vnode_has_forgotten_does_not_start_again()
+    {
+        _vnode.Apply(Start(BulkAction.Move, Shop));
+        RunToEnd();
+        foreach (var later in Enumerable.Range(2, 64).Select(id => Start(BulkAction.Cancel, Shop, id)))
+        {
+            _vnode.Apply(later with { Spec = later.Spec with { CreatedAt = _vnode.Now }, IsStop = true });
+        }
+
+        Assert.Equal(ErrorCode.TooManyOperations, _vnode.Apply(Start(BulkAction.Move, Shop)).Code);
+    }
+
+    [Theory]
+    [InlineData(JobState.Retrying)]
+    [InlineData(JobState.Delivered)]
+    public void A_delete_of_dead_jobs_spares_one_that_a_client_has_redriven_since(JobState state)
     {
         _vnode.Create("a");
         _vnode.Resolve("a", _vnode.Claim("a"), OutcomeKind.Dead);
         _vnode.Apply(Start(BulkAction.Delete, Shop with { States = StateSet.Of(JobState.Dead) }));
         _vnode.Ask(JobCommandKind.Redrive, "a");
+        _vnode.Resolve("a", _vnode.Claim("a"), state == JobState.Retrying ? OutcomeKind.Retry : OutcomeKind.Complete);
 
         RunToEnd();
 
-        Assert.Equal(JobState.Retrying, _vnode.StateOf("a"));
+        Assert.Equal(state, _vnode.StateOf("a"));
     }
 
     [Fact]

@@ -76,6 +76,25 @@ public sealed class SearchTests
         Assert.NotEqual(JobPosition.End, byScan.Reached);
     }
 
+    [Theory]
+    [InlineData("rival")]
+    [InlineData("the rival")]
+    public void A_position_names_no_job_of_another_database(string rival)
+    {
+        var vnode = new AVnode();
+        foreach (var numbers in Enumerable.Range(0, 6_000).Chunk(500))
+        {
+            vnode.ApplyAll([.. numbers.Select(number => number < 5_400
+                ? vnode.CreateOf("a", number) with { Key = JobKey.Of(rival, "secret", $"{number}") }
+                : vnode.CreateOf($"job-{number}", number))]);
+        }
+
+        var reached = FirstResult(vnode, Shop).Reached;
+
+        Assert.InRange(reached.Rank - vnode.Now.Value, 1, 5_399);
+        Assert.True(reached.Key.IsEmpty || reached.Key.Database == "shop");
+    }
+
     [Fact]
     public void A_job_shows_when_it_finished_although_its_database_has_its_own_retention()
     {

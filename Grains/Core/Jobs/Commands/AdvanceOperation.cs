@@ -11,6 +11,9 @@ public sealed record AdvanceOperation : JobCommand
 {
     private const int ItemsMax = 4_096;
 
+    /// <summary>Like a client's own move, a move skips a job that it would put more than 100 years ahead.</summary>
+    private const long HorizonMs = 3_155_760_000_000;
+
     public override JobCommandKind Kind => JobCommandKind.AdvanceOperation;
 
     public override FeatureLevel LevelNeeded => FeatureLevel.Search;
@@ -137,13 +140,12 @@ public sealed record AdvanceOperation : JobCommand
         return isChanged;
     }
 
-    /// <summary>Returns false if the job has a new version since the start. Also returns false if it is now finished
-    /// and the filter selects only unfinished jobs, or the reverse.</summary>
+    /// <summary>Returns false if the job has a new version since the start, or has left the selected states. Moving
+    /// between the unfinished states does not count, because every job does that by itself.</summary>
     private static bool IsStillMeant(OperationRow operation, JobRow row)
     {
-        var filter = operation.Spec.Filter;
-        var kind = row.IsUnfinished ? StateSet.Unfinished : StateSet.Finished;
-        return row.Version < operation.Start && !filter.PossibleStates.Intersect(kind).IsEmpty;
+        var present = row.IsUnfinished ? StateSet.Unfinished : StateSet.Of(row.State);
+        return row.Version < operation.Start && !operation.Spec.Filter.PossibleStates.Intersect(present).IsEmpty;
     }
 
     private bool Change(ApplyContext vnode, OperationSpec spec, OperationItem item, JobRow row) => spec.Action switch
@@ -153,8 +155,9 @@ public sealed record AdvanceOperation : JobCommand
         BulkAction.Redrive => item.HasRoute && Run(vnode, new RedriveJob { Key = item.Key }, row),
 
         // A retrying job may have reached its recipient, so it is moved only if the filter names that state.
-        BulkAction.Move => item.HasRoute && spec.Filter.States.Contains(row.State) && Run(
-            vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = row.Due + spec.ByMs }, row),
+        BulkAction.Move => item.HasRoute && spec.Filter.States.Contains(row.State)
+            && row.Due + spec.ByMs <= Time + HorizonMs
+            && Run(vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = row.Due + spec.ByMs }, row),
         BulkAction.Delete => Delete(vnode, item.Key, row),
         _ => throw new InvariantViolationException($"{spec.Action} is no action."),
     };

@@ -30,9 +30,8 @@ public sealed record PutOperation : JobCommand
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {
-        var database = Spec.Filter.Database;
-        var known = vnode.Operations.Of(database).Find(row => row.Spec.Id == Spec.Id);
-        if (known is null && !IsStop && !vnode.Operations.HasRoomFor(database))
+        var known = vnode.Operations.Of(Spec.Filter.Database).Find(row => row.Spec.Id == Spec.Id);
+        if (known is null && !IsStop && !vnode.Operations.MayStart(Spec))
         {
             return new JobAnswer(ErrorCode.TooManyOperations);
         }

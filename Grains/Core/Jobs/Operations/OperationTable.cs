@@ -48,8 +48,11 @@ internal sealed class OperationTable(IRowStore store)
     public List<OperationRow> Of(string database) =>
         new List<OperationRow>(_rows.Values).FindAll(row => row.Spec.Filter.Database == database);
 
-    public bool HasRoomFor(string database) =>
-        _running.Count < RunningMax && Of(database).FindAll(row => row.NeedsSteps).Count < RunningPerDatabaseMax;
+    /// <summary>Returns whether an unknown operation may start. It may not if it is so old that the vnode could have run
+    /// and forgotten it.</summary>
+    public bool MayStart(OperationSpec spec) =>
+        MayStart(Of(spec.Filter.Database), spec, RunningPerDatabaseMax, KeptPerDatabaseMax)
+        && MayStart([.. _rows.Values], spec, RunningMax, KeptMax);
 
     /// <summary>Adds an operation, or replaces the one with the same start.</summary>
     public void Put(OperationRow row)
@@ -124,6 +127,10 @@ internal sealed class OperationTable(IRowStore store)
             Track(row);
         }
     }
+
+    private static bool MayStart(List<OperationRow> rows, OperationSpec spec, int runningMax, int keptMax) =>
+        rows.FindAll(static row => row.NeedsSteps).Count < runningMax
+        && rows.FindAll(row => row.Spec.CreatedAt > spec.CreatedAt).Count < keptMax - runningMax;
 
     private static bool IsAhead(
         OperationRow operation, JobMatcher matcher, JobKey key, (JobRow? Row, bool IsClaimed) job) =>

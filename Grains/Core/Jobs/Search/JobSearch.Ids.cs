@@ -27,7 +27,7 @@ internal sealed partial class JobSearch
         var end = RowKeys.After(from);
         for (var count = 0; count < idsMax && _bytesRead <= BytesMax; count += rowsPerScan)
         {
-            Scan(from, end, rowsPerScan);
+            var isCut = Scan(from, end, rowsPerScan);
             foreach (var stored in _rows)
             {
                 if (!stored.IsDeleted && _matcher.MatchesKey(stored.Key.Span[1..]))
@@ -36,7 +36,7 @@ internal sealed partial class JobSearch
                 }
             }
 
-            if (_rows.Count < rowsPerScan)
+            if (!isCut)
             {
                 return true;
             }

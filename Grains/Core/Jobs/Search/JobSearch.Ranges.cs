@@ -82,7 +82,7 @@ internal sealed partial class JobSearch
     private JobPosition? ReadDue(Range range)
     {
         range = range with { After = JobPosition.Max(range.After, new JobPosition(vnode.DueFloor.Value, default)) };
-        ScanRange([RowSpace.Due], range, skippedKeyBytes: 0);
+        var isCut = ScanRange([RowSpace.Due], range, skippedKeyBytes: 0);
         foreach (var stored in _rows)
         {
             if (!stored.IsDeleted && _matcher.MatchesKey(stored.Key.Span[(1 + RankBytes)..]))
@@ -93,13 +93,25 @@ internal sealed partial class JobSearch
             }
         }
 
-        return _rows.Count < _rowsPerRange ? null : PositionOf(_rows[^1], 1, []);
+        return isCut ? WithoutForeignKey(PositionOf(_rows[^1], 1, [])) : null;
+    }
+
+    /// <summary>Clients get positions as cursors, so a position must not name another database's job. The result has
+    /// the same jobs of this database before it.</summary>
+    private JobPosition WithoutForeignKey(JobPosition position)
+    {
+        // Names have no control characters, so this one precedes them all.
+        const string First = "\u0001";
+        var key = position.Key.Bytes;
+        return key.StartsWith(_matcher.Database) ? position
+            : key.SequenceCompareTo(_matcher.Database) > 0 ? new JobPosition(position.Rank + 1, default)
+            : position with { Key = JobKey.Of(filter.Database, First, First) };
     }
 
     private JobPosition? ReadIndex(JobState state, Range range)
     {
         var prefix = JobIndex.PrefixOf(_matcher.Database, filter.Tags.First, state);
-        ScanRange(prefix, range, _matcher.Database.Length);
+        var isCut = ScanRange(prefix, range, _matcher.Database.Length);
         foreach (var stored in _rows)
         {
             var isWanted = !stored.IsDeleted
@@ -113,25 +125,26 @@ internal sealed partial class JobSearch
             }
         }
 
-        return _rows.Count < _rowsPerRange ? null : PositionOf(_rows[^1], prefix.Length, _matcher.Database);
+        return isCut ? PositionOf(_rows[^1], prefix.Length, _matcher.Database) : null;
     }
 
     /// <summary>Scans rows whose keys are a prefix, a rank, and a job's key without its first bytes.</summary>
-    private void ScanRange(byte[] prefix, Range range, int skippedKeyBytes)
+    /// <returns>Whether the range may have further rows.</returns>
+    private bool ScanRange(byte[] prefix, Range range, int skippedKeyBytes)
     {
         _rows.Clear();
         if (range.After.Rank >= range.EndRank)
         {
-            return;
+            return false;
         }
 
-        // The position may be that of another database's job in the due index.
+        // A client may send a cursor of another database.
         var (rank, key) = (range.After.Rank, range.After.Key);
         var isOwn = !key.IsEmpty && key.Bytes.StartsWith(_matcher.Database.AsSpan(0, skippedKeyBytes));
         rank += !isOwn && key.Bytes.SequenceCompareTo(_matcher.Database) > 0 ? 1 : 0;
         byte[] from = [.. prefix, .. RowKeys.Ordered(new UnixMs(rank))];
         from = isOwn ? [.. from, .. key.Bytes[skippedKeyBytes..], 0] : from;
-        Scan(from, [.. prefix, .. RowKeys.Ordered(new UnixMs(range.EndRank))], _rowsPerRange);
+        return Scan(from, [.. prefix, .. RowKeys.Ordered(new UnixMs(range.EndRank))], _rowsPerRange);
     }
 
     private static JobPosition PositionOf(in StoredRow row, int prefixBytes, ReadOnlySpan<byte> database)

@@ -10,8 +10,10 @@ namespace TimeMachine.Core.Jobs.Search;
 /// </remarks>
 internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, JobPosition after, bool needsRows)
 {
-    /// <summary>After a step has read this many bytes, the next one reads few rows.</summary>
+    /// <summary>After a step has read this many bytes, it reads only one more slice of each range.</summary>
     private const int BytesMax = 512 * 1024;
+
+    private const int SliceRows = 32;
 
     private readonly JobMatcher _matcher = new(filter);
     private readonly List<StoredRow> _rows = [];
@@ -81,13 +83,27 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
         return _matcher.MatchesRow(row, state) ? new FoundJob(job.Position, state, row) : null;
     }
 
-    private void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax)
+    /// <summary>Reads rows in slices, because a single one may have a meta of 256 KiB.</summary>
+    /// <returns>Whether the range may have further rows.</returns>
+    private bool Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax)
     {
         _rows.Clear();
-        vnode.Store.Scan(from, toExclusive, rowsMax, _rows);
-        foreach (var row in _rows)
+        while (true)
         {
-            _bytesRead += row.Value.Length;
+            var (first, slice) = (_rows.Count, Math.Min(SliceRows, rowsMax - _rows.Count));
+            vnode.Store.Scan(from, toExclusive, slice, _rows);
+            for (var i = first; i < _rows.Count; i++)
+            {
+                _bytesRead += _rows[i].Value.Length;
+            }
+
+            var isCut = _rows.Count - first == slice;
+            if (!isCut || _rows.Count == rowsMax || _bytesRead > BytesMax)
+            {
+                return isCut;
+            }
+
+            from = (byte[])[.. _rows[^1].Key.Span, 0];
         }
     }
 }

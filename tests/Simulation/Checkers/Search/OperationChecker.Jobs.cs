@@ -13,7 +13,7 @@ public sealed partial class OperationChecker
     private static bool IsWanted(OperationModel operation, JobView job, UnixMs time)
     {
         var (action, filter) = (operation.First.Spec.Action, operation.First.Spec.Filter);
-        var kind = JobOracle.IsFinished(job) ? StateSet.Finished : StateSet.Unfinished;
+        var kind = JobOracle.IsFinished(job) ? StateSet.Of(job.State) : StateSet.Unfinished;
         var isExpired = job.Content.ExpireAfterMs > 0 && time > job.TriggerTime + job.Content.ExpireAfterMs;
         var isMeant = job.Version < operation.Start && !filter.PossibleStates.Intersect(kind).IsEmpty;
         return isMeant && (action, job.State) switch
