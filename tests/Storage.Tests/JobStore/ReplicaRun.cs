@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Changes;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
@@ -26,7 +27,10 @@ internal sealed class ReplicaRun : IDisposable
             ? stored
             : new AppliedPoint(default, default, Configuration.Empty, ReplicaId.None);
         Machine = JobStateMachine.Load(Store.Rows, new JobOptions());
-        _replica = new GroupReplica(new GroupId(1), new ReplicaId(7), Store.Rows, Machine, point);
+        _replica = new GroupReplica(new GroupId(1), new ReplicaId(7), Store.Rows, Machine, point)
+        {
+            Changes = new ChangeHistory(new ChangeMemory(1 << 20), point.Index),
+        };
     }
 
     public ReplicaStore Store { get; }
