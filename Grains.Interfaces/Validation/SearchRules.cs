@@ -82,7 +82,7 @@ public static class SearchRules
 
     private static bool HasNoCondition(JobSelector selector) =>
         selector is { Collection: null, Route: null, IdPrefix: null, States: [], Tags: null or { Count: 0 } }
-            and { DueFromMs: null, DueToMs: null, FinishedFromMs: null, FinishedToMs: null };
+            and { DueFromMs: null or 0, DueToMs: null, FinishedFromMs: null, FinishedToMs: null };
 
     private static ErrorReply? CheckStates(string field, ImmutableArray<JobStatus> states) =>
         states.IsDefault || states.Any(static state => state == JobStatus.None || !Enum.IsDefined(state))

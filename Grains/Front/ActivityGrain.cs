@@ -31,7 +31,7 @@ internal sealed class ActivityGrain(
         }
 
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var counting = RouteCounts.ReadAsync(searches, Database);
+        var counting = RouteCounts.ReadAsync(searches, Database, time);
         var asked = await nodes.ReadActivityAsync(Database, AttemptHour.MinuteOf(nowMs));
         var parts = asked.OfType<NodeActivity>().ToList();
         var lateness = new LatenessHistogram();

@@ -29,6 +29,8 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     /// <summary>The database that the grain's key names. The test server sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
+    private VNodeQuery ListQuery => new(QueryKind.Operations, new JobFilter { Database = Database });
+
     public Task<BulkReply> StartAsync(BulkSpec operation, RequestOptions? options = null) =>
         searches.RunAsync(Database, RequestRules.Check(options) ?? SearchRules.Check(operation), async search =>
         {
@@ -43,8 +45,9 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
             if (all.Find(known => known.Spec.Id == spec.Id) is { } repeated)
             {
                 return !repeated.Spec.IsSameRequest(spec) ? Refusal(ErrorCode.KeyReused)
-                    : repeated.Operation.State == BulkStatus.Incomplete ? await StartAsync(search, repeated.Spec)
-                    : new BulkReply { Operation = repeated.Operation };
+                    : repeated.Operation.State != BulkStatus.Incomplete ? new() { Operation = repeated.Operation }
+                    : repeated.IsStopped ? await WriteAsync(search, QueryKind.StopOperation, repeated.Spec)
+                    : await StartAsync(search, repeated.Spec);
             }
 
             return all.Count(static known => known.IsRunning) >= RunningMax
@@ -53,14 +56,17 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         });
 
     public Task<BulkReply> GetAsync(string id) => searches.RunAsync(Database, NameRules.Check("id", id), async search =>
-        await FindAsync(search, id) is { } known
+        (await ReadAllAsync(search)).Find(known => known.Operation.Id == id) is { } known
             ? new BulkReply { Operation = known.Operation }
             : Refusal(ErrorCode.OperationNotFound));
 
-    public Task<BulkReply> StopAsync(string id) =>
-        searches.RunAsync(Database, NameRules.Check("id", id), async search => await FindAsync(search, id) is { } known
-            ? await WriteAsync(search, QueryKind.StopOperation, known.Spec)
-            : Refusal(ErrorCode.OperationNotFound));
+    public Task<BulkReply> StopAsync(string id) => searches.RunAsync(
+        Database,
+        NameRules.Check("id", id),
+        async search => await FindOnAnyVNodeAsync(id) is { } spec
+            ? await WriteAsync(search, QueryKind.StopOperation, spec)
+            : Refusal(ErrorCode.OperationNotFound),
+        isUrgent: true);
 
     public Task<BulkList> ListAsync() => searches.RunAsync(Database, invalid: null, async search =>
         new BulkList { Operations = [.. (await ReadAllAsync(search)).Select(static known => known.Operation)] });
@@ -96,11 +102,16 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
             left -= quotas[vnode];
         }
 
-        // The rest of the limit is for the jobs that were not counted, or that appear before the start.
-        var isKnown = left == 0 || parts.All(static part => part.IsExact);
-        var (each, odd) = Math.DivRem(left, parts.Length);
-        var shares = quotas.Select((quota, vnode) => quota + each + (vnode < odd ? 1 : 0));
-        return spec with { ExpectedCount = isKnown ? limit - left : -1, Quotas = spec.Limit == 0 ? [] : [.. shares] };
+        // The rest of the limit is for the jobs that were not counted, or else for those that appear before the start.
+        var isExact = parts.All(static part => part.IsExact);
+        var takers = Enumerable.Range(0, parts.Length).Where(vnode => isExact || !parts[vnode].IsExact).ToList();
+        foreach (var (i, vnode) in takers.Index())
+        {
+            quotas[vnode] += (left / takers.Count) + (i < left % takers.Count ? 1 : 0);
+        }
+
+        var expected = isExact || left == 0 ? limit - left : -1;
+        return spec with { ExpectedCount = expected, Quotas = spec.Limit == 0 ? [] : quotas };
     }
 
     /// <summary>Starts on vnode 0 first and uses the spec stored there, so concurrent repeats get the same quotas.
@@ -132,16 +143,31 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         }
     }
 
-    private async Task<Known?> FindAsync(VNodeSearch search, string id) =>
-        (await ReadAllAsync(search)).Find(known => known.Operation.Id == id);
+    /// <summary>A wrong operation must be stoppable on the other vnodes while one is unavailable.</summary>
+    /// <returns>Null if all vnodes have answered without it.</returns>
+    private async Task<OperationSpec?> FindOnAnyVNodeAsync(string id)
+    {
+        var (query, refusal) = (ListQuery, ErrorCode.None);
+        var asked = Enumerable.Range(0, vnodes.Count).Select(vnode => vnodes.QueryAsync(new VNodeId(vnode), query));
+        await foreach (var answered in Task.WhenEach(asked))
+        {
+            var answer = await answered;
+            if (answer.Result?.Operations.FirstOrDefault(row => IdOf(row.Spec) == id) is { } row)
+            {
+                return row.Spec;
+            }
+
+            refusal = answer.IsOk ? refusal : answer.Code;
+        }
+
+        return refusal == ErrorCode.None ? null : throw new QueryRefusedException(refusal);
+    }
 
     private async Task<List<Known>> ReadAllAsync(VNodeSearch search)
     {
-        var query = new VNodeQuery(QueryKind.Operations, new JobFilter { Database = Database });
-        return [.. (await search.AskAllAsync(query)).SelectMany(static result => result.Operations)
+        return [.. (await search.AskAllAsync(ListQuery)).SelectMany(static result => result.Operations)
             .GroupBy(static row => row.Spec.Id, (_, rows) => rows.ToList())
-            .Select(rows => new Known(
-                rows[0].Spec, OperationOf(rows[0].Spec, rows), rows.Exists(static row => !row.IsFinished)))
+            .Select(rows => new Known(rows, OperationOf(rows[0].Spec, rows)))
             .OrderByDescending(static known => (known.Spec.CreatedAt, known.Spec.Id))
             .Where(static (known, age) => age < ShownMax || known.IsRunning)];
     }
@@ -181,5 +207,12 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         return new BulkReply { Error = error with { Details = error.Details.Add("operation", IdOf(spec)) } };
     }
 
-    private sealed record Known(OperationSpec Spec, BulkOperation Operation, bool IsRunning);
+    private sealed record Known(List<OperationRow> Rows, BulkOperation Operation)
+    {
+        public OperationSpec Spec => Rows[0].Spec;
+
+        public bool IsRunning => Rows.Exists(static row => !row.IsFinished);
+
+        public bool IsStopped => Rows.Exists(static row => row.IsStopped);
+    }
 }

@@ -10,6 +10,8 @@ internal sealed class RouteCounts
     /// <summary>The routes of further pages have no counts.</summary>
     private const int PagesMax = 10;
 
+    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(3);
+
     private static readonly ImmutableDictionary<JobStatus, long> NoJobs =
         SearchForms.StatesOf(new long[StateSet.StateCount]);
 
@@ -18,8 +20,21 @@ internal sealed class RouteCounts
 
     public IEnumerable<string> Routes => _states.Keys;
 
-    /// <summary>Counts until the first error: the activity is most useful when a part of the cluster fails.</summary>
-    public static async Task<RouteCounts> ReadAsync(Searches searches, string database)
+    /// <summary>Gives up after an error or a short time: the activity is most useful when a part of the cluster fails.
+    /// </summary>
+    public static async Task<RouteCounts> ReadAsync(Searches searches, string database, TimeProvider time)
+    {
+        try
+        {
+            return await ReadPagesAsync(searches, database).WaitAsync(TimeMax, time);
+        }
+        catch (TimeoutException)
+        {
+            return new RouteCounts();
+        }
+    }
+
+    private static async Task<RouteCounts> ReadPagesAsync(Searches searches, string database)
     {
         var (counts, query) = (new RouteCounts(), new PageQuery { Limit = Limits.PageItemsMax });
         for (var pageCount = 0; pageCount < PagesMax; pageCount++)

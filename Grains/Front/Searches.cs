@@ -9,18 +9,23 @@ namespace TimeMachine.Grains.Front;
 /// whole limit. Thread-safe.</summary>
 internal sealed class Searches(IVNodes vnodes, TimeProvider time)
 {
-    /// <summary>Further searches are refused with Overloaded.</summary>
+    /// <summary>Further searches of a database are refused with Overloaded.</summary>
     private const int PerDatabaseMax = 16;
 
-    private const int OpenMax = 64;
-    private readonly List<string> _open = [];
+    /// <summary>Above this number, only a database without an open search may begin one.</summary>
+    private const int SharedMax = 64;
+
+    private const int OpenMax = 256;
+    private readonly List<(string Database, bool IsUrgent)> _open = [];
     private readonly Lock _gate = new();
 
     /// <summary>Runs a search, or returns a reply with the reason why it was refused.</summary>
     /// <param name="database">The name that the client has sent.</param>
     /// <param name="invalid">The error in the other arguments, if there is one.</param>
     /// <param name="run">The search.</param>
-    public async Task<T> RunAsync<T>(string database, ErrorReply? invalid, Func<VNodeSearch, Task<T>> run)
+    /// <param name="isUrgent">Whether it has its own limit, so that other searches cannot block it.</param>
+    public async Task<T> RunAsync<T>(
+        string database, ErrorReply? invalid, Func<VNodeSearch, Task<T>> run, bool isUrgent = false)
         where T : Reply, new()
     {
         if ((NameRules.Check("db", database) ?? invalid) is { } error)
@@ -29,7 +34,7 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
         }
 
         var isServed = vnodes.Count > 0 && vnodes.Level >= FeatureLevel.Search;
-        if (!isServed || !TryBegin(database))
+        if (!isServed || !TryBegin((database, isUrgent)))
         {
             return new T { Error = Replies.ErrorOf(isServed ? ErrorCode.Overloaded : ErrorCode.Unavailable) };
         }
@@ -46,7 +51,7 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
         {
             lock (_gate)
             {
-                _open.Remove(database);
+                _open.Remove((database, isUrgent));
             }
         }
     }
@@ -72,16 +77,17 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
     private static JobGroup GroupOf(CountedGroup group) =>
         new() { Name = group.Name, States = SearchForms.StatesOf(group.Counts) };
 
-    private bool TryBegin(string database)
+    private bool TryBegin((string Database, bool IsUrgent) owner)
     {
         lock (_gate)
         {
-            if (_open.Count >= OpenMax || _open.Count(open => open == database) >= PerDatabaseMax)
+            var ownCount = _open.Count(open => open == owner);
+            if (ownCount >= PerDatabaseMax || _open.Count >= (ownCount == 0 ? OpenMax : SharedMax))
             {
                 return false;
             }
 
-            _open.Add(database);
+            _open.Add(owner);
             return true;
         }
     }

@@ -48,12 +48,6 @@ internal sealed partial class EventEndpoints(
         // A browser reconnects to the same address, so the header is newer than the parameter.
         cursor = http.Request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last ? last : cursor;
         var activity = grains.Activity(db);
-        var page = await activity.ReadAsync(selector, cursor);
-        if (page.Error is not null || WantsPage(http.Request))
-        {
-            return new ApiResult<EventPageResponse>(new EventPageResponse(page), page.Error);
-        }
-
         if (!_slots.TryTake(db))
         {
             return (ApiResult<EventPageResponse>)Refusals.TooManyStreams;
@@ -61,6 +55,12 @@ internal sealed partial class EventEndpoints(
 
         try
         {
+            var page = await activity.ReadAsync(selector, cursor);
+            if (page.Error is not null || WantsPage(http.Request))
+            {
+                return new ApiResult<EventPageResponse>(new EventPageResponse(page), page.Error);
+            }
+
             await StreamAsync(http, page, next => activity.ReadAsync(selector, next));
             return Results.Empty;
         }

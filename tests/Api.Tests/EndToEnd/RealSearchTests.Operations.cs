@@ -132,6 +132,19 @@ public sealed partial class RealSearchTests
     }
 
     [Fact]
+    public async Task A_stop_does_not_wait_until_every_vnode_has_shown_the_operation()
+    {
+        var id = await StartIncompleteAsync("urgent");
+        cluster.Faults.LostByLastVNode = QueryKind.Operations;
+
+        var stopped = await cluster.SendOnceAsync("POST", $"/operation/urgent/{id}/stop", null, []);
+        cluster.Faults.LostByLastVNode = null;
+
+        Assert.NotEqual("E018", stopped.Code);
+        await cluster.UntilAsync($"/operation/urgent/{id}", "stopped");
+    }
+
+    [Fact]
     public async Task A_fifth_running_operation_of_a_database_is_refused()
     {
         var ids = new List<string?>();

@@ -48,8 +48,8 @@ internal sealed class OperationTable(IRowStore store)
     public List<OperationRow> Of(string database) =>
         new List<OperationRow>(_rows.Values).FindAll(row => row.Spec.Filter.Database == database);
 
-    /// <summary>Returns whether an unknown operation may start. It may not if it is so old that the vnode could have run
-    /// and forgotten it.</summary>
+    /// <summary>Returns whether an unknown operation may start. It may not if it is so old that the vnode could have
+    /// run and forgotten it.</summary>
     public bool MayStart(OperationSpec spec) =>
         MayStart(Of(spec.Filter.Database), spec, RunningPerDatabaseMax, KeptPerDatabaseMax)
         && MayStart([.. _rows.Values], spec, RunningMax, KeptMax);
