@@ -90,8 +90,8 @@ public static class TimeMachineApi
         return services;
     }
 
-    /// <summary>Maps each operation as a named endpoint, Swagger to /swagger, and an error response to all paths that
-    /// have no other endpoint.</summary>
+    /// <summary>Maps each operation as a named endpoint, Swagger to /swagger, the console to /console, and an error
+    /// response to all paths that have no other endpoint.</summary>
     /// <returns>The operations, for conventions such as rate limits, authorization policies and filters.</returns>
     public static IEndpointConventionBuilder MapTimeMachine(this IEndpointRouteBuilder endpoints)
     {
@@ -116,6 +116,8 @@ public static class TimeMachineApi
         endpoints.MapDocument();
         RequestDelegate errorPage = http => ErrorPage.WriteAsync(http, unmatched.RefuseAsync);
         endpoints.MapMethods(ErrorPage.PathPrefix + "{code}", [HttpMethods.Get, HttpMethods.Head], errorPage);
+        RequestDelegate console = http => ConsoleFiles.WriteAsync(http, unmatched.RefuseAsync);
+        endpoints.MapMethods(ConsoleFiles.Pattern, [HttpMethods.Get, HttpMethods.Head], console);
         endpoints.Map("/{**path}", unmatched.RefuseAsync).WithMetadata(unmatched);
         return api;
 

@@ -81,6 +81,7 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
 
               Address  {{string.Join(',', Urls)}}
               API key  {{key}} (saved in the profile '{{ProfileName}}')
+              Console  {{Urls[0]}}/console
               Swagger  {{Urls[0]}}/swagger
               Catcher  {{catcherUrl}} (webhooks to this address are printed here)
 

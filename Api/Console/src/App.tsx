@@ -1,0 +1,80 @@
+import type { ComponentType } from "preact";
+import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
+import { ClusterPage } from "./pages/ClusterPage";
+import { JobPage } from "./pages/jobs/JobPage";
+import { JobsPage } from "./pages/jobs/JobsPage";
+import { KeysPage } from "./pages/KeysPage";
+import { NowPage } from "./pages/now/NowPage";
+import { OperationPage, OperationsPage } from "./pages/OperationPages";
+import { RoutePage } from "./pages/routes/RoutePage";
+import { RoutesPage } from "./pages/routes/RoutesPage";
+import { SchedulePage, SchedulesPage } from "./pages/SchedulePages";
+import { SignIn } from "./pages/SignIn";
+import { Announcements } from "./parts/Announcements";
+import { Empty, Failure, Note } from "./parts/basics";
+import { DatabaseDialog, useDatabases } from "./parts/Databases";
+import { Dialogs, open } from "./parts/Dialog";
+import { Footer, Header, sections } from "./parts/Header";
+import { address, type Params } from "./state/address";
+import { showsUtc } from "./state/clock";
+import { caller, hasScope, may } from "./state/session";
+import { useStore } from "./state/store";
+
+export interface PageProps {
+  db: string;
+  params: Params;
+}
+
+const pages = new Map<string, ComponentType<PageProps>>(Object.entries({
+  now: NowPage, jobs: JobsPage, job: JobPage, routes: RoutesPage, route: RoutePage, schedules: SchedulesPage,
+  schedule: SchedulePage, operations: OperationsPage, operation: OperationPage, cluster: ClusterPage, keys: KeysPage,
+}));
+
+export const App = () => (useStore(caller) ? <Console /> : <SignIn />);
+
+function Console() {
+  const { page, params } = useStore(address);
+  const isUtc = useStore(showsUtc);
+  const databases = useDatabases(params.db);
+  const main = useRef<HTMLElement>(null);
+  const section = sections.find(({ name }) => name === page || name === `${page}s`);
+  const subject = JSON.stringify([page, params.db, params.id, params.id && params.collection]);
+
+  useEffect(() => {
+    document.title = [params.id ?? section?.title, params.db, "Time Machine DB"].filter(Boolean).join(" · ");
+    main.current!.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [subject]);
+  return (
+    <>
+      <button class="skip" onClick={() => main.current!.focus()}>Skip to the page</button>
+      <Header section={section?.name} db={params.db} databases={databases ?? []} />
+      <main ref={main} tabIndex={-1}>
+        {(databases || params.db) && <Page key={subject + isUtc} page={page} params={params} />}
+      </main>
+      <Footer />
+      <Dialogs />
+      <Announcements />
+    </>
+  );
+}
+
+function Page({ page, params }: { page: string; params: Params }) {
+  const [error] = useErrorBoundary();
+  const [Content, db] = [pages.get(page), params.db ?? ""];
+  const isOfCluster = page === "cluster" || page === "keys";
+  if (error) return <Failure error={error}> The page cannot be shown. Reload it to try again.</Failure>;
+  if (!Content) return <Empty>There is no such page.</Empty>;
+  if (!isOfCluster && !db) {
+    return (
+      <Empty>
+        No database was found. A database exists as soon as it has a route.<br />
+        <button class="primary" onClick={() => open(<DatabaseDialog />)}>Open a database by name</button>
+      </Empty>
+    );
+  }
+  if (isOfCluster ? !hasScope("cluster:read") : !may("read", db)) {
+    return <Note tone="warn">This page needs a key with the scope {isOfCluster ? "cluster:read" : `read:${db}`}.</Note>;
+  }
+  return <Content db={db} params={params} />;
+}

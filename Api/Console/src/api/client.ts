@@ -1,0 +1,58 @@
+import createClient from "openapi-fetch";
+import { followClock } from "../state/clock";
+import { apiKey, refuseKey } from "../state/session";
+import type { Problem, paths } from "./types";
+
+/** The REST interface is one level above the console, whatever prefix a proxy adds. */
+export const baseUrl = new URL("..", location.href).href.replace(/\/$/, "");
+
+/** A request fails if its response has not begun after this time. */
+const responseWaitMs = 40_000;
+
+export class ApiError extends Error {
+  constructor(message: string, readonly status: number, readonly code?: string) {
+    super(message);
+  }
+}
+
+export const rest = createClient<paths>({ baseUrl, fetch: send });
+
+/** Returns the body of a successful response, and throws an ApiError for any other. */
+export async function ok<T>(call: Promise<{ data?: T; error?: unknown; response: Response }>): Promise<T> {
+  const { data, error, response } = await call;
+  if (response.ok) return data as T;
+
+  // The error page of a proxy is not JSON.
+  const problem = error as Partial<Problem> | undefined;
+  throw new ApiError(problem?.error ?? `The response has status ${response.status}.`, response.status, problem?.code);
+}
+
+/** Like ok, but returns null if the object does not exist. */
+export async function okOrNull<T>(call: Parameters<typeof ok<T>>[0]): Promise<T | null> {
+  const result = await call;
+  return result.response.status === 404 ? null : ok(Promise.resolve(result));
+}
+
+export const ifMatch = (version: number) => ({ "If-Match": `"${version}"` });
+
+/** Returns 24 random bytes in base64. Browsers offer randomUUID only with HTTPS. */
+export const randomText = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(24))));
+
+async function send(request: Request): Promise<Response> {
+  const key = apiKey();
+  if (key) request.headers.set("Authorization", `Bearer ${key}`);
+  const patience = new AbortController();
+  const timer = setTimeout(() => patience.abort(), responseWaitMs);
+  try {
+    const response = await fetch(request, { signal: AbortSignal.any([request.signal, patience.signal]) });
+    followClock(response.headers.get("Date"));
+    if (response.status === 401) refuseKey(key);
+    return response;
+  } catch (error) {
+    if (request.signal.aborted) throw error;
+    const doubt = request.method === "GET" ? "" : " The change may or may not have been made.";
+    throw new ApiError(`The node does not respond.${doubt}`, 0);
+  } finally {
+    clearTimeout(timer);
+  }
+}

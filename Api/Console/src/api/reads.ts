@@ -1,0 +1,47 @@
+// The reads that several pages share.
+import { ok, okOrNull, rest } from "./client";
+import type { JobQuery, States } from "./types";
+
+const pageSizeMax = 1_000;
+
+/** One call of readPages sends at most this many requests. It then returns what it has, and a cursor. */
+const pageCountMax = 8;
+
+export const readActivity = (db: string, signal: AbortSignal) =>
+  ok(rest.GET("/activity/{db}", { params: { path: { db } }, signal }));
+
+export const readCluster = (signal: AbortSignal) => ok(rest.GET("/cluster", { signal }));
+
+export const readRoute = (db: string, id: string, signal: AbortSignal) =>
+  okOrNull(rest.GET("/route/{db}/{id}", { params: { path: { db, id } }, signal }));
+
+export const readRoutes = (db: string, signal: AbortSignal, cursor?: string) =>
+  ok(rest.GET("/route/{db}", { params: { path: { db }, query: { limit: pageSizeMax, cursor } }, signal }));
+
+export const countJobs = (db: string, query: JobQuery, signal: AbortSignal) =>
+  ok(rest.GET("/count/{db}", { params: { path: { db }, query }, signal }));
+
+/** Returns the number of jobs in each state for the first routes. A route without jobs is absent. */
+export async function countByRoute(db: string, signal: AbortSignal): Promise<Map<string, States>> {
+  const params = { path: { db }, query: { limit: pageSizeMax } };
+  const { groups } = await ok(rest.GET("/count/{db}/routes", { params, signal }));
+  return new Map(groups.map(({ name, states }) => [name, states]));
+}
+
+export interface Page<T> {
+  items: T[];
+  cursor: string | null | undefined;
+}
+
+/** Follows the cursors until it has `size` items, because a page of the REST interface may be short or empty. */
+export async function readPages<T>(
+  size: number, start: string | undefined, read: (limit: number, cursor?: string) => Promise<Page<T>>,
+): Promise<Page<T>> {
+  const all = await read(size, start);
+  for (let count = 1; count < pageCountMax && all.cursor && all.items.length < size; count++) {
+    const page = await read(size - all.items.length, all.cursor);
+    all.items.push(...page.items);
+    all.cursor = page.cursor;
+  }
+  return all;
+}

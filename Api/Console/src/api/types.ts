@@ -1,0 +1,31 @@
+// The types are generated from the OpenAPI document, so a change of the REST interface fails the console's build.
+import type { components, paths } from "../../../Clients/TypeScript/src/schema";
+
+type Schemas = components["schemas"];
+
+export type { paths };
+export type Activity = Schemas["Activity"];
+export type Attempt = Schemas["Attempt"];
+export type Caller = Schemas["Caller"];
+export type Cluster = Schemas["Cluster"];
+export type ClusterNode = Schemas["Node"];
+export type Database = Schemas["Database"];
+export type Job = Schemas["Job"];
+export type JobEvent = Schemas["JobEvent"];
+export type JobState = Schemas["JobState"];
+export type Key = Schemas["Key"];
+export type Operation = Schemas["Operation"];
+export type OperationSpec = Schemas["OperationSpec"];
+export type Problem = Schemas["Problem"];
+export type Route = Schemas["Route"];
+export type RoutePatch = Schemas["RoutePatch"];
+export type Schedule = Schemas["Schedule"];
+export type VNode = Schemas["VNode"];
+
+export type Action = Operation["action"];
+export type States = Record<JobState, number>;
+export type RouteActivity = Activity["routes"][number];
+export type JobQuery = NonNullable<paths["/job/{db}"]["get"]["parameters"]["query"]>;
+
+export const jobStates: JobState[] =
+  ["scheduled", "claimed", "retrying", "delivered", "dead", "unknown", "cancelled", "expired"];

@@ -1,0 +1,136 @@
+import { ok, rest } from "../api/client";
+import { countJobs } from "../api/reads";
+import type { Operation } from "../api/types";
+import type { PageProps } from "../App";
+import { Badge, Card, Empty, Facts, Heading, Loaded, Name, Note, Time, type Tone } from "../parts/basics";
+import { Dialog, open } from "../parts/Dialog";
+import { Table } from "../parts/Table";
+import { link } from "../state/address";
+import { useLive } from "../state/live";
+import { may } from "../state/session";
+import { type Filter, filterOfBody, queryOf, timeText } from "../text/filter";
+import { atLeast, count } from "../text/numbers";
+import { duration } from "../text/times";
+import { rules } from "./jobs/actions";
+import { FilterFacts } from "./jobs/BulkDialog";
+
+const tones: Record<Operation["state"], Tone> =
+  { dry_run: "plain", running: "busy", done: "good", stopped: "warn", incomplete: "bad" };
+
+const StateOf = ({ operation }: { operation: Operation }) =>
+  <Badge tone={tones[operation.state]}>{operation.state}</Badge>;
+
+export function OperationsPage({ db }: PageProps) {
+  const list = useLive((signal) => ok(rest.GET("/operation/{db}", { params: { path: { db } }, signal })), [db], 2_000);
+  const conditions = ({ filter }: Operation) =>
+    Object.entries(filterOfBody(filter)).map(([name, value]) => `${name}: ${timeText(value)}`).join("; ") || "all jobs";
+  return (
+    <>
+      <Heading title="Operations" />
+      <Loaded live={list}>{({ operations }) => operations.length === 0 ? (
+        <Empty>
+          An operation changes all jobs that match a filter. To start one, <a href={link("jobs")}>search for jobs</a>.
+        </Empty>
+      ) : (
+        <Table label="Operations" rows={operations} keyOf={({ id }) => id!} columns={[
+          { title: "Action", cell: ({ id, action }) => <a href={link("operation", { id })}>{rules[action].verb}</a> },
+          { title: "State", cell: (operation) => <StateOf operation={operation} /> },
+          { title: "Filter", kind: "main", cell: (operation) => <Name text={conditions(operation)} /> },
+          { title: "Matched", kind: "number", cell: ({ expected }) => expected != null && count(expected) },
+          { title: "Changed", kind: "number", cell: ({ changed }) => count(changed) },
+          { title: "Skipped", kind: "number", cell: ({ skipped }) => count(skipped) },
+          { title: "Started", cell: ({ created_at }) => <Time at={created_at} withDate /> },
+        ]} />
+      )}</Loaded>
+    </>
+  );
+}
+
+export function OperationPage({ db, params: { id = "" } }: PageProps) {
+  const params = { path: { db, id } };
+  const live = useLive((signal) => ok(rest.GET("/operation/{db}/{id}", { params, signal })), [db, id], 1_000);
+  const stop = async () => {
+    await ok(rest.POST("/operation/{db}/{id}/stop", { params }));
+    return "The operation is stopped.";
+  };
+  const confirmStop = () => open(
+    <Dialog title="Stop the operation" confirm="Stop" isDangerous onSubmit={stop}>
+      <p>The jobs that it has changed stay changed. It cannot be continued, but you can start a new one.</p>
+    </Dialog>,
+  );
+  const operation = live.value;
+  return (
+    <>
+      <Heading title={operation ? `${rules[operation.action].verb} operation` : "Operation"}
+        badge={operation && <StateOf operation={operation} />}>
+        {(operation?.state === "running" || operation?.state === "incomplete") && may("write", db) && (
+          <button class="danger" onClick={confirmStop}>Stop</button>
+        )}
+        {operation && (
+          <a class="button" href={link("jobs", { ...filterOfBody(operation.filter), ...afterwards(operation) })}>
+            Show the jobs
+          </a>
+        )}
+      </Heading>
+      <Loaded live={live}>{(value) => <Progress operation={value} />}</Loaded>
+    </>
+  );
+}
+
+/** The action has changed the states and the times by which it found the jobs. */
+const afterwards = ({ action }: Operation) => action === "delete" ? {} : {
+  state: undefined, finished_from: undefined, finished_to: undefined,
+  ...(action !== "cancel" && { due_from: undefined, due_to: undefined }),
+};
+
+function Progress({ operation }: { operation: Operation }) {
+  const { db, id, state, expected, limit, changed, skipped, by_ms, created_at, finished_at } = operation;
+  const goal = Math.min(expected ?? Infinity, limit ?? Infinity);
+  const share = state === "done" ? 1 : goal < Infinity ? (changed + skipped) / Math.max(1, goal) : undefined;
+  const filter = filterOfBody(operation.filter);
+  return (
+    <>
+      {state === "incomplete" && (
+        <Note tone="bad">
+          The operation has not started on all vnodes. Stop it, and start another one for the{" "}
+          <a href={link("jobs", filter)}>jobs that still match</a>.
+        </Note>
+      )}
+      <div class="columns">
+        <Card title="Progress">
+          <div class="figures">
+            <span><strong>{count(changed)}</strong> changed</span>
+            <span><strong>{count(skipped)}</strong> skipped</span>
+            {expected != null && <span><strong>{count(expected)}</strong> matched at the start</span>}
+          </div>
+          {(share !== undefined || state === "running") && <progress aria-label="Progress" value={share} />}
+          <p class="muted">
+            {state === "running" && "The operation runs in the cluster, so you can close this page. "}
+            {skipped > 0 && "A job is skipped if it has changed since the start, or if its route is gone. "}
+          </p>
+          <Facts facts={{
+            Started: <Time at={created_at} withDate />,
+            Took: finished_at && duration(finished_at - created_at),
+            "Moves by": by_ms && duration(by_ms),
+            Limit: limit && count(limit),
+            Id: <code>{id}</code>,
+          }} />
+        </Card>
+        <Card title="Filter">
+          <FilterFacts db={db} filter={filter} />
+          {state !== "running" && <Remaining db={db} filter={filter} />}
+        </Card>
+      </div>
+    </>
+  );
+}
+
+/** Shows what a limit or a stop has left over, and the jobs that have begun to match since the start. */
+function Remaining({ db, filter }: { db: string; filter: Filter }) {
+  const counts = useLive((signal) => countJobs(db, queryOf(filter), signal), [db, filter], 10_000);
+  return (
+    <Loaded live={counts}>{({ total, exact }) => (
+      <p>Jobs that match this filter now: <a href={link("jobs", filter)}>{atLeast(total, exact)}</a></p>
+    )}</Loaded>
+  );
+}

@@ -1,0 +1,170 @@
+import { ok, randomText, rest } from "../api/client";
+import { readPages } from "../api/reads";
+import type { Schedule } from "../api/types";
+import type { PageProps } from "../App";
+import { Badge, Card, Code, Empty, Facts, Heading, Loaded, Name, Pager, StateBadge, Time } from "../parts/basics";
+import { Dialog, open } from "../parts/Dialog";
+import { ListFilter, matches } from "../parts/ListFilter";
+import { type Column, Table } from "../parts/Table";
+import { jobLink, link, routeLink } from "../state/address";
+import { shownZone } from "../state/clock";
+import { useLive } from "../state/live";
+import { may } from "../state/session";
+import { indent, rawField } from "../text/json";
+import { count, plural } from "../text/numbers";
+import { absolute, duration, exactDuration } from "../text/times";
+
+const pageSize = 200;
+const tones = { active: "good", paused: "warn", finished: "plain" } as const;
+
+const timing = ({ cron, every_ms, dates }: Schedule) =>
+  cron ? <code>{cron}</code> : every_ms ? `every ${exactDuration(every_ms)}` : plural(dates?.length ?? 0, "date");
+
+/** The node has computed this time, so it does not depend on the browser's time-zone data. */
+const localText = ({ local }: Schedule["next"][number]) => local.slice(0, 19).replace("T", " ");
+
+export function SchedulesPage({ db, params: { q, cursor: start } }: PageProps) {
+  const list = useLive((signal) => readPages(pageSize, start, async (limit, cursor) => {
+    const page = await ok(rest.GET("/schedule/{db}", { params: { path: { db }, query: { limit, cursor } }, signal }));
+    return { items: page.schedules, cursor: page.cursor };
+  }), [db, start], 5_000);
+  const keyOf = ({ collection, id }: Schedule) => `${collection}\n${id}`;
+  const rows = (list.value?.items ?? []).filter(({ id, collection, route }) => matches(q, id, collection, route))
+    .sort((a, b) => keyOf(a).localeCompare(keyOf(b)));
+  return (
+    <>
+      <Heading title="Schedules"><ListFilter label="Filter this page" text={q} cursor={start} /></Heading>
+      <Loaded live={list}>{({ cursor }) => (
+        <>
+          {rows.length > 0 ? <Table label="Schedules" rows={rows} keyOf={keyOf} columns={columns} />
+            : q || cursor ? <Empty>No schedule on this page matches.</Empty>
+            : <Empty>There are no schedules. <code>tm schedule create</code> creates one.</Empty>}
+          <Pager current={start} next={cursor} />
+        </>
+      )}</Loaded>
+    </>
+  );
+}
+
+const columns: Column<Schedule>[] = [
+  {
+    title: "Schedule",
+    kind: "main",
+    cell: ({ id, collection }) => (
+      <><Name text={id} href={link("schedule", { collection, id })} /><small><Name text={collection} /></small></>
+    ),
+  },
+  { title: "State", cell: ({ state }) => <Badge tone={tones[state]}>{state}</Badge> },
+  { title: "Timing", cell: timing },
+  { title: "Next", cell: ({ next: [first] }) => first && <Time at={first.at} withDate /> },
+  {
+    title: "Next, in its zone",
+    cell: ({ next: [first], time_zone }) => <><time>{first && localText(first)}</time><small>{time_zone}</small></>,
+  },
+  { title: "Route", cell: ({ route }) => <Name text={route} href={routeLink(route)} /> },
+  {
+    title: "Last job",
+    cell: ({ collection, finished_jobs }) => finished_jobs.slice(-1).map(({ id, state }) => (
+      <a href={jobLink({ collection, id })}><StateBadge state={state} /></a>
+    )),
+  },
+  { title: "Skipped", kind: "number", cell: ({ skipped_count }) => count(skipped_count) },
+];
+
+export function SchedulePage({ db, params: { collection = "", id = "" } }: PageProps) {
+  const live = useLive(async (signal) => {
+    const params = { path: { db, collection, id } };
+    const text = await ok(rest.GET("/schedule/{db}/{collection}/{id}", { params, signal, parseAs: "text" }));
+    return { schedule: JSON.parse(text) as Schedule, meta: rawField(text, "meta") };
+  }, [db, collection, id]);
+  const found = live.value?.schedule;
+  const offered = ["run", found?.state === "paused" ? "resume" : "pause"] as const;
+  return (
+    <>
+      <Heading title={`Schedule ${id}`} badge={found && <Badge tone={tones[found.state]}>{found.state}</Badge>}>
+        {found && may("write", db) && offered.map((change) => (
+          <button onClick={() => confirm(change, found)}>{changes[change].verb}</button>
+        ))}
+      </Heading>
+      <Loaded live={live}>{({ schedule, meta }) => (
+        <>
+          <div class="columns">
+            <Card title="Next times"><NextTimes schedule={schedule} /></Card>
+            <Card title="Settings"><Settings schedule={schedule} /></Card>
+          </div>
+          <History schedule={schedule} />
+          {meta && <Card title="Meta"><Code label="the meta" text={indent(meta)} /></Card>}
+        </>
+      )}</Loaded>
+    </>
+  );
+}
+
+const changes = {
+  run: { verb: "Run now", effect: "One extra job is created, and sent now.", result: "The job is created." },
+  pause: { verb: "Pause", effect: "It creates no further jobs. Jobs that are due go on.", result: "It is paused." },
+  resume: { verb: "Resume", effect: "Its setting for missed times applies to the pause.", result: "It is resumed." },
+};
+
+function confirm(change: keyof typeof changes, { db, collection, id }: Schedule) {
+  const { verb, effect, result } = changes[change];
+  const params = { path: { db, collection, id }, header: { "Idempotency-Key": randomText() } };
+  const submit = async () => {
+    await ok<unknown>(rest.POST(`/schedule/{db}/{collection}/{id}/${change}`, { params }));
+    return result;
+  };
+  open(<Dialog title={`${verb}: ${id}`} confirm={verb} onSubmit={submit}><p>{effect}</p></Dialog>);
+}
+
+const NextTimes = ({ schedule: { next, state, time_zone } }: { schedule: Schedule }) => next.length === 0
+  ? <Empty>The schedule is {state}, and has no next time.</Empty>
+  : (
+    <Table label="Next times" rows={next} keyOf={({ at }) => at} columns={[
+      { title: "When", cell: ({ at }) => <Time at={at} /> },
+      { title: `Its zone: ${time_zone}`, cell: (time) => <time>{localText(time)}</time> },
+      { title: `Yours: ${shownZone()}`, cell: ({ at }) => <time>{absolute(at)}</time> },
+    ]} />
+  );
+
+const Settings = ({ schedule }: { schedule: Schedule }) => (
+  <Facts facts={{
+    Timing: timing(schedule),
+    "Time zone": schedule.time_zone,
+    Collection: schedule.collection,
+    Route: <a href={routeLink(schedule.route)}>{schedule.route}</a>,
+    Starts: schedule.start_at && absolute(schedule.start_at),
+    Ends: schedule.end_at && absolute(schedule.end_at),
+    "Excluded days": schedule.exclude_dates?.join(", "),
+    "Missed times": { latest: "the latest one gets a job", all: "all get a job", none: "are skipped" }[schedule.missed],
+    Overlap: schedule.overlap,
+    "Delay by jitter": schedule.delay_ms > 0 && duration(schedule.delay_ms),
+    "Jobs created": count(schedule.created_count) + (schedule.count ? ` of ${count(schedule.count)}` : ""),
+    "Times skipped": count(schedule.skipped_count),
+  }} />
+);
+
+function History({ schedule: { collection, open_jobs, finished_jobs, skipped } }: { schedule: Schedule }) {
+  const jobs = [...finished_jobs, ...open_jobs.map((id) => ({ id, state: undefined }))].reverse();
+  return (
+    <div class="columns">
+      <Card title="Newest jobs">
+        {jobs.length === 0 ? <Empty>It has created no job yet.</Empty> : (
+          <Table label="Newest jobs" rows={jobs} keyOf={({ id }) => id} columns={[
+            { title: "Job", kind: "main", cell: ({ id }) => <Name text={id} href={jobLink({ collection, id })} /> },
+            { title: "State", cell: ({ state }) => (state ? <StateBadge state={state} /> : "unfinished") },
+          ]} />
+        )}
+      </Card>
+      <Card title="Skipped times">
+        {skipped.length === 0 ? <Empty>No time was skipped.</Empty> : (
+          <Table label="Skipped times" rows={skipped.toReversed()} keyOf={({ first_at }) => first_at} columns={[
+            { title: "Reason", cell: ({ reason }) => reason.replace("_", " ") },
+            { title: "Times", kind: "number", cell: (run) => count(run.count) },
+            { title: "First", cell: ({ first_at }) => <time>{absolute(first_at)}</time> },
+            { title: "Last", cell: ({ last_at }) => <time>{absolute(last_at)}</time> },
+          ]} />
+        )}
+      </Card>
+    </div>
+  );
+}

@@ -1,0 +1,53 @@
+import { useState } from "preact/hooks";
+import type { Action, Job } from "../../api/types";
+import { Name } from "../../parts/basics";
+import { Dialog, Field, type FormValues } from "../../parts/Dialog";
+import { shownZone } from "../../state/clock";
+import { plural } from "../../text/numbers";
+import { absolute, parseDuration, parseTime } from "../../text/times";
+import { act, rules } from "./actions";
+
+const namedCountMax = 5;
+
+export const MoveByField = () => (
+  <Field label="Move by" name="by" required placeholder="1h" hint="Examples: 90s, 2h, 1d. -2h moves earlier." />
+);
+
+/** Confirms an action on the given jobs, and sends one request for each. */
+export function ActionDialog({ action, jobs, onDone }: { action: Action; jobs: Job[]; onDone?: () => void }) {
+  const { verb, effect, isDangerous } = rules[action];
+
+  // After a failure, a second try leaves out the jobs that were changed.
+  const [left, setLeft] = useState(jobs);
+  const submit = async ({ by, time }: FormValues) => {
+    const [at, byMs] = [time ? parseTime(time) : undefined, by ? parseDuration(by) : 0];
+    const results = await Promise.allSettled(left.map((job) => act(action, job, at ?? job.trigger_time + byMs)));
+    const failed = left.filter((_, index) => results[index]!.status === "rejected");
+    const error = results.find((result) => result.status === "rejected")?.reason as Error | undefined;
+    if (error) {
+      setLeft(failed);
+      const changed = `${plural(jobs.length - failed.length, "job")} changed, and those above failed.`;
+      throw jobs.length === 1 ? error : new Error(`${changed} The first reason: ${error.message}`);
+    }
+    onDone?.();
+    const sentences = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+    return jobs.length === 1 ? sentences[0] : `${verb}: ${plural(jobs.length, "job")} changed.`;
+  };
+  const title = `${verb} ${plural(left.length, "job")}`;
+  return (
+    <Dialog title={title} confirm={title} isDangerous={isDangerous} onSubmit={submit}>
+      <ul>
+        {left.slice(0, namedCountMax).map((job) => <li><Name text={`${job.collection} / ${job.id}`} /></li>)}
+        {left.length > namedCountMax && <li>and {left.length - namedCountMax} more</li>}
+      </ul>
+      <p>
+        {action === "delete" ? "Each job becomes cancelled, and loses its meta and its attempts." : effect}
+        {isDangerous && " This cannot be undone."}
+      </p>
+      {action === "move" && (jobs.length > 1 ? <MoveByField /> : (
+        <Field label={`New time (${shownZone()})`} name="time" required defaultValue={absolute(jobs[0]!.trigger_time)}
+          hint="Or from now, such as +15m." />
+      ))}
+    </Dialog>
+  );
+}

@@ -1,0 +1,69 @@
+import { readActivity, readRoute } from "../../api/reads";
+import type { Job } from "../../api/types";
+import { Note, stateTones, Time } from "../../parts/basics";
+import { routeLink } from "../../state/address";
+import { now } from "../../state/clock";
+import { useLive } from "../../state/live";
+import { plural } from "../../text/numbers";
+import { longReason } from "../../text/reasons";
+import { duration } from "../../text/times";
+import { lateMs } from "../now/concerns";
+
+/** Says whether the webhook has arrived, and if not, why. It follows docs/troubleshooting.md. */
+export function Diagnosis({ job }: { job: Job }) {
+  const isLate = job.next_attempt_at != null && job.next_attempt_at < now() - lateMs;
+  const obstacle = useObstacle(job, isLate);
+  const last = job.attempts?.at(-1);
+  const hasFailed = last?.error != null;
+  return (
+    <Note tone={isLate || obstacle ? "warn" : stateTones[job.state]}>
+      <strong>{headline(job, isLate)}</strong> {hasFailed && longReason(last)} {obstacle}{" "}
+      {(hasFailed || obstacle) && <a href={routeLink(job.route)}>Show the route</a>}
+    </Note>
+  );
+}
+
+function headline(job: Job, isLate: boolean) {
+  const due = <Time at={job.next_attempt_at ?? job.trigger_time} />;
+  const attempts = plural(job.attempt_count, "attempt");
+  switch (job.state) {
+    case "scheduled":
+      return isLate ? <>Not sent, although it was due {due}.</> : <>Not sent yet: it is due {due}.</>;
+    case "claimed":
+      return "An attempt is under way.";
+    case "retrying":
+      return <>Not delivered so far. The next attempt {isLate ? "was" : "is"} due {due}.</>;
+    case "delivered":
+      return `Delivered. The recipient responded with status ${job.last_status ?? "2xx"}.`;
+    case "dead":
+      return `Not delivered. The cluster gave up${job.attempt_count > 0 ? ` after ${attempts}` : ""}.`;
+    case "unknown":
+      return "It may or may not have arrived. Its mode is at most once, so it is not repeated.";
+    case "cancelled":
+      return job.attempt_count > 0 ? `Cancelled after ${attempts}.` : "Cancelled before it was sent.";
+    case "expired":
+      return `Not delivered. It could not be sent within ${duration(job.expire_after_ms ?? 0)} of its trigger time.`;
+  }
+}
+
+/** Returns why the job's route does not send it. The job itself does not record that. */
+function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: boolean): string | undefined {
+  const isWaiting = next_attempt_at != null;
+  const { value, error } = useLive(async (signal) => {
+    if (!isWaiting) return null;
+    const [route, { routes }] = await Promise.all([readRoute(db, id, signal), readActivity(db, signal)]);
+    return { route, activity: routes.find((found) => found.id === id) };
+  }, [db, id, isWaiting], 5_000);
+  if (!value) return error && `Its route could not be checked: ${error.message}`;
+  const { route, activity } = value;
+  if (!route) return "Its route does not exist, so the job will become dead.";
+  if (route.paused) return "Its route is paused. The job waits until the route is resumed.";
+  if (activity?.held) {
+    const reason = attempts?.length ? "" : longReason(activity.last_error ?? {});
+    return `Its route is held, because the recipient accepts nothing. ${reason}`;
+  }
+  if (!isLate) return undefined;
+  return route.concurrency || route.rate_per_s
+    ? "Its route may be at its limit of open requests or of requests a second."
+    : "Its recipient may be too slow for the number of due jobs, or a node may have a problem.";
+}

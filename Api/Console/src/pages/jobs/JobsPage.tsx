@@ -1,0 +1,94 @@
+import { ok, rest } from "../../api/client";
+import { countJobs, readPages } from "../../api/reads";
+import { type JobState, jobStates } from "../../api/types";
+import type { PageProps } from "../../App";
+import { Code, Failure, Heading, stateTones } from "../../parts/basics";
+import { open } from "../../parts/Dialog";
+import { go, linkHere } from "../../state/address";
+import { useLive } from "../../state/live";
+import { may } from "../../state/session";
+import { curl } from "../../text/curl";
+import { type Filter, filterOf, queryOf, statesOf } from "../../text/filter";
+import { atLeast, sum } from "../../text/numbers";
+import { actions, rules } from "./actions";
+import { BulkDialog, statesFor } from "./BulkDialog";
+import { Changes } from "./Changes";
+import { FilterForm } from "./FilterForm";
+import { JobList } from "./JobList";
+import { NewJobDialog } from "./NewJobDialog";
+
+const pageSize = 50;
+
+type Counts = Awaited<ReturnType<typeof countJobs>>;
+
+export function JobsPage({ db, params }: PageProps) {
+  const filter = filterOf(params);
+
+  // The count ignores the states of the filter, so that each state's button shows what it would find.
+  const counted = { ...filter, state: undefined };
+  const counts = useLive((signal) => countJobs(db, queryOf(counted), signal), [db, counted]);
+  const read = (signal: AbortSignal) => {
+    const query = queryOf(filter);
+    return readPages(pageSize, params.cursor, async (limit, cursor) => {
+      const request = { params: { path: { db }, query: { ...query, limit, cursor } }, signal };
+      const page = await ok(rest.GET("/job/{db}", request));
+      return { items: page.jobs, cursor: page.cursor };
+    }).then((page) => ({ ...page, command: curl("GET", ["job", db], { query }) }));
+  };
+  return (
+    <>
+      <Heading title="Jobs">
+        <a class="button" href={linkHere({ watch: params.watch ? undefined : 1, cursor: params.cursor })}>
+          {params.watch ? "Stop watching" : "Watch changes"}
+        </a>
+        {may("write", db) && <button onClick={() => open(<NewJobDialog db={db} />)}>New job</button>}
+      </Heading>
+      <FilterForm db={db} filter={filter} />
+      <StateButtons filter={filter} counts={counts.value} />
+      {params.watch && <Changes key={JSON.stringify(filter)} db={db} filter={filter} />}
+      <JobList key={JSON.stringify([filter, params.cursor])} db={db} cursor={params.cursor} read={read}
+        summary={(hasFailed) => counts.value ? <Matches db={db} filter={filter} counts={counts.value} />
+          : counts.error && !hasFailed ? <Failure error={counts.error}> The jobs were not counted.</Failure>
+          : !hasFailed && <span class="muted">Counting…</span>}
+        footer={({ command }) => (
+          <details><summary>This search with curl</summary><Code label="the command" text={command} /></details>
+        )} />
+    </>
+  );
+}
+
+function StateButtons({ filter, counts }: { filter: Filter; counts?: Counts }) {
+  const chosen = statesOf(filter);
+  const toggle = (state: JobState) => go(linkHere({
+    state: jobStates.filter((other) => chosen.includes(other) !== (other === state)).join(","),
+  }));
+  return (
+    <div class="buttons states" role="group" aria-label="States">
+      {jobStates.map((state) => (
+        <button class={counts?.states[state] ? stateTones[state] : "plain"} aria-pressed={chosen.includes(state)}
+          onClick={() => toggle(state)}>
+          {state} <strong>{counts && atLeast(counts.states[state], counts.exact)}</strong>
+        </button>
+      ))}
+    </div>
+  );
+}
+
+function Matches({ db, filter, counts: { states, exact } }: { db: string; filter: Filter; counts: Counts }) {
+  const total = (chosen: JobState[]) => sum(chosen.map((state) => states[state] ?? 0));
+  const matching = total(statesFor("delete", filter));
+  const offered = actions.filter((action) => {
+    const fitting = statesFor(action, filter);
+    return may("write", db) && fitting.length > 0 && (!exact || total(fitting) > 0);
+  });
+  return (
+    <>
+      <strong>{atLeast(matching, exact)} {matching === 1 ? "job matches" : "jobs match"}</strong>
+      {offered.map((action) => (
+        <button key={action} onClick={() => open(<BulkDialog db={db} action={action} filter={filter} />)}>
+          {rules[action].verb} {atLeast(total(statesFor(action, filter)), exact)} matching
+        </button>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,50 @@
+import type { Attempt, Job } from "../../api/types";
+import { stateTones, Time, type Tone } from "../../parts/basics";
+import { now } from "../../state/clock";
+import { shortReason } from "../../text/reasons";
+import { duration, precise } from "../../text/times";
+
+interface Step {
+  at: number;
+  tone: Tone;
+  title: string;
+  detail?: string;
+}
+
+export function Timeline({ job }: { job: Job }) {
+  const attempts = job.attempts ?? [];
+  const steps: Step[] = [
+    { at: job.created_at, tone: "plain", title: "Created" },
+    { at: job.trigger_time, tone: "plain", title: "Trigger time" },
+    ...attempts.map(stepOf),
+  ];
+  if (job.next_attempt_at && job.next_attempt_at !== job.trigger_time) {
+    steps.push({ at: job.next_attempt_at, tone: "busy", title: "Next attempt" });
+  }
+  if (job.finished_at) {
+    const detail = shortReason({ status: job.last_status });
+    steps.push({ at: job.finished_at, tone: stateTones[job.state], title: `Finished as ${job.state}`, detail });
+  }
+  return (
+    <>
+      <ol class="timeline">
+        {steps.sort((a, b) => a.at - b.at).map(({ at, tone, title, detail }) => (
+          <li class={at > now() ? `${tone} future` : tone}>
+            <span><strong>{title}</strong> {detail}</span>
+            <span class="muted">{precise(at)} · <Time at={at} /></span>
+          </li>
+        ))}
+      </ol>
+      {job.attempt_count > attempts.length + 1 && (
+        <small>{job.attempts ? "Only the newest attempts are kept." : "The attempts of this job are not kept."}</small>
+      )}
+    </>
+  );
+}
+
+const stepOf = (attempt: Attempt): Step => ({
+  at: attempt.at,
+  tone: attempt.error ? "bad" : "good",
+  title: `Attempt ${attempt.n}`,
+  detail: `${shortReason(attempt)}, after ${duration(attempt.ms)}`,
+});

@@ -1,0 +1,82 @@
+import { ok, rest } from "../../api/client";
+import { countByRoute, countJobs, readCluster, readRoutes } from "../../api/reads";
+import type { Activity, States } from "../../api/types";
+import { Card, Failure, Note } from "../../parts/basics";
+import { link } from "../../state/address";
+import { type Live, useLive } from "../../state/live";
+import { hasScope } from "../../state/session";
+import { queryOf } from "../../text/filter";
+import { plural } from "../../text/numbers";
+import { duration, exactDuration } from "../../text/times";
+import { routeRows } from "../routes/health";
+import { clusterConcerns, type Concern, lateMs, limitConcerns, routeConcerns, stateConcerns } from "./concerns";
+
+const routeCountMax = 5;
+
+export const overdueFilter = { state: "scheduled,retrying", due_to: `-${exactDuration(lateMs)}` };
+
+interface Props {
+  db: string;
+  activity: Live<Activity>;
+  states: Live<{ states: States }>;
+}
+
+export function Attention({ db, activity, states }: Props) {
+  const routes = useLive((signal) => readRoutes(db, signal), [db], 10_000);
+  const byRoute = useLive((signal) => countByRoute(db, signal), [db], 5_000);
+  const overdue = useLive((signal) => countJobs(db, queryOf(overdueFilter), signal), [db], 5_000);
+  const params = { path: { db } };
+  const limits = useLive((signal) => ok(rest.GET("/database/{db}", { params, signal })), [db], 30_000);
+  const cluster = useLive(async (signal) => (hasScope("cluster:read") ? readCluster(signal) : null), [], 5_000);
+
+  const ofRoutes = routeConcerns(routeRows(routes.value?.routes, activity.value?.routes, byRoute.value));
+  const concerns: Concern[] = [
+    ...(cluster.value ? clusterConcerns(cluster.value) : []),
+    ...ofRoutes.slice(0, routeCountMax),
+    ...(ofRoutes.length > routeCountMax ? [moreRoutes(ofRoutes.length - routeCountMax)] : []),
+    ...(states.value ? stateConcerns(states.value.states) : []),
+    ...(overdue.value?.total ? [lateJobs(overdue.value)] : []),
+    ...(limits.value ? limitConcerns(limits.value) : []),
+    ...(activity.value?.complete === false ? [incomplete()] : []),
+  ].sort((a, b) => a.tone.localeCompare(b.tone));
+
+  // The absence of concerns is good news only if every check has a result.
+  const checks: Live<unknown>[] = [activity, states, routes, byRoute, overdue, limits, cluster];
+  const error = checks.find((check) => check.error)?.error;
+  return (
+    <>
+      {error && <Failure error={error}> Some checks failed, so problems may be missing here.</Failure>}
+      {concerns.length > 0 ? <Card title="Needs attention"><Concerns concerns={concerns} /></Card>
+        : error ? null
+        : checks.some((check) => check.value === undefined) ? <div class="note plain loading">Checking…</div>
+        : routes.value?.routes.length === 0 ? (
+          <Note tone="busy">This database has no routes yet. <a href={link("routes")}>Create the first one.</a></Note>
+        ) : <Note tone="good">Nothing needs attention: no route is failing, and no job is dead or late.</Note>}
+    </>
+  );
+}
+
+export const Concerns = ({ concerns }: { concerns: Concern[] }) => (
+  <ul class="concerns">
+    {concerns.map(({ tone, title, detail, href }) => (
+      <li class={tone}><a href={href}>{title}</a> <span>{detail}</span></li>
+    ))}
+  </ul>
+);
+
+const moreRoutes = (more: number): Concern =>
+  ({ tone: "warn", title: `${plural(more, "more route")} with problems`, href: link("routes") });
+
+const lateJobs = ({ total, exact }: { total: number; exact: boolean }): Concern => ({
+  tone: "warn",
+  title: `${exact ? "" : "At least "}${plural(total, "late job")}`,
+  detail: `Due for more than ${duration(lateMs)}. The route may be paused, held or at its limit.`,
+  href: link("jobs", overdueFilter),
+});
+
+const incomplete = (): Concern => ({
+  tone: "warn",
+  title: "The figures of the last hour are incomplete",
+  detail: "A node did not respond.",
+  href: link("cluster"),
+});

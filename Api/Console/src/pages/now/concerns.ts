@@ -1,0 +1,85 @@
+// Decides what needs attention. The thresholds are those of deploy/monitoring/alerts.yml.
+import type { Cluster, ClusterNode, Database, States } from "../../api/types";
+import { link, routeLink } from "../../state/address";
+import { bytes, count, plural } from "../../text/numbers";
+import { longReason } from "../../text/reasons";
+import { duration } from "../../text/times";
+import { healthOf, type RouteRow } from "../routes/health";
+
+export const lateMs = 5_000;
+export const skewMsMax = 500;
+export const freeShareMin = 0.1;
+
+export interface Concern {
+  tone: "bad" | "warn";
+  title: string;
+  detail?: string;
+  href: string;
+}
+
+/** A concern that exists only if its condition holds. */
+const when = (condition: unknown, concern: Concern) => (condition ? [concern] : []);
+
+export function routeConcerns(rows: RouteRow[]): Concern[] {
+  return rows.flatMap(({ id, route, activity, states }) => {
+    const { word, tone } = healthOf(route, activity);
+    const [title, href] = [`Route ${id} is ${word}`, routeLink(id)];
+    const waitingCount = states ? states.scheduled + states.retrying : 0;
+    const waiting = waitingCount > 0 ? ` Waiting jobs: ${count(waitingCount)}.` : "";
+    return word === "paused"
+      ? when(waiting, { tone: "warn", title, detail: waiting, href })
+      : when(tone === "bad", { tone: "bad", title, detail: longReason(activity?.last_error ?? {}) + waiting, href });
+  });
+}
+
+export const stateConcerns = ({ dead, unknown }: States): Concern[] => [
+  ...when(dead, {
+    tone: "bad",
+    title: plural(dead, "dead job"),
+    detail: "The cluster has given up. Repair the cause, and then redrive.",
+    href: link("jobs", { state: "dead" }),
+  }),
+  ...when(unknown, {
+    tone: "bad",
+    title: `${plural(unknown, "job")} with an unknown outcome`,
+    detail: "The request may have arrived. Check the recipient before you redrive.",
+    href: link("jobs", { state: "unknown" }),
+  }),
+];
+
+export const limitConcerns = ({ usage, effective }: Database): Concern[] => ([
+  ["unfinished jobs", usage.jobs, effective.jobs_max, count],
+  ["stored bytes", usage.job_bytes, effective.job_bytes_max, bytes],
+] as const).flatMap(([name, used, limit, text]) => when(used && limit && used > (1 - freeShareMin) * limit, {
+  tone: "warn",
+  title: `The database is near its limit of ${name}`,
+  detail: `It has ${text(used ?? 0)} of ${text(limit ?? 0)}. At the limit, new jobs are refused.`,
+  href: link("jobs"),
+}));
+
+export function clusterConcerns({ nodes, vnodes }: Cluster): Concern[] {
+  const leaderless = vnodes.filter((vnode) => !vnode.leader).length;
+  return [
+    ...when(leaderless, {
+      tone: "bad",
+      title: `${plural(leaderless, "vnode")} without a leader`,
+      detail: "Their jobs cannot be read, changed or sent until a majority of their replicas runs.",
+      href: link("cluster"),
+    }),
+    ...nodes.filter((node) => node.planned).flatMap(nodeConcerns),
+  ];
+}
+
+function nodeConcerns(node: ClusterNode): Concern[] {
+  const about = (tone: Concern["tone"], text: string, detail: string) =>
+    ({ tone, title: `Node ${node.node_id} ${text}`, detail, href: link("cluster") });
+  const skewMs = Math.abs(node.clock_skew_ms ?? 0);
+  const low = node.disks.find((disk) => disk.free_bytes < freeShareMin * disk.size_bytes);
+  return [
+    ...when(!node.alive, about("bad", "does not respond", "Start it again. A second failure would delay jobs.")),
+    ...when(node.alive && !node.ready, about("warn", "is not ready", "Its /readyz has the reason.")),
+    ...when(node.storage_full, about("bad", "accepts no new jobs", "Its storage is full. Make room, or add a node.")),
+    ...when(low, about("warn", "is low on disk space", `The ${low?.name} disk has ${bytes(low?.free_bytes ?? 0)}.`)),
+    ...when(skewMs > skewMsMax, about("warn", "has a wrong clock", `It differs by ${duration(skewMs)}.`)),
+  ];
+}

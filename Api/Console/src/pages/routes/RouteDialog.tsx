@@ -1,0 +1,98 @@
+import { ifMatch, ok, rest } from "../../api/client";
+import type { Route, RoutePatch } from "../../api/types";
+import { Check, Choice, Dialog, Field, type FormValues } from "../../parts/Dialog";
+import { go, routeLink } from "../../state/address";
+import { exactDuration, parseDuration } from "../../text/times";
+
+const numbers = [
+  { name: "concurrency", label: "Open requests, at most", empty: "no limit" },
+  { name: "rate_per_s", label: "Requests a second, at most", empty: "no limit" },
+  { name: "timeout_ms", label: "Timeout", empty: "10s" },
+  { name: "attempts_max", label: "Failures until dead", empty: "1000" },
+  { name: "retry_for_ms", label: "Retry for", empty: "3d" },
+  { name: "backoff_initial_ms", label: "First pause", empty: "1s" },
+  { name: "backoff_max_ms", label: "Longest pause", empty: "10m" },
+] as const;
+
+const isDuration = (name: string) => name.endsWith("_ms");
+
+/** Edits a route, or creates one if there is none. */
+export function RouteDialog({ db, route }: { db: string; route?: Route }) {
+  const submit = async (values: FormValues) => {
+    const body = { ...settingsOf(values), ...credentialsOf(values, route) };
+    const { id, warning } = await ok(route
+      ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: route.id }, header: ifMatch(route.version) }, body })
+      : rest.POST("/route/{db}", { params: { path: { db } }, body: { ...body, id: values.id } }));
+    go(routeLink(id));
+    return warning ? `The route is saved. ${warning}` : "The route is saved. All nodes use it now.";
+  };
+  return (
+    <Dialog title={route ? `Edit the route ${route.id}` : "New route"} confirm="Save" onSubmit={submit}>
+      {!route && <Field label="Id" name="id" required />}
+      <Field label="Address" name="webhook_url" type="url" required defaultValue={route?.webhook_url}
+        placeholder="https://shop.example/hooks/timeout" />
+      <div class="fields">
+        <Choice label="Method" name="method" options={["POST", "PUT", "PATCH"]} initial={route?.method ?? "POST"} />
+        <Choice label="Mode" name="mode" options={["at_least_once", "at_most_once"]}
+          initial={route?.mode ?? "at_least_once"} />
+        {numbers.map(({ name, label, empty }) => {
+          const value = route?.[name];
+          const text = !value ? "" : isDuration(name) ? exactDuration(value) : String(value);
+          return (
+            <Field label={label} name={name} defaultValue={text} placeholder={empty}
+              pattern={isDuration(name) ? undefined : "[0-9]+"} />
+          );
+        })}
+        <Field label="Route to notify of dead jobs" name="on_dead" placeholder="none"
+          defaultValue={route?.on_dead ?? ""} />
+      </div>
+      <Check name="prefer_new" isOn={route?.prefer_new}>After an interruption, send the newest jobs first</Check>
+      <Credentials route={route} />
+    </Dialog>
+  );
+}
+
+const Credentials = ({ route }: { route?: Route }) => (
+  <details>
+    <summary>Headers and signing secrets</summary>
+    {route?.headers?.map(({ name }, index) => (
+      <div class="fields">
+        <Field label={name} name={`header_${index}`} placeholder="unchanged" />
+        <Check name={`remove_${index}`}>Remove {name}</Check>
+      </div>
+    ))}
+    <div class="fields">
+      <Field label="New header" name="header_name" placeholder="Authorization" />
+      <Field label="Its value" name="header_value" />
+    </div>
+    <Field label="New signing secret" name="secret" placeholder="whsec_…"
+      hint={route?.secret_count ? "Requests are then signed with the new secret and with the current one." : ""} />
+    {route?.secret_count === 2 && <Check name="drop_secret">Remove the older of the two secrets</Check>}
+  </details>
+);
+
+/** An empty field is sent as null, which restores its default. */
+function settingsOf(values: FormValues): RoutePatch & { webhook_url: string } {
+  const read = (name: string, text = values[name]) =>
+    !text ? null : isDuration(name) ? parseDuration(text) : Number(text);
+  return {
+    ...Object.fromEntries(numbers.map(({ name }) => [name, read(name)])),
+    webhook_url: values.webhook_url!,
+    method: values.method as RoutePatch["method"],
+    mode: values.mode as RoutePatch["mode"],
+    on_dead: values.on_dead || null,
+    prefer_new: "prefer_new" in values,
+  };
+}
+
+/** The console cannot read credentials. A header without a value, and a secret that is null, stay as they are. */
+function credentialsOf(values: FormValues, route?: Route): Pick<RoutePatch, "headers" | "secrets"> {
+  const headers = (route?.headers ?? [])
+    .map(({ name }, index) => ({ name, value: values[`header_${index}`] || undefined }))
+    .filter((_, index) => !(`remove_${index}` in values));
+  if (values.header_name || values.header_value) {
+    headers.push({ name: values.header_name!, value: values.header_value });
+  }
+  const kept = route?.secret_count ? [null] : [];
+  return { headers, secrets: values.secret ? [values.secret, ...kept] : "drop_secret" in values ? kept : undefined };
+}

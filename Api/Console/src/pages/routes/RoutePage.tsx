@@ -1,0 +1,137 @@
+import { useState } from "preact/hooks";
+import { ok, rest } from "../../api/client";
+import { countJobs, readActivity, readRoute } from "../../api/reads";
+import type { Route, RouteActivity } from "../../api/types";
+import type { PageProps } from "../../App";
+import { Badge, Card, Facts, Failure, Heading, Loaded, Note, Time } from "../../parts/basics";
+import { Dialog, open } from "../../parts/Dialog";
+import { StateTiles } from "../../parts/Tiles";
+import { jobLink, routeLink } from "../../state/address";
+import { useLive } from "../../state/live";
+import { may } from "../../state/session";
+import { count, plural } from "../../text/numbers";
+import { longReason, shortReason } from "../../text/reasons";
+import { duration } from "../../text/times";
+import { BulkDialog } from "../jobs/BulkDialog";
+import { healthOf } from "./health";
+import { RouteDialog } from "./RouteDialog";
+
+export function RoutePage({ db, params: { id = "" } }: PageProps) {
+  const route = useLive((signal) => readRoute(db, id, signal), [db, id]);
+  const all = useLive((signal) => readActivity(db, signal), [db], 2_000);
+  const counts = useLive((signal) => countJobs(db, { route: id }, signal), [db, id], 2_000);
+  const activity = all.value?.routes.find((found) => found.id === id);
+  const health = healthOf(route.value, activity);
+  const deadCount = counts.value?.states.dead ?? 0;
+  const redrive = () => open(<BulkDialog db={db} action="redrive" filter={{ route: id, state: "dead" }} />);
+  return (
+    <>
+      <Heading title={`Route ${id}`}
+        badge={route.value && all.value && <Badge tone={health.tone}>{health.word}</Badge>}>
+        {route.value && may("admin", db) && <RouteButtons route={route.value} />}
+        {route.value && may("write", db) && deadCount > 0 && (
+          <button onClick={redrive}>Redrive {plural(deadCount, "dead job")}</button>
+        )}
+      </Heading>
+      {route.value === null && <Note tone="bad">This route does not exist. Jobs that name it cannot be sent.</Note>}
+      {route.value?.paused && <Note tone="warn">The route is paused. Its jobs wait until you resume it.</Note>}
+      {activity?.last_error && (
+        <Note tone={health.tone === "bad" ? "bad" : "warn"}>
+          <strong>Last error, <Time at={activity.last_error.at} />: {shortReason(activity.last_error)}.</strong>{" "}
+          {longReason(activity.last_error)}{" "}
+          {activity.last_error.job && <a href={jobLink(activity.last_error.job)}>Show the job</a>}
+          {activity.held && <p>While the route is held, only probes are sent. Its jobs wait, and lose no attempts.</p>}
+        </Note>
+      )}
+      <Loaded live={counts}>{({ states }) => <StateTiles states={states} route={id} />}</Loaded>
+      <Loaded live={route}>{(value) => value && (
+        <div class="columns wide-left">
+          <Card title="Settings"><Settings route={value} /></Card>
+          <Card title="Last hour"><Loaded live={all}>{() => <LastHour activity={activity} />}</Loaded></Card>
+        </div>
+      )}</Loaded>
+    </>
+  );
+}
+
+const RouteButtons = ({ route }: { route: Route }) => (
+  <>
+    <button onClick={() => open(<TestDialog route={route} />)}>Test</button>
+    <button onClick={() => open(<RouteDialog db={route.db} route={route} />)}>Edit</button>
+    <button onClick={() => open(<PauseDialog route={route} />)}>{route.paused ? "Resume" : "Pause"}</button>
+  </>
+);
+
+function PauseDialog({ route: { db, id, paused } }: { route: Route }) {
+  const verb = paused ? "Resume" : "Pause";
+  const submit = async () => {
+    await ok(rest.POST(`/route/{db}/{id}/${paused ? "resume" : "pause"}`, { params: { path: { db, id } } }));
+    return `The route is ${paused ? "resumed" : "paused"}.`;
+  };
+  return (
+    <Dialog title={`${verb} the route ${id}`} confirm={verb} onSubmit={submit}>
+      <p>{paused ? "All jobs that became due during the pause are sent, within the route's limits."
+        : "No node sends its jobs until you resume it. They wait, and may expire if they have a time limit."}</p>
+    </Dialog>
+  );
+}
+
+/** The dialog stays open after a test, so that the user can repeat it. */
+function TestDialog({ route: { db, id, method, webhook_url } }: { route: Route }) {
+  const test = () => ok(rest.POST("/route/{db}/{id}/test", { params: { path: { db, id } }, body: {} }));
+  const [result, setResult] = useState<Awaited<ReturnType<typeof test>> | Error | "waiting">();
+  const send = () => {
+    setResult("waiting");
+    test().then(setResult, setResult);
+  };
+  return (
+    <Dialog title={`Test the route ${id}`}>
+      <p>
+        The test is a real, signed request with the body <code>{"{}"}</code>: <code>{method} {webhook_url}</code>
+      </p>
+      <p><button type="button" class="primary" aria-busy={result === "waiting"} onClick={send}>Send a test</button></p>
+      <div aria-live="polite">
+        {result === "waiting" ? <p class="muted">Waiting for the recipient…</p>
+          : result instanceof Error ? <Failure error={result} />
+          : result && (
+            <Note tone={result.error ? "bad" : "good"}>
+              <strong>{result.error ? "Failed" : "Accepted"} after {duration(result.ms)}.</strong> {longReason(result)}
+            </Note>
+          )}
+      </div>
+    </Dialog>
+  );
+}
+
+const Settings = ({ route }: { route: Route }) => (
+  <Facts facts={{
+    Address: <code>{route.method} {route.webhook_url}</code>,
+    Mode: route.mode.replaceAll("_", " "),
+    Timeout: duration(route.timeout_ms),
+    "Gives up after": `${plural(route.attempts_max, "failure")} or ${duration(route.retry_for_ms)}`,
+    "Pause after a failure": `${duration(route.backoff_initial_ms)} to ${duration(route.backoff_max_ms)}`,
+    "Open requests": route.concurrency ? `at most ${count(route.concurrency)}` : "no limit",
+    Rate: route.rate_per_s ? `at most ${count(route.rate_per_s)} a second` : "no limit",
+    Order: route.prefer_new && "jobs that have just become due first",
+    "Notifies of dead jobs": route.on_dead && <a href={routeLink(route.on_dead)}>{route.on_dead}</a>,
+    Headers: route.headers?.map(({ name }) => name).join(", "),
+    "Signing secrets": route.secret_count || "none: requests are not signed",
+    Authorities: route.authorities?.map(({ subject }) => subject).join("; "),
+    "Client certificate": route.client_certificate && (
+      <>{route.client_certificate.subject}, expiry <Time at={route.client_certificate.expires_at} /></>
+    ),
+  }} />
+);
+
+function LastHour({ activity }: { activity?: RouteActivity }) {
+  const { succeeded = 0, failed = 0, lateness } = activity ?? {};
+  return (
+    <Facts facts={{
+      Succeeded: count(succeeded),
+      Failed: count(failed),
+      "Late, median": lateness && duration(lateness.p50_ms),
+      "Late, p99": lateness && duration(lateness.p99_ms),
+      "Late, worst": lateness && duration(lateness.max_ms),
+    }} />
+  );
+}

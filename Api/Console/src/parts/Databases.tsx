@@ -1,0 +1,50 @@
+import { useLayoutEffect } from "preact/hooks";
+import { ok, rest } from "../api/client";
+import { address, go, link, replace } from "../state/address";
+import { useLive } from "../state/live";
+import { caller, hasScope, may } from "../state/session";
+import { Dialog, Field, open } from "./Dialog";
+
+const lastItem = "time-machine-database";
+
+/** Returns the databases that the key can list. Puts one of them into the address if it names none. */
+export function useDatabases(db: string | undefined): string[] | undefined {
+  const { value, error } = useLive(readNames, [], 30_000);
+  const names = value ?? (error ? [] : undefined);
+  useLayoutEffect(() => {
+    if (db) return localStorage.setItem(lastItem, db);
+    const last = localStorage.getItem(lastItem);
+    const isUsable = last && may("read", last) && (names?.includes(last) || !hasScope("cluster:read"));
+    const chosen = isUsable ? last : names?.[0];
+    if (names && chosen) replace(link(address.value.page, { ...address.value.params, db: chosen }));
+  }, [db, names?.length]);
+  return names;
+}
+
+async function readNames(signal: AbortSignal): Promise<string[]> {
+  const ofScopes = caller.value!.scopes.filter((scope) => /^read:(?!\*$)/.test(scope)).map((scope) => scope.slice(5));
+  const listed = hasScope("cluster:read")
+    ? (await ok(rest.GET("/database", { params: { query: { limit: 1_000 } }, signal }))).databases
+    : [];
+  return [...new Set([...ofScopes, ...listed.map(({ db }) => db).filter((db) => may("read", db))])].sort();
+}
+
+export function DatabaseChoice({ section, db, names }: { section?: string; db?: string; names: string[] }) {
+  const choose = (select: HTMLSelectElement) => {
+    if (select.value) return go(link(section ?? "now", { db: select.value }));
+    select.value = db ?? "";
+    open(<DatabaseDialog />);
+  };
+  return (
+    <select aria-label="Database" value={db ?? ""} onChange={(event) => choose(event.currentTarget)}>
+      {[...new Set(db ? [...names, db] : names)].map((name) => <option key={name} value={name}>{name}</option>)}
+      <option value="">Other database…</option>
+    </select>
+  );
+}
+
+export const DatabaseDialog = () => (
+  <Dialog title="Open a database" confirm="Open" onSubmit={async ({ db }) => go(link("now", { db }))}>
+    <Field label="Name" name="db" required />
+  </Dialog>
+);

@@ -1,0 +1,118 @@
+import type { ComponentChildren, TargetedEvent } from "preact";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { address } from "../state/address";
+import { refresh } from "../state/live";
+import { Store, useStore } from "../state/store";
+import { announce } from "./Announcements";
+import { Failure, type Parent } from "./basics";
+
+/** A dialog is outside of its page, so a live update neither closes it nor changes what the user confirms. */
+const current = new Store<ComponentChildren>(null);
+address.subscribe(() => current.set(null));
+
+export function open(dialog: ComponentChildren) {
+  // The result of an earlier action could be taken for that of this one.
+  announce("");
+  current.set(dialog);
+}
+
+export const Dialogs = () => <>{useStore(current)}</>;
+
+export type FormValues = Record<string, string>;
+
+export const valuesOf = (form: HTMLFormElement): FormValues =>
+  Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value).trim()]));
+
+interface Props extends Parent {
+  title: string;
+  /** The text of the button that submits. Without it, the dialog can only be closed. */
+  confirm?: string;
+  isDangerous?: boolean;
+  isBlocked?: boolean;
+  /** Returns the text to announce, if any. If it throws, the dialog stays open and shows the error. */
+  onSubmit?: (values: FormValues) => Promise<string | void>;
+}
+
+export function Dialog({ title, confirm, isDangerous, isBlocked, onSubmit, children }: Props) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const titleId = useId();
+  const [isBusy, setIsBusy] = useState(false);
+  const [error, setError] = useState<Error>();
+  const [self] = useState(() => ({ content: current.value }));
+  useLayoutEffect(() => dialog.current!.showModal(), []);
+
+  const submit = async (event: SubmitEvent) => {
+    event.preventDefault();
+    if (isBusy || isBlocked || !onSubmit) return;
+    setIsBusy(true);
+    setError(undefined);
+    try {
+      const result = await onSubmit(valuesOf(event.currentTarget as HTMLFormElement));
+      if (result) announce(result);
+      dialog.current?.close();
+    } catch (failure) {
+      if (dialog.current?.open) setError(failure as Error);
+      else announce(`${title}: ${(failure as Error).message}`);
+    }
+    setIsBusy(false);
+    refresh();
+  };
+  return (
+    <dialog ref={dialog} aria-labelledby={titleId}
+      onClose={() => current.value === self.content && current.set(null)}>
+      <form onSubmit={submit}>
+        <h2 id={titleId}>{title}</h2>
+        {children}
+        {error && <Failure error={error} />}
+        <div class="buttons">
+          <button type="button" onClick={() => dialog.current!.close()}>Close</button>
+          {confirm && (
+            <button class={isDangerous ? "danger" : "primary"} disabled={isBlocked} aria-busy={isBusy}>
+              {confirm}{isBusy && "…"}
+            </button>
+          )}
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+type InputNames = "name" | "value" | "defaultValue" | "placeholder" | "pattern" | "list" | "type" | "autocomplete";
+
+interface FieldProps extends Partial<Record<InputNames, string>> {
+  label: string;
+  hint?: ComponentChildren;
+  required?: boolean;
+  autofocus?: boolean;
+  onInput?: (event: TargetedEvent<HTMLInputElement>) => void;
+}
+
+export function Field({ label, hint, ...input }: FieldProps) {
+  const id = useId();
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <input id={id} aria-describedby={hint ? `${id}-hint` : undefined} autocomplete="off" autocapitalize="off"
+        spellcheck={false} {...(input as object)} />
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
+    </div>
+  );
+}
+
+export function Choice({ label, name, options, initial }: Record<"label" | "name" | "initial", string>
+  & { options: string[] }) {
+  const id = useId();
+  const [value, setValue] = useState(initial);
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <select id={id} name={name} value={value} onChange={(event) => setValue(event.currentTarget.value)}>
+        {options.map((option) => <option value={option}>{option}</option>)}
+      </select>
+    </div>
+  );
+}
+
+export const Check = ({ name, isOn, children }: Parent & { name: string; isOn?: boolean }) => (
+  <label class="check"><input type="checkbox" name={name} defaultChecked={isOn} /> <span>{children}</span></label>
+);

@@ -1,0 +1,72 @@
+import { useEffect, useRef, useState } from "preact/hooks";
+import { now } from "./clock";
+import { Store } from "./store";
+
+/** After a read, the next one waits at least this many times its duration. Slow counts cannot load a cluster. */
+const restFactor = 5;
+const restMsMax = 60_000;
+const retryMs = 3_000;
+
+export const isPaused = new Store(false);
+
+/** False while the user has paused the updates, or the tab is hidden. */
+export const isLive = new Store(!document.hidden);
+const updateIsLive = () => isLive.set(!isPaused.value && !document.hidden);
+isPaused.subscribe(updateIsLive);
+document.addEventListener("visibilitychange", updateIsLive);
+
+const refreshes = new Store(0);
+
+/** Reads everything on the page again, also during a pause. */
+export const refresh = () => refreshes.set(refreshes.value + 1);
+
+export interface Live<T> {
+  /** The last result. It stays when a later read fails. */
+  value?: T;
+  readAt?: number;
+  error?: Error;
+}
+
+/**
+ * Reads a value, and repeats the read while updates are live. A change of `keys` discards the value.
+ * With `everyMs` Infinity, only a failure or `refresh` repeats the read.
+ */
+export function useLive<T>(read: (signal: AbortSignal) => Promise<T>, keys: unknown[], everyMs = 3_000): Live<T> {
+  const key = JSON.stringify(keys);
+  const [state, setState] = useState<Live<T> & { key?: string }>({});
+  const latest = useRef({ read, everyMs });
+  latest.current = { read, everyMs };
+
+  useEffect(() => {
+    let reading: AbortController | undefined;
+    let dueAt = 0;
+    const run = async () => {
+      reading?.abort();
+      const { signal } = (reading = new AbortController());
+      const begun = performance.now();
+      dueAt = Infinity;
+      const result = await attempt(() => latest.current.read(signal));
+      if (signal.aborted) return;
+      setState((old) => ({ ...(result.error && old.key === key ? old : {}), ...result, key }));
+      const restMs = Math.min(restFactor * (performance.now() - begun), restMsMax);
+      dueAt = performance.now() + (result.error ? retryMs : Math.max(restMs, latest.current.everyMs));
+    };
+    void run();
+    const timer = setInterval(() => isLive.value && performance.now() >= dueAt && run(), 250);
+    const unsubscribe = refreshes.subscribe(run);
+    return () => {
+      reading?.abort();
+      clearInterval(timer);
+      unsubscribe();
+    };
+  }, [key]);
+  return state.key === key ? state : {};
+}
+
+async function attempt<T>(read: () => Promise<T>): Promise<Live<T>> {
+  try {
+    return { value: await read(), readAt: now() };
+  } catch (error) {
+    return { error: error as Error };
+  }
+}

@@ -1,0 +1,38 @@
+import type { Caller } from "../api/types";
+import { Store } from "./store";
+
+const keyItem = "time-machine-key";
+
+/** Undefined until a node has been asked, and null if it has refused the key. */
+export const caller = new Store<Caller | null | undefined>(undefined);
+
+let key = sessionStorage.getItem(keyItem) ?? localStorage.getItem(keyItem) ?? "";
+
+export const apiKey = () => key;
+
+/** Sends this key from now on, without storing it. */
+export function tryKey(text: string) {
+  key = text;
+}
+
+export function saveKey(isRemembered: boolean) {
+  (isRemembered ? localStorage : sessionStorage).setItem(keyItem, key);
+}
+
+/** Signs out, unless the refusal belongs to a request with an earlier key. */
+export function refuseKey(refused: string) {
+  if (refused === key) signOut();
+}
+
+export function signOut() {
+  key = "";
+  sessionStorage.removeItem(keyItem);
+  localStorage.removeItem(keyItem);
+  caller.set(null);
+}
+
+export const hasScope = (scope: string) => caller.value?.scopes.includes(scope) ?? false;
+
+/** Decides only what the console shows. The node checks each request. */
+export const may = (access: "read" | "write" | "admin", db: string) =>
+  hasScope(`${access}:*`) || hasScope(`${access}:${db}`);

@@ -1,0 +1,60 @@
+// Explains the outcomes of attempts. docs/api.md and docs/webhooks.md define them.
+export interface Outcome {
+  status?: number | null;
+  error?: string | null;
+}
+
+const checkAddress = "Check the route's address.";
+const checkCredentials = "It refuses the route's credentials. Check the route's headers and secrets.";
+const holds = "The route is held, and its jobs wait until it accepts requests again.";
+
+const byStatus: Record<number, string> = {
+  401: checkCredentials,
+  403: checkCredentials,
+  404: `It does not know this path. ${checkAddress}`,
+  405: "It does not accept the route's method.",
+  410: "This status ends a job without further attempts.",
+  413: "The job's meta is too large for it.",
+  429: `It asks for fewer requests. ${holds}`,
+  502: `It is unavailable. ${holds}`,
+  503: `It is unavailable. ${holds}`,
+  504: `It is unavailable. ${holds}`,
+};
+
+const byError: Record<string, string> = {
+  timeout: "The request was sent, but no response came within the route's timeout.",
+  broken: "The connection broke after the request was sent.",
+  "response: not HTTP": "The recipient's response is not HTTP. Check the port of the route's address.",
+  "connect: refused": `Nothing listens on this port of the recipient's machine. ${checkAddress}`,
+  "connect: closed": "The recipient closed the connection before the request arrived.",
+  "connect: timeout": "The recipient's machine does not respond. A firewall may drop the packets.",
+  "connect: unreachable": "The recipient's network cannot be reached from the nodes.",
+  "connect: certificate expired": "The recipient's certificate has expired, or is not valid yet.",
+  "connect: certificate of another name": "The recipient's certificate does not name the host of the route's address.",
+  "connect: unknown issuer": "The issuer of the recipient's certificate is unknown. Add it to the route's authorities.",
+  "connect: no TLS": `The recipient does not use TLS on this port. ${checkAddress}`,
+  "connect: TLS handshake failed": "TLS failed. The recipient may require a client certificate.",
+  "connect: unusable certificate of the route": "The route's client certificate or authorities cannot be read.",
+  connect: "No connection to the recipient could be made.",
+  "dns: no such name": `The host name does not exist. ${checkAddress}`,
+  "dns: no response": "The name server did not respond.",
+  "proxy: no connection": "The proxy for webhooks cannot be reached.",
+  "proxy: refused": "The proxy refused to connect to the recipient.",
+  "route: no key for its credentials": "The node lacks the encryption key for the route's headers and secrets.",
+  target_forbidden: "Nodes must not send to this address. The setting Webhooks:AllowNetworks can allow it.",
+  leader_lost: "The node that sent the request failed, or lost its leadership, before it knew the outcome.",
+  route_deleted: "The route was deleted. Create it again, and then redrive the job.",
+};
+
+/** Returns a few words, such as "HTTP 500" or "connect: refused". */
+export const shortReason = ({ status, error }: Outcome) =>
+  status && (!error || error === "status") ? `HTTP ${status}` : (error ?? "");
+
+/** Returns what happened, and what to do about it. */
+export function longReason({ status, error }: Outcome): string {
+  if (error && error !== "status") return byError[error] ?? `The attempt failed: ${error}.`;
+  if (!status) return "";
+  const advice = byStatus[status]
+    ?? (status >= 400 ? "Its log may show why." : status >= 300 ? `Redirects are not followed. ${checkAddress}` : "");
+  return `The recipient responded with status ${status}. ${advice}`.trim();
+}
