@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>Creates the job that reports a dead or unknown job. It is an ordinary job in the same collection and vnode,
 /// with the id <c>{clustering key}@dead-salt</c>. Clients cannot use such ids, so the id marks a notification.
 /// </summary>
-/// <remarks>See docs/adr/0035-notifications-are-ordinary-jobs.md.</remarks>
+/// <remarks>See docs/adr/0033-notifications-are-ordinary-jobs.md.</remarks>
 internal static class Notification
 {
     /// <summary>An id has at most 256 code points. The braces, the name and the salt take 24 of them.</summary>
