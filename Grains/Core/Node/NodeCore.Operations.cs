@@ -90,12 +90,11 @@ public sealed partial class NodeCore
             return;
         }
 
-        JobCommand? command = operation is null
-            ? new BuildIndex()
-            : upkeep.Plan(operation, route => RefusalFor(group, route) == ErrorCode.None);
+        var isHeld = false;
+        JobCommand? command = operation is null ? new BuildIndex() : PlanStep(upkeep, operation, now, out isHeld);
         if (command is null)
         {
-            Requeue(upkeep, isHeld: false, now);
+            Requeue(upkeep, isHeld, now);
             return;
         }
 
@@ -107,6 +106,28 @@ public sealed partial class NodeCore
 
         _openSteps.Add(++_lastStep, upkeep);
         AddCommand(upkeep.Replica, command with { Time = time }, new Waiter(WaiterKind.Upkeep, _lastStep), now, output);
+    }
+
+    /// <summary>A job whose route is missing is skipped. But this node's route table may be stale, so the operation is
+    /// held until the system group has confirmed the table.</summary>
+    private AdvanceOperation? PlanStep(Upkeep upkeep, OperationRow operation, MonoMs now, out bool isHeld)
+    {
+        var (needsRoutes, isMissing) = (operation.Spec.Action is not (BulkAction.Cancel or BulkAction.Delete), false);
+        var step = upkeep.Plan(operation, route =>
+        {
+            var hasRoute = RefusalFor(upkeep.Replica.Group, route) == ErrorCode.None;
+            isMissing |= needsRoutes && !hasRoute;
+            return hasRoute;
+        });
+        Gate.IsConfirmed(now);
+        isHeld = isMissing && Gate.ConfirmedRequest <= upkeep.FirstDoubt(operation, Gate.LastRequest);
+        if (isHeld)
+        {
+            Gate.AskSoon();
+            upkeep.Discard(operation);
+        }
+
+        return isHeld ? null : step;
     }
 
     private void OnUpkeepAnswer(ulong token, ErrorCode code, MonoMs now)

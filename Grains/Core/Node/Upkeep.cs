@@ -8,6 +8,7 @@ namespace TimeMachine.Core.Node;
 internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
 {
     private readonly Dictionary<CommandNumber, OperationPlanner> _planners = [];
+    private readonly Dictionary<CommandNumber, long> _doubts = [];
     private int _turn;
 
     public GroupReplica Replica => replica;
@@ -25,6 +26,7 @@ internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
             if (jobs.Operations.Find(start) is not { NeedsSteps: true })
             {
                 _planners.Remove(start);
+                _doubts.Remove(start);
             }
         }
 
@@ -41,6 +43,14 @@ internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
 
         return planner.Plan(operation, hasRoute);
     }
+
+    /// <summary>Returns the node's last request to the system group at the time when an operation first missed a route.
+    /// </summary>
+    public long FirstDoubt(OperationRow operation, long lastRequest) =>
+        _doubts.TryAdd(operation.Start, lastRequest) ? lastRequest : _doubts[operation.Start];
+
+    /// <summary>Makes an operation continue at its stored cursor.</summary>
+    public void Discard(OperationRow operation) => _planners[operation.Start] = jobs.PlannerOf(operation);
 
     /// <summary>Makes all operations continue at their stored cursors, because a step was lost.</summary>
     public void Reset() => _planners.Clear();

@@ -1,4 +1,6 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Operations;
+using TimeMachine.Core.Jobs.Search;
 
 namespace TimeMachine.Core.Tests.Node;
 
@@ -30,6 +32,32 @@ public sealed class RedriveRouteTests
         Assert.Equal(ErrorCode.RouteNotFound, answer.Code);
         Assert.Equal(JobState.Dead, State);
         Assert.Equal(0, Asked.Core.CallCount);
+    }
+
+    [Theory]
+    [InlineData(true, 1, 0)]
+    [InlineData(false, 0, 1)]
+    public void A_bulk_redrive_skips_a_job_only_once_its_route_is_proven_gone(bool isBack, int changed, int skipped)
+    {
+        var (node, group) = (Asked, NodeWorld.VNode(VNode));
+        var filter = new JobFilter { Database = "shop" };
+        var spec = new OperationSpec { Id = 1, Action = BulkAction.Redrive, Filter = filter };
+        var vnode = (JobStateMachine)node.Core.Find(group)!.Machine;
+        _world.RunUntil(() => node.Core.Engine.Level >= FeatureLevel.Search);
+        _world.IsLost = message => message.IsBatch && message.To == node.Id;
+        if (isBack)
+        {
+            Put(3);
+        }
+
+        var start = new VNodeQuery(QueryKind.StartOperation, filter) { Operation = spec };
+        node.Core.CallQuery(ulong.MaxValue, group, start, _world.Now, node.Output);
+        _world.Run(50);
+        _world.IsLost = _ => false;
+        _world.RunUntil(() => vnode.AllOperations.Single().IsFinished);
+
+        var operation = vnode.AllOperations.Single();
+        Assert.Equal((changed, skipped), (operation.ChangedCount, operation.SkippedCount));
     }
 
     [Fact]
