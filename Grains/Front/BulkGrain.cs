@@ -50,7 +50,8 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
                     : await StartAsync(search, repeated.Spec);
             }
 
-            return all.Count(static known => known.IsRunning) >= RunningMax
+            var running = all.FindAll(static known => known.IsRunning);
+            return running.Count >= RunningMax || running.Exists(known => Conflicts(known.Spec, spec))
                 ? Refusal(ErrorCode.TooManyOperations)
                 : await StartAsync(search, await CountAsync(search, spec, StartCountTime));
         });
@@ -70,6 +71,14 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
 
     public Task<BulkList> ListAsync() => searches.RunAsync(Database, invalid: null, async search =>
         new BulkList { Operations = [.. (await ReadAllAsync(search)).Select(static known => known.Operation)] });
+
+    /// <summary>A move or a run gives its jobs new versions, which any other operation would skip.</summary>
+    private static bool Conflicts(OperationSpec left, OperationSpec right)
+    {
+        var (first, second) = (left.Filter.Collection, right.Filter.Collection);
+        return (first.Length == 0 || second.Length == 0 || first == second)
+            && (left.Action is BulkAction.Move or BulkAction.Run || right.Action is BulkAction.Move or BulkAction.Run);
+    }
 
     private OperationSpec SpecOf(BulkSpec operation, RequestOptions? options)
     {

@@ -145,24 +145,40 @@ public sealed partial class RealSearchTests
     }
 
     [Fact]
+    public async Task A_cancel_is_refused_while_a_move_may_give_its_jobs_new_versions()
+    {
+        await RunAsync("overlap", """{"action":"move","by_ms":1,"filter":{"collection":"a"}}""");
+        var cancel = """{"action":"cancel","filter":{"collection":"a"}}""";
+
+        cluster.Faults.HidesEnds = true;
+        var same = await cluster.SendAsync("POST", "/operation/overlap", cancel);
+        var other = await cluster.SendAsync(
+            "POST", "/operation/overlap", """{"action":"cancel","filter":{"collection":"b"}}""");
+        cluster.Faults.HidesEnds = false;
+
+        Assert.Equal(("E081", true), (same.Code, other.Status is 200 or 201));
+    }
+
+    [Fact]
     public async Task A_fifth_running_operation_of_a_database_is_refused()
     {
+        const string CancelAll = """{"action":"cancel","all":true}""";
         var ids = new List<string?>();
         while (ids.Count < 4)
         {
-            ids.Insert(0, (string?)(await RunAsync("four", MoveAll))["id"]);
+            ids.Insert(0, (string?)(await RunAsync("four", CancelAll))["id"]);
         }
 
         cluster.Faults.HidesEnds = true;
-        var fifth = await cluster.SendAsync("POST", "/operation/four", MoveAll);
-        var elsewhere = await cluster.SendAsync("POST", "/operation/other", MoveAll);
+        var fifth = await cluster.SendAsync("POST", "/operation/four", CancelAll);
+        var elsewhere = await cluster.SendAsync("POST", "/operation/other", CancelAll);
         cluster.Faults.HidesEnds = false;
 
         Assert.Equal((429, "E081", 201), (fifth.Status, fifth.Code, elsewhere.Status));
         Assert.Contains("Retry-After", fifth.Headers.Keys);
         Assert.Equal(ids.Order(), (await OperationsAsync("four")).Select(one => (string?)one!["id"]).Order());
         Assert.Equal("E080", (await cluster.SendAsync("POST", $"/operation/other/{ids[0]}/stop")).Code);
-        await RunAsync("four", MoveAll);
+        await RunAsync("four", CancelAll);
     }
 
     private static (int Expected, int Changed, int Skipped) CountsOf(JsonNode operation) =>
