@@ -71,7 +71,8 @@ public sealed partial class NodeLoop
 
     private void BeginCheckpoints()
     {
-        foreach (var group in _output.Checkpoints)
+        // Losing a replica removes its group from the list.
+        foreach (var group in _output.Checkpoints.ToArray())
         {
             if (Core.Find(group) is not { IsDamaged: false } replica)
             {
@@ -90,6 +91,11 @@ public sealed partial class NodeLoop
             catch (DiskFullException)
             {
                 FindNoRoom(group);
+            }
+            catch (RowsDamagedException)
+            {
+                // Writing the counters reads their rows.
+                LoseReplica(group);
             }
         }
     }
