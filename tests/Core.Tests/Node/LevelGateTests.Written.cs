@@ -16,7 +16,7 @@ namespace TimeMachine.Core.Tests.Node;
 public sealed partial class LevelGateTests
 {
     /// <summary>Each type with its parts. "=1" means feature level 1. Every version reads the others.
-    /// The parts of a command for schedules or bulk operations have the level of its kind.</summary>
+    /// A field of a command needs no level of its own if the kind of the command already has that level.</summary>
     private const string Written = """
         JobCommandKind: Create Upsert Cancel RunNow Redrive Claim Outcome Expire RouteGone Refile
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
