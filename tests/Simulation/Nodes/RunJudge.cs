@@ -93,6 +93,11 @@ public sealed class RunJudge : IChecker
         _observer.Reach.PublishTo(world.Counters);
         world.Count(NodeCounters.HerdJobs, _run.Swarm.HerdSize);
         CheckSize(world, figures.Jobs);
+        if (Herd is { LeftCount: > 0 and var leftCount })
+        {
+            world.Violate("herd-refused", $"{leftCount} jobs of the herd were never acknowledged");
+        }
+
         Invariant.Require(_run.World == world);
     }
 

@@ -12,7 +12,11 @@ namespace TimeMachine.Simulation.Nodes;
 /// </summary>
 public sealed class SimHerd : ISimProcess
 {
-    private const int CallsAtOnce = 256;
+    private const int CallsAtOnceMax = 256;
+
+    /// <summary>The calls of one message become one entry, which must fit into a small simulated log.</summary>
+    private const int SegmentBytesPerCall = 340;
+
     private const int TryMs = 3_000;
     private const int RetryMs = 200;
     private const long RestartUsMax = 3_000_000;
@@ -41,6 +45,11 @@ public sealed class SimHerd : ISimProcess
 
     /// <summary>One operation per job.</summary>
     public IEnumerable<ClientOperation> Operations => _lots.SelectMany(lot => lot.Operations);
+
+    /// <summary>The number of jobs that no node has acknowledged.</summary>
+    public int LeftCount => _lots.Sum(lot => lot.Left.Count);
+
+    private int CallsAtOnce => Math.Min(CallsAtOnceMax, _run.Swarm.LogDisk.SegmentBytes / SegmentBytesPerCall);
 
     /// <summary>Returns how many jobs of a group exist, and since when; null until all are acknowledged.</summary>
     public (int Count, long SinceUs)? WholeOf(GroupId group) =>
