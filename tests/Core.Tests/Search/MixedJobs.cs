@@ -45,7 +45,7 @@ internal sealed class MixedJobs
         {
             Database = Draw(8) == 0 ? "sho" : "shop",
             Collection = Draw(3) > 0 ? "" : Draw(2) == 0 ? "cart" : "cart3",
-            IdPrefix = Draw(5) > 0 ? "" : $"job-{Draw(10)}",
+            IdPrefix = Draw(5) > 0 ? "" : Draw(4) == 0 ? "job" : $"job-{Draw(10)}",
             States = Draw(2) == 0 ? StateSet.All : new StateSet((byte)(1 + Draw(255))),
             Tags = Draw(3) > 0 ? default : DrawTags(),
             Due = Draw(3) > 0 ? TimeWindow.Always : new TimeWindow(from, from + Draw((int)(3 * HourMs)) + 1),

@@ -68,12 +68,32 @@ public sealed class SearchTests
 
         var byState = FirstResult(vnode, Shop with { States = StateSet.Of(JobState.Dead) });
         var byTag = FirstResult(vnode, Shop with { Tags = tags });
-        var byScan = FirstResult(vnode, Shop with { IdPrefix = "tagged" });
 
         Assert.Equal(("dead", JobPosition.End), (Assert.Single(byState.Jobs).Key.Id, byState.Reached));
         Assert.Equal(("tagged", JobPosition.End), (Assert.Single(byTag.Jobs).Key.Id, byTag.Reached));
-        Assert.Empty(byScan.Jobs);
-        Assert.NotEqual(JobPosition.End, byScan.Reached);
+    }
+
+    [Theory]
+    [InlineData(12, true)]
+    [InlineData(40, false)]
+    public void An_id_is_found_by_the_first_query_unless_there_are_many_large_collections(int count, bool isFound)
+    {
+        var vnode = new AVnode();
+        foreach (var collection in Enumerable.Range(0, count))
+        {
+            vnode.ApplyAll([.. Enumerable.Range(0, 400).Select(number => vnode.CreateOf("a", -1) with
+            {
+                Key = JobKey.Of("shop", $"c{collection}", number % 2 == 0 ? $"a-{number}" : $"z-{number}"),
+            })]);
+        }
+
+        JobKey[] wanted = [JobKey.Of("shop", "c0", "order-7"), JobKey.Of("shop", "c9", "order-77")];
+        vnode.ApplyAll([.. wanted.Select(key => vnode.CreateOf("a", 1) with { Key = key })]);
+
+        var result = FirstResult(vnode, Shop with { IdPrefix = "order-7" });
+
+        Assert.Equal(isFound ? wanted : [], result.Jobs.Select(static job => job.Key));
+        Assert.Equal(isFound, result.Reached == JobPosition.End);
     }
 
     [Theory]

@@ -23,6 +23,15 @@ public sealed class JobMatcher(JobFilter filter)
     internal bool MatchesName(ReadOnlySpan<byte> name) =>
         name.StartsWith(_collection) && name[(name.IndexOf((byte)0) + 1)..].StartsWith(_idPrefix);
 
+    /// <summary>Returns the lowest key after this one that could have the id prefix.</summary>
+    internal byte[] NextPossibleKey(ReadOnlySpan<byte> key)
+    {
+        var idStart = Database.Length + key[Database.Length..].IndexOf((byte)0) + 1;
+        return key[idStart..].StartsWith(_idPrefix) ? [.. key, 0]
+            : key[idStart..].SequenceCompareTo(_idPrefix) < 0 ? [.. key[..idStart], .. _idPrefix]
+            : RowKeys.After(key[..idStart].ToArray());
+    }
+
     /// <summary>Tests an encoded <see cref="RouteKey"/>.</summary>
     internal bool MatchesRoute(ReadOnlySpan<byte> route) =>
         filter.Route.IsEmpty || route.SequenceEqual(filter.Route.Bytes);

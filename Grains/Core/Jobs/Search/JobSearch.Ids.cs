@@ -4,28 +4,46 @@ namespace TimeMachine.Core.Jobs.Search;
 /// between millions of others.</content>
 internal sealed partial class JobSearch
 {
-    /// <summary>The due index mixes all databases, and the other ranges mix all collections.</summary>
-    private bool _readsIds =
-        filter.Collection.Length > 0 || (filter.Tags.IsEmpty && filter.States.Contains(JobState.Scheduled));
+    /// <summary>Whether the steps read ids; null before the first step.</summary>
+    private bool? _readsIds;
+
+    private int IdsMax => 2 * RowsMax;
 
     /// <returns>False if there are too many ids.</returns>
     private bool TryReadIds()
     {
-        _readsIds = _readsIds && TryScanIds();
-        if (!_readsIds)
+        _readsIds = (_readsIds ?? ShouldTryIds()) && TryScanIds();
+        if (_readsIds == false)
         {
             _candidates.Clear();
         }
 
-        return _readsIds;
+        return _readsIds.Value;
+    }
+
+    /// <summary>The due index mixes all databases, and the other ranges mix all collections and ids.</summary>
+    private bool ShouldTryIds()
+    {
+        var readsDueIndex = filter.Tags.IsEmpty && filter.States.Contains(JobState.Scheduled);
+        return filter.IdPrefix.Length > 0 || ((filter.Collection.Length > 0 || readsDueIndex) && CountIds() < IdsMax);
+    }
+
+    /// <summary>Returns a lower bound of the number of jobs in the collection or database.</summary>
+    private long CountIds()
+    {
+        var count = 0L;
+        CounterScan.Of(vnode.Store, Jobs, filter with { Route = default }).Read()
+            .ForEach(row => count += JobCounters.CountOf(row));
+        return count;
     }
 
     private bool TryScanIds()
     {
-        var (idsMax, rowsPerScan) = (2 * RowsMax, RowsMax / 4);
+        // A prefix in all collections needs two scans for each large collection, so these scans are short.
+        var rowsPerScan = filter is { Collection.Length: 0, IdPrefix.Length: > 0 } ? RowsMin : RowsMax / 4;
         byte[] from = [RowSpace.Jobs, .. _matcher.KeyPrefix];
         var end = RowKeys.After(from);
-        for (var count = 0; count < idsMax && _bytesRead <= BytesMax; count += rowsPerScan)
+        for (var count = 0; count < IdsMax && _bytesRead <= BytesMax; count += rowsPerScan)
         {
             var isCut = Scan(from, end, rowsPerScan);
             foreach (var stored in _rows)
@@ -41,7 +59,7 @@ internal sealed partial class JobSearch
                 return true;
             }
 
-            from = [.. _rows[^1].Key.Span, 0];
+            from = [RowSpace.Jobs, .. _matcher.NextPossibleKey(_rows[^1].Key.Span[1..])];
         }
 
         return false;
