@@ -21,10 +21,12 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     /// <summary>Vnodes keep a few more operations than are shown, so each shown one is known to all of them.</summary>
     private const int ShownMax = 50;
 
-    private static readonly TimeSpan DryRunTime = TimeSpan.FromSeconds(20);
+    /// <summary>A start with a limit counts for as long as a dry run. So if the limit is the result of a dry run, each
+    /// vnode gets the share that it needs.</summary>
+    private static readonly TimeSpan FullCountTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>A start counts only to show progress, and to divide its limit.</summary>
-    private static readonly TimeSpan StartCountTime = TimeSpan.FromSeconds(3);
+    /// <summary>A start without a limit counts only to show progress.</summary>
+    private static readonly TimeSpan ProgressCountTime = TimeSpan.FromSeconds(3);
 
     /// <summary>The database that the grain's key names. The test server sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
@@ -37,7 +39,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
             var spec = SpecOf(operation, options);
             if (operation.IsDryRun)
             {
-                var counted = OperationOf(await CountAsync(search, spec, DryRunTime), []);
+                var counted = OperationOf(await CountAsync(search, spec, FullCountTime), []);
                 return new BulkReply { Operation = counted with { Id = null, State = BulkStatus.DryRun } };
             }
 
@@ -50,10 +52,11 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
                     : await StartAsync(search, repeated.Spec);
             }
 
+            var countTime = spec.Limit == 0 ? ProgressCountTime : FullCountTime;
             var running = all.FindAll(static known => known.IsRunning);
             return running.Count >= RunningMax || running.Exists(known => Conflicts(known.Spec, spec))
                 ? Refusal(ErrorCode.TooManyOperations)
-                : await StartAsync(search, await CountAsync(search, spec, StartCountTime));
+                : await StartAsync(search, await CountAsync(search, spec, countTime));
         });
 
     public Task<BulkReply> GetAsync(string id) => searches.RunAsync(Database, NameRules.Check("id", id), async search =>

@@ -1,0 +1,66 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Operations;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Grains.Front;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Routing;
+using TimeMachine.Grains.Tests.Delivery;
+
+namespace TimeMachine.Grains.Tests.Front;
+
+public sealed class BulkLimitTests
+{
+    [Fact]
+    public async Task A_limit_from_a_slow_dry_run_covers_all_jobs_of_unequal_vnodes()
+    {
+        var time = new ManualTime();
+        var vnodes = new SlowVNodes(time, [9, 5]);
+        var bulk = new BulkGrain(new Searches(vnodes, time), vnodes, time) { Database = "shop" };
+        var cancel = new BulkSpec { Action = BulkKind.Cancel, IsForAll = true };
+
+        var counted = await bulk.StartAsync(cancel with { IsDryRun = true });
+        await bulk.StartAsync(cancel with { Limit = counted.Operation!.ExpectedCount });
+
+        Assert.Equal([9L, 5L], vnodes.Started!.Quotas);
+    }
+
+    /// <summary>Vnodes that need a second to count each job.</summary>
+    private sealed class SlowVNodes(ManualTime time, int[] jobCounts) : IVNodes
+    {
+        public int Count => jobCounts.Length;
+
+        public FeatureLevel Level => FeatureLevel.Search;
+
+        public OperationSpec? Started { get; private set; }
+
+        public Task<JobAnswer> QueryAsync(VNodeId vnode, VNodeQuery query) =>
+            Task.FromResult(new JobAnswer(ErrorCode.None)
+            {
+                Result = query.Kind == QueryKind.Count ? CountOne(vnode, query.After)
+                    : query.IsWrite ? Start(query.Operation!)
+                    : new QueryResult(),
+            });
+
+        public Task<JobAnswer> AskAsync(JobRequest request) => throw new NotSupportedException();
+
+        public bool MayBegin(string database, int count, long bytes, out int retryAfterMs) =>
+            throw new NotSupportedException();
+
+        public Task<JobAnswer[]> AskAllAsync(IReadOnlyList<JobRequest> requests) => throw new NotSupportedException();
+
+        public Task<JobAnswer> ListAsync(VNodeId vnode, JobListRequest request) => throw new NotSupportedException();
+
+        private QueryResult CountOne(VNodeId vnode, JobPosition after)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            var next = new JobPosition(after.Rank + 1, default);
+            return new() { Counts = [1], Reached = next.Rank == jobCounts[vnode.Value] ? JobPosition.End : next };
+        }
+
+        private QueryResult Start(OperationSpec spec)
+        {
+            Started = spec;
+            return new() { Operations = [new OperationRow { Spec = spec, Start = default, Quota = 0 }] };
+        }
+    }
+}
