@@ -15,21 +15,21 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
 
     /// <summary>Schedules a job that is due after a delay from now, by this application's clock.</summary>
     /// <returns>The job's id; a new one if <paramref name="id"/> is null.</returns>
-    /// <exception cref="ArgumentException">The cluster would refuse the id, the time or the size.</exception>
+    /// <exception cref="ArgumentException">The cluster would refuse the id, time, size or tags.</exception>
     public string Schedule<T>(T job, TimeSpan after, string? id = null) => Schedule(job, time.GetUtcNow() + after, id);
 
     /// <summary>Schedules a job that is due at a time.</summary>
     /// <returns>The job's id; a new one if <paramref name="id"/> is null.</returns>
-    /// <exception cref="ArgumentException">The cluster would refuse the id, the time or the size.</exception>
+    /// <exception cref="ArgumentException">The cluster would refuse the id, time, size or tags.</exception>
     public string Schedule<T>(T job, DateTimeOffset at, string? id = null)
     {
         var type = types.Of<T>();
-        var meta = type.SpecOf(job).Meta;
+        var spec = type.SpecOf(job);
 
         // The cluster's refusal would come after the commit, when the caller cannot react any more.
         ArgumentOutOfRangeException.ThrowIfGreaterThan(at, time.GetUtcNow() + AheadMax);
         ArgumentOutOfRangeException.ThrowIfLessThan(at, Earliest);
-        if (System.Text.Encoding.UTF8.GetByteCount(meta) > MetaBytesMax)
+        if (System.Text.Encoding.UTF8.GetByteCount(spec.Meta) > MetaBytesMax)
         {
             throw new ArgumentException("The job is larger than 256 KiB as JSON.", nameof(job));
         }
@@ -39,7 +39,8 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
             Collection = type.Collection,
             JobId = id ?? Guid.CreateVersion7().ToString("N"),
             Route = type.Route,
-            Meta = meta,
+            Meta = spec.Meta,
+            Tags = OutboxTags.Format(spec.Tags),
             TriggerTimeMs = at.AddTicks(TimeSpan.TicksPerMillisecond - 1).ToUnixTimeMilliseconds(),
             TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null,
         });

@@ -119,6 +119,7 @@ public sealed class OutboxRelay<TContext>(
             Id = entry.JobId,
             Route = entry.Route!,
             Meta = entry.Meta!,
+            Tags = OutboxTags.Parse(entry.Tags),
             TriggerTime = DateTimeOffset.FromUnixTimeMilliseconds(entry.TriggerTimeMs!.Value),
         };
         try

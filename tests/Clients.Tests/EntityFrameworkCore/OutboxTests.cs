@@ -18,6 +18,7 @@ public sealed class OutboxTests : IAsyncLifetime
     {
         _app = await TestApplication.StartAsync(builder => builder
             .AddJob<PaymentTimeout>("payment-timeouts", route: "shop")
+            .AddJob<Reminder>("reminders", route: "shop", tags: job => new() { ["to"] = job.Customer, ["a/b"] = "c" })
             .AddOutbox<ShopDb>(pollEvery: Timeout.InfiniteTimeSpan)
             .Services.AddDbContext<ShopDb>(db => db.UseSqlite($"Data Source={_directory}/shop.db;Pooling=false"))
             .AddSingleton(_ => new TimeMachineClient(new()
@@ -60,6 +61,40 @@ public sealed class OutboxTests : IAsyncLifetime
         Assert.Equal(["""{"order":42}"""], Sent);
         Assert.Empty(await EntriesAsync());
     }
+
+    [Fact]
+    public async Task The_outbox_and_the_scheduler_give_a_job_the_tags_of_its_type()
+    {
+        var scheduler = _app.Services.GetRequiredService<IJobScheduler>();
+        var reminder = new Reminder("a=b " + string.Concat(Enumerable.Repeat("\U0001F600", 124)));
+
+        await scheduler.ScheduleAsync(reminder, Hour, "direct");
+        await UseAsync(async (db, outbox) =>
+        {
+            outbox.Schedule(reminder, Hour, "relayed");
+            await db.SaveChangesAsync();
+        });
+        await Relay.FlushAsync();
+
+        var expected = new Dictionary<string, string> { ["a/b"] = "c", ["to"] = reminder.Customer };
+        var jobs = _app.Services.GetRequiredService<TimeMachineClient>().Jobs("reminders");
+        Assert.Equal(expected, (await jobs.GetAsync("direct"))!.Tags);
+        Assert.Equal(expected, (await jobs.GetAsync("relayed"))!.Tags);
+    }
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("a,b", 1)]
+    [InlineData("a\n", 1)]
+    [InlineData("a", 129)]
+    public Task Tags_that_the_cluster_would_refuse_are_refused_before_the_commit(string part, int count) =>
+        UseAsync((_, outbox) =>
+        {
+            var reminder = new Reminder(string.Concat(Enumerable.Repeat(part, count)));
+
+            Assert.Throws<ArgumentException>(() => outbox.Schedule(reminder, Hour));
+            return Task.CompletedTask;
+        });
 
     [Theory]
     [InlineData("1 cancel", "")]
@@ -241,6 +276,8 @@ public sealed class OutboxTests : IAsyncLifetime
 
         protected override void OnModelCreating(ModelBuilder model) => model.AddTimeMachineOutbox();
     }
+
+    private sealed record Reminder(string Customer);
 
     private sealed class Order
     {

@@ -5,8 +5,10 @@ namespace TimeMachine.Client;
 /// <inheritdoc/>
 public sealed class JobType<T> : JobType
 {
-    internal JobType(string collection, string route, JsonTypeInfo<T> json)
-        : base(collection, route) => Json = json;
+    private readonly Func<T, Dictionary<string, string>>? _tags;
+
+    internal JobType(string collection, string route, JsonTypeInfo<T> json, Func<T, Dictionary<string, string>>? tags)
+        : base(collection, route) => (Json, _tags) = (json, tags);
 
     /// <summary>Converts an object to the job's meta, and back.</summary>
     public JsonTypeInfo<T> Json { get; }
@@ -21,10 +23,11 @@ public sealed class JobType<T> : JobType
         return visitor.Visit(this);
     }
 
-    /// <summary>Returns a job with this type's route and the object as its meta, without an id or a time.</summary>
+    /// <summary>Returns a job with this type's route and tags, and the object as its meta. It has no id and no time.
+    /// </summary>
     public JobSpec SpecOf(T data)
     {
         ArgumentNullException.ThrowIfNull(data);
-        return new JobSpec { Route = Route, Meta = JsonSerializer.Serialize(data, Json) };
+        return new JobSpec { Route = Route, Meta = JsonSerializer.Serialize(data, Json), Tags = _tags?.Invoke(data) };
     }
 }

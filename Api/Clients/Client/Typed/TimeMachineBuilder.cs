@@ -17,19 +17,25 @@ public sealed class TimeMachineBuilder
     /// <summary>Registers a job type, which is serialized with the web defaults of System.Text.Json.</summary>
     /// <param name="collection">The collection of its jobs. Stored jobs depend on it, so do not change it.</param>
     /// <param name="route">The id of the route that leads to its handler.</param>
+    /// <param name="tags">Returns the tags of a job, by which searches and bulk operations find it. The jobs of a
+    /// schedule get no tags.</param>
     /// <exception cref="ArgumentException">The type or the collection is already registered.</exception>
     [RequiresUnreferencedCode(UsesReflection)]
     [RequiresDynamicCode(UsesReflection)]
-    public TimeMachineBuilder AddJob<T>(string collection, string route) =>
-        AddJob(collection, route, (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T)));
+    public TimeMachineBuilder AddJob<T>(
+        string collection, string route, Func<T, Dictionary<string, string>>? tags = null) =>
+        AddJob(collection, route, (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T)), tags);
 
     /// <summary>Registers a job type with its own serialization. This overload works with trimming and Native AOT.
     /// </summary>
     /// <param name="collection">The collection of its jobs. Stored jobs depend on it, so do not change it.</param>
     /// <param name="route">The id of the route that leads to its handler.</param>
     /// <param name="json">Converts an object to the job's meta, and back.</param>
+    /// <param name="tags">Returns the tags of a job, by which searches and bulk operations find it. The jobs of a
+    /// schedule get no tags.</param>
     /// <exception cref="ArgumentException">The type or the collection is already registered.</exception>
-    public TimeMachineBuilder AddJob<T>(string collection, string route, JsonTypeInfo<T> json)
+    public TimeMachineBuilder AddJob<T>(
+        string collection, string route, JsonTypeInfo<T> json, Func<T, Dictionary<string, string>>? tags = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(collection);
         ArgumentException.ThrowIfNullOrEmpty(route);
@@ -44,7 +50,7 @@ public sealed class TimeMachineBuilder
                 + "Each job type needs exactly one collection, which it does not share.");
         }
 
-        Services.AddSingleton<JobType>(new JobType<T>(collection, route, json));
+        Services.AddSingleton<JobType>(new JobType<T>(collection, route, json, tags));
         return this;
     }
 }
