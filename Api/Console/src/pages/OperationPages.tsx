@@ -8,7 +8,7 @@ import { Table } from "../parts/Table";
 import { link } from "../state/address";
 import { useLive } from "../state/live";
 import { may } from "../state/session";
-import { type Filter, filterOfBody, queryOf, timeText } from "../text/filter";
+import { type Filter, filterNames, filterOfBody, queryOf, textOf } from "../text/filter";
 import { atLeast, count } from "../text/numbers";
 import { duration } from "../text/times";
 import { rules } from "./jobs/actions";
@@ -20,10 +20,14 @@ const tones: Record<Operation["state"], Tone> =
 const StateOf = ({ operation }: { operation: Operation }) =>
   <Badge tone={tones[operation.state]}>{operation.state}</Badge>;
 
+function conditions(operation: Operation): string {
+  const filter = filterOfBody(operation.filter);
+  const names = filterNames.filter((name) => filter[name]);
+  return names.map((name) => `${name}: ${textOf(filter, name)}`).join("; ") || "all jobs";
+}
+
 export function OperationsPage({ db }: PageProps) {
   const list = useLive((signal) => ok(rest.GET("/operation/{db}", { params: { path: { db } }, signal })), [db], 2_000);
-  const conditions = ({ filter }: Operation) =>
-    Object.entries(filterOfBody(filter)).map(([name, value]) => `${name}: ${timeText(value)}`).join("; ") || "all jobs";
   return (
     <>
       <Heading title="Operations" />

@@ -44,8 +44,13 @@ export function parseTags(text: string): Record<string, string> {
   return Object.fromEntries(pairs as string[][]);
 }
 
-/** Returns a time of the address as a form shows it. */
-export const timeText = (value: string) => (/^\d{12,14}$/.test(value) ? absolute(Number(value)) : value);
+export const isTime = (name: keyof Filter) => timeNames.some((time) => time === name);
+
+/** Returns a condition of the address as a form shows it. */
+export function textOf(filter: Filter, name: keyof Filter): string {
+  const value = filter[name] ?? "";
+  return isTime(name) && /^\d{12,14}$/.test(value) ? absolute(Number(value)) : value;
+}
 
 /** Returns a typed time for the address, where it must not depend on the reader's zone. */
 export function timeValue(text: string): string {

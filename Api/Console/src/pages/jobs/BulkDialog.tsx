@@ -6,7 +6,7 @@ import { Check, Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
 import { type Live, useLive } from "../../state/live";
 import { curl } from "../../text/curl";
-import { bodyOf, type Filter, filterLabels, filterNames, filterOfBody, statesOf, timeText } from "../../text/filter";
+import { bodyOf, type Filter, filterLabels, filterNames, filterOfBody, statesOf, textOf } from "../../text/filter";
 import { count, plural } from "../../text/numbers";
 import { parseDuration } from "../../text/times";
 import { MoveByField } from "./ActionDialog";
@@ -24,8 +24,7 @@ export const FilterFacts = ({ db, filter }: { db: string; filter: Filter }) => (
     Database: db,
     ...Object.fromEntries(filterNames.map((name) => [
       filterLabels[name],
-      /^(due|finished)_/.test(name) ? timeText(filter[name] ?? "")
-        : name === "state" ? statesOf(filter).join(", ") : filter[name],
+      name === "state" ? statesOf(filter).join(", ") : textOf(filter, name),
     ])),
   }} />
 );

@@ -1,29 +1,55 @@
 import { useState } from "preact/hooks";
 import { ok, rest } from "../../api/client";
 import { Failure } from "../../parts/basics";
-import { Field, valuesOf } from "../../parts/Dialog";
-import { go, link, linkHere } from "../../state/address";
+import { Field } from "../../parts/Dialog";
+import { go, link, linkHere, type Params } from "../../state/address";
 import { shownZone } from "../../state/clock";
 import { refresh, useLive } from "../../state/live";
-import { type Filter, filterLabels, parseTags, timeNames, timeText, timeValue } from "../../text/filter";
+import {
+  type Filter, filterLabels, filterNames, isTime, parseTags, textOf, timeNames, timeValue,
+} from "../../text/filter";
 import { midnight } from "../../text/times";
 import { overdueFilter } from "../now/Attention";
 
 const suggestionCountMax = 200;
 
-export function FilterForm({ db, filter }: { db: string; filter: Filter }) {
+/** The texts that the user has typed, but not submitted. Each change of the address discards them. */
+export function useEdits(params: Params): [Filter, (edits: Filter) => void] {
+  const [state, setState] = useState<{ params: Params; edits: Filter }>();
+  return [state?.params === params ? state.edits : {}, (edits) => setState({ params, edits })];
+}
+
+/** Returns the names of the fields that differ from the address. */
+export const editedNames = (filter: Filter, edits: Filter) =>
+  filterNames.filter((name) => name in edits && edits[name] !== textOf(filter, name));
+
+interface Props {
+  db: string;
+  filter: Filter;
+  edits: Filter;
+  setEdits: (edits: Filter) => void;
+}
+
+export function FilterForm({ db, filter, edits, setEdits }: Props) {
   const [error, setError] = useState<Error>();
+  const field = (name: keyof Filter, input?: { list?: string; placeholder?: string }) => (
+    <Field label={filterLabels[name]} name={name} value={edits[name] ?? textOf(filter, name)} {...input}
+      onInput={(event) => setEdits({ ...edits, [name]: event.currentTarget.value })} />
+  );
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     try {
-      const values = valuesOf(event.currentTarget as HTMLFormElement);
+      // Other fields stay as they are: a name keeps its spaces, and a time its milliseconds.
+      const values = Object.fromEntries(editedNames(filter, edits).map((name) =>
+        [name, isTime(name) ? timeValue(edits[name]!.trim()) : edits[name]!.trim()]));
       if (values.tags) parseTags(values.tags);
-
-      // An unchanged time keeps its milliseconds, which the form does not show.
-      const times = timeNames.map((name) =>
-        [name, values[name] === timeText(filter[name] ?? "") ? filter[name] : timeValue(values[name]!)]);
-      go(linkHere({ ...values, ...Object.fromEntries(times) }));
+      const before = location.href;
+      go(linkHere(values));
       setError(undefined);
+
+      // A new address starts its own search.
+      if (location.href !== before) return;
+      setEdits({});
       refresh();
     } catch (failure) {
       setError(failure as Error);
@@ -32,15 +58,15 @@ export function FilterForm({ db, filter }: { db: string; filter: Filter }) {
   return (
     <form class="card filter" aria-label="Filter" onSubmit={submit}>
       <div class="fields">
-        <FilterField name="id_prefix" value={filter.id_prefix} />
-        <FilterField name="collection" value={filter.collection} list="collections" />
-        <FilterField name="route" value={filter.route} list="routes" />
-        <FilterField name="tags" value={filter.tags} placeholder="name=value" />
+        {field("id_prefix")}
+        {field("collection", { list: "collections" })}
+        {field("route", { list: "routes" })}
+        {field("tags", { placeholder: "name=value" })}
       </div>
       <details open={timeNames.some((name) => filter[name])}>
         <summary>Times</summary>
         <div class="fields">
-          {timeNames.map((name) => <FilterField name={name} value={timeText(filter[name] ?? "")} />)}
+          {timeNames.map((name) => field(name))}
         </div>
         <small>Examples: now, +1h, -2d, 2030-01-31 18:00 ({shownZone()}).</small>
       </details>
@@ -48,7 +74,7 @@ export function FilterForm({ db, filter }: { db: string; filter: Filter }) {
       <div class="buttons">
         <button class="primary">Search</button>
         {Object.keys(filter).length > 0 && <a class="button" href={link("jobs")}>Clear</a>}
-        <Presets />
+        <Presets onChoose={() => setEdits({})} />
       </div>
       <Suggestions db={db} group="collections" />
       <Suggestions db={db} group="routes" />
@@ -56,19 +82,8 @@ export function FilterForm({ db, filter }: { db: string; filter: Filter }) {
   );
 }
 
-/** Shows the value of the address, until the user types another one. */
-function FilterField({ name, value = "", ...input }:
-  { name: keyof Filter; value?: string; list?: string; placeholder?: string }) {
-  const [edit, setEdit] = useState({ of: value, text: value });
-  if (edit.of !== value) setEdit({ of: value, text: value });
-  return (
-    <Field label={filterLabels[name]} name={name} value={edit.text} {...input}
-      onInput={(event) => setEdit({ of: value, text: event.currentTarget.value })} />
-  );
-}
-
 /** A preset replaces the states and the times, and keeps the other conditions. */
-function Presets() {
+function Presets({ onChoose }: { onChoose: () => void }) {
   const presets = {
     "Due in the next hour": { state: "scheduled,retrying", due_from: "now", due_to: "+1h" },
     Late: overdueFilter,
@@ -78,7 +93,9 @@ function Presets() {
   const noTimes = Object.fromEntries(timeNames.map((name) => [name, undefined]));
   return (
     <span class="presets">
-      {Object.entries(presets).map(([title, values]) => <a href={linkHere({ ...noTimes, ...values })}>{title}</a>)}
+      {Object.entries(presets).map(([title, values]) => (
+        <a href={linkHere({ ...noTimes, ...values })} onClick={onChoose}>{title}</a>
+      ))}
     </span>
   );
 }

@@ -13,7 +13,7 @@ import { atLeast, sum } from "../../text/numbers";
 import { actions, rules } from "./actions";
 import { BulkDialog, statesFor } from "./BulkDialog";
 import { Changes } from "./Changes";
-import { FilterForm } from "./FilterForm";
+import { editedNames, FilterForm, useEdits } from "./FilterForm";
 import { JobList } from "./JobList";
 import { NewJobDialog } from "./NewJobDialog";
 
@@ -23,6 +23,8 @@ type Counts = Awaited<ReturnType<typeof countJobs>>;
 
 export function JobsPage({ db, params }: PageProps) {
   const filter = filterOf(params);
+  const [edits, setEdits] = useEdits(params);
+  const isEdited = editedNames(filter, edits).length > 0;
 
   // The count ignores the states of the filter, so that each state's button shows what it would find.
   const counted = { ...filter, state: undefined };
@@ -43,11 +45,12 @@ export function JobsPage({ db, params }: PageProps) {
         </a>
         {may("write", db) && <button onClick={() => open(<NewJobDialog db={db} />)}>New job</button>}
       </Heading>
-      <FilterForm db={db} filter={filter} />
+      <FilterForm db={db} filter={filter} edits={edits} setEdits={setEdits} />
       <StateButtons filter={filter} counts={counts.value} />
       {params.watch && <Changes key={JSON.stringify(filter)} db={db} filter={filter} />}
       <JobList key={JSON.stringify([filter, params.cursor])} db={db} cursor={params.cursor} read={read}
-        summary={(hasFailed) => counts.value ? <Matches db={db} filter={filter} counts={counts.value} />
+        summary={(hasFailed) => counts.value
+          ? <Matches db={db} filter={filter} counts={counts.value} isEdited={isEdited} />
           : counts.error && !hasFailed ? <Failure error={counts.error}> The jobs were not counted.</Failure>
           : !hasFailed && <span class="muted">Counting…</span>}
         footer={({ command }) => (
@@ -74,7 +77,9 @@ function StateButtons({ filter, counts }: { filter: Filter; counts?: Counts }) {
   );
 }
 
-function Matches({ db, filter, counts: { states, exact } }: { db: string; filter: Filter; counts: Counts }) {
+/** An action uses the filter of the address, so it is disabled while the form shows another one. */
+function Matches({ db, filter, counts: { states, exact }, isEdited }:
+  { db: string; filter: Filter; counts: Counts; isEdited: boolean }) {
   const total = (chosen: JobState[]) => sum(chosen.map((state) => states[state] ?? 0));
   const matching = total(statesFor("delete", filter));
   const offered = actions.filter((action) => {
@@ -85,10 +90,12 @@ function Matches({ db, filter, counts: { states, exact } }: { db: string; filter
     <>
       <strong>{atLeast(matching, exact)} {matching === 1 ? "job matches" : "jobs match"}</strong>
       {offered.map((action) => (
-        <button key={action} onClick={() => open(<BulkDialog db={db} action={action} filter={filter} />)}>
+        <button key={action} disabled={isEdited}
+          onClick={() => open(<BulkDialog db={db} action={action} filter={filter} />)}>
           {rules[action].verb} {atLeast(total(statesFor(action, filter)), exact)} matching
         </button>
       ))}
+      {isEdited && <span class="muted">The filter has changed. Press Search to apply it.</span>}
     </>
   );
 }
