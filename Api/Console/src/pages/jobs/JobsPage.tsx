@@ -26,8 +26,10 @@ export function JobsPage({ db, params }: PageProps) {
   const [edits, setEdits] = useEdits(params);
   const isEdited = editedNames(filter, edits).length > 0;
 
-  // The count ignores the states of the filter, so that each state's button shows what it would find.
-  const counted = { ...filter, state: undefined };
+  // With counters, the other states cost nothing, and their buttons show what they would find.
+  // Any other count reads jobs, and needs the states to find them in an index.
+  const hasCounters = Object.keys(filter).every((name) => ["collection", "route", "state"].includes(name));
+  const counted = hasCounters ? { ...filter, state: undefined } : filter;
   const counts = useLive((signal) => countJobs(db, queryOf(counted), signal), [db, counted]);
   const read = (signal: AbortSignal) => {
     const query = queryOf(filter);
@@ -46,7 +48,7 @@ export function JobsPage({ db, params }: PageProps) {
         {may("write", db) && <button onClick={() => open(<NewJobDialog db={db} />)}>New job</button>}
       </Heading>
       <FilterForm db={db} filter={filter} edits={edits} setEdits={setEdits} />
-      <StateButtons filter={filter} counts={counts.value} />
+      <StateButtons filter={filter} counted={counted} counts={counts.value} />
       {params.watch && <Changes key={JSON.stringify(filter)} db={db} filter={filter} />}
       <JobList key={JSON.stringify([filter, params.cursor])} db={db} cursor={params.cursor} read={read}
         summary={(hasFailed) => counts.value
@@ -60,7 +62,8 @@ export function JobsPage({ db, params }: PageProps) {
   );
 }
 
-function StateButtons({ filter, counts }: { filter: Filter; counts?: Counts }) {
+function StateButtons({ filter, counted, counts }: { filter: Filter; counted: Filter; counts?: Counts }) {
+  const isCounted = (state: JobState) => !counted.state || statesOf(counted).includes(state);
   const chosen = statesOf(filter);
   const toggle = (state: JobState) => go(linkHere({
     state: jobStates.filter((other) => chosen.includes(other) !== (other === state)).join(","),
@@ -70,7 +73,7 @@ function StateButtons({ filter, counts }: { filter: Filter; counts?: Counts }) {
       {jobStates.map((state) => (
         <button class={counts?.states[state] ? stateTones[state] : "plain"} aria-pressed={chosen.includes(state)}
           onClick={() => toggle(state)}>
-          {state} <strong>{counts && atLeast(counts.states[state], counts.exact)}</strong>
+          {state} <strong>{counts && isCounted(state) && atLeast(counts.states[state], counts.exact)}</strong>
         </button>
       ))}
     </div>
