@@ -21,11 +21,14 @@ export const readRoutes = (db: string, signal: AbortSignal, cursor?: string) =>
 export const countJobs = (db: string, query: JobQuery, signal: AbortSignal) =>
   ok(rest.GET("/count/{db}", { params: { path: { db }, query }, signal }));
 
-/** Returns the number of jobs in each state for the first routes. A route without jobs is absent. */
+/** Returns the number of jobs in each state for the first 8,000 routes that have jobs. */
 export async function countByRoute(db: string, signal: AbortSignal): Promise<Map<string, States>> {
-  const params = { path: { db }, query: { limit: pageSizeMax } };
-  const { groups } = await ok(rest.GET("/count/{db}/routes", { params, signal }));
-  return new Map(groups.map(({ name, states }) => [name, states]));
+  const { items } = await readPages(pageCountMax * pageSizeMax, undefined, async (_, cursor) => {
+    const params = { path: { db }, query: { limit: pageSizeMax, cursor } };
+    const page = await ok(rest.GET("/count/{db}/routes", { params, signal }));
+    return { items: page.groups, cursor: page.cursor };
+  });
+  return new Map(items.map(({ name, states }) => [name, states]));
 }
 
 export interface Page<T> {
