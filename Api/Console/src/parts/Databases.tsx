@@ -3,9 +3,10 @@ import { ok, rest } from "../api/client";
 import { address, go, link, replace } from "../state/address";
 import { useLive } from "../state/live";
 import { caller, hasScope, may } from "../state/session";
+import { itemName } from "../state/storage";
 import { Dialog, Field, open } from "./Dialog";
 
-const lastItem = "time-machine-database";
+const lastItem = itemName("database");
 
 /** Returns the databases that the key can list. Puts one of them into the address if it names none. */
 export function useDatabases(db: string | undefined): string[] | undefined {

@@ -1,7 +1,8 @@
 import type { Caller } from "../api/types";
+import { itemName } from "./storage";
 import { Store } from "./store";
 
-const keyItem = "time-machine-key";
+const keyItem = itemName("key");
 
 /** Undefined until a node has been asked, and null if it has refused the key. */
 export const caller = new Store<Caller | null | undefined>(undefined);

@@ -1,0 +1,4 @@
+const basePath = new URL("..", location.href).pathname.replace(/\/$/, "");
+
+/** Returns the name of a stored item. Clusters behind one proxy share the storage, and differ only in their paths. */
+export const itemName = (name: string) => `time-machine-${name}${basePath}`;
