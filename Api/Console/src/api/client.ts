@@ -6,8 +6,9 @@ import type { Problem, paths } from "./types";
 /** The REST interface is one level above the console, whatever prefix a proxy adds. */
 export const baseUrl = new URL("..", location.href).href.replace(/\/$/, "");
 
-/** A request fails if its response has not begun after this time. */
-const responseWaitMs = 40_000;
+/** A request fails if its response is not complete after this time. A node takes up to a minute for a change. */
+const readWaitMs = 40_000;
+const changeWaitMs = 70_000;
 
 export class ApiError extends Error {
   constructor(message: string, readonly status: number, readonly code?: string) {
@@ -42,12 +43,16 @@ async function send(request: Request): Promise<Response> {
   const key = apiKey();
   if (key) request.headers.set("Authorization", `Bearer ${key}`);
   const patience = new AbortController();
-  const timer = setTimeout(() => patience.abort(), responseWaitMs);
+  const timer = setTimeout(() => patience.abort(), request.method === "GET" ? readWaitMs : changeWaitMs);
   try {
     const response = await fetch(request, { signal: AbortSignal.any([request.signal, patience.signal]) });
     followClock(response.headers.get("Date"));
     if (response.status === 401) refuseKey(key);
-    return response;
+    if (response.headers.get("Content-Type")?.startsWith("text/event-stream")) return response;
+
+    // The body is read here, so that the time limit also covers it.
+    const body = await response.arrayBuffer();
+    return new Response(body.byteLength > 0 ? body : null, response);
   } catch (error) {
     if (request.signal.aborted) throw error;
     const doubt = request.method === "GET" ? "" : " The change may or may not have been made.";

@@ -11,6 +11,9 @@ type Listener = (events: JobEvent[], hasGap: boolean) => void;
 
 const reconnectMs = 3_000;
 
+/** A node sends a message at least every five seconds, so a stream that is silent for this long is broken. */
+const silenceMsMax = 15_000;
+
 /** Streams the changes of jobs while updates are live. Returns the reason while the stream is broken. */
 export function useEvents(db: string, query: EventQuery, listener: Listener): Error | undefined {
   const [error, setError] = useState<Error>();
@@ -50,7 +53,7 @@ export function useEvents(db: string, query: EventQuery, listener: Listener): Er
 async function read(body: ReadableStream<Uint8Array>, resume: { cursor?: string }, listener: Listener) {
   const [reader, decoder] = [body.getReader(), new TextDecoder()];
   let unfinished = "";
-  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+  for (let chunk = await next(reader); !chunk.done; chunk = await next(reader)) {
     const blocks = (unfinished + decoder.decode(chunk.value, { stream: true })).split("\n\n");
     unfinished = blocks.pop()!;
     const messages = blocks.map(fieldsOf);
@@ -60,6 +63,16 @@ async function read(body: ReadableStream<Uint8Array>, resume: { cursor?: string 
     const hasGap = messages.some(({ event }) => event === "gap");
     if (events.length > 0 || hasGap) listener(events, hasGap);
   }
+}
+
+function next(reader: ReadableStreamDefaultReader<Uint8Array>) {
+  return new Promise<ReadableStreamReadResult<Uint8Array>>((resolve, reject) => {
+    const timer = setTimeout(() => {
+      reject(new Error("The stream of changes is interrupted. The console connects again."));
+      reader.cancel().catch(reject);
+    }, silenceMsMax);
+    reader.read().then(resolve, reject).finally(() => clearTimeout(timer));
+  });
 }
 
 const fieldsOf = (block: string): Record<string, string | undefined> =>
