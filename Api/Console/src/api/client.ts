@@ -16,6 +16,10 @@ export class ApiError extends Error {
   }
 }
 
+/** Returns whether the node has refused the request itself, so that a repeat would fail too. */
+export const isPermanent = (error: unknown) =>
+  error instanceof ApiError && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status);
+
 export const rest = createClient<paths>({ baseUrl, fetch: send });
 
 /** Returns the body of a successful response, and throws an ApiError for any other. */

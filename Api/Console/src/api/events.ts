@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { isLive } from "../state/live";
 import { useStore } from "../state/store";
-import { ok, rest } from "./client";
+import { isPermanent, ok, rest } from "./client";
 import type { JobEvent, JobQuery } from "./types";
 
 export type EventQuery = Pick<JobQuery, "collection" | "route" | "state" | "id_prefix" | "tags">;
@@ -37,6 +37,7 @@ export function useEvents(db: string, query: EventQuery, listener: Listener): Er
         await read(body!, resume, (events, hasGap) => latest.current(events, hasGap));
       } catch (failure) {
         if (!stop.signal.aborted) setError(failure as Error);
+        if (isPermanent(failure)) return;
       }
       if (!stop.signal.aborted) timer = setTimeout(connect, reconnectMs);
     };

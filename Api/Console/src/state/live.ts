@@ -1,8 +1,9 @@
 import { useEffect, useRef, useState } from "preact/hooks";
+import { isPermanent } from "../api/client";
 import { now } from "./clock";
 import { Store } from "./store";
 
-/** After a read, the next one waits at least this many times its duration. Slow counts cannot load a cluster. */
+/** The pause after a read is at least this many times its duration. This limits the load from slow counts. */
 const restFactor = 5;
 const restMsMax = 60_000;
 const retryMs = 3_000;
@@ -29,7 +30,7 @@ export interface Live<T> {
 
 /**
  * Reads a value, and repeats the read while updates are live. A change of `keys` discards the value.
- * With `everyMs` Infinity, only a failure or `refresh` repeats the read.
+ * With `everyMs` Infinity, only a failure or `refresh` repeats the read. After a permanent failure, only `refresh`.
  */
 export function useLive<T>(read: (signal: AbortSignal) => Promise<T>, keys: unknown[], everyMs = 3_000): Live<T> {
   const key = JSON.stringify(keys);
@@ -49,7 +50,8 @@ export function useLive<T>(read: (signal: AbortSignal) => Promise<T>, keys: unkn
       if (signal.aborted) return;
       setState((old) => ({ ...(result.error && old.key === key ? old : {}), ...result, key }));
       const restMs = Math.min(restFactor * (performance.now() - begun), restMsMax);
-      dueAt = performance.now() + (result.error ? retryMs : Math.max(restMs, latest.current.everyMs));
+      const waitMs = !result.error ? latest.current.everyMs : isPermanent(result.error) ? Infinity : retryMs;
+      dueAt = performance.now() + Math.max(restMs, waitMs);
     };
     void run();
     const timer = setInterval(() => isLive.value && performance.now() >= dueAt && run(), 250);
