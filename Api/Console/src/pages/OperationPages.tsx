@@ -52,7 +52,8 @@ export function OperationsPage({ db }: PageProps) {
 
 export function OperationPage({ db, params: { id = "" } }: PageProps) {
   const params = { path: { db, id } };
-  const live = useLive((signal) => ok(rest.GET("/operation/{db}/{id}", { params, signal })), [db, id], 1_000);
+  const live = useLive<Operation>((signal) => ok(rest.GET("/operation/{db}/{id}", { params, signal })), [db, id],
+    ({ finished_at }) => (finished_at ? Infinity : 1_000));
   const stop = async () => {
     await ok(rest.POST("/operation/{db}/{id}/stop", { params }));
     return "The operation is stopped.";

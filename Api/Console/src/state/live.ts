@@ -32,7 +32,9 @@ export interface Live<T> {
  * Reads a value, and repeats the read while updates are live. A change of `keys` discards the value.
  * With `everyMs` Infinity, only a failure or `refresh` repeats the read. After a permanent failure, only `refresh`.
  */
-export function useLive<T>(read: (signal: AbortSignal) => Promise<T>, keys: unknown[], everyMs = 3_000): Live<T> {
+export function useLive<T>(
+  read: (signal: AbortSignal) => Promise<T>, keys: unknown[], everyMs: number | ((value: T) => number) = 3_000,
+): Live<T> {
   const key = JSON.stringify(keys);
   const [state, setState] = useState<Live<T> & { key?: string }>({});
   const latest = useRef({ read, everyMs });
@@ -50,7 +52,9 @@ export function useLive<T>(read: (signal: AbortSignal) => Promise<T>, keys: unkn
       if (signal.aborted) return;
       setState((old) => ({ ...(result.error && old.key === key ? old : {}), ...result, key }));
       const restMs = Math.min(restFactor * (performance.now() - begun), restMsMax);
-      const waitMs = !result.error ? latest.current.everyMs : isPermanent(result.error) ? Infinity : retryMs;
+      const pace = latest.current.everyMs;
+      const waitMs = result.error ? (isPermanent(result.error) ? Infinity : retryMs)
+        : typeof pace === "number" ? pace : pace(result.value!);
       dueAt = performance.now() + Math.max(restMs, waitMs);
     };
     void run();

@@ -6,7 +6,7 @@ import { now } from "../../state/clock";
 import { useLive } from "../../state/live";
 import { plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
-import { duration } from "../../text/times";
+import { duration, minute } from "../../text/times";
 import { lateMs } from "../now/concerns";
 
 /** Says whether the webhook has arrived, and if not, why. It follows docs/troubleshooting.md. */
@@ -49,11 +49,12 @@ function headline(job: Job, isLate: boolean) {
 /** Returns why the job's route does not send it. The job itself does not record that. */
 function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: boolean): string | undefined {
   const isWaiting = next_attempt_at != null;
+  const isDistant = isWaiting && next_attempt_at > now() + minute;
   const { value, error } = useLive(async (signal) => {
     if (!isWaiting) return null;
     const [route, { routes }] = await Promise.all([readRoute(db, id, signal), readActivity(db, signal)]);
     return { route, activity: routes.find((found) => found.id === id) };
-  }, [db, id, isWaiting], 5_000);
+  }, [db, id, isWaiting], isDistant ? 30_000 : 5_000);
   if (!value) return error && `Its route could not be checked: ${error.message}`;
   const { route, activity } = value;
   if (!route) return "Its route does not exist, so the job will become dead.";

@@ -12,6 +12,7 @@ import { count } from "../../text/numbers";
 import { shortReason } from "../../text/reasons";
 import { ActionDialog } from "./ActionDialog";
 import { actions, fits, rules } from "./actions";
+import { listPaceMs } from "./pace";
 
 interface Props<T> {
   db: string;
@@ -29,7 +30,7 @@ interface Selection {
 }
 
 export function JobList<T extends Page<Job>>({ db, cursor, read, summary, footer }: Props<T>) {
-  const page = useLive(read, []);
+  const page = useLive<T>(read, [], listPaceMs);
   const [selection, setSelection] = useState<Selection>();
   const rows = selection?.rows ?? page.value?.items ?? [];
   const chosen = selection?.chosen ?? [];

@@ -16,6 +16,7 @@ import { actions, fits, rules } from "./actions";
 import { Diagnosis } from "./Diagnosis";
 import { Tags } from "./JobList";
 import { NewJobDialog } from "./NewJobDialog";
+import { paceMs } from "./pace";
 import { Timeline } from "./Timeline";
 
 interface Found {
@@ -29,7 +30,7 @@ export function JobPage({ db, params: { collection = "", id = "" } }: PageProps)
     const params = { path: { db, collection, id } };
     const text = await okOrNull(rest.GET("/job/{db}/{collection}/{id}", { params, signal, parseAs: "text" }));
     return text === null ? null : { job: JSON.parse(text) as Job, meta: rawField(text, "meta") };
-  }, [db, collection, id], 1_000);
+  }, [db, collection, id], (value) => (value ? paceMs(value.job) : 3_000));
   return (
     <>
       <Heading title={`Job ${id}`} badge={found.value && <StateBadge state={found.value.job.state} />}>
