@@ -6,7 +6,6 @@ export interface Outcome {
 
 const checkAddress = "Check the route's address.";
 const checkCredentials = "It refuses the route's credentials. Check the route's headers and secrets.";
-const holds = "The route is held, and its jobs wait until it accepts requests again.";
 
 const byStatus: Record<number, string> = {
   401: checkCredentials,
@@ -15,10 +14,10 @@ const byStatus: Record<number, string> = {
   405: "It does not accept the route's method.",
   410: "This status ends a job without further attempts.",
   413: "The job's meta is too large for it.",
-  429: `It asks for fewer requests. ${holds}`,
-  502: `It is unavailable. ${holds}`,
-  503: `It is unavailable. ${holds}`,
-  504: `It is unavailable. ${holds}`,
+  429: "It asks for fewer requests.",
+  502: "It is unavailable.",
+  503: "It is unavailable.",
+  504: "It is unavailable.",
 };
 
 const byError: Record<string, string> = {
