@@ -44,6 +44,7 @@ export function Dialog({ title, confirm, isDangerous, isBlocked, onSubmit, child
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     if (isBusy || isBlocked || !onSubmit) return;
+    const before = location.href;
     setIsBusy(true);
     setError(undefined);
     try {
@@ -55,17 +56,21 @@ export function Dialog({ title, confirm, isDangerous, isBlocked, onSubmit, child
       else announce(`${title}: ${(failure as Error).message}`);
     }
     setIsBusy(false);
-    refresh();
+
+    // Another page reads its own data.
+    if (location.href === before) refresh();
   };
   return (
-    <dialog ref={dialog} aria-labelledby={titleId}
+    // Closing would not abort the request, so it is blocked until the response has arrived.
+    <dialog ref={dialog} aria-labelledby={titleId} closedby={isBusy ? "none" : "closerequest"}
+      onCancel={(event) => isBusy && event.preventDefault()}
       onClose={() => current.value === self.content && current.set(null)}>
       <form onSubmit={submit}>
         <h2 id={titleId}>{title}</h2>
         {children}
         {error && <Failure error={error} />}
         <div class="buttons">
-          <button type="button" onClick={() => dialog.current!.close()}>Close</button>
+          <button type="button" disabled={isBusy} onClick={() => dialog.current!.close()}>Close</button>
           {confirm && (
             <button class={isDangerous ? "danger" : "primary"} disabled={isBlocked} aria-busy={isBusy}>
               {confirm}{isBusy && "…"}

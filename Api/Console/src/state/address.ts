@@ -19,8 +19,8 @@ export function link(page: string, values: Values = {}): string {
 export const linkHere = (values: Values) =>
   link(address.value.page, { ...address.value.params, cursor: undefined, ...values });
 
-export const jobLink = (job: { collection: string; id: string }) =>
-  link("job", { collection: job.collection, id: job.id });
+export const jobLink = (job: { db?: string; collection: string; id: string }) =>
+  link("job", { ...(job.db && { db: job.db }), collection: job.collection, id: job.id });
 
 export const routeLink = (id: string) => link("route", { id });
 

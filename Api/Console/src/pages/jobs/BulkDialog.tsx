@@ -52,7 +52,7 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
   const submit = async ({ by, limited }: FormValues) => {
     const body = { ...spec, by_ms: by ? parseDuration(by) : undefined, limit: limited ? expected : undefined };
     const params = { path: { db }, header: { "Idempotency-Key": idempotencyKey } };
-    go(link("operation", { id: (await ok(rest.POST("/operation/{db}", { params, body }))).id }));
+    go(link("operation", { db, id: (await ok(rest.POST("/operation/{db}", { params, body }))).id }));
   };
   const title = `${verb} ${expected === undefined ? "all matching jobs" : plural(expected, "job")}`;
   return (

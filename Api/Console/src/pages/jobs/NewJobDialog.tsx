@@ -31,7 +31,7 @@ export function NewJobDialog({ db, original, meta = "{}" }: { db: string; origin
       body: { ...body, meta },
       bodySerializer: () => text,
     }));
-    go(jobLink({ collection, id: created.id }));
+    go(jobLink({ db, collection, id: created.id }));
     return created.created ? "The job is created." : "An equal job exists already.";
   };
   return (

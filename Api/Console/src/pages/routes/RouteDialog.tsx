@@ -1,7 +1,7 @@
 import { ifMatch, ok, rest } from "../../api/client";
 import type { Route, RoutePatch } from "../../api/types";
 import { Check, Choice, Dialog, Field, type FormValues } from "../../parts/Dialog";
-import { go, routeLink } from "../../state/address";
+import { go, link } from "../../state/address";
 import { exactDuration, parseDuration } from "../../text/times";
 
 const numbers = [
@@ -23,7 +23,7 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
     const { id, warning } = await ok(route
       ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: route.id }, header: ifMatch(route.version) }, body })
       : rest.POST("/route/{db}", { params: { path: { db } }, body: { ...body, id: values.id } }));
-    go(routeLink(id));
+    if (!route) go(link("route", { db, id }));
     return warning ? `The route is saved. ${warning}` : "The route is saved. All nodes use it now.";
   };
   return (
