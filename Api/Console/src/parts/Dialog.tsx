@@ -20,8 +20,12 @@ export const Dialogs = () => <>{useStore(current)}</>;
 
 export type FormValues = Record<string, string>;
 
+/** Trims typed texts. A text that was not edited stays as it is, because a name may begin or end with a space. */
 export const valuesOf = (form: HTMLFormElement): FormValues =>
-  Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value).trim()]));
+  Object.fromEntries([...new FormData(form)].map(([name, value]) => {
+    const { defaultValue } = form.elements.namedItem(name) as HTMLInputElement;
+    return [name, value === defaultValue ? defaultValue : String(value).trim()];
+  }));
 
 interface Props extends Parent {
   title: string;
