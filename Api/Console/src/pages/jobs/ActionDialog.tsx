@@ -5,7 +5,7 @@ import { Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { shownZone } from "../../state/clock";
 import { plural } from "../../text/numbers";
 import { absolute, parseDuration, parseTime } from "../../text/times";
-import { act, rules } from "./actions";
+import { act, countsOf, type Outcome, rules, sentenceOf } from "./actions";
 
 const namedCountMax = 5;
 
@@ -19,19 +19,20 @@ export function ActionDialog({ action, jobs, onDone }: { action: Action; jobs: J
 
   // After a failure, a second try leaves out the jobs that were changed.
   const [left, setLeft] = useState(jobs);
+  const [outcomes] = useState<Outcome[]>([]);
   const submit = async ({ by, time }: FormValues) => {
     const [at, byMs] = [time ? parseTime(time) : undefined, by ? parseDuration(by) : 0];
     const results = await Promise.allSettled(left.map((job) => act(action, job, at ?? job.trigger_time + byMs)));
+    outcomes.push(...results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])));
     const failed = left.filter((_, index) => results[index]!.status === "rejected");
     const error = results.find((result) => result.status === "rejected")?.reason as Error | undefined;
     if (error) {
       setLeft(failed);
-      const changed = `${plural(jobs.length - failed.length, "job")} changed, and those above failed.`;
-      throw jobs.length === 1 ? error : new Error(`${changed} The first reason: ${error.message}`);
+      const failure = `The jobs above have failed. The first reason: ${error.message}`;
+      throw jobs.length === 1 ? error : new Error(`${failure} ${countsOf(outcomes)}`);
     }
     onDone?.();
-    const sentences = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
-    return jobs.length === 1 ? sentences[0] : `${verb}: ${plural(jobs.length, "job")} changed.`;
+    return jobs.length === 1 ? sentenceOf(outcomes[0]!) : countsOf(outcomes);
   };
   const title = `${verb} ${plural(left.length, "job")}`;
   return (

@@ -1,5 +1,6 @@
 import { ifMatch, ok, rest } from "../../api/client";
 import { type Action, type Job, type JobState, jobStates } from "../../api/types";
+import { plural } from "../../text/numbers";
 
 interface Rule {
   verb: string;
@@ -46,27 +47,47 @@ export const actions = Object.keys(rules) as Action[];
 export const fits = (action: Action, job: Job) =>
   rules[action === "delete" ? "redrive" : action].states.includes(job.state);
 
+/** The outcomes of an action, as sentences about one job and about a number of jobs. */
 const outcomes = {
-  won: "The job is cancelled. It was never sent.",
-  stopped: "The job is cancelled, but a request may have arrived or may still arrive.",
-  erased: "The job's meta and attempts are deleted.",
-};
+  redriven: ["The job will be sent again.", "redriven"],
+  due: ["The job is due now.", "due now"],
+  moved: ["The job is moved.", "moved"],
+  won: ["The job is cancelled. It was never sent.", "cancelled and never sent"],
+  stopped: [
+    "The job is cancelled, but a request may have arrived or may still arrive.",
+    "cancelled, but a request may have arrived or may still arrive",
+  ],
+  erased: ["The job's meta and attempts are deleted.", "erased, with meta and attempts"],
+  skipped: ["Nothing was done, because the job's state has changed.", "skipped, because the state has changed"],
+} as const;
 
-/** Changes the version of a job that the user has seen, and returns the result as a sentence. */
-export async function act(action: Action, job: Job, triggerTime?: number): Promise<string> {
-  const params = { path: { db: job.db, collection: job.collection, id: job.id }, header: ifMatch(job.version) };
+export type Outcome = keyof typeof outcomes;
+
+export const sentenceOf = (outcome: Outcome) => outcomes[outcome][0];
+
+export function countsOf(all: Outcome[]): string {
+  const countOf = (outcome: Outcome) => all.filter((other) => other === outcome).length;
+  return [...new Set(all)].map((outcome) => `${plural(countOf(outcome), "job")} ${outcomes[outcome][1]}.`).join(" ");
+}
+
+/** Changes the version of a job that the user has seen. */
+export async function act(action: Action, job: Job, triggerTime?: number): Promise<Outcome> {
+  const path = { db: job.db, collection: job.collection, id: job.id };
+  const params = { path, header: ifMatch(job.version) };
   switch (action) {
     case "redrive":
       await ok(rest.POST("/job/{db}/{collection}/{id}/redrive", { params }));
-      return "The job is sent again.";
+      return "redriven";
     case "run":
       await ok(rest.POST("/job/{db}/{collection}/{id}/run", { params }));
-      return "The job is due now.";
+      return "due";
     case "move":
       await ok(rest.POST("/job/{db}/{collection}/{id}/move", { params, body: { trigger_time: triggerTime } }));
-      return "The job is moved.";
+      return "moved";
     case "cancel":
     case "delete":
-      return outcomes[(await ok(rest.DELETE("/job/{db}/{collection}/{id}", { params }))).outcome];
+      // Both are the same request, and a job keeps its version when it becomes dead or is redriven.
+      if (!fits(action, await ok(rest.GET("/job/{db}/{collection}/{id}", { params: { path } })))) return "skipped";
+      return (await ok(rest.DELETE("/job/{db}/{collection}/{id}", { params }))).outcome;
   }
 }
