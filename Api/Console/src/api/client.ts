@@ -11,7 +11,7 @@ const readWaitMs = 40_000;
 const changeWaitMs = 70_000;
 
 export class ApiError extends Error {
-  constructor(message: string, readonly status: number, readonly code?: string) {
+  constructor(message: string, readonly status: number, readonly problem?: Partial<Problem>) {
     super(message);
   }
 }
@@ -29,7 +29,7 @@ export async function ok<T>(call: Promise<{ data?: T; error?: unknown; response:
 
   // The error page of a proxy is not JSON.
   const problem = error as Partial<Problem> | undefined;
-  throw new ApiError(problem?.error ?? `The response has status ${response.status}.`, response.status, problem?.code);
+  throw new ApiError(problem?.error ?? `The response has status ${response.status}.`, response.status, problem);
 }
 
 /** Like ok, but returns null if the object does not exist. */

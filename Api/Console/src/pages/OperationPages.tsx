@@ -1,5 +1,6 @@
 import { ok, rest } from "../api/client";
 import { countJobs } from "../api/reads";
+import { failedStart, startOperation } from "../api/starts";
 import type { Operation } from "../api/types";
 import type { PageProps } from "../App";
 import { Badge, Card, Empty, Facts, Heading, Loaded, Name, Note, Time, type Tone } from "../parts/basics";
@@ -16,6 +17,8 @@ import { FilterFacts } from "./jobs/BulkDialog";
 
 const tones: Record<Operation["state"], Tone> =
   { dry_run: "plain", running: "busy", done: "good", stopped: "warn", incomplete: "bad" };
+
+const movedAgain = "Some jobs are already moved. A new operation with this filter would move them again.";
 
 const StateOf = ({ operation }: { operation: Operation }) =>
   <Badge tone={tones[operation.state]}>{operation.state}</Badge>;
@@ -60,7 +63,8 @@ export function OperationPage({ db, params: { id = "" } }: PageProps) {
   };
   const confirmStop = () => open(
     <Dialog title="Stop the operation" confirm="Stop" isDangerous onSubmit={stop}>
-      <p>The jobs that it has changed stay changed. It cannot be continued, but you can start a new one.</p>
+      <p>The jobs that it has changed stay changed. It cannot be continued.</p>
+      {live.value?.action === "move" && <Note tone="warn">{movedAgain}</Note>}
     </Dialog>,
   );
   const operation = live.value;
@@ -95,11 +99,9 @@ function Progress({ operation }: { operation: Operation }) {
   const filter = filterOfBody(operation.filter);
   return (
     <>
-      {state === "incomplete" && (
-        <Note tone="bad">
-          The operation has not started on all vnodes. Stop it, and start another one for the{" "}
-          <a href={link("jobs", filter)}>jobs that still match</a>.
-        </Note>
+      {state === "incomplete" && <Incomplete operation={operation} />}
+      {operation.action === "move" && (state === "incomplete" || (state === "stopped" && changed > 0)) && (
+        <Note tone="warn">{movedAgain}</Note>
       )}
       <div class="columns">
         <Card title="Progress">
@@ -127,6 +129,22 @@ function Progress({ operation }: { operation: Operation }) {
         </Card>
       </div>
     </>
+  );
+}
+
+function Incomplete({ operation: { db, id } }: { operation: Operation }) {
+  const start = failedStart(id!);
+  const repeat = () => open(
+    <Dialog title="Repeat the start" confirm="Repeat" onSubmit={async () => void (await startOperation(start!))}>
+      <p>The remaining vnodes start the operation, with the jobs that match now. No job is changed twice.</p>
+    </Dialog>,
+  );
+  return (
+    <Note tone="bad">
+      The operation has not started on all vnodes.{" "}
+      {start && may("write", db) ? <button onClick={repeat}>Repeat the start</button>
+        : "To complete it, the client that started it must repeat its request with the same Idempotency-Key."}
+    </Note>
   );
 }
 

@@ -68,8 +68,8 @@ export const Facts = ({ facts }: { facts: Record<string, ComponentChildren> }) =
 export const Failure = ({ error, children }: Parent & { error: Error }) => (
   <div class="note bad" role="alert">
     {error.message}{" "}
-    {error instanceof ApiError && error.code && (
-      <a href={`${baseUrl}/errors/${encodeURIComponent(error.code)}`} target="_blank">{error.code}</a>
+    {error instanceof ApiError && error.problem?.code && (
+      <a href={`${baseUrl}/errors/${encodeURIComponent(error.problem.code)}`} target="_blank">{error.problem.code}</a>
     )}
     {children}
   </div>

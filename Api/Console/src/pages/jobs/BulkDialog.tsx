@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
-import { ok, randomText, rest } from "../../api/client";
+import { isPermanent, ok, randomText, rest } from "../../api/client";
+import { operationOf, startOperation } from "../../api/starts";
 import type { Action, Operation, OperationSpec } from "../../api/types";
 import { Code, Facts, Failure, Note } from "../../parts/basics";
 import { Check, Dialog, Field, type FormValues } from "../../parts/Dialog";
@@ -43,6 +44,7 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
     return ok(rest.POST("/operation/{db}", { params: { path: { db } }, body, signal }));
   }, [], Infinity);
   const [typed, setTyped] = useState("");
+  const [doubt, setDoubt] = useState<{ id?: string }>();
 
   const expected = dryRun.value?.expected ?? undefined;
   const isWide = Object.keys(filter).every((name) => name === "state");
@@ -51,8 +53,12 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
   const isTyped = (expected === undefined ? typed : typed.replace(/[, ]/g, "")) === password;
   const submit = async ({ by, limited }: FormValues) => {
     const body = { ...spec, by_ms: by ? parseDuration(by) : undefined, limit: limited ? expected : undefined };
-    const params = { path: { db }, header: { "Idempotency-Key": idempotencyKey } };
-    go(link("operation", { db, id: (await ok(rest.POST("/operation/{db}", { params, body }))).id }));
+    try {
+      go(link("operation", { db, id: (await startOperation({ db, idempotencyKey, body })).id }));
+    } catch (error) {
+      if (!isPermanent(error)) setDoubt({ id: operationOf(error) ?? doubt?.id });
+      throw error;
+    }
   };
   const title = `${verb} ${expected === undefined ? "all matching jobs" : plural(expected, "job")}`;
   return (
@@ -75,6 +81,7 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
             )}
           </>
         )}
+      {doubt && <Doubt db={db} id={doubt.id} />}
       <details>
         <summary>The dry run with curl</summary>
         <Code label="the command"
@@ -83,6 +90,13 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
     </Dialog>
   );
 }
+
+const Doubt = ({ db, id }: { db: string; id?: string }) => (
+  <Note tone="warn">
+    The operation may have started. Confirm again to repeat the same start: no job is changed twice.{" "}
+    {id && <a href={link("operation", { db, id })}>Show the operation</a>}
+  </Note>
+);
 
 function specOf(action: Action, filter: Filter): OperationSpec {
   const body = bodyOf(filter.state ? { ...filter, state: statesFor(action, filter).join(",") } : filter);
