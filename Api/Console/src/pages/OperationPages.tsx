@@ -10,7 +10,7 @@ import { link } from "../state/address";
 import { useLive } from "../state/live";
 import { may } from "../state/session";
 import { type Filter, filterNames, filterOfBody, queryOf, textOf } from "../text/filter";
-import { atLeast, count } from "../text/numbers";
+import { atLeast, count, plural } from "../text/numbers";
 import { duration } from "../text/times";
 import { rules } from "./jobs/actions";
 import { FilterFacts } from "./jobs/BulkDialog";
@@ -97,10 +97,19 @@ function Progress({ operation }: { operation: Operation }) {
   const goal = Math.min(expected ?? Infinity, limit ?? Infinity);
   const share = state === "done" ? 1 : goal < Infinity ? (changed + skipped) / Math.max(1, goal) : undefined;
   const filter = filterOfBody(operation.filter);
+  const planned = limit ?? expected ?? 0;
+  const isShort = state === "done" && changed + skipped < planned;
+  const isPartial = state === "stopped" || isShort;
   return (
     <>
+      {isShort && (
+        <Note tone="warn">
+          The operation has covered only {count(changed + skipped)} of {plural(planned, "job")}. The others no longer
+          matched, or were left out. Check the jobs that match the filter now.
+        </Note>
+      )}
       {state === "incomplete" && <Incomplete operation={operation} />}
-      {operation.action === "move" && (state === "incomplete" || (state === "stopped" && changed > 0)) && (
+      {operation.action === "move" && (state === "incomplete" || (isPartial && changed > 0)) && (
         <Note tone="warn">{movedAgain}</Note>
       )}
       <div class="columns">
