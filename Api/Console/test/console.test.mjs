@@ -88,7 +88,7 @@ scenario("A failing route is found and repaired, and its dead jobs arrive after 
   await page.getByRole("heading", { name: "Redrive operation done" }).waitFor();
   await page.getByText(`${deadCount} changed`).waitFor();
   await screenshot(page, "operation");
-  await link(page, "Show the jobs").click();
+  await link(page, "All jobs with the same route").click();
   await button(page, `delivered ${deadCount}`).waitFor();
 });
 

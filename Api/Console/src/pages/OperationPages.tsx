@@ -75,22 +75,27 @@ export function OperationPage({ db, params: { id = "" } }: PageProps) {
         {(operation?.state === "running" || operation?.state === "incomplete") && may("write", db) && (
           <button class="danger" onClick={confirmStop}>Stop</button>
         )}
-        {operation && (
-          <a class="button" href={link("jobs", { ...filterOfBody(operation.filter), ...afterwards(operation) })}>
-            Show the jobs
-          </a>
-        )}
+        {operation && <RelatedJobs operation={operation} />}
       </Heading>
       <Loaded live={live}>{(value) => <Progress operation={value} />}</Loaded>
     </>
   );
 }
 
-/** The action has changed the states and the times by which it found the jobs. */
-const afterwards = ({ action }: Operation) => action === "delete" ? {} : {
-  state: undefined, finished_from: undefined, finished_to: undefined,
-  ...(action !== "cancel" && { due_from: undefined, due_to: undefined }),
-};
+const keptConditions = { id_prefix: "id prefix", collection: "collection", route: "route", tags: "tags" };
+
+/** The action has changed the states and times of its jobs, so only the other conditions still find them. */
+function RelatedJobs({ operation }: { operation: Operation }) {
+  const filter = filterOfBody(operation.filter);
+  const names = filterNames.filter((name): name is keyof typeof keptConditions => name in keptConditions)
+    .filter((name) => filter[name]);
+  if (names.length === 0 || operation.action === "delete") return null;
+  return (
+    <a class="button" href={link("jobs", Object.fromEntries(names.map((name) => [name, filter[name]])))}>
+      All jobs with the same {new Intl.ListFormat("en").format(names.map((name) => keptConditions[name]))}
+    </a>
+  );
+}
 
 function Progress({ operation }: { operation: Operation }) {
   const { db, id, state, expected, limit, changed, skipped, by_ms, created_at, finished_at } = operation;
