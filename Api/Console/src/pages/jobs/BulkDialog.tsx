@@ -37,11 +37,13 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
   // Relative times are resolved once, so the operation has the filter of the dry run.
   const [{ spec, idempotencyKey }] = useState(() => ({ spec: specOf(action, filter), idempotencyKey: randomText() }));
 
+  // A move needs a span, but its count does not depend on it.
+  const dryRunBody = { ...spec, dry_run: true, by_ms: action === "move" ? 1 : undefined };
+
   // The count must not change either: it is the limit, and a second try after an error must be the same request.
   const dryRun: Live<Operation> = useLive(async (signal) => {
     if (dryRun.value) return dryRun.value;
-    const body = { ...spec, dry_run: true, by_ms: action === "move" ? 1 : undefined };
-    return ok(rest.POST("/operation/{db}", { params: { path: { db } }, body, signal }));
+    return ok(rest.POST("/operation/{db}", { params: { path: { db } }, body: dryRunBody, signal }));
   }, [], Infinity);
   const [typed, setTyped] = useState("");
   const [doubt, setDoubt] = useState<{ id?: string }>();
@@ -84,8 +86,7 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
       {doubt && <Doubt db={db} id={doubt.id} />}
       <details>
         <summary>The dry run with curl</summary>
-        <Code label="the command"
-          text={curl("POST", ["operation", db], { body: JSON.stringify({ ...spec, dry_run: true }) })} />
+        <Code label="the command" text={curl("POST", ["operation", db], { body: JSON.stringify(dryRunBody) })} />
       </details>
     </Dialog>
   );
