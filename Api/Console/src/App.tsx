@@ -12,8 +12,8 @@ import { SchedulePage, SchedulesPage } from "./pages/SchedulePages";
 import { SignIn } from "./pages/SignIn";
 import { Announcements } from "./parts/Announcements";
 import { Empty, Failure, Note } from "./parts/basics";
-import { DatabaseDialog, useDatabases } from "./parts/Databases";
-import { Dialogs, open } from "./parts/Dialog";
+import { NoDatabase, useDatabases } from "./parts/Databases";
+import { Dialogs } from "./parts/Dialog";
 import { Footer, Header, sections } from "./parts/Header";
 import { address, type Params } from "./state/address";
 import { showsUtc } from "./state/clock";
@@ -48,9 +48,11 @@ function Console() {
   return (
     <>
       <button class="skip" onClick={() => main.current!.focus()}>Skip to the page</button>
-      <Header section={section?.name} db={params.db} databases={databases ?? []} />
+      <Header section={section?.name} db={params.db} databases={databases.names ?? []} />
       <main ref={main} tabIndex={-1}>
-        {(databases || params.db) && <Page key={subject + isUtc} page={page} params={params} />}
+        {(databases.names || params.db) && (
+          <Page key={subject + isUtc} page={page} params={params} listError={databases.error} />
+        )}
       </main>
       <Footer />
       <Dialogs />
@@ -59,20 +61,13 @@ function Console() {
   );
 }
 
-function Page({ page, params }: { page: string; params: Params }) {
+function Page({ page, params, listError }: { page: string; params: Params; listError?: Error }) {
   const [error] = useErrorBoundary();
   const [Content, db] = [pages.get(page), params.db ?? ""];
   const isOfCluster = page === "cluster" || page === "keys";
   if (error) return <Failure error={error}> The page cannot be shown. Reload it to try again.</Failure>;
   if (!Content) return <Empty>There is no such page.</Empty>;
-  if (!isOfCluster && !db) {
-    return (
-      <Empty>
-        No database was found. A database exists as soon as it has a route.<br />
-        <button class="primary" onClick={() => open(<DatabaseDialog />)}>Open a database by name</button>
-      </Empty>
-    );
-  }
+  if (!isOfCluster && !db) return <NoDatabase error={listError} />;
   if (isOfCluster ? !hasScope("cluster:read") : !may("read", db)) {
     return <Note tone="warn">This page needs a key with the scope {isOfCluster ? "cluster:read" : `read:${db}`}.</Note>;
   }

@@ -4,12 +4,13 @@ import { address, go, link, replace } from "../state/address";
 import { useLive } from "../state/live";
 import { caller, hasScope, may } from "../state/session";
 import { itemName } from "../state/storage";
+import { Empty, Failure } from "./basics";
 import { Dialog, Field, open } from "./Dialog";
 
 const lastItem = itemName("database");
 
 /** Returns the databases that the key can list. Puts one of them into the address if it names none. */
-export function useDatabases(db: string | undefined): string[] | undefined {
+export function useDatabases(db: string | undefined): { names?: string[]; error?: Error } {
   const { value, error } = useLive(readNames, [], 30_000);
   const names = value ?? (error ? [] : undefined);
   useLayoutEffect(() => {
@@ -19,7 +20,7 @@ export function useDatabases(db: string | undefined): string[] | undefined {
     const chosen = isUsable ? last : names?.[0];
     if (names && chosen) replace(link(address.value.page, { ...address.value.params, db: chosen }));
   }, [db, names?.length]);
-  return names;
+  return { names, error };
 }
 
 async function readNames(signal: AbortSignal): Promise<string[]> {
@@ -44,7 +45,21 @@ export function DatabaseChoice({ section, db, names }: { section?: string; db?: 
   );
 }
 
-export const DatabaseDialog = () => (
+/** Replaces a page while the address names no database. `error` is that of the list of databases. */
+export const NoDatabase = ({ error }: { error?: Error }) => (
+  <>
+    {error && <Failure error={error} />}
+    <Empty>
+      {error ? "The databases could not be listed."
+        : hasScope("cluster:read") ? "No database was found. A database exists as soon as it has a route."
+        : "This key cannot list databases. Enter a name."}
+      <br />
+      <button class="primary" onClick={() => open(<DatabaseDialog />)}>Open a database by name</button>
+    </Empty>
+  </>
+);
+
+const DatabaseDialog = () => (
   <Dialog title="Open a database" confirm="Open" onSubmit={async ({ db }) => go(link("now", { db }))}>
     <Field label="Name" name="db" required />
   </Dialog>
