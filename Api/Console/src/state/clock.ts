@@ -2,8 +2,8 @@ import { Store } from "./store";
 
 const utcItem = "time-machine-utc";
 
-/** The Date header has whole seconds, and may be a second old. */
-const skewIgnoredMs = 5_000;
+/** The Date header has whole seconds, and may be a second old. This must stay well below the limit of lateness. */
+const skewIgnoredMs = 2_500;
 
 let skewMs = 0;
 
