@@ -5,7 +5,7 @@ import { link } from "../../state/address";
 import { now } from "../../state/clock";
 import { useLive } from "../../state/live";
 import { atLeast, sum } from "../../text/numbers";
-import { absolute, hour, minute } from "../../text/times";
+import { absolute, hour, second } from "../../text/times";
 
 interface Props {
   db: string;
@@ -19,12 +19,13 @@ const unfinished = "scheduled,claimed,retrying";
 
 export function DueChart({ db, title, stepMs, stepCount, everyMs }: Props) {
   const due = useLive((signal) => {
-    // The cluster has counters for whole hours. Other steps make it read the jobs.
-    const from = Math.floor(now() / stepMs) * stepMs;
+    // The cluster has counters for whole hours. Other steps make it read the jobs, so they can begin now.
+    const unitMs = stepMs < hour ? second : hour;
+    const from = Math.floor(now() / unitMs) * unitMs;
     const query = { due_from: String(from), due_to: String(from + stepCount * stepMs), step_ms: stepMs };
     return ok(rest.GET("/count/{db}/due", { params: { path: { db }, query }, signal }));
   }, [db], everyMs);
-  const clock = (at: number) => absolute(at).slice(stepMs < hour ? 11 : 0, stepMs < minute ? 19 : 16);
+  const clock = (at: number) => absolute(at).slice(stepMs < hour ? 11 : 0, stepMs < hour ? 19 : 16);
   const jobsLink = (from: number, steps: number) =>
     link("jobs", { state: unfinished, due_from: from, due_to: from + steps * stepMs });
   const total = due.value && (
@@ -37,7 +38,7 @@ export function DueChart({ db, title, stepMs, stepCount, everyMs }: Props) {
           <Bars label={title} tone="busy" ends={[clock(from), clock(from + stepCount * stepMs)]}
             bars={counts.map((value, index) => ({
               value,
-              text: `${clock(from + index * stepMs)}: ${atLeast(value, exact)} due`,
+              text: `From ${clock(from + index * stepMs)}: ${atLeast(value, exact)} due`,
               href: jobsLink(from + index * stepMs, 1),
             }))} />
           {!exact && <small>There were too many jobs to count in time. The bars are incomplete.</small>}

@@ -23,7 +23,7 @@ export function NowPage({ db }: PageProps) {
       <div class="columns three">
         <DueChart db={db} title="Due in the next minute" stepMs={second} stepCount={60} everyMs={2_000} />
         <DueChart db={db} title="Due in the next hour" stepMs={minute} stepCount={60} everyMs={10_000} />
-        <DueChart db={db} title="Due in the next day" stepMs={hour} stepCount={25} everyMs={5_000} />
+        <DueChart db={db} title="Due this hour and the next 24" stepMs={hour} stepCount={25} everyMs={5_000} />
       </div>
       <div class="columns wide-left">
         <Card title="Attempts in the last hour">
