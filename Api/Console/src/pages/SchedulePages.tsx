@@ -102,18 +102,32 @@ export function SchedulePage({ db, params: { collection = "", id = "" } }: PageP
 
 const changes = {
   run: { verb: "Run now", effect: "One extra job is created, and sent now.", result: "The job is created." },
-  pause: { verb: "Pause", effect: "It creates no further jobs. Jobs that are due go on.", result: "It is paused." },
-  resume: { verb: "Resume", effect: "Its setting for missed times applies to the pause.", result: "It is resumed." },
+  pause: {
+    verb: "Pause",
+    effect: "The schedule creates no further jobs. Jobs that are already due are still sent and retried.",
+    result: "The schedule is paused.",
+  },
+  resume: { verb: "Resume", effect: "The schedule creates jobs again.", result: "The schedule is resumed." },
 };
 
-function confirm(change: keyof typeof changes, { db, collection, id }: Schedule) {
+const afterPause = {
+  latest: "If it has missed times during the pause, the latest one gets a job, which is sent now.",
+  all: "Each time that it has missed within its window (a day by default) gets a job, which is sent now.",
+  none: "The times that it has missed during the pause are skipped.",
+};
+
+function confirm(change: keyof typeof changes, { db, collection, id, missed }: Schedule) {
   const { verb, effect, result } = changes[change];
   const params = { path: { db, collection, id }, header: { "Idempotency-Key": randomText() } };
   const submit = async () => {
     await ok<unknown>(rest.POST(`/schedule/{db}/{collection}/{id}/${change}`, { params }));
     return result;
   };
-  open(<Dialog title={`${verb}: ${id}`} confirm={verb} onSubmit={submit}><p>{effect}</p></Dialog>);
+  open(
+    <Dialog title={`${verb}: ${id}`} confirm={verb} onSubmit={submit}>
+      <p>{effect} {change === "resume" && afterPause[missed]}</p>
+    </Dialog>,
+  );
 }
 
 const NextTimes = ({ schedule: { next, state, time_zone } }: { schedule: Schedule }) => next.length === 0

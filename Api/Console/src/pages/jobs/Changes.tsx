@@ -6,14 +6,15 @@ import { Table } from "../../parts/Table";
 import { jobLink } from "../../state/address";
 import { tick } from "../../state/clock";
 import { useStore } from "../../state/store";
-import type { Filter } from "../../text/filter";
+import { type Filter, timeNames } from "../../text/filter";
 import { plural } from "../../text/numbers";
 import { precise } from "../../text/times";
 
 const shownCountMax = 10;
 
 /** The newest changes of the jobs that match a filter. The stream has no conditions on times. */
-export function Changes({ db, filter: { collection, route, state, id_prefix, tags } }: { db: string; filter: Filter }) {
+export function Changes({ db, filter }: { db: string; filter: Filter }) {
+  const { collection, route, state, id_prefix, tags } = filter;
   const seen = useRef({ newest: [] as (JobEvent & { number: number })[], count: 0, hasGap: false }).current;
   const error = useEvents(db, { collection, route, state, id_prefix, tags }, (events, hasGap) => {
     const numbered = events.map((event) => ({ ...event, number: seen.count++ }));
@@ -27,6 +28,7 @@ export function Changes({ db, filter: { collection, route, state, id_prefix, tag
   return (
     <Card title="Changes" aside={<span class="muted">{total}</span>}>
       {error && <Failure error={error} />}
+      {timeNames.some((name) => filter[name]) && <p class="muted">These changes ignore the times of the filter.</p>}
       {seen.count === 0 ? <Empty>Waiting for a matching job to change.</Empty> : (
         <Table label="Changes" rows={seen.newest} keyOf={(event) => event.number} columns={[
           { title: "Job", kind: "main", cell: (event) => <Name text={event.id} href={jobLink(event)} /> },

@@ -14,7 +14,8 @@ export const rules: Record<Action, Rule> = {
   redrive: {
     verb: "Redrive",
     states: ["dead", "unknown"],
-    effect: "Each job is sent again now, with the same webhook-id. A job in the state unknown may then arrive twice.",
+    effect: "Each job is sent again with the same webhook-id, but not before its trigger time. "
+      + "A job in the state unknown may then arrive twice.",
   },
   run: {
     verb: "Run",
@@ -36,7 +37,8 @@ export const rules: Record<Action, Rule> = {
   delete: {
     verb: "Delete",
     states: jobStates,
-    effect: "Each job is removed with its meta and its attempts. It is never sent again, and cannot be redriven.",
+    effect: "Each job is removed with its meta and its attempts. It is never sent again, and cannot be redriven. "
+      + "A job with a request under way is cancelled instead, and that request may still arrive.",
     isDangerous: true,
   },
 };
