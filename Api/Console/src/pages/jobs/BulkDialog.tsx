@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { isPermanent, ok, randomText, rest } from "../../api/client";
+import { ApiError, ok, randomText, rest } from "../../api/client";
 import { operationOf, startOperation } from "../../api/starts";
 import type { Action, Operation, OperationSpec } from "../../api/types";
 import { Code, Facts, Failure, Note } from "../../parts/basics";
@@ -58,7 +58,8 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
     try {
       go(link("operation", { db, id: (await startOperation({ db, idempotencyKey, body })).id }));
     } catch (error) {
-      if (!isPermanent(error)) setDoubt({ id: operationOf(error) ?? doubt?.id });
+      const isRefused = error instanceof ApiError && error.status >= 400 && error.status < 500;
+      if (!isRefused) setDoubt({ id: operationOf(error) ?? doubt?.id });
       throw error;
     }
   };
