@@ -1,0 +1,52 @@
+// The cluster and the browser that all scenarios share.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { loaded, signIn, startBrowser } from "./browser.mjs";
+import { root, startCluster, startRecipient } from "./cluster.mjs";
+import { fillOdd, fillShop, range, startLoad } from "./shop.mjs";
+
+const stops = [];
+export let browser, cluster, recipient;
+
+before(async () => {
+  browser = await startBrowser();
+  stops.push(() => browser.close());
+  recipient = await startRecipient();
+  stops.push(recipient.stop);
+  cluster = await startCluster(Number(process.env.CONSOLE_TEST_PORT ?? 18_001));
+  stops.push(cluster.stop);
+  await fillShop(cluster.send, recipient.url);
+  await fillOdd(cluster.send, recipient.url);
+  stops.push(startLoad(cluster.send));
+});
+
+// Everything is stopped, even if one of the steps fails.
+after(() => stops.reduceRight((earlier, stop) => earlier.finally(stop), Promise.resolve()));
+
+/** Runs a test in a browser that has signed in, and fails it if the page has had an error or a violation. */
+export function scenario(name, run, options = {}) {
+  test(name, async (context) => {
+    const { page, problems } = await signIn(browser, cluster.url, `Authorization: Bearer ${cluster.key}`, options);
+    context.after(() => page.context().close());
+    await run(page);
+    assert.deepEqual(problems, []);
+  });
+}
+
+export async function screenshot(page, name) {
+  await loaded(page);
+  const last = await page.locator("main > :visible").last().boundingBox();
+  const clip = { x: 0, y: 0, width: page.viewportSize().width, height: Math.ceil(last.y + last.height) + 16 };
+  await page.screenshot({ path: join(root, "artifacts/console", `${name}.png`), clip });
+}
+
+/** Creates jobs that are due in a day, in a database of their own. */
+export async function createJobs(db, count, tagsOf = () => undefined) {
+  await cluster.send("PUT", `/route/${db}/hook`, { webhook_url: `${recipient.url}/${db}` });
+  const { now } = await cluster.send("GET", `/activity/${db}`);
+  await cluster.send("POST", `/job/${db}/orders/batch`, range(count).map((n) => (
+    { id: `order-${n}`, route: "hook", trigger_time: now + 86_400_000 + n, tags: tagsOf(n), meta: n })));
+}
+
+export const statesOf = async (db, query = "") => (await cluster.send("GET", `/count/${db}?${query}`)).states;
