@@ -74,10 +74,11 @@ export async function startRecipient() {
   return { ...server, waitFor };
 }
 
-/** Serves a node under a prefix, and nothing outside of it. */
-export async function startProxy(target, prefix) {
+/** Serves a node under each prefix, and nothing outside of them. `url` has the first prefix. */
+export async function startProxy(target, ...prefixes) {
   const server = await listen((request, response) => {
-    if (!request.url.startsWith(`${prefix}/`)) return response.writeHead(404).end();
+    const prefix = prefixes.find((one) => request.url.startsWith(`${one}/`));
+    if (!prefix) return response.writeHead(404).end();
     const { method, headers } = request;
     const onward = forward(target, { path: request.url.slice(prefix.length), method, headers }, (result) => {
       response.writeHead(result.statusCode, result.headers).flushHeaders();
@@ -87,7 +88,7 @@ export async function startProxy(target, prefix) {
     response.on("close", () => onward.destroy());
     request.pipe(onward);
   });
-  return { ...server, url: server.url + prefix };
+  return { ...server, origin: server.url, url: server.url + prefixes[0] };
 }
 
 async function listen(handler) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { loaded, signIn, startBrowser } from "./browser.mjs";
-import { root, startCluster, startRecipient } from "./cluster.mjs";
+import { patienceMs, root, startCluster, startRecipient } from "./cluster.mjs";
 import { fillOdd, fillShop, range, startLoad } from "./shop.mjs";
 
 const stops = [];
@@ -48,5 +48,21 @@ export async function createJobs(db, count, tagsOf = () => undefined) {
   await cluster.send("POST", `/job/${db}/orders/batch`, range(count).map((n) => (
     { id: `order-${n}`, route: "hook", trigger_time: now + 86_400_000 + n, tags: tagsOf(n), meta: n })));
 }
+
+/** Creates jobs that die at their first attempt. They use the route `fax`. */
+export async function createDeadJobs(db, count) {
+  await cluster.send("PUT", `/route/${db}/fax`, { webhook_url: `${recipient.url}/v1/fax`, attempts_max: 1 });
+  const jobs = range(count).map((n) => ({ id: `fax-${n}`, route: "fax", delay_ms: 0, meta: n }));
+  await cluster.send("POST", `/job/${db}/faxes/batch`, jobs);
+  const deadline = AbortSignal.timeout(patienceMs);
+  while ((await statesOf(db, "route=fax")).dead < count) deadline.throwIfAborted();
+}
+
+/** Changes the JSON of the responses to an address, for states that a healthy cluster does not reach. */
+export const alter = (page, address, change) => page.route(address, async (route) => {
+  // The page may abort the request, or be closed, before the response arrives.
+  const json = await route.fetch().then((response) => response.json()).catch(() => undefined);
+  await (json ? route.fulfill({ json: change(json) }) : route.abort());
+});
 
 export const statesOf = async (db, query = "") => (await cluster.send("GET", `/count/${db}?${query}`)).states;

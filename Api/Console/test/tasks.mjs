@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { button, confirm, link, loaded, show, signIn } from "./browser.mjs";
 import { startProxy } from "./cluster.mjs";
-import { browser, cluster, createJobs, recipient, scenario, screenshot, statesOf } from "./scenario.mjs";
+import {
+  alter, browser, cluster, createDeadJobs, createJobs, recipient, scenario, screenshot, statesOf,
+} from "./scenario.mjs";
 import { deadCount, exactMeta, longName } from "./shop.mjs";
 
 scenario("A failing route is found and repaired, and its dead jobs arrive after a redrive", async (page) => {
@@ -45,6 +47,9 @@ scenario("A failing route is found and repaired, and its dead jobs arrive after 
   await screenshot(page, "operation");
   await link(page, "All jobs with the same route").click();
   await button(page, `delivered ${deadCount}`).waitFor();
+  await link(page, "Operations").click();
+  await link(page, "Redrive").waitFor();
+  await screenshot(page, "operations");
 });
 
 scenario("An operation changes the jobs of its filter, and only after their number was typed", async (page) => {
@@ -75,8 +80,14 @@ scenario("An operation without a filter warns, and changes no more jobs than wer
   await cluster.send("POST", "/job/wide/later", { route: "hook", delay_ms: 86_400_000, meta: 1 });
   await confirm(page, "Cancel 3 jobs");
 
-  await page.getByText("Jobs that match this filter now: 1").waitFor();
-  assert.equal((await statesOf("wide")).scheduled, 1);
+  // The limit does not choose its jobs, so any one of the four may be left.
+  await page.getByRole("heading", { name: "Cancel operation done" }).waitFor();
+  const { jobs } = await cluster.send("GET", "/job/wide");
+  assert.deepEqual(jobs.map(({ state }) => state).sort(), ["cancelled", "cancelled", "cancelled", "scheduled"]);
+  assert.equal(await link(page, /^All jobs with/).count(), 0);
+  await page.getByText("Jobs that match this filter now: 1").getByRole("link").click();
+  await link(page, jobs.find(({ state }) => state === "scheduled").id).waitFor();
+  assert.equal(await page.locator("tbody tr").count(), 1);
 });
 
 scenario("The address restores a filter and a page of the list", async (page) => {
@@ -143,7 +154,7 @@ scenario("A late job names its paused route, and an edit of the route keeps its 
   await cluster.send("PUT", "/job/held/orders/a", { route: "hook", delay_ms: 0, meta: 1 });
   await show(page, "job", { db: "held", collection: "orders", id: "a" });
 
-  await page.getByText("Its route is paused").waitFor();
+  await page.getByText(/Not sent, although it was due.*Its route is paused/).waitFor();
   await link(page, "Show the route").click();
   await button(page, "Edit").click();
   await page.getByLabel("Timeout").fill("1m 30s");
@@ -234,6 +245,8 @@ scenario("A schedule shows its times in both zones, and can be run and paused", 
 });
 
 scenario("A read-only key gets a read-only console, until it is revoked", async (page) => {
+  await createDeadJobs("shop", 1);
+  const { id } = await cluster.send("POST", "/operation/shop", { action: "cancel", filter: { route: "none" } });
   await show(page, "keys", { db: "shop" });
   await button(page, "New key").click();
   await page.getByLabel("Name", { exact: true }).fill("on-call");
@@ -246,13 +259,19 @@ scenario("A read-only key gets a read-only console, until it is revoked", async 
   const { page: reader, problems } = await signIn(browser, cluster.url, key);
   await reader.getByText("read-only").waitFor();
   assert.equal(await link(reader, "Cluster").count(), 0);
-  for (const [name, values] of pagesOf("shop", "reminders", "cart-18000", "email", ["reports", "daily-sales"])) {
+  await alter(reader, `**/operation/shop/${id}`, (operation) => ({ ...operation, state: "running" }));
+  const pages = [
+    ...pagesOf("shop", "reminders", "cart-18000", "fax", ["reports", "daily-sales"]),
+    ["job", { db: "shop", collection: "faxes", id: "fax-0" }], ["operation", { db: "shop", id }],
+  ];
+  for (const [name, values] of pages) {
     await show(reader, name, values);
-    const changes = /^(New|Edit|Test|Pause|Resume|Run|Move|Cancel|Delete|Redrive|Copy as)/;
+    const changes = /^(New|Edit|Test|Pause|Resume|Run|Move|Cancel|Delete|Redrive|Copy as|Stop|Repeat)/;
     assert.deepEqual(await reader.getByRole("button", { name: changes }).allTextContents(), [], name);
     assert.equal(await reader.locator("table input, [role=alert]").count(), 0, name);
   }
 
+  await show(reader, "now", { db: "shop" });
   await button(page, "Revoke on-call").click();
   await confirm(page, "Revoke");
   await reader.getByLabel("API key").waitFor();
@@ -261,9 +280,12 @@ scenario("A read-only key gets a read-only console, until it is revoked", async 
 });
 
 scenario("Every page fits 360 pixels, also with long names and in an empty database", async (page) => {
+  const filter = { collection: longName, route: longName, id_prefix: longName };
+  const start = { action: "redrive", filter };
+  const { id } = await cluster.send("POST", `/operation/${encodeURIComponent(longName)}`, start);
   const pages = [
     ...pagesOf(longName, longName, longName, longName, [longName, longName]), ["cluster", {}], ["keys", {}],
-    ...listsOf("shop"), ...listsOf("empty"),
+    ["operation", { db: longName, id }], ...listsOf("shop"), ...listsOf("empty"),
   ];
   for (const width of [1280, 1001, 360]) {
     await page.setViewportSize({ width, height: 740 });
@@ -276,6 +298,28 @@ scenario("Every page fits 360 pixels, also with long names and in an empty datab
   await show(page, "routes", { db: "shop" });
   await screenshot(page, "narrow");
 });
+
+scenario("The dialogs fit 360 pixels, also with long names", async (page) => {
+  const names = { db: longName, collection: longName, id: longName };
+  const dialogs = [
+    ["jobs", { db: longName, route: longName }, ["New job", "Move .* matching", "Delete .* matching"]],
+    ["job", names, ["Move", "Cancel", "Copy as new"]],
+    ["route", names, ["Test", "Edit", "Pause"]],
+    ["schedule", names, ["Run now"]],
+    ["keys", names, ["New key", "Revoke checkout"]],
+  ];
+  for (const [name, values, titles] of dialogs) {
+    await show(page, name, values);
+    for (const title of titles) {
+      await page.getByRole("button", { name: new RegExp(`^${title}$`) }).click();
+      const dialog = page.getByRole("dialog").filter({ hasNotText: "Counting the jobs" });
+      const fits = await dialog.evaluate((it) => it.scrollWidth <= it.clientWidth && it.offsetWidth <= 360);
+      assert.ok(fits, `${title} of ${name}`);
+      await button(dialog, "Close").click();
+      await page.locator("dialog").waitFor({ state: "detached" });
+    }
+  }
+}, { viewport: { width: 360, height: 740 } });
 
 scenario("The colours follow the system's dark and light mode", async (page) => {
   const red = () => page.evaluate(() => Number(/\d+/.exec(getComputedStyle(document.body).backgroundColor)));
