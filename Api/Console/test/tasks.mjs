@@ -346,6 +346,7 @@ test("Behind a proxy, all requests keep its prefix, and old data is marked when 
   proxy.stop();
 
   await page.getByText("The node does not respond. The data below was read").first().waitFor();
+  await page.getByText("Some checks failed").waitFor();
   assert.equal(await page.getByText("Nothing needs attention").count(), 0);
   assert.deepEqual(problems, []);
 });
