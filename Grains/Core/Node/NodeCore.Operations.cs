@@ -6,22 +6,20 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>Runs the bulk operations of the vnodes that this node leads, and builds their indexes. Each turn reads for
-/// one step, and few steps are open at a time. So this work slows down when the node is busy.</content>
+/// <content>Runs the bulk operations of the vnodes that this node leads, and builds their indexes. One step is open at
+/// a time, and the node then rests for as long as the step took. So this work slows down when any replica is busy, and
+/// leaves time for triggers.</content>
 public sealed partial class NodeCore
 {
-    private const int OpenStepsMax = 2;
-
-    /// <summary>The pause after a step was refused or could not be proposed, in ms.</summary>
+    /// <summary>The pause after a step was refused or could not be proposed, in ms. No rest is longer.</summary>
     private const int UpkeepRetryMs = 100;
 
     private readonly Queue<Upkeep> _upkeeps = new();
-    private readonly Dictionary<ulong, Upkeep> _openSteps = [];
+    private (Upkeep Upkeep, MonoMs ProposedAt)? _openStep;
     private MonoMs _upkeepHeldUntil;
     private ulong _lastStep;
 
-    private MonoMs NextUpkeep =>
-        _upkeeps.Count == 0 || _openSteps.Count >= OpenStepsMax ? MonoMs.Never : _upkeepHeldUntil;
+    private MonoMs NextUpkeep => _upkeeps.Count == 0 || _openStep is not null ? MonoMs.Never : _upkeepHeldUntil;
 
     private void CallOperation(ulong token, GroupId group, VNodeQuery query, MonoMs now, NodeOutput output)
     {
@@ -104,7 +102,7 @@ public sealed partial class NodeCore
             command = step with { Salt = _salts.Next(), RouteRevision = Routes.Revision, Terms = terms };
         }
 
-        _openSteps.Add(++_lastStep, upkeep);
+        (_openStep, _lastStep) = ((upkeep, now), _lastStep + 1);
         AddCommand(upkeep.Replica, command with { Time = time }, new Waiter(WaiterKind.Upkeep, _lastStep), now, output);
     }
 
@@ -132,11 +130,13 @@ public sealed partial class NodeCore
 
     private void OnUpkeepAnswer(ulong token, ErrorCode code, MonoMs now)
     {
-        if (!_openSteps.Remove(token, out var upkeep))
+        if (token != _lastStep || _openStep is not var (upkeep, proposedAt))
         {
             return;
         }
 
+        _openStep = null;
+        _upkeepHeldUntil = now + Math.Min(UpkeepRetryMs, now - proposedAt);
         if (code != ErrorCode.None)
         {
             upkeep.Reset();
@@ -150,13 +150,7 @@ public sealed partial class NodeCore
     private void EndUpkeep(GroupReplica replica)
     {
         replica.Upkeep = null;
-        foreach (var (token, upkeep) in _openSteps)
-        {
-            if (upkeep.Replica == replica)
-            {
-                _openSteps.Remove(token);
-            }
-        }
+        _openStep = _openStep?.Upkeep.Replica == replica ? null : _openStep;
     }
 
     private void Requeue(Upkeep upkeep, bool isHeld, MonoMs now)

@@ -6,8 +6,7 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Tests.Node;
 
-/// <summary>A leader may keep its leadership although its log refuses a step of a bulk operation.</summary>
-public sealed class RefusedStepTests
+public sealed class OperationStepTests
 {
     private const int JobCount = 120;
     private readonly NodeWorld _world =
@@ -22,11 +21,29 @@ public sealed class RefusedStepTests
         ((JobStateMachine)Node.Core.Find(NodeWorld.VNode(VNode))!.Machine).AllOperations.Single();
 
     [Fact]
+    public void A_node_rests_for_as_long_as_its_last_step_took()
+    {
+        Prepare(3 * JobCount);
+        Node.IsApplyHeld = true;
+        StartCancel();
+        Node.IsDiskHanging = true;
+        Node.IsApplyHeld = false;
+        _world.Run(60);
+        Node.IsDiskHanging = false;
+        _world.RunUntil(() => Operation.StepCount > 0);
+
+        _world.Run(50);
+        var stepsDuringRest = Operation.StepCount;
+        _world.RunUntil(() => Operation.IsFinished);
+
+        Assert.Equal((1, 3 * JobCount), (stepsDuringRest, Operation.ChangedCount));
+    }
+
+    /// <summary>A leader may keep its leadership although its log refuses a step.</summary>
+    [Fact]
     public void The_jobs_of_a_refused_step_are_found_again()
     {
-        Assert.True(_world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1))).IsOk);
-        _world.RunUntil(() => Node.Core.Engine.Level >= FeatureLevel.Search);
-        Assert.True(_world.Answer(Create("early", JobCount)).IsOk);
+        Prepare(JobCount);
 
         Node.IsApplyHeld = true;
         StartCancel();
@@ -38,6 +55,13 @@ public sealed class RefusedStepTests
         _world.RunUntil(() => Operation.IsFinished);
 
         Assert.Equal(JobCount, Operation.ChangedCount);
+    }
+
+    private void Prepare(int jobCount)
+    {
+        Assert.True(_world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1))).IsOk);
+        _world.RunUntil(() => Node.Core.Engine.Level >= FeatureLevel.Search);
+        Assert.True(_world.Answer(Create("early", jobCount)).IsOk);
     }
 
     private void StartCancel()
