@@ -75,6 +75,10 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
         await waiting.ForNodesAsync(nodeCount);
         await session.Connect(Urls, ClusterWait.DefaultTimeout, key).Routes("dev")
             .PutAsync("catcher", new RouteSpec { WebhookUrl = catcherUrl }, session.Token);
+
+        // A new node refuses searches and schedules until it has the cluster's feature level.
+        await Task.WhenAll(Urls.Select(url => session.Connect([url], ClusterWait.DefaultTimeout, key)
+            .SendAsync(new RestRequest(HttpMethod.Get, "/count/dev"), session.Token)));
         var profile = session.Profiles.Read().Current == ProfileName ? "" : $" --profile {ProfileName}";
         session.Note($$"""
             The cluster is ready. Ctrl+C stops it.

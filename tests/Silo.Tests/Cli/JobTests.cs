@@ -118,6 +118,7 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
         await listener.WaitForOutputAsync("listening on");
         await cluster.WaitForOutputAsync("Try this");
 
+        await _tm.OutputAsync("job count dev --profile dev --retry-for 0s");
         await _tm.OutputAsync($"route update dev catcher --secret {Secret} --profile dev");
         await _tm.OutputAsync("job create dev orders --id a/b --route catcher --in 0s --meta 42 --profile dev");
         await cluster.WaitForOutputAsync("signature not checked, forwarded: 204, body 42");
