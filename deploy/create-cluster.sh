@@ -100,6 +100,11 @@ done
 wait_ready "${numbers[@]}"
 wait_whole "${numbers[@]}"
 
+# A new node refuses searches and schedules until it has the cluster's feature level. tm repeats a refused request.
+for i in "${numbers[@]}"; do
+    tm job count demo --url "$(rest_url "$i")" > /dev/null
+done
+
 echo "$count nodes are ready:"
 for i in "${numbers[@]}"; do
     echo "  node$i  $(rest_url "$i")  log $data/node$i/node.log"
