@@ -6,20 +6,24 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>Runs the bulk operations of the vnodes that this node leads, and builds their indexes. One step is open at
-/// a time, and the node then rests for as long as the step took. So this work slows down when any replica is busy, and
-/// leaves time for triggers.</content>
+/// <content>Runs the bulk operations of the vnodes that this node leads, and builds their indexes. The node waits for
+/// each step, and then pauses for as long as the step took. So this work slows down when commits are slow, and leaves
+/// time for triggers.</content>
 public sealed partial class NodeCore
 {
-    /// <summary>The pause after a step was refused or could not be proposed, in ms. No rest is longer.</summary>
+    /// <summary>The pause after a step was refused or could not be proposed, in ms. No pause is longer.</summary>
     private const int UpkeepRetryMs = 100;
 
+    /// <summary>If a step has no answer after this time, the other vnodes continue. A leader may be unable to commit.
+    /// </summary>
+    private const int StepWaitMsMax = 1_000;
+
     private readonly Queue<Upkeep> _upkeeps = new();
-    private (Upkeep Upkeep, MonoMs ProposedAt)? _openStep;
+    private readonly Dictionary<ulong, (Upkeep Upkeep, MonoMs ProposedAt)> _openSteps = [];
     private MonoMs _upkeepHeldUntil;
     private ulong _lastStep;
 
-    private MonoMs NextUpkeep => _upkeeps.Count == 0 || _openStep is not null ? MonoMs.Never : _upkeepHeldUntil;
+    private MonoMs NextUpkeep => _upkeeps.Count == 0 ? MonoMs.Never : _upkeepHeldUntil;
 
     private void CallOperation(ulong token, GroupId group, VNodeQuery query, MonoMs now, NodeOutput output)
     {
@@ -102,7 +106,8 @@ public sealed partial class NodeCore
             command = step with { Salt = _salts.Next(), RouteRevision = Routes.Revision, Terms = terms };
         }
 
-        (_openStep, _lastStep) = ((upkeep, now), _lastStep + 1);
+        _openSteps.Add(++_lastStep, (upkeep, now));
+        _upkeepHeldUntil = now + StepWaitMsMax;
         AddCommand(upkeep.Replica, command with { Time = time }, new Waiter(WaiterKind.Upkeep, _lastStep), now, output);
     }
 
@@ -117,8 +122,10 @@ public sealed partial class NodeCore
             isMissing |= needsRoutes && !hasRoute;
             return hasRoute;
         });
+
+        // This call updates ConfirmedRequest.
         Gate.IsConfirmed(now);
-        isHeld = isMissing && Gate.ConfirmedRequest <= upkeep.FirstDoubt(operation, Gate.LastRequest);
+        isHeld = isMissing && Gate.ConfirmedRequest <= upkeep.RequestAtFirstMiss(operation, Gate.LastRequest);
         if (isHeld)
         {
             Gate.AskSoon();
@@ -130,27 +137,35 @@ public sealed partial class NodeCore
 
     private void OnUpkeepAnswer(ulong token, ErrorCode code, MonoMs now)
     {
-        if (token != _lastStep || _openStep is not var (upkeep, proposedAt))
+        if (!_openSteps.Remove(token, out var step))
         {
             return;
         }
 
-        _openStep = null;
-        _upkeepHeldUntil = now + Math.Min(UpkeepRetryMs, now - proposedAt);
-        if (code != ErrorCode.None)
+        if (token == _lastStep)
         {
-            upkeep.Reset();
+            _upkeepHeldUntil = now + Math.Min(UpkeepRetryMs, now - step.ProposedAt);
         }
 
-        Requeue(upkeep, isHeld: code != ErrorCode.None, now);
+        if (code != ErrorCode.None)
+        {
+            step.Upkeep.Reset();
+        }
+
+        Requeue(step.Upkeep, isHeld: code != ErrorCode.None, now);
     }
 
-    /// <summary>Ends the work for a vnode. Its open step may never get an answer, and must not block other vnodes.
-    /// </summary>
+    /// <summary>Ends the work for a vnode. Its open step may never get an answer.</summary>
     private void EndUpkeep(GroupReplica replica)
     {
         replica.Upkeep = null;
-        _openStep = _openStep?.Upkeep.Replica == replica ? null : _openStep;
+        foreach (var (token, step) in _openSteps)
+        {
+            if (step.Upkeep.Replica == replica)
+            {
+                _openSteps.Remove(token);
+            }
+        }
     }
 
     private void Requeue(Upkeep upkeep, bool isHeld, MonoMs now)

@@ -8,7 +8,7 @@ namespace TimeMachine.Core.Node;
 internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
 {
     private readonly Dictionary<CommandNumber, OperationPlanner> _planners = [];
-    private readonly Dictionary<CommandNumber, long> _doubts = [];
+    private readonly Dictionary<CommandNumber, long> _firstMisses = [];
     private int _turn;
 
     public GroupReplica Replica => replica;
@@ -26,7 +26,7 @@ internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
             if (jobs.Operations.Find(start) is not { NeedsSteps: true })
             {
                 _planners.Remove(start);
-                _doubts.Remove(start);
+                _firstMisses.Remove(start);
             }
         }
 
@@ -44,10 +44,10 @@ internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
         return planner.Plan(operation, hasRoute);
     }
 
-    /// <summary>Returns the node's last request to the system group at the time when an operation first missed a route.
-    /// </summary>
-    public long FirstDoubt(OperationRow operation, long lastRequest) =>
-        _doubts.TryAdd(operation.Start, lastRequest) ? lastRequest : _doubts[operation.Start];
+    /// <summary>Returns the number of the last lease request that the node had sent when an operation first found a job
+    /// without a route.</summary>
+    public long RequestAtFirstMiss(OperationRow operation, long lastRequest) =>
+        _firstMisses.TryAdd(operation.Start, lastRequest) ? lastRequest : _firstMisses[operation.Start];
 
     /// <summary>Makes an operation continue at its stored cursor.</summary>
     public void Discard(OperationRow operation) => _planners[operation.Start] = jobs.PlannerOf(operation);

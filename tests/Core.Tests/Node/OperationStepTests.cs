@@ -9,6 +9,10 @@ namespace TimeMachine.Core.Tests.Node;
 public sealed class OperationStepTests
 {
     private const int JobCount = 120;
+
+    /// <summary>A second vnode that the same node leads.</summary>
+    private const int Added = 2;
+
     private readonly NodeWorld _world =
         new(engine: new EngineOptions { Raft = new RaftOptions { UncommittedBytesMax = 64 * 1024 } });
 
@@ -17,26 +21,61 @@ public sealed class OperationStepTests
 
     private int VNode => _world.Leader == _world.Nodes[0] ? 1 : 0;
 
-    private OperationRow Operation =>
-        ((JobStateMachine)Node.Core.Find(NodeWorld.VNode(VNode))!.Machine).AllOperations.Single();
+    private OperationRow Operation => MachineOf(VNode).AllOperations.Single();
 
-    [Fact]
-    public void A_node_rests_for_as_long_as_its_last_step_took()
+    [Theory]
+    [InlineData(30, 30)]
+    [InlineData(200, 100)]
+    public void A_node_pauses_for_as_long_as_its_last_step_took_up_to_a_limit(int stepMs, int pauseMs)
     {
         Prepare(3 * JobCount);
         Node.IsApplyHeld = true;
-        StartCancel();
-        Node.IsDiskHanging = true;
-        Node.IsApplyHeld = false;
-        _world.Run(60);
+        StartCancel(VNode);
+        (Node.IsDiskHanging, Node.IsApplyHeld) = (true, false);
+        _world.Run(stepMs);
         Node.IsDiskHanging = false;
-        _world.RunUntil(() => Operation.StepCount > 0);
+        _world.RunUntil(() => Operation.StepCount == 1);
+        var firstAt = _world.Now;
 
-        _world.Run(50);
-        var stepsDuringRest = Operation.StepCount;
-        _world.RunUntil(() => Operation.IsFinished);
+        _world.RunUntil(() => Operation.StepCount > 1);
 
-        Assert.Equal((1, 3 * JobCount), (stepsDuringRest, Operation.ChangedCount));
+        Assert.InRange(_world.Now - firstAt, pauseMs - 5, pauseMs + 5);
+    }
+
+    [Fact]
+    public void A_step_without_an_answer_delays_other_vnodes_by_a_second()
+    {
+        Prepare(JobCount);
+        AddVNode(new BreakableRows());
+        Node.IsApplyHeld = true;
+        StartCancel(VNode);
+        (Node.StuckGroup, Node.IsApplyHeld) = (NodeWorld.VNode(VNode), false);
+        _world.Run(5);
+        var stuckAt = _world.Now;
+
+        StartCancel(Added);
+        _world.RunUntil(() => MachineOf(Added).AllOperations.Single().IsFinished);
+
+        Assert.Equal(0, Operation.StepCount);
+        Assert.InRange(_world.Now - stuckAt, 990, 1_010);
+    }
+
+    [Fact]
+    public void A_leader_refuses_searches_until_it_has_indexed_the_jobs_of_an_older_version()
+    {
+        var rows = new BreakableRows();
+        JobStateMachine.Load(rows, NodeWorld.Options.Jobs).WriteCheckpoint();
+        rows.Delete([RowSpace.Meta, (byte)'i']);
+        AddVNode(rows);
+        Assert.True(_world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1))).IsOk);
+        Assert.True(_world.Answer(Enumerable.Range(0, 600).Max(id => _world.Create(Node, Added, $"{id}"))).IsOk);
+        var count = new VNodeQuery(QueryKind.Count, new JobFilter { Database = "shop" });
+
+        var before = Ask(ulong.MaxValue, count);
+        _world.RunUntil(() => MachineOf(Added).IsIndexed);
+        var after = Ask(ulong.MaxValue - 1, count);
+
+        Assert.Equal((ErrorCode.IndexBuilding, 600), (before.Code, after.Result!.Counts.Sum()));
     }
 
     /// <summary>A leader may keep its leadership although its log refuses a step.</summary>
@@ -46,7 +85,7 @@ public sealed class OperationStepTests
         Prepare(JobCount);
 
         Node.IsApplyHeld = true;
-        StartCancel();
+        StartCancel(VNode);
         Node.IsDiskHanging = true;
         CreateUntilOverloaded();
         Node.IsApplyHeld = false;
@@ -64,14 +103,29 @@ public sealed class OperationStepTests
         Assert.True(_world.Answer(Create("early", jobCount)).IsOk);
     }
 
-    private void StartCancel()
+    private JobStateMachine MachineOf(int vnode) => (JobStateMachine)Node.Core.Find(NodeWorld.VNode(vnode))!.Machine;
+
+    private void AddVNode(BreakableRows rows)
+    {
+        const int Replica = 9;
+        Node.Create(NodeWorld.VNode(Added), Replica, NodeWorld.OnlyOn(Node.Id.Value, Replica), rows);
+        _world.RunUntil(() => Node.Leads(NodeWorld.VNode(Added)));
+    }
+
+    private JobAnswer Ask(ulong token, VNodeQuery query)
+    {
+        Node.Core.CallQuery(token, NodeWorld.VNode(Added), query, _world.Now, Node.Output);
+        return _world.Answer(token);
+    }
+
+    private void StartCancel(int vnode)
     {
         var filter = new JobFilter { Database = "shop", IdPrefix = "early", States = StateSet.Unfinished };
         var query = new VNodeQuery(QueryKind.StartOperation, filter)
         {
             Operation = new OperationSpec { Id = 1, Action = BulkAction.Cancel, Filter = filter },
         };
-        Node.Core.CallQuery(ulong.MaxValue, NodeWorld.VNode(VNode), query, _world.Now, Node.Output);
+        Node.Core.CallQuery(ulong.MaxValue, NodeWorld.VNode(vnode), query, _world.Now, Node.Output);
         _world.Run(5);
     }
 

@@ -46,15 +46,18 @@ internal sealed class TestNode
     /// <summary>While true, committed entries wait to be applied.</summary>
     public bool IsApplyHeld { get; set; }
 
+    /// <summary>The entries of this group are never applied.</summary>
+    public GroupId? StuckGroup { get; set; }
+
     /// <summary>The rows of each replica.</summary>
     public Dictionary<GroupId, BreakableRows> Rows { get; } = [];
 
     /// <summary>Groups whose rows were said to be damaged.</summary>
     public List<GroupId> Damaged { get; } = [];
 
-    public void Create(GroupId group, int replica, Configuration configuration)
+    public void Create(GroupId group, int replica, Configuration configuration, BreakableRows? rows = null)
     {
-        Rows[group] = new BreakableRows();
+        Rows[group] = rows ?? new BreakableRows();
         Assert.True(Core.Create(group, new ReplicaId((ulong)replica), configuration, Rows[group], default));
     }
 
@@ -71,7 +74,7 @@ internal sealed class TestNode
             _newestWritten = log.Number;
         }
 
-        _output.Engine.Applies.ForEach(_toApply.Enqueue);
+        _output.Engine.Applies.FindAll(range => range.Group != StuckGroup).ForEach(_toApply.Enqueue);
         while (!IsApplyHeld && _toApply.TryDequeue(out var range))
         {
             Core.Apply(range, now, _output);
