@@ -21,8 +21,8 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     /// <summary>Vnodes keep a few more operations than are shown, so each shown one is known to all of them.</summary>
     private const int ShownMax = 50;
 
-    /// <summary>A start with a limit counts for as long as a dry run. So if the limit is the result of a dry run, each
-    /// vnode gets the share that it needs.</summary>
+    /// <summary>A start with a limit counts for as long as a dry run. So a limit that comes from a dry run can
+    /// usually be divided by exact counts.</summary>
     private static readonly TimeSpan FullCountTime = TimeSpan.FromSeconds(20);
 
     /// <summary>A start without a limit counts only to show progress.</summary>
@@ -43,20 +43,15 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
                 return new BulkReply { Operation = counted with { Id = null, State = BulkStatus.DryRun } };
             }
 
-            var all = await ReadAllAsync(search);
-            if (all.Find(known => known.Spec.Id == spec.Id) is { } repeated)
+            // Another operation may start during the count, so the operations are read before and after it.
+            var countTime = spec.Limit == 0 ? ProgressCountTime : FullCountTime;
+            if (await RepeatOrRefuseAsync(search, spec) is { } reply)
             {
-                return !repeated.Spec.IsSameRequest(spec) ? Refusal(ErrorCode.KeyReused)
-                    : repeated.Operation.State != BulkStatus.Incomplete ? new() { Operation = repeated.Operation }
-                    : repeated.IsStopped ? await WriteAsync(search, QueryKind.StopOperation, repeated.Spec)
-                    : await StartAsync(search, repeated.Spec);
+                return reply;
             }
 
-            var countTime = spec.Limit == 0 ? ProgressCountTime : FullCountTime;
-            var running = all.FindAll(static known => known.IsRunning);
-            return running.Count >= RunningMax || running.Exists(known => Conflicts(known.Spec, spec))
-                ? Refusal(ErrorCode.TooManyOperations)
-                : await StartAsync(search, await CountAsync(search, spec, countTime));
+            spec = await CountAsync(search, spec, countTime);
+            return await RepeatOrRefuseAsync(search, spec) ?? await StartAsync(search, spec);
         });
 
     public Task<BulkReply> GetAsync(string id) => searches.RunAsync(Database, NameRules.Check("id", id), async search =>
@@ -74,6 +69,20 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
 
     public Task<BulkList> ListAsync() => searches.RunAsync(Database, invalid: null, async search =>
         new BulkList { Operations = [.. (await ReadAllAsync(search)).Select(static known => known.Operation)] });
+
+    /// <returns>Null if the operation is new, and may start.</returns>
+    private async Task<BulkReply?> RepeatOrRefuseAsync(VNodeSearch search, OperationSpec spec)
+    {
+        var all = await ReadAllAsync(search);
+        var others = all.FindAll(known => known.IsRunning && known.Spec.Id != spec.Id);
+        var isRefused = others.Count >= RunningMax || others.Exists(known => Conflicts(known.Spec, spec));
+        var refusal = isRefused ? Refusal(ErrorCode.TooManyOperations) : null;
+        return all.Find(known => known.Spec.Id == spec.Id) is not { } repeated ? refusal
+            : !repeated.Spec.IsSameRequest(spec) ? Refusal(ErrorCode.KeyReused)
+            : repeated.Operation.State != BulkStatus.Incomplete ? new() { Operation = repeated.Operation }
+            : repeated.IsStopped ? await WriteAsync(search, QueryKind.StopOperation, repeated.Spec)
+            : refusal ?? await StartAsync(search, repeated.Spec);
+    }
 
     /// <summary>A move or a run gives its jobs new versions, which any other operation would skip.</summary>
     private static bool Conflicts(OperationSpec left, OperationSpec right)
@@ -155,7 +164,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         }
     }
 
-    /// <summary>A wrong operation must be stoppable on the other vnodes while one is unavailable.</summary>
+    /// <summary>Finds an operation on any vnode, so that it can be stopped while a vnode is unavailable.</summary>
     /// <returns>Null if all vnodes have answered without it.</returns>
     private async Task<OperationSpec?> FindOnAnyVNodeAsync(string id)
     {

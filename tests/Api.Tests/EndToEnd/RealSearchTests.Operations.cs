@@ -132,31 +132,48 @@ public sealed partial class RealSearchTests
     }
 
     [Fact]
-    public async Task A_stop_does_not_wait_until_every_vnode_has_shown_the_operation()
+    public async Task An_operation_is_stopped_although_one_vnode_does_not_show_it()
     {
         var id = await StartIncompleteAsync("urgent");
         cluster.Faults.LostByLastVNode = QueryKind.Operations;
 
-        var stopped = await cluster.SendOnceAsync("POST", $"/operation/urgent/{id}/stop", null, []);
+        var stopped = await cluster.SendAsync("POST", $"/operation/urgent/{id}/stop", null, ("Idempotency-Key", "s"));
         cluster.Faults.LostByLastVNode = null;
 
-        Assert.NotEqual("E018", stopped.Code);
-        await cluster.UntilAsync($"/operation/urgent/{id}", "stopped");
+        Assert.Equal((200, "stopped"), (stopped.Status, (string?)stopped.Json["state"]));
+    }
+
+    [Theory]
+    [InlineData("move a", "cancel a", true)]
+    [InlineData("cancel a", "run a", true)]
+    [InlineData("run", "delete a", true)]
+    [InlineData("redrive a", "move", true)]
+    [InlineData("move a", "cancel b", false)]
+    [InlineData("cancel a", "delete a", false)]
+    public async Task A_move_or_run_does_not_overlap_with_another_operation(string first, string next, bool isRefused)
+    {
+        var db = $"overlap-{first}-{next}".Replace(' ', '-');
+        await RunAsync(db, BodyOf(first));
+
+        cluster.Faults.HidesEnds = true;
+        var answer = await cluster.SendAsync("POST", $"/operation/{db}", BodyOf(next), ("Idempotency-Key", "k"));
+        cluster.Faults.HidesEnds = false;
+
+        Assert.Equal(isRefused ? "E081" : null, (string?)answer.Json["code"]);
     }
 
     [Fact]
-    public async Task A_cancel_is_refused_while_a_move_may_give_its_jobs_new_versions()
+    public async Task An_incomplete_move_is_not_completed_while_a_cancel_runs()
     {
-        await RunAsync("overlap", """{"action":"move","by_ms":1,"filter":{"collection":"a"}}""");
-        var cancel = """{"action":"cancel","filter":{"collection":"a"}}""";
+        await RunAsync("late", BodyOf("cancel c"));
+        var id = await StartIncompleteAsync("late");
 
         cluster.Faults.HidesEnds = true;
-        var same = await cluster.SendAsync("POST", "/operation/overlap", cancel);
-        var other = await cluster.SendAsync(
-            "POST", "/operation/overlap", """{"action":"cancel","filter":{"collection":"b"}}""");
+        var repeat = await cluster.SendAsync("POST", "/operation/late", MoveAll, ("Idempotency-Key", "k"));
         cluster.Faults.HidesEnds = false;
 
-        Assert.Equal(("E081", true), (same.Code, other.Status is 200 or 201));
+        Assert.Equal("E081", repeat.Code);
+        Assert.Equal("incomplete", (string?)(await cluster.GetAsync($"/operation/late/{id}"))["state"]);
     }
 
     [Fact]
@@ -179,6 +196,19 @@ public sealed partial class RealSearchTests
         Assert.Equal(ids.Order(), (await OperationsAsync("four")).Select(one => (string?)one!["id"]).Order());
         Assert.Equal("E080", (await cluster.SendAsync("POST", $"/operation/other/{ids[0]}/stop")).Code);
         await RunAsync("four", CancelAll);
+    }
+
+    /// <summary>Returns the body for an action and an optional collection, such as "move a".</summary>
+    private static string BodyOf(string text)
+    {
+        var words = text.Split(' ');
+        return new JsonObject
+        {
+            ["action"] = words[0],
+            ["by_ms"] = words[0] == "move" ? 1 : null,
+            ["filter"] = words is [_, var collection] ? new JsonObject { ["collection"] = collection } : null,
+            ["all"] = words.Length == 1 ? true : null,
+        }.ToJsonString();
     }
 
     private static (int Expected, int Changed, int Skipped) CountsOf(JsonNode operation) =>

@@ -8,7 +8,7 @@ using TimeMachine.Grains.Tests.Delivery;
 
 namespace TimeMachine.Grains.Tests.Front;
 
-public sealed class BulkLimitTests
+public sealed class SlowCountTests
 {
     [Fact]
     public async Task A_limit_from_a_slow_dry_run_covers_all_jobs_of_unequal_vnodes()
@@ -24,6 +24,19 @@ public sealed class BulkLimitTests
         Assert.Equal([9L, 5L], vnodes.Started!.Quotas);
     }
 
+    [Fact]
+    public async Task A_start_is_refused_if_a_conflicting_operation_begins_during_its_count()
+    {
+        var time = new ManualTime();
+        var move = new OperationSpec { Id = 1, Action = BulkAction.Move, Filter = new JobFilter { Database = "shop" } };
+        var vnodes = new SlowVNodes(time, [1, 1]) { StartedDuringCount = move };
+        var bulk = new BulkGrain(new Searches(vnodes, time), vnodes, time) { Database = "shop" };
+
+        var reply = await bulk.StartAsync(new BulkSpec { Action = BulkKind.Cancel, IsForAll = true });
+
+        Assert.Equal((Replies.ErrorOf(ErrorCode.TooManyOperations).Code, move), (reply.Error?.Code, vnodes.Started));
+    }
+
     /// <summary>Vnodes that need a second to count each job.</summary>
     private sealed class SlowVNodes(ManualTime time, int[] jobCounts) : IVNodes
     {
@@ -33,12 +46,14 @@ public sealed class BulkLimitTests
 
         public OperationSpec? Started { get; private set; }
 
+        public OperationSpec? StartedDuringCount { get; init; }
+
         public Task<JobAnswer> QueryAsync(VNodeId vnode, VNodeQuery query) =>
             Task.FromResult(new JobAnswer(ErrorCode.None)
             {
                 Result = query.Kind == QueryKind.Count ? CountOne(vnode, query.After)
-                    : query.IsWrite ? Start(query.Operation!)
-                    : new QueryResult(),
+                    : query.IsWrite ? ResultOf(Started = query.Operation)
+                    : ResultOf(Started),
             });
 
         public Task<JobAnswer> AskAsync(JobRequest request) => throw new NotSupportedException();
@@ -53,14 +68,12 @@ public sealed class BulkLimitTests
         private QueryResult CountOne(VNodeId vnode, JobPosition after)
         {
             time.Advance(TimeSpan.FromSeconds(1));
+            Started ??= StartedDuringCount;
             var next = new JobPosition(after.Rank + 1, default);
             return new() { Counts = [1], Reached = next.Rank == jobCounts[vnode.Value] ? JobPosition.End : next };
         }
 
-        private QueryResult Start(OperationSpec spec)
-        {
-            Started = spec;
-            return new() { Operations = [new OperationRow { Spec = spec, Start = default, Quota = 0 }] };
-        }
+        private static QueryResult ResultOf(OperationSpec? spec) =>
+            new() { Operations = spec is null ? [] : [new OperationRow { Spec = spec, Start = default, Quota = 0 }] };
     }
 }
