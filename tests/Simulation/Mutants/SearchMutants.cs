@@ -41,6 +41,14 @@ internal static class SearchMutants
         },
         new("step-exceeds-the-quota", Advance, "Math.Clamp(operation.QuotaLeft, 0, covered.Count)",
             "(operation.QuotaLeft > 0 ? covered.Count : 0)") { Rule = Cover },
+        new("step-changes-an-unreported-job", Advance, "        covered = covered.GetRange(",
+            "_ = covered.Count > operation.QuotaLeft && Find(vnode, covered[^1]) is { } extra "
+            + "&& Change(vnode, operation.Spec, covered[^1], extra); covered = covered.GetRange(") { Rule = Cover },
+        new("move-drops-tags", "RescheduleJob.cs", "LastStatus = 0,",
+            "LastStatus = 0, Content = KnownRow is null ? row.Content : row.Content with { Tags = default },")
+        {
+            Rule = Cover,
+        },
         new("stopped-operation-goes-on", "OperationRow.cs", "IsStopped ? 0 : Quota", "Quota") { Rule = Cover },
         new("repeated-start-runs-again", "PutOperation.cs", "row.Spec.Id == Spec.Id",
             "row.Spec.Id == Spec.Id && !row.IsFinished") { Rule = Cover },

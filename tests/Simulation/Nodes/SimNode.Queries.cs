@@ -11,8 +11,8 @@ public sealed partial class SimNode
     /// <summary>Each open query, and the last entry that any replica had applied when it arrived.</summary>
     private readonly Dictionary<ulong, (QueryCall Call, LogIndex Since)> _queryCalls = [];
 
-    /// <summary>Checks the counters and the index of each replica. An error in them outlasts restarts and snapshots, so
-    /// it is still there at the end of the run.</summary>
+    /// <summary>Checks the counters and the index of each replica. It runs at the end, so it misses an error that a
+    /// snapshot or a later change has removed.</summary>
     public void CheckIndexes()
     {
         foreach (var raft in Core?.Engine.Groups ?? [])

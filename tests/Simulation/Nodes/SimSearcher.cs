@@ -15,7 +15,7 @@ public sealed class SimSearcher(SimRun run) : ISimProcess
     private const long RetryUs = 300_000;
     private const int TriesMax = 5;
 
-    /// <summary>A vnode remembers only 64 operations, and would run a forgotten one again.</summary>
+    /// <summary>A vnode keeps only 64 operations of a database, and the checker needs the row of each.</summary>
     private const int OperationsMax = 64;
 
     private readonly Draws _draws = run.World.Draws.Queries;

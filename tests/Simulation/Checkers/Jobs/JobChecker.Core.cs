@@ -50,7 +50,7 @@ public sealed partial class JobChecker
         }
 
         rows.Apply(term, commands, payload);
-        Searches.CheckTotals(rows);
+        Searches.CheckCounters(rows);
         NoteArmed(output);
         CheckDueFloors(group, commands, output);
     }

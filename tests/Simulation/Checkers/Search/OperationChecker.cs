@@ -1,5 +1,6 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Checkers.Jobs;
 
@@ -49,6 +50,7 @@ public sealed partial class OperationChecker(
             var step = new Step(rows.Group, number, advance, rows.StateAfter(commands, position), after, output);
             var covered = output.Covered.FindAll(job => job.Operation == operation.Start);
             covered.ForEach(job => Handled(operation, step, job));
+            CheckOthers(operation, step, rows, covered);
             CheckProgress(operation, after);
         }
         else
@@ -87,6 +89,23 @@ public sealed partial class OperationChecker(
         reach.Hit(Reach.RetentionEnded);
         jobs.Removed(key.ToString(), number);
         operations.FindAll(known => known.Owed.ContainsKey(key)).ForEach(known => known.Lapsed.Add(key));
+    }
+
+    /// <summary>A step changes only the jobs that it reports, and those that a schedule creates or removes in reaction.
+    /// </summary>
+    private void CheckOthers(OperationModel operation, Step step, VNodeRows rows, List<CoveredJob> covered)
+    {
+        var reported = step.Output.ScheduleEvents.Where(happened => happened.Command == step.Number)
+            .Select(happened => happened.Key).Concat(covered.Select(job => job.Key)).ToHashSet();
+        var before = rows.JobsOf(step.Before).ToDictionary(job => job.Key);
+        var after = rows.JobsOf(step.After).ToDictionary(job => job.Key);
+        foreach (var key in before.Keys.Union(after.Keys).Except(reported))
+        {
+            if (!JobOracle.IsSame(before.GetValueOrDefault(key), after.GetValueOrDefault(key)))
+            {
+                violations.Add(Cover, $"{operation} changes {key} without reporting it");
+            }
+        }
     }
 
     /// <summary>The stored progress is true, and an operation finishes only when it owes nothing.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Simulation.Workload;
@@ -10,16 +11,37 @@ namespace TimeMachine.Simulation.Checkers.Search;
 public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
 {
     private static readonly JobFilter All = new() { Database = JobPlan.Database };
-    private static readonly VNodeQuery CountAll = new(QueryKind.Count, All);
 
-    /// <summary>Checks after an entry that the counters have the number of jobs in each state.</summary>
-    public void CheckTotals(VNodeRows rows)
+    private static readonly VNodeQuery[] Counters =
+    [
+        new(QueryKind.Count, All),
+        new(QueryKind.Routes, All) { Limit = VNodeQuery.ItemsMax },
+        new(QueryKind.Collections, All) { Limit = VNodeQuery.ItemsMax },
+        QueryDraws.HoursAroundTheRun,
+    ];
+
+    private readonly Dictionary<(GroupId, QueryKind), Dictionary<(string Name, long Index), long>> _expected = [];
+
+    /// <summary>Checks after an entry that the counters by state equal the rows. If the entry has changed a job, also
+    /// checks those by route, collection and hour.</summary>
+    public void CheckCounters(VNodeRows rows)
     {
-        var counts = rows.Machine.Query(CountAll).Last()!.Counts;
-        if (!counts.SequenceEqual(rows.Totals))
+        foreach (var query in Counters.Take(rows.LastChanges.Count > 0 ? Counters.Length : 1))
         {
-            violations.Add("counts-rows", $"group {rows.Group} counts {string.Join(' ', counts)} at "
-                + $"{rows.Machine.Applied}, the rows are {string.Join(' ', rows.Totals)}");
+            var key = (rows.Group, query.Kind);
+            var expected = CollectionsMarshal.GetValueRefOrAddDefault(_expected, key, out _) ??= [];
+            foreach (var (job, sign) in rows.LastChanges.Where(change => JobOracle.Matches(query.Filter, change.Job)))
+            {
+                CollectionsMarshal.GetValueRefOrAddDefault(expected, CellOf(query, job), out _) += sign;
+            }
+
+            var counts = CountsOf(query, rows.Machine.Query(query).Last()!).Where(cell => cell.Count != 0).ToList();
+            if (counts.Count != expected.Values.Count(count => count != 0)
+                || counts.Exists(cell => cell.Count != expected.GetValueOrDefault(cell.Cell)))
+            {
+                violations.Add("counts-rows", $"{query} of group {rows.Group} counts {string.Join(' ', counts)} at "
+                    + $"{rows.Machine.Applied}, the rows are {string.Join(' ', expected)}");
+            }
         }
     }
 
@@ -101,10 +123,11 @@ public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
         QueryKind.Histogram => ("", (job.Due - query.Filter.Due.From) / query.StepMs),
         QueryKind.Collections => (job.Key.Collection, (int)job.State - 1),
         QueryKind.Routes => (job.Content.Route.Id, (int)job.State - 1),
-        _ => throw new InvariantViolationException($"{query.Kind} counts nothing."),
+        _ => throw new InvariantViolationException($"{query.Kind} is not a count."),
     };
 
-    private static IEnumerable<((string Name, long Index), long Count)> CountsOf(VNodeQuery query, QueryResult result)
+    private static IEnumerable<((string Name, long Index) Cell, long Count)> CountsOf(
+        VNodeQuery query, QueryResult result)
     {
         var groups = query.Kind is QueryKind.Count or QueryKind.Histogram ? [new("", result.Counts)] : result.Groups;
         return groups.SelectMany(group => group.Counts.Select((count, index) => ((group.Name, (long)index), count)));

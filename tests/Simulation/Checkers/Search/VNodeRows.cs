@@ -1,6 +1,5 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
-using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Checkers.Jobs;
@@ -18,7 +17,6 @@ public sealed class VNodeRows
     private readonly ApplyOutput _output = new();
     private readonly Dictionary<JobKey, JobView> _jobs = [];
     private readonly List<(LogIndex Index, JobKey Key)> _changes = [];
-    private readonly long[] _totals = new long[StateSet.StateCount];
 
     /// <summary>Makes the rows of a vnode whose log is empty.</summary>
     public VNodeRows(GroupId group) => (Group, Machine) = (group, JobStateMachine.Load(_store, Options));
@@ -32,8 +30,8 @@ public sealed class VNodeRows
     /// <summary>All jobs, in no particular order.</summary>
     public IEnumerable<JobView> Jobs => _jobs.Values;
 
-    /// <summary>The number of jobs in each state.</summary>
-    public IReadOnlyList<long> Totals => _totals;
+    /// <summary>The jobs that the last entry has removed (sign -1) and added (sign 1). A change does both.</summary>
+    public List<(JobView Job, int Sign)> LastChanges { get; } = [];
 
     /// <summary>Returns the key of each change of a job after an entry. A key may occur more than once.</summary>
     public List<JobKey> ChangesAfter(LogIndex index) =>
@@ -44,6 +42,7 @@ public sealed class VNodeRows
     {
         var floors = Machine.PurgeFilter;
         _output.Clear();
+        LastChanges.Clear();
         Machine.Apply(
             Machine.Applied + 1, term, payload.IsEmpty ? EntryKind.Empty : EntryKind.Commands, payload, _output);
         foreach (var command in commands)
@@ -84,7 +83,11 @@ public sealed class VNodeRows
     }
 
     /// <summary>Returns all jobs after the first commands of the next entry.</summary>
-    public IEnumerable<JobView> JobsAfter(IReadOnlyList<JobCommand> commands, int count)
+    public IEnumerable<JobView> JobsAfter(IReadOnlyList<JobCommand> commands, int count) =>
+        JobsOf(StateAfter(commands, count));
+
+    /// <summary>Returns all jobs of a state that <see cref="StateAfter"/> has returned.</summary>
+    public IEnumerable<JobView> JobsOf(JobStateMachine state)
     {
         var all = new JobListRequest
         {
@@ -94,7 +97,7 @@ public sealed class VNodeRows
             JobsMax = int.MaxValue,
             BytesMax = int.MaxValue,
         };
-        return count == 0 ? Jobs : StateAfter(commands, count).List(all).Jobs;
+        return state == Machine ? Jobs : state.List(all).Jobs;
     }
 
     private void Read(JobKey key)
@@ -108,13 +111,13 @@ public sealed class VNodeRows
         _changes.Add((Machine.Applied, key));
         if (old is not null)
         {
-            _totals[(int)old.State - 1]--;
+            LastChanges.Add((old, -1));
             _jobs.Remove(key);
         }
 
         if (job is not null)
         {
-            _totals[(int)job.State - 1]++;
+            LastChanges.Add((job, 1));
             _jobs.Add(key, job);
         }
     }
