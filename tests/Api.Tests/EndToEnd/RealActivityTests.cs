@@ -17,7 +17,9 @@ public sealed class RealActivityTests(RealCluster cluster) : IClassFixture<RealC
         await cluster.UntilAsync("/job/busy/orders/a", "delivered");
         await cluster.UntilAsync("/job/busy/orders/b", "dead");
 
-        var activity = (await cluster.SendAsync("GET", "/activity/busy")).Json;
+        // On a slow machine, a node may leave out the counts or the figures of another node.
+        var activity = await cluster.UntilAsync(
+            "/activity/busy", json => (bool?)json["complete"] == true && json["routes"]![0]!["dead"] is not null);
 
         var routes = activity["routes"]!.AsArray();
         var error = routes[0]!["last_error"]!;
@@ -26,7 +28,6 @@ public sealed class RealActivityTests(RealCluster cluster) : IClassFixture<RealC
         Assert.Equal((1, 0), ((int)routes[1]!["succeeded"]!, (int)routes[1]!["failed"]!));
         Assert.Equal((long)activity["lateness"]!["max_ms"]!, (long)routes[1]!["lateness"]!["p99_ms"]!);
         Assert.Equal(1, activity["minutes"]!.AsArray().Sum(minute => (int)minute!["succeeded"]!));
-        Assert.True((bool)activity["complete"]!);
         Assert.Equal([1, 0, 0], routes.Select(route => (int?)route!["dead"]));
         Assert.Equal([0, 1, 0], routes.Select(route => (int?)route!["waiting"]));
     }

@@ -86,12 +86,15 @@ public class RealCluster : IAsyncLifetime
     }
 
     /// <summary>Reads a job until it is in a state.</summary>
-    internal async Task<JsonNode> UntilAsync(string path, string state)
+    internal Task<JsonNode> UntilAsync(string path, string state) =>
+        UntilAsync(path, json => (string?)json["state"] == state);
+
+    internal async Task<JsonNode> UntilAsync(string path, Func<JsonNode, bool> isReached)
     {
         for (var watch = Stopwatch.StartNew(); ;)
         {
             var answer = await SendAsync("GET", path);
-            if ((string?)answer.Json["state"] == state)
+            if (isReached(answer.Json))
             {
                 return answer.Json;
             }

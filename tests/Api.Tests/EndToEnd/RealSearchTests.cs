@@ -176,6 +176,7 @@ public sealed partial class RealSearchTests(SearchCluster cluster) : IClassFixtu
     [InlineData(QueryKind.Operations, "/operation/shop")]
     public async Task A_result_without_one_vnode_is_not_returned(QueryKind lost, string path)
     {
+        await cluster.GetAsync(path);
         cluster.Faults.LostByLastVNode = lost;
         var answer = await cluster.SendOnceAsync("GET", path, null, []);
         cluster.Faults.LostByLastVNode = null;

@@ -1,4 +1,6 @@
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
+using TimeMachine.Api.Endpoints.Activities;
 using TimeMachine.Api.Tests.Access;
 using TimeMachine.Api.Tests.Hosting;
 using TimeMachine.Grains.Interfaces;
@@ -58,6 +60,21 @@ public sealed class EventTests : IAsyncLifetime
         }
 
         Assert.Equal(["id: 5"], await next);
+    }
+
+    [Theory]
+    [InlineData(4_999, "id: 1\n\n")]
+    [InlineData(5_000, "id: 1\n\nid: 2\n\n")]
+    public async Task A_cursor_is_repeated_after_five_quiet_seconds(int quietMs, string expected)
+    {
+        using var body = new MemoryStream();
+        var writer = new EventWriter(new DefaultHttpContext { Response = { Body = body } }.Response, _host.Clock);
+        await writer.WriteAsync(new EventPage { Cursor = "1" }, TestContext.Current.CancellationToken);
+
+        _host.Clock.Advance(TimeSpan.FromMilliseconds(quietMs));
+        await writer.WriteAsync(new EventPage { Cursor = "2" }, TestContext.Current.CancellationToken);
+
+        Assert.Equal(expected, System.Text.Encoding.UTF8.GetString(body.ToArray()));
     }
 
     [Fact]

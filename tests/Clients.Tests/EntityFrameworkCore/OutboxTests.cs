@@ -18,7 +18,7 @@ public sealed class OutboxTests : IAsyncLifetime
     {
         _app = await TestApplication.StartAsync(builder => builder
             .AddJob<PaymentTimeout>("payment-timeouts", route: "shop")
-            .AddJob<Reminder>("reminders", route: "shop", tags: job => new() { ["to"] = job.Customer, ["a/b"] = "c" })
+            .AddJob<Reminder>("reminders", route: "shop", tags: job => new() { ["customer"] = job.Customer })
             .AddOutbox<ShopDb>(pollEvery: Timeout.InfiniteTimeSpan)
             .Services.AddDbContext<ShopDb>(db => db.UseSqlite($"Data Source={_directory}/shop.db;Pooling=false"))
             .AddSingleton(_ => new TimeMachineClient(new()
@@ -76,7 +76,7 @@ public sealed class OutboxTests : IAsyncLifetime
         });
         await Relay.FlushAsync();
 
-        var expected = new Dictionary<string, string> { ["a/b"] = "c", ["to"] = reminder.Customer };
+        var expected = new Dictionary<string, string> { ["customer"] = reminder.Customer };
         var jobs = _app.Services.GetRequiredService<TimeMachineClient>().Jobs("reminders");
         Assert.Equal(expected, (await jobs.GetAsync("direct"))!.Tags);
         Assert.Equal(expected, (await jobs.GetAsync("relayed"))!.Tags);

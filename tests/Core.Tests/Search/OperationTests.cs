@@ -35,6 +35,7 @@ public sealed class OperationTests
         }
 
         Assert.All(jobs.Vnode.Machine.AllOperations, static operation => Assert.True(operation.IsFinished));
+        Assert.Contains(jobs.Vnode.Machine.AllOperations, static operation => operation.ChangedCount > 0);
     }
 
     [Fact]
