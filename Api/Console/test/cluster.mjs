@@ -41,20 +41,14 @@ export async function startCluster(port) {
 
 /** Returns a function that sends a request, and returns the body of its successful response. */
 export const sender = (url, key) => async (method, path, body) => {
-  const deadline = AbortSignal.timeout(patienceMs);
-  while (true) {
-    const response = await fetch(url + path, {
-      method,
-      headers: { Authorization: `Bearer ${key}`, "Content-Type": "application/json" },
-      body: typeof body === "string" ? body : JSON.stringify(body),
-    });
-    const text = await response.text();
-
-    // A new cluster refuses schedules for a few seconds. After E018, a repeat is safe.
-    if (response.status === 503 && JSON.parse(text).code === "E018" && !deadline.aborted) continue;
-    assert.ok(response.ok, `${method} ${path}: ${text}`);
-    return JSON.parse(text);
-  }
+  const response = await fetch(url + path, {
+    method,
+    headers: { Authorization: `Bearer ${key}`, "Content-Type": "application/json" },
+    body: typeof body === "string" ? body : JSON.stringify(body),
+  });
+  const text = await response.text();
+  assert.ok(response.ok, `${method} ${path}: ${text}`);
+  return JSON.parse(text);
 };
 
 /** Accepts webhooks, except those to /v1/ (404) and the first attempt of every tenth job to /flaky (500). */

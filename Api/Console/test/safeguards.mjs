@@ -99,7 +99,7 @@ scenario("An incomplete move is repeated with the same key, and moves each job o
   await button(page, "Move 2 jobs").click();
 
   await link(page, "Show the operation").click();
-  await page.getByText("A new operation with this filter would move them again.").waitFor();
+  await page.getByText("A new move with this filter would also move").waitFor();
   await page.reload();
   await button(page, "Repeat the start").click();
   await confirm(page, "Repeat");
@@ -127,8 +127,9 @@ scenario("A running operation is stopped after a confirmation", async (page) => 
   assert.equal(await button(page, "Stop").count(), 0);
 });
 
-scenario("An operation that has covered fewer jobs than were confirmed warns", async (page) => {
+scenario("An operation that could not count warns if it has covered fewer jobs than its limit", async (page) => {
   await createJobs("short", 3);
+  await alter(page, "**/operation/short/*", (operation) => ({ ...operation, expected: undefined }));
   await show(page, "jobs", { db: "short", route: "hook" });
   await button(page, "Cancel 3 matching").click();
   await button(page, "Cancel 3 jobs").waitFor();

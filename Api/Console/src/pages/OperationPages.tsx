@@ -1,4 +1,4 @@
-import { ok, rest } from "../api/client";
+import { isPermanent, ok, rest } from "../api/client";
 import { countJobs } from "../api/reads";
 import { failedStart, startOperation } from "../api/starts";
 import type { Operation } from "../api/types";
@@ -18,7 +18,7 @@ import { FilterFacts } from "./jobs/BulkDialog";
 const tones: Record<Operation["state"], Tone> =
   { dry_run: "plain", running: "busy", done: "good", stopped: "warn", incomplete: "bad" };
 
-const movedAgain = "Some jobs are already moved. A new operation with this filter would move them again.";
+const movedAgain = "A new move with this filter would also move the jobs that this operation has already moved.";
 
 const StateOf = ({ operation }: { operation: Operation }) =>
   <Badge tone={tones[operation.state]}>{operation.state}</Badge>;
@@ -77,6 +77,7 @@ export function OperationPage({ db, params: { id = "" } }: PageProps) {
         )}
         {operation && <RelatedJobs operation={operation} />}
       </Heading>
+      {!operation && isPermanent(live.error) && failedStart(id) && <Incomplete db={db} id={id} />}
       <Loaded live={live}>{(value) => <Progress operation={value} />}</Loaded>
     </>
   );
@@ -102,7 +103,7 @@ function Progress({ operation }: { operation: Operation }) {
   const goal = Math.min(expected ?? Infinity, limit ?? Infinity);
   const share = state === "done" ? 1 : goal < Infinity ? (changed + skipped) / Math.max(1, goal) : undefined;
   const filter = filterOfBody(operation.filter);
-  const planned = limit ?? expected ?? 0;
+  const planned = expected ?? limit ?? 0;
   const isShort = state === "done" && changed + skipped < planned;
   const isPartial = state === "stopped" || isShort;
   return (
@@ -113,7 +114,7 @@ function Progress({ operation }: { operation: Operation }) {
           matched, or were left out. Check the jobs that match the filter now.
         </Note>
       )}
-      {state === "incomplete" && <Incomplete operation={operation} />}
+      {state === "incomplete" && <Incomplete db={db} id={id!} />}
       {operation.action === "move" && (state === "incomplete" || (isPartial && changed > 0)) && (
         <Note tone="warn">{movedAgain}</Note>
       )}
@@ -146,8 +147,8 @@ function Progress({ operation }: { operation: Operation }) {
   );
 }
 
-function Incomplete({ operation: { db, id } }: { operation: Operation }) {
-  const start = failedStart(id!);
+function Incomplete({ db, id }: { db: string; id: string }) {
+  const start = failedStart(id);
   const repeat = () => open(
     <Dialog title="Repeat the start" confirm="Repeat" onSubmit={async () => void (await startOperation(start!))}>
       <p>The remaining vnodes start the operation, with the jobs that match now. No job is changed twice.</p>

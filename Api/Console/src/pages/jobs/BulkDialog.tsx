@@ -58,8 +58,7 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
     try {
       go(link("operation", { db, id: (await startOperation({ db, idempotencyKey, body })).id }));
     } catch (error) {
-      const isRefused = error instanceof ApiError && error.status >= 400 && error.status < 500;
-      if (!isRefused) setDoubt({ id: operationOf(error) ?? doubt?.id });
+      if (!isRefusal(error)) setDoubt({ id: operationOf(error) ?? doubt?.id });
       throw error;
     }
   };
@@ -93,10 +92,15 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
   );
 }
 
+/** Returns whether a node has certainly not started the operation. */
+const isRefusal = (error: unknown) => error instanceof ApiError
+  && ((error.status >= 400 && error.status < 500) || ["E018", "E082"].includes(error.problem?.code ?? ""));
+
 const Doubt = ({ db, id }: { db: string; id?: string }) => (
   <Note tone="warn">
     The operation may have started. Confirm again to repeat the same start: no job is changed twice.{" "}
-    {id && <a href={link("operation", { db, id })}>Show the operation</a>}
+    {id ? <a href={link("operation", { db, id })}>Show the operation</a>
+      : "After you close this dialog, you can no longer repeat it."}
   </Note>
 );
 

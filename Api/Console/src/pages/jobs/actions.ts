@@ -60,6 +60,8 @@ const outcomes = {
     "cancelled, but a request may have arrived or may still arrive",
   ],
   erased: ["The job's meta and attempts are deleted.", "erased, with meta and attempts"],
+  cancelled: ["The job is already cancelled.", "already cancelled"],
+  delivered: ["It is too late: the job was delivered.", "already delivered"],
   skipped: ["Nothing was done, because the job's state has changed.", "skipped, because the state has changed"],
 } as const;
 
@@ -87,9 +89,12 @@ export async function act(action: Action, job: Job, triggerTime?: number): Promi
       await ok(rest.POST("/job/{db}/{collection}/{id}/move", { params, body: { trigger_time: triggerTime } }));
       return "moved";
     case "cancel":
-    case "delete":
+    case "delete": {
       // Both are the same request, and a job keeps its version when it becomes dead or is redriven.
-      if (!fits(action, await ok(rest.GET("/job/{db}/{collection}/{id}", { params: { path } })))) return "skipped";
+      const current = await ok(rest.GET("/job/{db}/{collection}/{id}", { params: { path } }));
+      if (current.state === "cancelled" || current.state === "delivered") return current.state;
+      if (!fits(action, current)) return "skipped";
       return (await ok(rest.DELETE("/job/{db}/{collection}/{id}", { params }))).outcome;
+    }
   }
 }
