@@ -150,7 +150,7 @@ public static class ErrorCodes
     /// <summary>No such bulk operation.</summary>
     public const string OperationNotFound = "E080";
 
-    /// <summary>The database or the cluster has reached its limit of running bulk operations.</summary>
+    /// <summary>Too many bulk operations are running, or a running one conflicts with the new one.</summary>
     public const string TooManyOperations = "E081";
 
     /// <summary>Jobs that an older version has written are still being indexed.</summary>

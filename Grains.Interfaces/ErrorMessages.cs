@@ -81,7 +81,7 @@ public static class ErrorMessages
             (409, "The schedule no longer knows which times of this range have had their jobs. Choose a later range."),
         [ErrorCodes.OperationNotFound] = (404, "There is no such bulk operation."),
         [ErrorCodes.TooManyOperations] =
-            (429, "Too many bulk operations are running. Wait until one has ended, or stop one."),
+            (429, "Too many bulk operations are running, or one conflicts with this one. Wait, or stop one."),
         [ErrorCodes.IndexBuilding] = (503, "The cluster is still indexing the jobs that an older version has written."),
     };
 

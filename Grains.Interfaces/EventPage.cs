@@ -8,7 +8,7 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.event-page")]
 public sealed record EventPage : Reply
 {
-    /// <summary>At most <see cref="Limits.PageItemsMax"/> changes. Those of one job are in their order.</summary>
+    /// <summary>At most <see cref="Limits.PageItemsMax"/> changes. Each job's changes are in order.</summary>
     [Id(0)]
     public ImmutableArray<JobEvent> Events { get; init; } = [];
 
@@ -17,7 +17,7 @@ public sealed record EventPage : Reply
     public string Cursor { get; init; } = "";
 
     /// <summary>Whether changes after the given cursor are lost. The page is then empty, and <see cref="Cursor"/>
-    /// stands for the present.</summary>
+    /// skips all past changes.</summary>
     [Id(2)]
     public bool IsGap { get; init; }
 

@@ -13,7 +13,7 @@ public interface IActivityGrain : IGrainWithStringKey
     /// <summary>Reads the changes of jobs since a cursor. It does not wait for new ones.</summary>
     /// <param name="selector">The jobs, and their states after a change. It must have no time window.</param>
     /// <param name="cursor">The cursor of a page or an event of the last five minutes. With null, the page is empty,
-    /// and its cursor stands for the present.</param>
+    /// and its cursor skips all past changes.</param>
     [ResponseTimeout("00:00:05")]
     [Alias("events")]
     public Task<EventPage> ReadAsync(JobSelector selector, string? cursor = null);

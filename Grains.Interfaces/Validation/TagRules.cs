@@ -20,7 +20,8 @@ public static class TagRules
             ? InvalidField.Because(
                 "tags", "must have names of 1 to 64 characters: _ - . : / or ASCII letters and digits")
         : !tags.Values.All(IsValue)
-            ? InvalidField.Because("tags", "must have values of 1 to 128 code points, without commas and controls")
+            ? InvalidField.Because(
+                "tags", "must have values of 1 to 128 code points, without commas or control characters")
         : null;
 
     private static bool IsName(string name) =>

@@ -60,7 +60,7 @@ internal sealed class EventReader(Func<ChangeQuery, Task<VNodeChanges[]>> askAll
     private async Task<ILookup<int, VNodeChanges>> AskAsync(ChangeQuery query) =>
         (await askAll(query)).ToLookup(static replica => replica.VNode);
 
-    /// <summary>Returns an empty page whose cursor stands for the present.</summary>
+    /// <summary>Returns an empty page whose cursor skips all past changes.</summary>
     private EventPage Present(ILookup<int, VNodeChanges> replicas, bool isGap) => replicas.Count < vnodeCount
         ? new EventPage { Error = Replies.ErrorOf(ErrorCode.Unavailable) }
         : new EventPage

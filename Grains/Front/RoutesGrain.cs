@@ -222,7 +222,7 @@ internal sealed class RoutesGrain(
             : reply;
     }
 
-    /// <summary>A missing route is no error, so that routes can be created in any order.</summary>
+    /// <summary>A missing route is not an error, so that routes can be created in any order.</summary>
     private async Task<string?> WarningOfAsync(CoreRoute route) =>
         !route.OnDead.IsEmpty && await systemGroup.RoutesAsync() is { } routes && !routes.TryGet(route.OnDead, out _)
             ? "The route in on_dead does not exist. Its notifications become dead until you create it."

@@ -23,7 +23,7 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
     /// <param name="database">The name that the client has sent.</param>
     /// <param name="invalid">The error in the other arguments, if there is one.</param>
     /// <param name="run">The search.</param>
-    /// <param name="isUrgent">Whether it has its own limit, so that other searches cannot block it.</param>
+    /// <param name="isUrgent">Whether it is counted separately from the database's other searches.</param>
     public async Task<T> RunAsync<T>(
         string database, ErrorReply? invalid, Func<VNodeSearch, Task<T>> run, bool isUrgent = false)
         where T : Reply, new()

@@ -3,11 +3,11 @@ namespace TimeMachine.Api.Endpoints.Activities;
 /// <summary>The changes of jobs since a cursor.</summary>
 internal sealed class EventPageResponse(EventPage page)
 {
-    /// <summary>The changes. Those of one job are in their order.</summary>
+    /// <summary>The changes. Each job's changes are in order.</summary>
     [MaxLength(Limits.PageItemsMax)]
     public IEnumerable<JobEventResponse> Events => page.Events.Select(static change => new JobEventResponse(change));
 
-    /// <summary>True if changes are lost. The page is then empty, and its cursor stands for the present.</summary>
+    /// <summary>True if changes were lost. The page is then empty, and its cursor skips all past changes.</summary>
     public bool Gap => page.IsGap;
 
     /// <summary>True if the next page should be read at once. Otherwise, wait for a moment.</summary>

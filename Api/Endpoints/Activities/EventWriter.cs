@@ -13,8 +13,8 @@ internal sealed class EventWriter(HttpResponse response, TimeProvider clock)
     /// matches has a recent cursor.</summary>
     private static readonly TimeSpan QuietMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time for a client to read one flush. Kestrel's minimum data rate is not enough: a stream earns
-    /// time with each byte that was read quickly.</summary>
+    /// <summary>The time for a client to read one flush. Kestrel's minimum data rate is not enough: it is an average,
+    /// so earlier fast reads hide a stalled client.</summary>
     private static readonly TimeSpan FlushMax = TimeSpan.FromSeconds(10);
 
     private long? _flushedAt;

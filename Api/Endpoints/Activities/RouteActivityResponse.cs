@@ -10,10 +10,10 @@ internal sealed class RouteActivityResponse(RouteActivity route)
     /// <summary>The jobs that are scheduled or retrying. Absent if jobs cannot be counted at the moment.</summary>
     public long? Waiting => route.States?[JobStatus.Scheduled] + route.States?[JobStatus.Retrying];
 
-    /// <summary>The jobs that are being sent. Absent like <c>waiting</c>.</summary>
+    /// <summary>The jobs that are being sent. Absent if jobs cannot be counted.</summary>
     public long? Open => route.States?[JobStatus.Claimed];
 
-    /// <summary>The dead jobs, also those of earlier hours. Absent like <c>waiting</c>.</summary>
+    /// <summary>All dead jobs, including older ones. Absent if jobs cannot be counted.</summary>
     public long? Dead => route.States?[JobStatus.Dead];
 
     /// <summary>The attempts that the recipient accepted.</summary>

@@ -19,7 +19,8 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     /// then has the number of jobs.
     ///
     /// It covers the jobs that match at its start, and handles each of them once, even if nodes fail. Jobs that are
-    /// created or replaced later are left alone. A database can have four running operations.
+    /// created or replaced later are left alone. A database can have four running operations. A move or a run cannot
+    /// overlap with another operation, unless their filters name different collections.
     /// </remarks>
     /// <response code="201">It was started.</response>
     /// <response code="200">This was a dry run, or a repeat with the same <c>Idempotency-Key</c>.</response>

@@ -4,7 +4,7 @@ namespace TimeMachine.Api.Endpoints.Bulk;
 [DisplayName("an operation")]
 internal sealed record OperationSpecRequest : IJsonBody<OperationSpecRequest>
 {
-    /// <summary>The change to make to each job. <c>delete</c> removes jobs as if they had never existed.</summary>
+    /// <summary>The change to make to each job. <c>delete</c> removes jobs, but only cancels a claimed one.</summary>
     [Required, AllowedValues("cancel", "run", "redrive", "move", "delete")]
     public string? Action { get; set; }
 

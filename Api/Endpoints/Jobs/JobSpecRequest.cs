@@ -41,7 +41,8 @@ internal sealed record JobSpecRequest : IJsonBody<JobSpecRequest>, IHasMeta
     public long? ExpireAfterMs { get; set; }
 
     /// <summary>Up to 8 tags by which searches and bulk operations find the job, such as <c>{"customer":"7"}</c>. A
-    /// name has 1 to 64 ASCII letters, digits or <c>_ - . : /</c>. A value has 1 to 128 code points and no comma.
+    /// name has 1 to 64 ASCII letters, digits or <c>_ - . : /</c>. A value has 1 to 128 code points, and no comma or
+    /// control character.
     /// </summary>
     [JsonConverter(typeof(TagsConverter))]
     public IReadOnlyDictionary<string, string>? Tags { get; set; }

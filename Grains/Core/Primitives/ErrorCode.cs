@@ -153,7 +153,7 @@ public enum ErrorCode : ushort
     /// <summary>No such bulk operation.</summary>
     OperationNotFound = 80,
 
-    /// <summary>The database or the cluster has reached its limit of running bulk operations.</summary>
+    /// <summary>Too many bulk operations are running, or a running one conflicts with the new one.</summary>
     TooManyOperations = 81,
 
     /// <summary>Jobs that an older version has written are still being indexed.</summary>

@@ -59,7 +59,7 @@ internal sealed class ActivityCommands(Session session)
 
     private void Show(JsonElement page)
     {
-        session.Note(page.GetProperty("gap").GetBoolean() ? "Changes are lost. Continuing with the present." : null);
+        session.Note(page.GetProperty("gap").GetBoolean() ? "Some changes were lost. Showing new ones." : null);
         foreach (var change in page.GetProperty("events").EnumerateArray())
         {
             var state = change.TryGetProperty("deleted", out _) ? "deleted" : $"{change.GetProperty("state")}";

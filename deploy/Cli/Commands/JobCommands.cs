@@ -107,7 +107,7 @@ internal sealed class JobCommands(Session session)
 
     private Command Move()
     {
-        var by = Field.Shift("--by", "by_ms", "Postpones by this time. With a minus sign, makes earlier");
+        var by = Field.Shift("--by", "by_ms", "The time to add, such as 1h. Use -1h to move a job earlier");
         return Selection.CommandOf(
             "move",
             $"""
@@ -124,7 +124,7 @@ internal sealed class JobCommands(Session session)
                 : MoveAsync(path, BodyOf([], hasMeta: false), _shared.Change),
             () => Field.Read(session, _when).Count == 0 && by.JsonIn(session) is not null
                 ? Field.Read(session, [by])
-                : throw new FormatException("Many jobs can only be moved with --by, such as --by 1h."));
+                : throw new FormatException("To move jobs by a filter, use --by, such as --by 1h."));
     }
 
     private async Task<int> ShiftAsync(string path, long byMs)

@@ -19,7 +19,7 @@ public sealed class UsageTests : IDisposable
     [InlineData("job cancel shop c a --limit 1", "not both")]
     [InlineData("job cancel shop c --all --if-version 1", "--if-version needs the id of one job.")]
     [InlineData("job delete shop c a", "'tm job cancel' ends one job.")]
-    [InlineData("job move shop c --all --in 1h", "Many jobs can only be moved with --by")]
+    [InlineData("job move shop c --all --in 1h", "To move jobs by a filter, use --by")]
     [InlineData("job search shop --tag customer", "--tag: 'customer' is not valid.")]
     [InlineData("job create shop c --route hook", "Give either --in or --at")]
     [InlineData("job create shop c --route hook --in 15", "--in: '15' is not a duration. Write it like 500ms")]

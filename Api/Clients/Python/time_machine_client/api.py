@@ -303,9 +303,9 @@ class ErrorDetails(TypedDict):
 class EventPage(TypedDict):
     """The changes of jobs since a cursor."""
     events: 'list[JobEvent]'
-    """The changes. Those of one job are in their order."""
+    """The changes. Each job's changes are in order."""
     gap: 'bool'
-    """True if changes are lost. The page is then empty, and its cursor stands for the present."""
+    """True if changes were lost. The page is then empty, and its cursor skips all past changes."""
     more: 'bool'
     """True if the next page should be read at once. Otherwise, wait for a moment."""
     cursor: 'str'
@@ -553,7 +553,7 @@ class JobSpec(TypedDict):
     """If the job is later than this, it is not sent, but `expired`. Milliseconds. Default: it never expires."""
     tags: NotRequired['dict[str, Any] | None']
     """Up to 8 tags by which searches and bulk operations find the job, such as `{'customer':'7'}`. A name has 1 to
-    64 ASCII letters, digits or `_ - . : /`. A value has 1 to 128 code points and no comma."""
+    64 ASCII letters, digits or `_ - . : /`. A value has 1 to 128 code points, and no comma or control character."""
 
 
 class JoiningNode(TypedDict):
@@ -685,7 +685,7 @@ class Operation(TypedDict):
 class OperationSpec(TypedDict):
     """A bulk operation to start. Unknown fields are refused."""
     action: 'Literal["cancel", "run", "redrive", "move", "delete"]'
-    """The change to make to each job. `delete` removes jobs as if they had never existed."""
+    """The change to make to each job. `delete` removes jobs, but only cancels a claimed one."""
     filter: NotRequired['FilterSpec | None']
     """The jobs to change."""
     all: NotRequired['bool | None']
@@ -817,9 +817,9 @@ class RouteActivity(TypedDict):
     waiting: NotRequired['int | None']
     """The jobs that are scheduled or retrying. Absent if jobs cannot be counted at the moment."""
     open: NotRequired['int | None']
-    """The jobs that are being sent. Absent like `waiting`."""
+    """The jobs that are being sent. Absent if jobs cannot be counted."""
     dead: NotRequired['int | None']
-    """The dead jobs, also those of earlier hours. Absent like `waiting`."""
+    """All dead jobs, including older ones. Absent if jobs cannot be counted."""
     succeeded: 'int'
     """The attempts that the recipient accepted."""
     failed: 'int'

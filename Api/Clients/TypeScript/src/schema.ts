@@ -265,7 +265,7 @@ export interface paths {
          * Cancel, run, redrive, move or delete all matching jobs
          * @description The operation runs in the background, and cannot be undone. Try it with `dry_run` first: `expected` then has the number of jobs.
          *
-         *     It covers the jobs that match at its start, and handles each of them once, even if nodes fail. Jobs that are created or replaced later are left alone. A database can have four running operations.
+         *     It covers the jobs that match at its start, and handles each of them once, even if nodes fail. Jobs that are created or replaced later are left alone. A database can have four running operations. A move or a run cannot overlap with another operation, unless their filters name different collections.
          */
         post: operations["startOperation"];
         delete?: never;
@@ -1500,9 +1500,9 @@ export interface components {
         };
         /** @description The changes of jobs since a cursor. */
         EventPage: {
-            /** @description The changes. Those of one job are in their order. */
+            /** @description The changes. Each job's changes are in order. */
             events: components["schemas"]["JobEvent"][];
-            /** @description True if changes are lost. The page is then empty, and its cursor stands for the present. */
+            /** @description True if changes were lost. The page is then empty, and its cursor skips all past changes. */
             gap: boolean;
             /** @description True if the next page should be read at once. Otherwise, wait for a moment. */
             more: boolean;
@@ -1919,7 +1919,7 @@ export interface components {
              * @description If the job is later than this, it is not sent, but `expired`. Milliseconds. Default: it never expires.
              */
             expire_after_ms?: number | null;
-            /** @description Up to 8 tags by which searches and bulk operations find the job, such as `{"customer":"7"}`. A name has 1 to 64 ASCII letters, digits or `_ - . : /`. A value has 1 to 128 code points and no comma. */
+            /** @description Up to 8 tags by which searches and bulk operations find the job, such as `{"customer":"7"}`. A name has 1 to 64 ASCII letters, digits or `_ - . : /`. A value has 1 to 128 code points, and no comma or control character. */
             tags?: {
                 [key: string]: string;
             } | null;
@@ -2142,7 +2142,7 @@ export interface components {
         /** @description A bulk operation to start. Unknown fields are refused. */
         OperationSpec: {
             /**
-             * @description The change to make to each job. `delete` removes jobs as if they had never existed.
+             * @description The change to make to each job. `delete` removes jobs, but only cancels a claimed one.
              * @enum {string}
              */
             action: "cancel" | "run" | "redrive" | "move" | "delete";
@@ -2357,12 +2357,12 @@ export interface components {
             waiting?: number | null;
             /**
              * Format: int64
-             * @description The jobs that are being sent. Absent like `waiting`.
+             * @description The jobs that are being sent. Absent if jobs cannot be counted.
              */
             open?: number | null;
             /**
              * Format: int64
-             * @description The dead jobs, also those of earlier hours. Absent like `waiting`.
+             * @description All dead jobs, including older ones. Absent if jobs cannot be counted.
              */
             dead?: number | null;
             /**

@@ -159,7 +159,7 @@ public sealed record AdvanceOperation : JobCommand
             && row.Due + spec.ByMs <= Time + HorizonMs
             && Run(vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = row.Due + spec.ByMs }, row),
         BulkAction.Delete => Delete(vnode, item.Key, row),
-        _ => throw new InvariantViolationException($"{spec.Action} is no action."),
+        _ => throw new InvariantViolationException($"Unknown bulk action: {spec.Action}."),
     };
 
     private T Reschedule<T>(JobKey key)

@@ -20,7 +20,7 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     private int _bytes;
     private int _readCount;
 
-    /// <summary>Applying a step delays the node's triggers by a few milliseconds at most.</summary>
+    /// <summary>The maximum number of jobs in a step. Triggers wait while a step is applied.</summary>
     private int ItemsMax => vnode.Options.SearchRowsMax / 2;
 
     private int MarksPerRead => ItemsMax / 4;

@@ -10,8 +10,8 @@ namespace TimeMachine.Core.Jobs.Operations;
 /// An operation covers the jobs that matched at its start, but it searches the present rows. So a job gets a
 /// <em>mark</em> when a change would mislead the search: the job enters or leaves the part that the search has not
 /// reached, or moves within it. The mark records whether the operation still owes the job its action. The search
-/// ignores marked jobs, and the marks are handled after it. A new version needs no mark, because its number exceeds the
-/// start. <c>OperationTests</c> checks this under random changes.
+/// ignores marked jobs, and the marks are handled after it. A job that is created later needs no mark, because its
+/// version exceeds the start. <c>OperationTests</c> checks this under random changes.
 /// </remarks>
 internal sealed class OperationTable(IRowStore store)
 {

@@ -96,8 +96,8 @@ internal sealed partial class JobSearch
         return isCut ? WithoutForeignKey(PositionOf(_rows[^1], 1, [])) : null;
     }
 
-    /// <summary>Clients get positions as cursors, so a position must not name another database's job. The result has
-    /// the same jobs of this database before it.</summary>
+    /// <summary>Clients get positions as cursors, so a position must not name another database's job. The same jobs
+    /// of this database precede the given and the returned position.</summary>
     private JobPosition WithoutForeignKey(JobPosition position)
     {
         // Names have no control characters, so this one precedes them all.

@@ -24,7 +24,7 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
         QueryKind.Collections => ReadGroups(JobCounters.ByCollection),
         QueryKind.Routes => ReadGroups(JobCounters.ByRoute),
         QueryKind.Operations => [new QueryResult { Operations = vnode.Operations.Of(Filter.Database) }],
-        _ => throw new InvariantViolationException($"{query.Kind} is no read."),
+        _ => throw new InvariantViolationException($"{query.Kind} is not a read-only query."),
     };
 
     private bool HasHourCounters =>
