@@ -196,3 +196,34 @@ scenario("A key is not sent to another prefix of the same proxy", async (page) =
     proxy.stop();
   }
 });
+
+scenario("A search in the wrong database leads to the right one", async (page) => {
+  await createJobs("astray", 1);
+  await createJobs("awaited", 1, () => ({ lost: "yes" }));
+  await show(page, "now", { db: "astray" });
+  await page.reload();
+
+  await page.getByLabel("Find jobs").fill("lost=yes");
+  await page.keyboard.press("Enter");
+  await page.getByText("No job was found in the database astray.").waitFor();
+  await link(page, "Found in the database awaited").click();
+
+  await link(page, "order-0").waitFor();
+  await page.getByLabel("Database").selectOption("astray");
+  await page.getByText("No job was found in the database astray.").waitFor();
+});
+
+scenario("Now shows expired jobs, and failing routes of other databases", async (page) => {
+  await createDeadJobs("ailing", 1);
+  await createJobs("aged", 1);
+  const job = { route: "hook", trigger_time: Date.UTC(2020, 0), expire_after_ms: 1_000, meta: 1 };
+  await cluster.send("PUT", "/job/aged/orders/old", job);
+  await show(page, "now", { db: "aged" });
+  await page.reload();
+
+  await link(page, "The database ailing").waitFor();
+  await link(page, "1 job expired in the last hour").click();
+  await link(page, "old").click();
+
+  await page.getByText("It had no attempt.").waitFor();
+});

@@ -21,7 +21,7 @@ scenario("A failing route is found and repaired, and its dead jobs arrive after 
   await link(page, /^Route sms is/).click();
   await page.getByText("It does not know this path").waitFor();
   await screenshot(page, "route");
-  await link(page, "Show the job").click();
+  await link(page, /^Show the job /).click();
   await page.getByText("Not delivered. The cluster gave up after 3 attempts.").waitFor();
   await screenshot(page, "job");
   await link(page, "Show the route").click();

@@ -93,7 +93,7 @@ function VNodes({ cluster: { vnodes, nodes, replica_target }, text }: { cluster:
     .filter((vnode) => matches(text, `vnode ${vnode.number}`, vnode.leader ?? "", problemOf(vnode)))
     .sort((a, b) => Number(!problemOf(a)) - Number(!problemOf(b)));
   return (
-    <Card title="Vnodes" aside={<ListFilter label="Filter by number or leader" text={text} />}>
+    <Card title="Vnodes" aside={<ListFilter label="Number or leader" text={text} />}>
       {shown.length === 0 && <Empty>No vnode matches.</Empty>}
       <ul class="vnodes">
         {shown.slice(0, rowCountMax).map((vnode) => (

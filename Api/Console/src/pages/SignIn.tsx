@@ -41,8 +41,8 @@ export function SignIn() {
       <form class="card" onSubmit={submit}>
         <h1><img src="icon.svg" alt="" width={28} height={28} /> Time Machine DB</h1>
         <Field label="API key" name="key" type="password" autocomplete="current-password" required autofocus
-          hint={<>After <code>deploy/demo.sh</code>, paste the content of the file <code>data/key</code>.{" "}
-            <code>tm dev</code> prints its key.</>} />
+          hint={<>After <code>deploy/demo.sh</code>, paste the content of the file <code>data/key</code>.<br />
+            After <code>tm dev</code>, paste the key that it has printed.</>} />
         <Check name="remember">Remember the key on this device</Check>
         {error && <Failure error={error} />}
         <button class="primary">Sign in</button>

@@ -4,10 +4,16 @@ import { address, go, link, replace } from "../state/address";
 import { useLive } from "../state/live";
 import { caller, hasScope, may } from "../state/session";
 import { itemName } from "../state/storage";
+import { Store, useStore } from "../state/store";
 import { Empty, Failure } from "./basics";
 import { Dialog, Field, open } from "./Dialog";
 
 const lastItem = itemName("database");
+
+/** A view of other databases reads at most this many of them. */
+const otherCountMax = 20;
+
+const listedNames = new Store<string[]>([]);
 
 /** Returns the databases that the key can list. Puts one of them into the address if it names none. */
 export function useDatabases(db: string | undefined): { names?: string[]; error?: Error } {
@@ -20,7 +26,14 @@ export function useDatabases(db: string | undefined): { names?: string[]; error?
     const chosen = isUsable ? last : names?.[0];
     if (names && chosen) replace(link(address.value.page, { ...address.value.params, db: chosen }));
   }, [db, names?.length]);
+  useLayoutEffect(() => listedNames.set(value ?? []), [value]);
   return { names, error };
+}
+
+/** Returns the first other databases that the key can read, and whether those are all. */
+export function useOtherDatabases(db: string): { others: string[]; isAll: boolean } {
+  const others = useStore(listedNames).filter((name) => name !== db);
+  return { others: others.slice(0, otherCountMax), isAll: others.length <= otherCountMax };
 }
 
 async function readNames(signal: AbortSignal): Promise<string[]> {
@@ -33,7 +46,8 @@ async function readNames(signal: AbortSignal): Promise<string[]> {
 
 export function DatabaseChoice({ section, db, names }: { section?: string; db?: string; names: string[] }) {
   const choose = (select: HTMLSelectElement) => {
-    if (select.value) return go(link(section ?? "now", { db: select.value }));
+    const { id_prefix, tags } = address.value.params;
+    if (select.value) return go(link(section ?? "now", { db: select.value, id_prefix, tags }));
     select.value = db ?? "";
     open(<DatabaseDialog />);
   };

@@ -18,7 +18,8 @@ export function Header({ section, db, databases }: { section?: string; db?: stri
   useEffect(() => listenToKeys(search.current!), []);
   const find = (event: SubmitEvent) => {
     event.preventDefault();
-    go(link("jobs", { id_prefix: search.current!.value.trim() }));
+    const text = search.current!.value.trim();
+    go(link("jobs", /^[\w.:/-]+=[^=]+$/.test(text) ? { tags: text } : { id_prefix: text }));
     search.current!.value = "";
     document.querySelector("main")!.focus();
   };
@@ -27,7 +28,7 @@ export function Header({ section, db, databases }: { section?: string; db?: stri
       <a class="brand" href={link("now")}><img src="icon.svg" alt="" width={22} height={22} /> Time Machine DB</a>
       <DatabaseChoice section={section} db={db} names={databases} />
       <form role="search" onSubmit={find}>
-        <input ref={search} type="search" aria-label="Find a job by id" placeholder="Find a job by id" />
+        <input ref={search} type="search" aria-label="Find jobs" placeholder="Find by id, or by tag=value" />
       </form>
       <div class="buttons">
         {isReadOnly && <Badge tone="plain">read-only</Badge>}

@@ -5,7 +5,7 @@ export interface Outcome {
 }
 
 const checkAddress = "Check the route's address.";
-const checkCredentials = "It refuses the route's credentials. Check the route's headers and secrets.";
+const checkCredentials = "Credentials are missing or wrong. Check the route's headers and secrets.";
 
 const byStatus: Record<number, string> = {
   401: checkCredentials,
@@ -31,7 +31,7 @@ const byError: Record<string, string> = {
   "connect: certificate expired": "The recipient's certificate has expired, or is not valid yet.",
   "connect: certificate of another name": "The recipient's certificate does not name the host of the route's address.",
   "connect: unknown issuer": "The issuer of the recipient's certificate is unknown. Add it to the route's authorities.",
-  "connect: no TLS": `The recipient does not use TLS on this port. ${checkAddress}`,
+  "connect: no TLS": "The recipient does not use TLS on this port. Use its TLS port, or http:// in the route.",
   "connect: TLS handshake failed": "TLS failed. The recipient may require a client certificate.",
   "connect: unusable certificate of the route": "The route's client certificate or authorities cannot be read.",
   connect: "No connection to the recipient could be made.",

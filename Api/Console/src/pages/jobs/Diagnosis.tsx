@@ -9,16 +9,21 @@ import { longReason } from "../../text/reasons";
 import { duration, minute } from "../../text/times";
 import { lateMs } from "../now/concerns";
 
+const blockedText = "It had no attempt. Its trigger time may have been in the past, its route may have been "
+  + "paused, held or at its limit, or the cluster may have been down. The nodes log each pause of a route.";
+
 /** Says whether the webhook has arrived, and if not, why. It follows docs/troubleshooting.md. */
 export function Diagnosis({ job }: { job: Job }) {
   const isLate = job.next_attempt_at != null && job.next_attempt_at < now() - lateMs;
   const obstacle = useObstacle(job, isLate);
   const last = job.attempts?.at(-1);
   const hasFailed = last?.error != null;
+  const wasBlocked = job.state === "expired" && job.attempt_count === 0;
   return (
     <Note tone={isLate || obstacle ? "warn" : stateTones[job.state]}>
       <strong>{headline(job, isLate)}</strong> {hasFailed && longReason(last)} {obstacle}{" "}
-      {(hasFailed || obstacle) && <a href={routeLink(job.route)}>Show the route</a>}
+      {wasBlocked && blockedText}{" "}
+      {(hasFailed || obstacle || wasBlocked) && <a href={routeLink(job.route)}>Show the route</a>}
     </Note>
   );
 }
@@ -28,7 +33,9 @@ function headline(job: Job, isLate: boolean) {
   const attempts = plural(job.attempt_count, "attempt");
   switch (job.state) {
     case "scheduled":
-      return isLate ? <>Not sent, although it was due {due}.</> : <>Not sent yet: it is due {due}.</>;
+      return job.trigger_time < now() - lateMs
+        ? <>Not sent, although it was due <Time at={job.trigger_time} />.</>
+        : <>Not sent yet: it is due {due}.</>;
     case "claimed":
       return "An attempt is under way.";
     case "retrying":
@@ -61,7 +68,7 @@ function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: 
   if (route.paused) return "Its route is paused. The job waits until the route is resumed.";
   if (activity?.held) {
     const reason = attempts?.length ? "" : longReason(activity.last_error ?? {});
-    return `Its route is held, because the recipient accepts nothing. ${reason}`;
+    return `${reason} Its route is held, and resumes by itself once the recipient accepts a request.`;
   }
   if (!isLate) return undefined;
   return route.concurrency || route.rate_per_s

@@ -5,13 +5,14 @@ import type { Job } from "../../api/types";
 import { Empty, Loaded, Name, Pager, StateBadge, Time } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
 import { type Column, Table } from "../../parts/Table";
-import { jobLink, link, routeLink } from "../../state/address";
+import { address, jobLink, link, routeLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { count } from "../../text/numbers";
 import { shortReason } from "../../text/reasons";
 import { ActionDialog } from "./ActionDialog";
 import { actions, fits, rules } from "./actions";
+import { Elsewhere } from "./Elsewhere";
 import { listPaceMs } from "./pace";
 
 interface Props<T> {
@@ -57,17 +58,24 @@ export function JobList<T extends Page<Job>>({ db, cursor, read, summary, footer
           {rows.length > 0 ? (
             <Table label="Jobs" columns={[may("write", db) && check, ...columns]} rows={rows}
               keyOf={(job) => `${job.collection}\n${job.id}`} />
-          ) : (
-            <Empty>
-              {value.cursor ? "No job was found so far. The search continues on the next page."
-                : "No job was found. By default, finished jobs are kept for a day, and dead ones for a week."}
-            </Empty>
-          )}
+          ) : value.cursor ? <Empty>No job was found so far. The search continues on the next page.</Empty>
+            : <NoJob db={db} />}
           <Pager current={cursor} next={value.cursor} />
           {footer(value)}
         </>
       )}</Loaded>
     </>
+  );
+}
+
+function NoJob({ db }: { db: string }) {
+  const { id_prefix, tags } = address.value.params;
+  return (
+    <div class="empty">
+      <p>No job was found in the database {db}.{id_prefix && " The search matches only the start of an id."}</p>
+      {(id_prefix || tags) && <Elsewhere db={db} query={{ id_prefix, tags }} />}
+      <p>By default, finished jobs are kept for a day, and dead ones for a week.</p>
+    </div>
   );
 }
 

@@ -74,9 +74,9 @@ function Details({ job, meta }: Found) {
             "Nominal time": job.nominal_time && <Time at={job.nominal_time} withDate />,
             Tags: Object.keys(job.tags ?? {}).length > 0 && <Tags job={job} />,
             Attempts: count(job.attempt_count),
-            "Last attempt": job.lateness_ms != null && `${duration(job.lateness_ms)} late`,
+            "Start of the last attempt": job.lateness_ms != null && `${duration(job.lateness_ms)} late`,
             Mode: job.mode?.replaceAll("_", " "),
-            Expires: job.expire_after_ms && `${duration(job.expire_after_ms)} after its trigger time`,
+            Expires: job.expire_after_ms && `${duration(job.expire_after_ms)} after its trigger time (expire_after_ms)`,
             Version: job.version,
           }} />
         </Card>

@@ -41,7 +41,7 @@ export function JobsPage({ db, params }: PageProps) {
   };
   return (
     <>
-      <Heading title="Jobs">
+      <Heading title={`Jobs in the database ${db}`}>
         <a class="button" href={linkHere({ watch: params.watch ? undefined : 1, cursor: params.cursor })}>
           {params.watch ? "Stop watching" : "Watch changes"}
         </a>

@@ -16,7 +16,7 @@ export function Timeline({ job }: { job: Job }) {
   const steps: Step[] = [
     { at: job.created_at, tone: "plain", title: "Created" },
     { at: job.trigger_time, tone: "plain", title: "Trigger time" },
-    ...attempts.map(stepOf),
+    ...attempts.map((attempt) => stepOf(attempt, job)),
   ];
   if (job.next_attempt_at && job.next_attempt_at !== job.trigger_time) {
     steps.push({ at: job.next_attempt_at, tone: "busy", title: "Next attempt" });
@@ -42,9 +42,9 @@ export function Timeline({ job }: { job: Job }) {
   );
 }
 
-const stepOf = (attempt: Attempt): Step => ({
+const stepOf = (attempt: Attempt, job: Job): Step => ({
   at: attempt.at,
   tone: attempt.error ? "bad" : "good",
-  title: `Attempt ${attempt.n}`,
+  title: attempt.n > job.attempt_count ? "Try, not counted as an attempt" : `Attempt ${attempt.n}`,
   detail: `${shortReason(attempt)}, after ${duration(attempt.ms)}`,
 });

@@ -15,6 +15,8 @@ const routeCountMax = 5;
 
 export const overdueFilter = { state: "scheduled,retrying", due_to: `-${exactDuration(lateMs)}` };
 
+const expiredFilter = { state: "expired", finished_from: "-1h" };
+
 interface Props {
   db: string;
   activity: Live<Activity>;
@@ -25,6 +27,7 @@ export function Attention({ db, activity, states }: Props) {
   const routes = useLive((signal) => readRoutes(db, signal), [db], 10_000);
   const byRoute = useLive((signal) => countByRoute(db, signal), [db], 5_000);
   const overdue = useLive((signal) => countJobs(db, queryOf(overdueFilter), signal), [db], 5_000);
+  const expired = useLive((signal) => countJobs(db, queryOf(expiredFilter), signal), [db], 10_000);
   const params = { path: { db } };
   const limits = useLive((signal) => ok(rest.GET("/database/{db}", { params, signal })), [db], 30_000);
   const cluster = useLive(async (signal) => (hasScope("cluster:read") ? readCluster(signal) : null), [], 5_000);
@@ -36,12 +39,13 @@ export function Attention({ db, activity, states }: Props) {
     ...(ofRoutes.length > routeCountMax ? [moreRoutes(ofRoutes.length - routeCountMax)] : []),
     ...(states.value ? stateConcerns(states.value.states) : []),
     ...(overdue.value?.total ? [lateJobs(overdue.value)] : []),
+    ...(expired.value?.total ? [expiredJobs(expired.value)] : []),
     ...(limits.value ? limitConcerns(limits.value) : []),
     ...(activity.value?.complete === false ? [incomplete()] : []),
   ].sort((a, b) => a.tone.localeCompare(b.tone));
 
   // The absence of concerns is good news only if every check has a result.
-  const checks: Live<unknown>[] = [activity, states, routes, byRoute, overdue, limits, cluster];
+  const checks: Live<unknown>[] = [activity, states, routes, byRoute, overdue, expired, limits, cluster];
   const error = checks.find((check) => check.error)?.error;
   return (
     <>
@@ -72,6 +76,13 @@ const lateJobs = ({ total, exact }: { total: number; exact: boolean }): Concern 
   title: `${exact ? "" : "At least "}${plural(total, "late job")}`,
   detail: `Due for more than ${duration(lateMs)}. The route may be paused, held or at its limit.`,
   href: link("jobs", overdueFilter),
+});
+
+const expiredJobs = ({ total, exact }: { total: number; exact: boolean }): Concern => ({
+  tone: "warn",
+  title: `${exact ? "" : "At least "}${plural(total, "job")} expired in the last hour`,
+  detail: "They were not delivered in time.",
+  href: link("jobs", expiredFilter),
 });
 
 const incomplete = (): Concern => ({

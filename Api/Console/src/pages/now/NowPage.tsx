@@ -11,14 +11,16 @@ import { absolute, duration, hour, minute, second } from "../../text/times";
 import { Attention } from "./Attention";
 import { lateMs } from "./concerns";
 import { DueChart } from "./DueChart";
+import { OtherDatabases } from "./OtherDatabases";
 
 export function NowPage({ db }: PageProps) {
   const activity = useLive((signal) => readActivity(db, signal), [db], 2_000);
   const counts = useLive((signal) => countJobs(db, {}, signal), [db], 2_000);
   return (
     <>
-      <Heading title="Now" />
+      <Heading title={`Now in the database ${db}`} />
       <Attention db={db} activity={activity} states={counts} />
+      <OtherDatabases db={db} />
       <Loaded live={counts}>{({ states }) => <StateTiles states={states} />}</Loaded>
       <div class="columns three">
         <DueChart db={db} title="Due in the next minute" stepMs={second} stepCount={60} everyMs={2_000} />

@@ -62,7 +62,7 @@ const Credentials = ({ route }: { route?: Route }) => (
       </div>
     ))}
     <div class="fields">
-      <Field label="New header" name="header_name" placeholder="Authorization" />
+      <Field label="New header" name="header_name" placeholder="e.g. Authorization" />
       <Field label="Its value" name="header_value" />
     </div>
     <Field label="New signing secret" name="secret" placeholder="whsec_…"

@@ -39,7 +39,9 @@ export function RoutePage({ db, params: { id = "" } }: PageProps) {
         <Note tone={health.tone === "bad" ? "bad" : "warn"}>
           <strong>Last error, <Time at={activity.last_error.at} />: {shortReason(activity.last_error)}.</strong>{" "}
           {longReason(activity.last_error)}{" "}
-          {activity.last_error.job && <a href={jobLink(activity.last_error.job)}>Show the job</a>}
+          {activity.last_error.job && (
+            <a href={jobLink(activity.last_error.job)}>Show the job {activity.last_error.job.id}</a>
+          )}
           {activity.held && <p>While the route is held, only probes are sent. Its jobs wait, and lose no attempts.</p>}
         </Note>
       )}
@@ -114,7 +116,7 @@ const Settings = ({ route }: { route: Route }) => (
     Rate: route.rate_per_s ? `at most ${count(route.rate_per_s)} a second` : "no limit",
     Order: route.prefer_new && "jobs that have just become due first",
     "Notifies of dead jobs": route.on_dead && <a href={routeLink(route.on_dead)}>{route.on_dead}</a>,
-    Headers: route.headers?.map(({ name }) => name).join(", "),
+    Headers: route.headers?.map(({ name }) => name).join(", ") || "none",
     "Signing secrets": route.secret_count || "none: requests are not signed",
     Authorities: route.authorities?.map(({ subject }) => subject).join("; "),
     "Client certificate": route.client_certificate && (

@@ -1,0 +1,26 @@
+import { ok, rest } from "../../api/client";
+import { Failure } from "../../parts/basics";
+import { useOtherDatabases } from "../../parts/Databases";
+import { link } from "../../state/address";
+import { useLive } from "../../state/live";
+
+/** Repeats a search by id or by tags in the other databases. Users often do not know the database of a job. */
+export function Elsewhere({ db, query }: { db: string; query: { id_prefix?: string; tags?: string } }) {
+  const { others, isAll } = useOtherDatabases(db);
+  const { value, error } = useLive(async (signal) => {
+    const pages = [];
+    for (const other of others) {
+      const params = { path: { db: other }, query: { ...query, limit: 1 } };
+      pages.push({ db: other, ...(await ok(rest.GET("/job/{db}", { params, signal }))) });
+    }
+    return pages;
+  }, [others, query], Infinity);
+  if (others.length === 0) return null;
+  if (error) return <Failure error={error}> The other databases were not searched.</Failure>;
+  if (!value) return <p>Searching the other databases…</p>;
+  const found = value.filter(({ jobs }) => jobs.length > 0);
+  const isComplete = isAll && value.every(({ cursor }) => !cursor);
+  return found.length === 0
+    ? <p>{isComplete ? "The other databases have none either." : "Other databases were searched only in part."}</p>
+    : <>{found.map(({ db }) => <p><a href={link("jobs", { db, ...query })}>Found in the database {db}</a></p>)}</>;
+}
