@@ -20,6 +20,10 @@ public sealed class FloodChecker(ViolationLog violations)
     /// <summary>The requests that an entry may cause for each replica that stores it.</summary>
     public const int RequestsPerEntry = 4;
 
+    /// <summary>The heartbeats that a read may cause: one for each other replica, including those that are joining.
+    /// </summary>
+    public const int RequestsPerRead = 4;
+
     /// <summary>The writes of a group's term and vote in a second, on all nodes.</summary>
     public const int HardStatesMax = 50;
 
@@ -39,13 +43,19 @@ public sealed class FloodChecker(ViolationLog violations)
         var counts = CountsOf(message.Group);
         counts.Requests++;
         var requestsMax = message.Group.IsSystem ? SystemRequestsMax : RequestsMax;
-        if (counts.Requests > requestsMax + (RequestsPerEntry * counts.Entries) && !counts.IsTold)
+        if (counts.Requests > requestsMax + (RequestsPerEntry * counts.Entries) + (RequestsPerRead * counts.Reads)
+            && !counts.IsTold)
         {
             counts.IsTold = true;
             violations.Add("message-flood", $"group {message.Group} sent {counts.Requests} requests within a second, "
-                + $"while its replicas stored {counts.Entries} entries; the last is {message.Kind} of {message.From}");
+                + $"for {counts.Reads} reads and {counts.Entries} stored entries; the last is {message.Kind} of "
+                + message.From);
         }
     }
+
+    /// <summary>A client has asked for a page of a list or a search. The leader confirms each with heartbeats.
+    /// </summary>
+    public void Read(GroupId group) => CountsOf(group).Reads++;
 
     /// <summary>A replica of a group has something to store: each time costs a sync, alone or with others.</summary>
     public void Stored(GroupId group, RaftReady ready)
@@ -83,6 +93,7 @@ public sealed class FloodChecker(ViolationLog violations)
         if (violations.NowUs - counts.SinceUs >= WindowUs)
         {
             (counts.SinceUs, counts.Requests, counts.Entries, counts.HardStates) = (violations.NowUs, 0, 0, 0);
+            counts.Reads = 0;
         }
 
         return counts;
@@ -95,6 +106,8 @@ public sealed class FloodChecker(ViolationLog violations)
         public long Requests { get; set; }
 
         public long Entries { get; set; }
+
+        public long Reads { get; set; }
 
         public int HardStates { get; set; }
 

@@ -81,6 +81,7 @@ public sealed partial class SimNode
         if (attachment is ListCall list)
         {
             _listCalls.Add(token, list);
+            _observer.Floods.Read(list.Group);
             loop.CallList(token, list.Group, list.Request);
             return;
         }

@@ -36,6 +36,7 @@ public sealed partial class SimNode
     private void TakeQuery(NodeLoop loop, ulong token, QueryCall call)
     {
         _queryCalls.Add(token, (call, _observer.Jobs.Operations.RowsOf(call.Group).Machine.Applied));
+        _observer.Floods.Read(call.Group);
         loop.CallQuery(token, call.Group, call.Query);
     }
 
