@@ -101,9 +101,11 @@ wait_ready "${numbers[@]}"
 wait_whole "${numbers[@]}"
 
 # A new node refuses searches and schedules until it has the cluster's feature level. tm repeats a refused request.
-for i in "${numbers[@]}"; do
-    tm job count demo --url "$(rest_url "$i")" > /dev/null
-done
+if [[ $there -eq 0 ]]; then
+    for i in "${numbers[@]}"; do
+        tm job count demo --url "$(rest_url "$i")" > /dev/null
+    done
+fi
 
 echo "$count nodes are ready:"
 for i in "${numbers[@]}"; do
