@@ -103,6 +103,15 @@ public sealed partial class NodeLog
         return true;
     }
 
+    /// <summary>Returns a slot to preallocate, even above the maximum. A start needs it to write to a full log,
+    /// because only a running node recycles. Report it with <see cref="OnPrepared"/>.</summary>
+    /// <returns>False if the last allocation has failed.</returns>
+    public bool TryTakeSpare(out int slot)
+    {
+        slot = _hasPrepareFailed ? -1 : _slots.BeginPrepare();
+        return !_hasPrepareFailed;
+    }
+
     /// <summary>Reports that a slot is fully allocated and durable, or that the disk had no room for it.</summary>
     /// <exception cref="InvariantViolationException">This slot was not requested.</exception>
     public void OnPrepared(int slot, bool succeeded, MonoMs now)

@@ -138,9 +138,14 @@ public sealed partial class NodeLoop
 
         _stores[group.Group] = store;
         _checkpoints[group.Group] = judged.Point.Index;
-        if (!core.Open(judged, store.Rows, Now))
+        while (!core.Open(judged, store.Rows, Now))
         {
-            throw new DiskFullException($"no room for the log of group {group.Group} in '{_options.LogDirectory}'");
+            if (!core.Engine.Log.TryTakeSpare(out var slot))
+            {
+                throw new DiskFullException($"no room for the log of group {group.Group} in '{_options.LogDirectory}'");
+            }
+
+            core.Engine.OnPrepared(slot, _disk.TryPrepareNow(slot), Now);
         }
 
         _observer.OnOpened(core, group.Group, group.Entries);

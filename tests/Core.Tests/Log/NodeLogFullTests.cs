@@ -35,6 +35,29 @@ public sealed class NodeLogFullTests
         Assert.InRange(kept, 8, 40);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_start_records_a_snapshot_in_a_full_log_if_the_disk_has_room_for_a_spare_slot(bool hasRoom)
+    {
+        var world = new LogWorld(LogWorld.SmallOptions with { SlotsMax = 12 });
+        world.Start(One);
+        world.Turn();
+        KeptAfterRefusal(world, growths: 3, reads: 2, slotsOfDisk: 12);
+        world.Recover();
+
+        var (spareCount, isRecorded) = (0, false);
+        while (!(isRecorded = world.Restart(One, new LogIndex(9_000), new Term(1), "snapshot"))
+            && world.Log.TryTakeSpare(out var slot))
+        {
+            world.Log.OnPrepared(slot, hasRoom, world.Now);
+            spareCount++;
+        }
+
+        Assert.Equal(hasRoom, isRecorded);
+        Assert.InRange(spareCount, 1, 2);
+    }
+
     [Fact]
     public void The_last_slot_takes_what_lives_in_the_oldest_segment_whatever_else_comes()
     {

@@ -26,6 +26,7 @@ public sealed class FixedBugTests
     [InlineData(100434, "the run of a redriven job was called a claim for a dead life of its route")]
     [InlineData(309307, "what a snapshot of the committed past made void was called lost")]
     [InlineData(3850, "a checkpoint read a damaged counter, and the node ended")]
+    [InlineData(2218, "a start had to record an installed snapshot in a full log, and failed for ever")]
     [InlineData(1142, "a group followed a step of the clocks after another, and its jobs waited for the whole step")]
     [InlineData(4647, "a disk counted as healthy while its slow syncs were still queued")]
     [InlineData(9198, "a leader's refusals counted as silence, because earlier tries had gone to a dead node")]
