@@ -53,7 +53,7 @@ public sealed class FloodChecker(ViolationLog violations)
         }
     }
 
-    /// <summary>A client has asked for a page of a list or a search. The leader confirms each with heartbeats.
+    /// <summary>A client has asked for a job or a page of jobs. The leader confirms each read with heartbeats.
     /// </summary>
     public void Read(GroupId group) => CountsOf(group).Reads++;
 

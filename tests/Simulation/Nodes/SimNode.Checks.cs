@@ -82,6 +82,7 @@ public sealed partial class SimNode
         if (call.Request.Kind == JobRequestKind.Get && _observer.Raft.TryGetGroup(call.Group, out var shadow))
         {
             _committedAtRead[token] = shadow.Committed;
+            _observer.Floods.Read(call.Group);
         }
     }
 
