@@ -21,11 +21,11 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     /// <summary>Vnodes keep a few more operations than are shown, so each shown one is known to all of them.</summary>
     private const int ShownMax = 50;
 
-    /// <summary>A start with a limit counts for as long as a dry run. So a limit that comes from a dry run can
-    /// usually be divided by exact counts.</summary>
+    /// <summary>The maximum time for counting jobs in a dry run, or before a start with a limit. The limit is divided
+    /// among the vnodes by their counts.</summary>
     private static readonly TimeSpan FullCountTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>A start without a limit counts only to show progress.</summary>
+    /// <summary>The maximum time for counting jobs before a start without a limit. Only the progress needs it.</summary>
     private static readonly TimeSpan ProgressCountTime = TimeSpan.FromSeconds(3);
 
     /// <summary>The database that the grain's key names. The test server sets it.</summary>

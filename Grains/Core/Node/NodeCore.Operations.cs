@@ -14,7 +14,7 @@ public sealed partial class NodeCore
     /// <summary>The pause after a step was refused or could not be proposed, in ms. No pause is longer.</summary>
     private const int UpkeepRetryMs = 100;
 
-    /// <summary>If a step has no answer after this time, the other vnodes continue. A leader may be unable to commit.
+    /// <summary>The maximum wait for a step, in ms. It keeps a vnode that cannot commit from blocking the others.
     /// </summary>
     private const int StepWaitMsMax = 1_000;
 

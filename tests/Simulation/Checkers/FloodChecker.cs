@@ -20,7 +20,7 @@ public sealed class FloodChecker(ViolationLog violations)
     /// <summary>The requests that an entry may cause for each replica that stores it.</summary>
     public const int RequestsPerEntry = 4;
 
-    /// <summary>The heartbeats that a read may cause: one for each other replica, including those that are joining.
+    /// <summary>The maximum number of heartbeats per read. The leader sends one to each follower and learner.
     /// </summary>
     public const int RequestsPerRead = 4;
 
