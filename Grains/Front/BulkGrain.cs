@@ -25,7 +25,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     /// among the vnodes by their counts.</summary>
     private static readonly TimeSpan FullCountTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>The maximum time for counting jobs before a start without a limit. Only the progress needs it.</summary>
+    /// <summary>The maximum time for counting jobs before a start without a limit.</summary>
     private static readonly TimeSpan ProgressCountTime = TimeSpan.FromSeconds(3);
 
     /// <summary>The database that the grain's key names. The test server sets it.</summary>
