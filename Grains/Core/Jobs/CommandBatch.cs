@@ -15,9 +15,16 @@ public sealed class CommandBatch
     /// <summary>The shortest command has a kind, flags, a time and two numbers.</summary>
     private const int CommandBytesMin = 5;
     private readonly ByteWriter _writer = new(1024);
+    private readonly int _bytesMax;
 
     /// <summary>Makes an empty batch.</summary>
-    public CommandBatch() => Clear();
+    /// <param name="entryBytesMax">The largest payload that the log accepts. If it is less than
+    /// <see cref="BytesMax"/>, the batch is full at this size.</param>
+    public CommandBatch(int entryBytesMax = BytesMax)
+    {
+        _bytesMax = Math.Min(entryBytesMax, BytesMax);
+        Clear();
+    }
 
     /// <summary>The cluster's feature level, which no command may exceed.</summary>
     public FeatureLevel Level { get; set; }
@@ -41,7 +48,7 @@ public sealed class CommandBatch
         Invariant.Require(command.LevelNeeded <= Level);
         var before = _writer.Length;
         command.Write(_writer);
-        if (Count > 0 && (_writer.Length > BytesMax || Count == CommandNumber.PositionsMax))
+        if (Count > 0 && (_writer.Length > _bytesMax || Count == CommandNumber.PositionsMax))
         {
             _writer.Truncate(before);
             return false;

@@ -28,7 +28,7 @@ public sealed class GroupReplica(
     public ProposedEntries Proposed { get; } = new();
 
     /// <summary>The commands of the entry that is proposed at the next turn.</summary>
-    public CommandBatch Batch { get; } = new();
+    public required CommandBatch Batch { get; init; }
 
     /// <summary>One waiter for each command in <see cref="Batch"/>, in order.</summary>
     public List<Waiter> BatchWaiters { get; } = [];

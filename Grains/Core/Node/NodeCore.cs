@@ -30,7 +30,11 @@ public sealed partial class NodeCore
         Routes = new RouteTable { Databases = new DatabaseTable { Defaults = options.Databases } };
         _usage = new DatabaseUsage(Routes, options.Databases, UseOf);
         Gate = new RouteGate(options.Gate, engine.Self, incarnation, draws.Next(), Routes);
-        var trigger = options.Trigger with { VNodeCount = options.VNodeCount };
+        var trigger = options.Trigger with
+        {
+            VNodeCount = options.VNodeCount,
+            EntryBytesMax = options.Engine.PayloadBytesMax,
+        };
         Trigger = new TriggerEngine(trigger, draws.Next(), Routes, Gate, Clock);
         _checkpoints = new CheckpointPolicy(options.Checkpoints);
         _changeMemory = new ChangeMemory(options.ChangeBytesMax);
@@ -177,6 +181,7 @@ public sealed partial class NodeCore
         var replica = new GroupReplica(group, id, store, LoadMachine(group, store), point)
         {
             Changes = new ChangeHistory(_changeMemory, point.Index),
+            Batch = new CommandBatch(_options.Engine.PayloadBytesMax),
         };
         _replicas[group] = replica;
         _order.Add(replica);

@@ -8,7 +8,7 @@ namespace TimeMachine.Core.Triggering;
 internal sealed class Outbox(TriggerContext context)
 {
     private readonly List<LedGroup> _posting = [];
-    private readonly CommandBatch _batch = new();
+    private readonly CommandBatch _batch = new(context.Options.EntryBytesMax);
     private readonly List<ScanRequest> _scans = [];
     private readonly List<ReadySend> _sends = [];
 

@@ -8,6 +8,10 @@ public sealed record TriggerOptions
     /// <summary>The cluster's number of vnodes. The node sets it from its own options.</summary>
     public int VNodeCount { get; init; } = 1;
 
+    /// <summary>The largest payload that the log accepts, in bytes. The node sets it from its own options. A larger
+    /// proposal would be refused each time that it is repeated.</summary>
+    public int EntryBytesMax { get; init; } = int.MaxValue;
+
     /// <summary>How far ahead jobs are kept in memory, in ms; at most 65,000. The window shrinks when memory is
     /// full.</summary>
     public int WindowMs { get; init; } = 60_000;

@@ -14,7 +14,7 @@ public sealed class SimHerd : ISimProcess
 {
     private const int CallsAtOnceMax = 256;
 
-    /// <summary>The calls of one message become one entry, which must fit into a small simulated log.</summary>
+    /// <summary>The calls of one message are proposed in one turn, so they must fit into a small log.</summary>
     private const int SegmentBytesPerCall = 340;
 
     private const int TryMs = 3_000;

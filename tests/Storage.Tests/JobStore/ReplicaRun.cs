@@ -30,6 +30,7 @@ internal sealed class ReplicaRun : IDisposable
         _replica = new GroupReplica(new GroupId(1), new ReplicaId(7), Store.Rows, Machine, point)
         {
             Changes = new ChangeHistory(new ChangeMemory(1 << 20), point.Index),
+            Batch = new CommandBatch(),
         };
     }
 
