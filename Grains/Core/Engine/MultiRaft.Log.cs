@@ -23,7 +23,6 @@ public sealed partial class MultiRaft
     private bool _hasOpenRecords;
     private long _lastSealed;
     private long _lastSynced;
-    private long _entryRoomBytes;
 
     private bool HasUnsynced => _hasOpenRecords || _lastSealed > _lastSynced;
 

@@ -7,6 +7,11 @@ namespace TimeMachine.Core.Engine;
 /// <content>Decides which entries from other nodes fit into the log.</content>
 public sealed partial class MultiRaft
 {
+    private long _entryRoomBytes;
+
+    // Null until a turn needs it, because computing it visits every uncommitted entry.
+    private long? _extraRoomBytes;
+
     /// <summary>Returns a message with as many of its entries as the log has room for.</summary>
     private RaftMessage Fit(RaftCore core, in RaftMessage message)
     {
@@ -26,7 +31,8 @@ public sealed partial class MultiRaft
                 return message;
             }
 
-            if (!TryTakeRoom(1, payload.Length, KeptBytes(core, message.Index + count + 1, kind)))
+            var keptBytes = KeptBytes(core, message.Index + count + 1, kind);
+            if (!TryTakeRoom(1, payload.Length, keptBytes) && !TryTakeExtraRoom(payload.Length))
             {
                 break;
             }
@@ -63,5 +69,50 @@ public sealed partial class MultiRaft
 
         _entryRoomBytes -= bytes;
         return true;
+    }
+
+    // A follower may keep refusing entries only while a checkpoint can make room for them. Without this rule:
+    //
+    // 1. Leaders A and B are cut off, and each fills its log with uncommitted entries of its own groups.
+    // 2. They are elected again. A new leader commits nothing before a follower has stored its whole log (paper 5.4.2).
+    // 3. Neither has room for the other's entries. Nothing commits, so no checkpoint ever makes room.
+    //
+    // So each turn may take an eighth of the entry room in addition, less the bytes that checkpoints can free. A full
+    // disk allows nothing in addition. The excess is limited, because each entry once fitted into its leader's log.
+    // Tests: RoomDeadlockTests.
+    private bool TryTakeExtraRoom(int payloadBytes)
+    {
+        _extraRoomBytes ??= _log.EntryRoomKeptBytes - CommittedLagBytes();
+        if (_extraRoomBytes <= 0 || !_log.IsHalfGarbage)
+        {
+            return false;
+        }
+
+        var bytes = LogFormat.RecordHeaderBytes + payloadBytes;
+        _extraRoomBytes -= bytes;
+        _entryRoomBytes -= bytes;
+        return true;
+    }
+
+    /// <summary>Returns the size of the entries that checkpoints can free without another commit.</summary>
+    private long CommittedLagBytes()
+    {
+        var bytes = 0L;
+        foreach (var slot in _open)
+        {
+            bytes += _log.LagBytesThrough(slot.Core.Group, slot.Core.CommitIndex);
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Ends the reservations of a turn. While a group waits for a free slot, no entries are written, so their
+    /// reservations must stay.</summary>
+    private void RenewRoom()
+    {
+        if (_blocked is null)
+        {
+            (_entryRoomBytes, _extraRoomBytes) = (_log.EntryRoomBytes, null);
+        }
     }
 }

@@ -73,9 +73,7 @@ public sealed partial class MultiRaft
         SealAll(turn.Now, output);
         MaintainLog(turn.Now, output);
         FlushLinks(turn, output);
-
-        // While a group waits for room, no entries are written, so their reservations must stay.
-        _entryRoomBytes = _blocked is null ? _log.EntryRoomBytes : _entryRoomBytes;
+        RenewRoom();
     }
 
     private void Tick(MonoMs now)

@@ -4,8 +4,6 @@ namespace TimeMachine.Core.Log;
 
 public sealed partial class NodeLog
 {
-    // The last free slot is reserved for recycling and GroupEnd records. Without it, a full log could never recycle.
-    private const int OrdinarySlotsReserved = 1;
     private const int RewriteSlotsReserved = 0;
     private const int VoteBytes = 8;
 

@@ -16,6 +16,7 @@ public sealed partial class NodeLog
     /// <returns>The batch to write and sync after all earlier ones; null if there is nothing to write.</returns>
     public LogBatch? Seal(MonoMs now)
     {
+        _isRunning = true;
         AddDamageMarks();
         var isOldestMoved = Recycle(now);
         if (_open.RecordCount == 0 && !isOldestMoved)

@@ -1,9 +1,20 @@
 namespace TimeMachine.Core.Log;
 
+// Only a checkpoint frees an entry, and only a commit allows a checkpoint. A commit may need new records on this node:
+// a vote, or more entries. If the log refused these at its configured size, the group could wait for ever. So the
+// configured size limits new work (EntryRoomBytes), and the log exceeds it in two cases (ADR 0035):
+//
+// 1. Live entries fill almost half of it. The limit grows with them (SlotsAllowed), so that recycling gains room.
+// 2. Recycling has taken the last free slot, and its copies may not fit there. The log allocates a spare slot.
+//
+// Ordinary records leave the spare slots free. Otherwise the log would grow each time that it is nearly full.
 public sealed partial class NodeLog
 {
-    // Slots allowed above the maximum when a crash left no free slot. Without one, the log could not recycle.
-    private const int SpareSlots = 4;
+    // How many of the slots above the limit are kept free for recycling.
+    private const int SpareSlotsMax = 4;
+
+    // Besides the slots for live entries, a log needs the current slot and a free one.
+    private const int WorkingSlots = 2;
 
     // Room in the last slot for ending a group that has live entries. Like a checkpoint, that can unblock a full log.
     private const int EndBytesReserved = LogFormat.BlockBytes;
@@ -12,13 +23,16 @@ public sealed partial class NodeLog
     private bool _hasPrepareFailed;
     private MonoMs _prepareFailedAt;
 
+    // Set by the first Seal. A start seals only if its records fill a whole batch.
+    private bool _isRunning;
+
     /// <summary>An estimate of the bytes that can still be appended: free slots, unallocated slots, and the space that
     /// recycling would free. It grows when checkpoints advance.</summary>
     public long FreeBytes
     {
         get
         {
-            var unallocated = _hasPrepareFailed ? 0 : Math.Max(0, _options.SlotsMax - _slots.AllocatedCount);
+            var unallocated = _hasPrepareFailed ? 0 : Math.Max(0, SlotsAllowed - _slots.AllocatedCount);
             var slots = _slots.FreeCount + unallocated - OrdinarySlotsReserved;
             var rest = _current is null ? 0 : _options.SegmentBytes - _current.EndOffset;
             var reclaimable = Math.Max(0, Math.Min(ClosedBytes, LiveBytesMax) - TotalLagBytes);
@@ -39,52 +53,68 @@ public sealed partial class NodeLog
         && (_slots.FreeCount == 0 || (_victim is null && !CanRecycleOldest));
 
     /// <summary>Whether checkpointed entries may be kept for peers. They use room that new work needs.</summary>
-    public bool HasRoomForPeers => !IsAtReserve && TotalLagBytes <= LiveBytesMax / 2;
+    public bool HasRoomForPeers => !IsAtReserve && TotalLagBytes <= Math.Min(LiveBytesMax, EntryBytesMax) / 2;
 
     /// <summary>The size of all groups' entries after their checkpoints.</summary>
     public long TotalLagBytes => _lag.Value;
 
-    /// <summary>How many bytes of entries the log still accepts. If entries without a checkpoint filled more than half
-    /// of the log, it could not be recycled, and there would be no room for votes.</summary>
+    /// <summary>How many more bytes of entries fit into the log at its configured size. Entries without a checkpoint
+    /// may fill half of it. The value is negative if they have exceeded that, and the log then grows.</summary>
     public long EntryRoomBytes => EntryBytesMax - TotalLagBytes;
 
-    /// <summary>The part of the entry room that a leader reserves for entries from other leaders. Without it, entries
-    /// that a new leader must commit first might find no room on any follower.</summary>
+    /// <summary>The part of the entry room, in bytes, that a leader leaves for entries from other leaders.</summary>
     public long EntryRoomKeptBytes => EntryBytesMax / 8;
 
     /// <summary>The room that is reserved for entries without commands, such as a new leader's first entry.</summary>
     public long EmptyEntryRoomBytes => EntryBytesMax / 32;
 
+    /// <summary>Whether live entries fill at most half of the slots that the log has or can allocate. Otherwise the
+    /// disk is full, and recycling would gain almost nothing.</summary>
+    public bool IsHalfGarbage => TotalLagBytes <= LiveBytesMax;
+
     // Claims and outcomes need room after new work is refused.
     private long EntryReserveBytes => Math.Min(_options.ReserveBytes, EntryBytesMax / 4);
 
     // A full disk does not lower this limit, because cancels and outcomes then use the reserve.
-    private long EntryBytesMax => Math.Max(_options.SlotsMax, _slots.AllocatedCount) * (long)_options.UsableBytes / 2;
-
-    // Recycling gains nothing if it mostly copies live bytes, so at least half of all slots must be garbage.
-    private bool IsHalfGarbage => TotalLagBytes <= LiveBytesMax;
+    private long EntryBytesMax => _options.SlotsMax * (long)_options.UsableBytes / 2;
 
     private long LiveBytesMax
     {
         get
         {
-            var allocated = _slots.AllocatedCount - (_slots.Preparing < 0 ? 0 : 1);
-            var slots = _hasPrepareFailed ? allocated : Math.Max(_options.SlotsMax, allocated);
+            var allocated = _slots.AllocatedCount - Math.Max(SpareCount, _slots.Preparing < 0 ? 0 : 1);
+            var slots = _hasPrepareFailed ? allocated : Math.Max(SlotsAllowed, allocated);
             return slots * (long)_options.UsableBytes / 2;
         }
     }
 
     private bool NeedsFreeSlot => _slots.FreeCount < _options.FreeSlots + OrdinarySlotsReserved;
 
-    private bool CanAllocate => !_hasPrepareFailed && _slots.AllocatedCount < SlotsLimit;
+    private bool CanAllocate => !_hasPrepareFailed && MayGrow;
 
-    // A start without a free slot always gets one. Each process that is killed while it recycles uses up a slot.
-    private int SlotsLimit => (_slots.FreeCount, _current) switch
+    private bool MayGrow => (_slots.FreeCount == 0 || _slots.AllocatedCount < SlotsAllowed) && HasSlotNumber;
+
+    // Recovery would not read a slot with a higher number.
+    private bool HasSlotNumber => _slots.AllocatedCount < LogRecovery.SlotsLimit;
+
+    // During the start, checkpoints are not yet known, so all entries appear to be live.
+    private int SlotsAllowed => _isRunning ? Math.Max(_options.SlotsMax, SlotsForLiveBytes) : _options.SlotsMax;
+
+    // In the worst case, each entry with its headers is just over half a segment, so each needs its own slot.
+    private int SlotsForLiveBytes
     {
-        (0, null) => Math.Max(_slots.AllocatedCount + 1, _options.SlotsMax),
-        (0, _) => _options.SlotsMax + SpareSlots,
-        _ => _options.SlotsMax,
-    };
+        get
+        {
+            var bytesMin = (_options.UsableBytes / 2) - LogFormat.BatchOverheadBytes - LogFormat.RecordOverheadBytes;
+            return (int)((TotalLagBytes + bytesMin - 1) / bytesMin) + WorkingSlots;
+        }
+    }
+
+    // Nothing is recycled during the start, so no spare slots are reserved then.
+    private int SpareCount => _isRunning ? Math.Clamp(_slots.AllocatedCount - SlotsAllowed, 0, SpareSlotsMax) : 0;
+
+    // The last free slot is reserved for recycling and GroupEnd records. Without it, a full log could never recycle.
+    private int OrdinarySlotsReserved => 1 + SpareCount;
 
     /// <summary>Returns a slot to preallocate, which another thread may do while batches are written. Report it with
     /// <see cref="OnPrepared"/> before the next call. At startup, repeat until this returns false.</summary>
@@ -92,9 +122,8 @@ public sealed partial class NodeLog
     {
         prepare = default;
         var isTooSoon = _hasPrepareFailed && now - _prepareFailedAt < _options.PrepareRetryMs;
-        var isOfNoUse = !NeedsFreeSlot || _slots.AllocatedCount >= SlotsLimit
-            || (!_hasPrepareFailed && IsRecyclingEnough(now));
-        if (_slots.Preparing >= 0 || isTooSoon || isOfNoUse)
+        var isNeeded = _hasPrepareFailed ? NeedsFreeSlot || !IsHalfGarbage : NeedsFreeSlot && !IsRecyclingEnough(now);
+        if (_slots.Preparing >= 0 || isTooSoon || !isNeeded || !MayGrow)
         {
             return false;
         }
@@ -105,11 +134,11 @@ public sealed partial class NodeLog
 
     /// <summary>Returns a slot to preallocate, even above the maximum. A start needs it to write to a full log,
     /// because only a running node recycles. Report it with <see cref="OnPrepared"/>.</summary>
-    /// <returns>False if the last allocation has failed.</returns>
+    /// <returns>False if the last allocation has failed, or if all slot numbers are in use.</returns>
     public bool TryTakeSpare(out int slot)
     {
-        slot = _hasPrepareFailed ? -1 : _slots.BeginPrepare();
-        return !_hasPrepareFailed;
+        slot = !_hasPrepareFailed && HasSlotNumber ? _slots.BeginPrepare() : -1;
+        return slot >= 0;
     }
 
     /// <summary>Reports that a slot is fully allocated and durable, or that the disk had no room for it.</summary>

@@ -82,6 +82,21 @@ public sealed partial class NodeLog
     /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
     public long LagBytes(GroupId group) => Find(group).LagBytes;
 
+    /// <summary>How many bytes a checkpoint at <paramref name="index"/> would free. The cost is linear in the number of
+    /// entries after that index.</summary>
+    /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
+    public long LagBytesThrough(GroupId group, LogIndex index)
+    {
+        var log = Find(group);
+        var bytes = log.LagBytes;
+        for (var later = log.Entries.Last; later > index && later > log.Checkpoint; later -= 1)
+        {
+            bytes -= log.Entries[later].Length;
+        }
+
+        return bytes;
+    }
+
     /// <summary>Whether the group has a live or damaged replica here.</summary>
     public bool Has(GroupId group) => _groups.ContainsKey(group.Value);
 

@@ -10,8 +10,8 @@ public sealed class NodeLogSettings : IValidatableObject
     [Range(1, 1_023)]
     public int SegmentMib { get; set; } = 64;
 
-    /// <summary>The maximum number of segment files: 8 to 65,536. At the limit, the node refuses new work until a
-    /// checkpoint has freed a segment.</summary>
+    /// <summary>The number of segment files: 8 to 65,536. If all are in use, the node refuses new work until a
+    /// checkpoint has freed a segment. It adds files only to finish work that the cluster has accepted.</summary>
     [Range(8, 65_536)]
     public int SegmentsMax { get; set; } = 48;
 

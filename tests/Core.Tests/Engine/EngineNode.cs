@@ -59,6 +59,9 @@ internal sealed class EngineNode
     /// <summary>Whether slots that are to be prepared stay under way.</summary>
     public bool IsPrepareHeld { get; set; }
 
+    /// <summary>The number of slots that fit on the disk.</summary>
+    public int SlotsOfDisk { get; set; } = int.MaxValue;
+
     /// <summary>The parts of snapshots that arrived; the test answers them.</summary>
     public List<ChunkArrival> Arrivals { get; } = [];
 
@@ -119,8 +122,13 @@ internal sealed class EngineNode
     {
         while (!IsPrepareHeld && (_toPrepare.TryDequeue(out var next) || Engine.Log.TryTakePrepare(now, out next)))
         {
-            _disk.Prepare(next.Slot);
-            Engine.OnPrepared(next.Slot, succeeded: true, now);
+            var hasRoom = SlotCount < SlotsOfDisk;
+            if (hasRoom)
+            {
+                _disk.Prepare(next.Slot);
+            }
+
+            Engine.OnPrepared(next.Slot, hasRoom, now);
         }
     }
 

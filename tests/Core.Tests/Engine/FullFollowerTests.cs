@@ -3,10 +3,12 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Tests.Engine;
 
-/// <summary>A follower gets more entries than its log can hold beside what must always find room.</summary>
+/// <summary>A follower gets more entries than it has room for. The first are committed, but have no checkpoint.
+/// </summary>
 public sealed class FullFollowerTests
 {
     private const int EntryBytes = 4_000;
+    private const int CommittedCount = 16;
     private static readonly GroupId Group = new(1);
     private static readonly Member Leader = new(new ReplicaId(11), new NodeId(1), MemberKind.Voter);
     private static readonly Member Other = new(new ReplicaId(13), new NodeId(3), MemberKind.Voter);
@@ -25,9 +27,20 @@ public sealed class FullFollowerTests
 
     private RaftCore Core => _node.Engine.Find(Group)!;
 
-    [Fact]
-    public void Votes_find_room_whatever_a_leader_sent_that_is_not_committed()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    public void Votes_find_room_whatever_a_leader_sent_that_is_not_committed(int countAfterCheckpoint)
     {
+        var last = (int)Core.Log.LastIndex.Value;
+        for (var sent = 0; sent < countAfterCheckpoint; sent++)
+        {
+            _node.Engine.OnCheckpoint(Group, new LogIndex(CommittedCount));
+            Turn();
+            Send(AppendBehind(last + sent, commit: CommittedCount));
+        }
+
+        Assert.Equal(last + countAfterCheckpoint, Core.PersistedIndex.Value);
         for (var term = 2; term < 500; term++)
         {
             Send(new RaftMessage
@@ -95,22 +108,15 @@ public sealed class FullFollowerTests
         while (Core.Log.LastIndex.Value > last && last < 10_000)
         {
             last = (int)Core.Log.LastIndex.Value;
-            Deliver(AppendBehind(last, commit: 0, entryBytes));
+            Send(AppendBehind(last, commit: CommittedCount, entryBytes));
         }
-
-        Turn();
     }
 
     private void Send(in RaftMessage message)
     {
-        Deliver(message);
-        Turn();
-    }
-
-    private void Deliver(in RaftMessage message)
-    {
         var from = message.From == Leader.Replica ? Leader.Node : Other.Node;
         PeerMessages.Deliver(_node, message, from, new MonoMs(_nowMs));
+        Turn();
     }
 
     private void Turn()

@@ -40,11 +40,17 @@ public sealed class NodeLogFullTests
     [InlineData(false)]
     public void A_start_records_a_snapshot_in_a_full_log_if_the_disk_has_room_for_a_spare_slot(bool hasRoom)
     {
-        var world = new LogWorld(LogWorld.SmallOptions with { SlotsMax = 12 });
-        world.Start(One);
-        world.Turn();
-        KeptAfterRefusal(world, growths: 3, reads: 2, slotsOfDisk: 12);
+        var world = ALogWithLivingSegments(segments: 1, entries: 1);
+        while (Grow(world, One) == LogAppendStatus.Appended)
+        {
+            // Recycling gets no reads, so it cannot free the oldest segment.
+            SealAndSync(world);
+            world.PrepareOne();
+            world.Checkpoint(One, world.Model.Groups[One.Value].Last);
+        }
+
         world.Recover();
+        Assert.Equal(world.Options.SlotsMax, world.Disk.SlotCount);
 
         var (spareCount, isRecorded) = (0, false);
         while (!(isRecorded = world.Restart(One, new LogIndex(9_000), new Term(1), "snapshot"))

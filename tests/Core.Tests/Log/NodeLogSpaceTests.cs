@@ -8,15 +8,13 @@ public sealed class NodeLogSpaceTests
     private static readonly GroupId Two = new(2);
 
     [Fact]
-    public void A_log_full_of_unfinished_entries_says_so_and_goes_on_when_a_checkpoint_moves()
+    public void A_disk_full_of_live_entries_is_reported_and_a_checkpoint_ends_that()
     {
         var world = new LogWorld();
         world.Start(One);
         Fill(world, One);
 
-        Assert.True(world.Log.IsFull);
         Assert.True(world.Log.IsAtReserve);
-        Assert.True(world.Disk.SlotCount <= world.Options.SlotsMax);
         world.Recover();
         world.Model.ShouldBe(world.Recovered, world.Model);
 
@@ -276,13 +274,24 @@ public sealed class NodeLogSpaceTests
         Assert.NotNull(world.Marker());
     }
 
+    /// <summary>Fills the log on a disk that has room for the configured slots only.</summary>
     private static void Fill(LogWorld world, GroupId group)
     {
         for (var turn = 0; turn < 200 && !(world.Log.IsFull && Grow(world, group) == LogAppendStatus.NoSpace); turn++)
         {
             Grow(world, group);
-            world.Turn();
+            Keep(world);
+            if (world.Disk.SlotCount < world.Options.SlotsMax)
+            {
+                world.PrepareOne();
+            }
+            else
+            {
+                FailPrepare(world);
+            }
         }
+
+        Assert.True(world.Log.IsFull);
     }
 
     private static void FailPrepare(LogWorld world)

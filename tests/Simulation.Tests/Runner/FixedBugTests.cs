@@ -27,6 +27,8 @@ public sealed class FixedBugTests
     [InlineData(309307, "what a snapshot of the committed past made void was called lost")]
     [InlineData(3850, "a checkpoint read a damaged counter, and the node ended")]
     [InlineData(2218, "a start had to record an installed snapshot in a full log, and failed for ever")]
+    [InlineData(3767, "followers had no room for the uncommitted entries of a new leader")]
+    [InlineData(3929, "recycling had no room for its copies, and the log allocated no slot")]
     [InlineData(1142, "a group followed a step of the clocks after another, and its jobs waited for the whole step")]
     [InlineData(4647, "a disk counted as healthy while its slow syncs were still queued")]
     [InlineData(9198, "a leader's refusals counted as silence, because earlier tries had gone to a dead node")]
@@ -43,6 +45,14 @@ public sealed class FixedBugTests
     public void A_replica_that_installs_a_snapshot_while_applies_are_held_back_applies_the_later_entries()
     {
         var result = SeedRunner.RunOne(30280, new NodeSetup(isMixed: true));
+
+        Assert.Empty(result.Violations);
+    }
+
+    [Fact]
+    public void A_new_leader_repeats_more_inherited_claims_than_fit_into_one_entry()
+    {
+        var result = SeedRunner.RunOne(63, new NodeSetup(hasSmallLogs: true));
 
         Assert.Empty(result.Violations);
     }

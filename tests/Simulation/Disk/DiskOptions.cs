@@ -9,7 +9,7 @@ namespace TimeMachine.Simulation.Disk;
 public readonly record struct LogDiskOptions(
     int SegmentBytes = 65_536, int SlotsMax = 64, int BlockBytes = 512, int SyncUs = 200, int SyncJitterUs = 300)
 {
-    /// <summary>A log that a crash left without a free slot allocates a few more.</summary>
+    /// <summary>The slots that fit on the disk. A log that uses them all violates the rule log-grown.</summary>
     public int SlotsLimit => SlotsMax + 16;
 }
 

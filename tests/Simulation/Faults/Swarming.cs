@@ -24,6 +24,7 @@ public static class Swarming
 
     private const int SegmentBytesOfHerd = 1 << 20;
 
+    private const int SegmentBytesMin = 16_384;
     private const int SlotsMax = 64;
     private const int SlotsFew = 6;
     private const int LogBytesPerGroup = 24 * 1_024;
@@ -68,6 +69,19 @@ public static class Swarming
             HerdSize = herdSize,
         };
     }
+
+    /// <summary>Gives a run a herd and the smallest logs, so that the logs fill up. A large herd is left as it is.
+    /// </summary>
+    public static SwarmConfig WithSmallLogs(SwarmConfig swarm)
+    {
+        ArgumentNullException.ThrowIfNull(swarm);
+        var slots = SlotsNeeded(swarm.VNodeCount, SegmentBytesMin);
+        var disk = swarm.LogDisk with { SegmentBytes = SegmentBytesMin, SlotsMax = slots };
+        return swarm.HasLargeHerd ? swarm : swarm with { HerdSize = UsualHerd, LogDisk = disk };
+    }
+
+    private static int SlotsNeeded(int vnodeCount, int segmentBytes) =>
+        Math.Max(SlotsFew, vnodeCount * LogBytesPerGroup / segmentBytes);
 
     /// <summary>In a third of the runs, checkpoints and snapshots take seconds, so that other events happen during
     /// them. A large herd is excluded, because its snapshots would take longer than the run.</summary>
@@ -133,11 +147,10 @@ public static class Swarming
     /// <summary>Half of the runs have few slots, so that each is soon reused.</summary>
     private static LogDiskOptions DrawLogDisk(Draws draws, int vnodeCount)
     {
-        var segmentBytes = 16_384 << draws.Index(4);
-        var slotsNeeded = Math.Max(SlotsFew, vnodeCount * LogBytesPerGroup / segmentBytes);
+        var segmentBytes = SegmentBytesMin << draws.Index(4);
         return new LogDiskOptions(
             SegmentBytes: segmentBytes,
-            SlotsMax: draws.Chance(1, 2) ? slotsNeeded : SlotsMax,
+            SlotsMax: draws.Chance(1, 2) ? SlotsNeeded(vnodeCount, segmentBytes) : SlotsMax,
             BlockBytes: draws.Chance(1, 2) ? 512 : 4_096,
             SyncUs: (int)draws.Between(50, 2_000),
             SyncJitterUs: (int)draws.Between(50, 4_000));

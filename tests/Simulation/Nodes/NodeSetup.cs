@@ -10,7 +10,8 @@ namespace TimeMachine.Simulation.Nodes;
 /// <summary>Builds the product's own cluster in a world: nodes, clients, recipients, checkers.</summary>
 /// <param name="hasFiles">Whether the job stores are the product's own, on disks in memory.</param>
 /// <param name="isMixed">Whether the nodes always begin with two versions of the program.</param>
-public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false) : ISimulationSetup
+/// <param name="hasSmallLogs">Whether runs have small logs, and enough jobs to fill them.</param>
+public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false, bool hasSmallLogs = false) : ISimulationSetup
 {
     /// <summary>True time of the run's start, in microseconds since 1970.</summary>
     public const long EpochUs = SimClock.EpochMs * 1_000;
@@ -22,11 +23,15 @@ public sealed class NodeSetup(bool hasFiles = false, bool isMixed = false) : ISi
     private const int ListerCount = 3;
 
     /// <inheritdoc/>
+    public SwarmConfig Adjust(SwarmConfig drawn) => hasSmallLogs ? Swarming.WithSmallLogs(drawn) : drawn;
+
+    /// <inheritdoc/>
     public IClusterUnderTest Build(SimRun run)
     {
         ArgumentNullException.ThrowIfNull(run);
         var world = run.World;
-        world.ReplayOptions = (hasFiles ? " --files" : "") + (isMixed ? " --mixed" : "");
+        world.ReplayOptions = (hasFiles ? " --files" : "") + (isMixed ? " --mixed" : "")
+            + (hasSmallLogs ? " --small-logs" : "");
         var checks = new JobCheckOptions { CommonClock = world.CommonClock };
         var observer = new SimObserver(
             world.Draws.Recipients.Next(), checks, () => EpochUs + world.NowUs, world.Violate);

@@ -73,6 +73,7 @@ public sealed class RunJudge : IChecker
             node.CheckSlots();
             node.CheckLevel();
             node.CheckIndexes();
+            CheckLogSize(world, node);
             world.Trace($"node {node.Host.Address}: {node.Core?.Describe(node.Host.Clock.Mono) ?? "down"}");
             foreach (var raft in node.Core?.Engine.Groups ?? [])
             {
@@ -99,6 +100,16 @@ public sealed class RunJudge : IChecker
         }
 
         Invariant.Require(_run.World == world);
+    }
+
+    /// <summary>A log may exceed its configured size to escape a deadlock, but it must not keep growing.</summary>
+    private void CheckLogSize(World world, SimNode node)
+    {
+        var (slotCount, disk) = (node.Host.LogDisk.Slots.Count, _run.Swarm.LogDisk);
+        if (slotCount >= disk.SlotsLimit)
+        {
+            world.Violate("log-grown", $"node {node.Host.Address} has {slotCount} slots instead of {disk.SlotsMax}");
+        }
     }
 
     /// <summary>Checks that the run was large enough to be a useful test.</summary>

@@ -6,6 +6,9 @@ namespace TimeMachine.Simulation.Runner;
 /// seed.</summary>
 public interface ISimulationSetup
 {
+    /// <summary>Returns the configuration to run in place of the one that the seed drew.</summary>
+    public SwarmConfig Adjust(SwarmConfig drawn) => drawn;
+
     /// <summary>Adds hosts, clients, recipients and checkers to a fresh run.</summary>
     /// <remarks>Nodes have the addresses 1 to <see cref="SwarmConfig.NodeCount"/>; all get their hosts (and disks)
     /// here, those

@@ -7,7 +7,7 @@ public sealed record RunnerOptions
 {
     /// <summary>The ways to call the simulator.</summary>
     public const string Usage = """
-        dotnet run -c Release --project tests/Simulation -- [what] [--threads T] [--kernel] [--files] [--mixed]
+        dotnet run -c Release --project tests/Simulation -- [what] [--threads T] [options]
           --seeds N [--first-seed S]   run N seeds (default 100) from S (default 1)
           --minutes M [--first-seed S] run seeds for M minutes
           --seed S                     run one seed with a readable trace
@@ -15,6 +15,7 @@ public sealed record RunnerOptions
           --mutant NAMES [--seeds N]   the same for one, or several with commas between
           --kernel                     run the kernel's own toy cluster instead of the real one
           --mixed                      begin every run with nodes of two versions; else one run in four does
+          --small-logs                 use small logs, and enough jobs to fill them
           --files                      keep job stores in the product's own files, on disks in memory: slow
         """;
 
@@ -48,6 +49,9 @@ public sealed record RunnerOptions
     /// <summary>Whether every run begins with nodes of two versions.</summary>
     public bool IsMixed { get; init; }
 
+    /// <summary>Whether runs have small logs, and enough jobs to fill them.</summary>
+    public bool HasSmallLogs { get; init; }
+
     /// <summary>Reads the command line.</summary>
     /// <param name="args">The arguments behind <c>--</c>.</param>
     /// <param name="error">What is wrong, if null is returned.</param>
@@ -60,13 +64,14 @@ public sealed record RunnerOptions
         {
             var name = args[i];
             var value = i + 1 < args.Count ? args[i + 1] : "";
-            if (name is "--mutants" or "--kernel" or "--files" or "--mixed")
+            if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs")
             {
                 options = name switch
                 {
                     "--kernel" => options with { IsKernelOnly = true },
                     "--files" => options with { HasFiles = true },
                     "--mixed" => options with { IsMixed = true },
+                    "--small-logs" => options with { HasSmallLogs = true },
                     _ => options with { RunsMutants = true },
                 };
                 continue;

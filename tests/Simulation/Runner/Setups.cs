@@ -15,6 +15,8 @@ public static class Setups
     public static ISimulationSetup For(RunnerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return options.IsKernelOnly ? new ToySetup() : new Nodes.NodeSetup(options.HasFiles, options.IsMixed);
+        return options.IsKernelOnly
+            ? new ToySetup()
+            : new Nodes.NodeSetup(options.HasFiles, options.IsMixed, options.HasSmallLogs);
     }
 }

@@ -20,9 +20,10 @@ public sealed class SimRun
     public SimRun(World world, ISimulationSetup setup, SwarmConfig? swarm)
     {
         ArgumentNullException.ThrowIfNull(world);
+        ArgumentNullException.ThrowIfNull(setup);
         _setup = setup;
         World = world;
-        Swarm = swarm ?? Swarming.Draw(world.Draws.Swarm);
+        Swarm = swarm ?? setup.Adjust(Swarming.Draw(world.Draws.Swarm));
         Network = new SimNetwork(world, Swarm.UsualLink);
     }
 
