@@ -9,8 +9,8 @@ internal static class Hints
         { MayHaveTakenEffect: true } => "Check the current state before you repeat the command.",
         { Status: null } => "Start a cluster with 'tm dev', or choose another one with --url or --profile.",
         { Code: "E024" } => "Give a valid API key with --key, $TIME_MACHINE_KEY or 'tm profile set'.",
-        { Code: "E001", Details.Field: { } field } when session.OptionFor(field) is { } option =>
-            $"The option {option} sets {field}.",
+        { Code: "E001", Details.Field: { } field } when session.OptionFor(field) is { } option
+            && option != $"--{field}" => $"The option {option} sets {field}.",
         { Code: "E002" } => "'tm job list DATABASE COLLECTION' shows the jobs. Finished jobs disappear after a day. "
             + "A schedule keeps only its last ten, unless --keep-last says otherwise.",
         { Code: "E003" } => "'tm job replace' replaces the job, and 'tm job move' changes its time.",

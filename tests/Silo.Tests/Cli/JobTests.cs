@@ -40,6 +40,17 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
     }
 
     [Fact]
+    public async Task An_error_names_the_option_of_a_field_only_if_their_names_differ()
+    {
+        var zone = await _tm.RunAsync("schedule preview --cron @daily --zone Nowhere");
+        var cron = await _tm.RunAsync("schedule preview --cron @dayly");
+
+        Assert.Equal((1, 1), (zone.Status, cron.Status));
+        Assert.Contains("The option --zone sets time_zone.", zone.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("The option", cron.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Jobs_are_found_counted_and_moved_by_their_tags()
     {
         const string Tagged = """{"id":"a","route":"one","trigger_time":"2090-01-01T05:00Z","tags":{"c":"7"}}""";
