@@ -24,6 +24,10 @@ public static class Swarming
 
     private const int SegmentBytesOfHerd = 1 << 20;
 
+    /// <summary>More time after the faults. A small log with slow checkpoints passes only some 50 jobs a second.
+    /// </summary>
+    private const long SmallLogCalmUs = 180_000_000;
+
     private const int SegmentBytesMin = 16_384;
     private const int SlotsMax = 64;
     private const int SlotsFew = 6;
@@ -77,7 +81,8 @@ public static class Swarming
         ArgumentNullException.ThrowIfNull(swarm);
         var slots = SlotsNeeded(swarm.VNodeCount, SegmentBytesMin);
         var disk = swarm.LogDisk with { SegmentBytes = SegmentBytesMin, SlotsMax = slots };
-        return swarm.HasLargeHerd ? swarm : swarm with { HerdSize = UsualHerd, LogDisk = disk };
+        var endUs = swarm.EndUs + SmallLogCalmUs;
+        return swarm.HasLargeHerd ? swarm : swarm with { HerdSize = UsualHerd, LogDisk = disk, EndUs = endUs };
     }
 
     private static int SlotsNeeded(int vnodeCount, int segmentBytes) =>
