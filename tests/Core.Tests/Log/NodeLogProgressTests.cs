@@ -18,7 +18,7 @@ public sealed class NodeLogProgressTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Every_record_finds_room_and_the_log_grows_only_a_little(int entryBytes, int livePercent, int readsPerTurn)
+    public void Every_record_finds_room_and_growth_is_limited(int entryBytes, int livePercent, int readsPerTurn)
     {
         var world = ALogWithLiveEntries(entryBytes, livePercent, readsPerTurn);
         var random = new SplitMix64((ulong)entryBytes);
