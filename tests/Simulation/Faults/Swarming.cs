@@ -24,7 +24,7 @@ public static class Swarming
 
     private const int SegmentBytesOfHerd = 1 << 20;
 
-    /// <summary>More time after the faults. A small log with slow checkpoints passes only some 50 jobs a second.
+    /// <summary>More time after the faults. A small log with slow checkpoints delivers only about 50 jobs a second.
     /// </summary>
     private const long SmallLogCalmUs = 180_000_000;
 
