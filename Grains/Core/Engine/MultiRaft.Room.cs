@@ -77,9 +77,9 @@ public sealed partial class MultiRaft
     // 2. They are elected again. A new leader commits nothing before a follower has stored its whole log (paper 5.4.2).
     // 3. Neither has room for the other's entries. Nothing commits, so no checkpoint ever makes room.
     //
-    // So each turn may take an eighth of the entry room in addition, less the bytes that checkpoints can free. A full
-    // disk allows nothing in addition. The excess is limited, because each entry once fitted into its leader's log.
-    // Tests: RoomDeadlockTests.
+    // So each turn gets extra room: an eighth of the entry room, minus the bytes that checkpoints can free. There is
+    // none if an allocation has failed and live entries fill over half of the slots. The total is limited, because
+    // each entry once fitted into its leader's log. Tests: RoomDeadlockTests.
     private bool TryTakeExtraRoom(int payloadBytes)
     {
         _extraRoomBytes ??= _log.EntryRoomKeptBytes - CommittedLagBytes();

@@ -15,8 +15,8 @@ public sealed record LogOptions
     /// <summary>The size of every segment, in bytes; a multiple of 4,096. Fixed for the life of a log.</summary>
     public int SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>The configured number of slots (segment files): 4 to 65,536. At this number, only recycling frees
-    /// space. The log exceeds it only when recycling needs more room; see NodeLog.Space.cs.</summary>
+    /// <summary>The configured number of slots (segment files): 4 to 65,536. The log allocates more only when
+    /// recycling or a start needs them; see NodeLog.Space.cs.</summary>
     public int SlotsMax { get; init; } = 48;
 
     /// <summary>The number of slots kept free: 2 to <see cref="SlotsMax"/> - 2. The reserve may need more.</summary>

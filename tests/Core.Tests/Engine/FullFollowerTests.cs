@@ -3,8 +3,8 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Tests.Engine;
 
-/// <summary>A follower gets more entries than it has room for. The first are committed, but have no checkpoint.
-/// </summary>
+/// <summary>A follower gets more entries than it has room for. The first entries are committed, but no
+/// checkpoint covers them.</summary>
 public sealed class FullFollowerTests
 {
     private const int EntryBytes = 4_000;
