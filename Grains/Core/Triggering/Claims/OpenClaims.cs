@@ -147,10 +147,14 @@ internal sealed class OpenClaims
 
     public void OnResponseClosed(GroupId groupId, CommandNumber claim) => _outcomes.OnResponseClosed(groupId, claim);
 
+    /// <summary>Forgets a claim whose outcome was applied, unless its request is still open on this node.</summary>
+    /// <remarks>That happens when the leadership moves away and back: the leader in between gives up on the attempt,
+    /// and forwards that outcome. The request must keep its slots. When it ends, its own outcome settles the claim
+    /// here, even if the state machine ignores that outcome.</remarks>
     public void OnSettled(LedGroup group, in JobEffect effect)
     {
         group.HasDoneSinceFloor = true;
-        if (group.ClaimsByNumber.TryGetValue(effect.Claim, out var claim))
+        if (group.FindClaim(effect.Claim) is { IsSending: false } claim)
         {
             _table.Settle(claim);
         }

@@ -62,10 +62,10 @@ internal sealed class Outcomes(
     /// <summary>Proposes an outcome or forwards it to the new leader. The claim keeps it until it is applied.</summary>
     public void Resolve(ClaimRecord claim, RecordOutcome outcome)
     {
-        table.FreeGate(claim);
         claim.Outcome = outcome;
         claim.Stage = ClaimStage.Ended;
         claim.TimerAt = default;
+        table.FreeGate(claim);
         if (claim.Group.IsOver)
         {
             table.FreeSlots(claim);
