@@ -47,7 +47,8 @@ internal enum ClaimSlots : byte
 /// is certain that the job still waits.</summary>
 internal readonly record struct UnclaimedJob(DueJob Job, bool InBacklog, bool IsConfirmed);
 
-/// <summary>A claim that this node tracks, from its proposal until its outcome is applied.</summary>
+/// <summary>A claim that this node tracks, from its proposal until its attempt has ended and it is settled.
+/// </summary>
 internal sealed class ClaimRecord
 {
     public required LedGroup Group { get; set; }
@@ -128,7 +129,11 @@ internal sealed class ClaimRecord
     /// <summary>The outcome to apply; null until it is known.</summary>
     public RecordOutcome? Outcome { get; set; }
 
-    /// <summary>The previous claim of the same job, which may already be settled.</summary>
+    /// <summary>Whether its outcome counts even after another leader has recorded the attempt as unknown.</summary>
+    public bool CanCorrectUnknown =>
+        Mode == DeliveryMode.AtMostOnce && Outcome?.Outcome is OutcomeKind.Complete or OutcomeKind.Dead;
+
+    /// <summary>The previous claim of the same job in its group.</summary>
     public ClaimRecord? Older { get; set; }
 
     /// <summary>The index in <see cref="LedGroup.Claims"/>.</summary>

@@ -67,7 +67,7 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     public bool TryFindProposed(JobKey key, CommandNumber version, out ClaimRecord claim)
     {
         ClaimsByKey.TryGetValue(key, out claim!);
-        while (claim is not null && (claim.Stage == ClaimStage.Settled || claim.Version != version))
+        while (claim is not null && claim.Version != version)
         {
             claim = claim.Older!;
         }
@@ -87,7 +87,6 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
         }
     }
 
-    /// <summary>The claim must already be settled.</summary>
     public void Remove(ClaimRecord claim)
     {
         var last = Claims[^1];
@@ -95,14 +94,9 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
         Claims.RemoveAt(Claims.Count - 1);
         ClaimsByNumber.Remove(claim.Number);
         ClaimsByKey.Remove(claim.Key, out var newest);
-        while (newest is { Stage: ClaimStage.Settled })
+        if (Without(claim, newest!) is { } remaining)
         {
-            newest = newest.Older;
-        }
-
-        if (newest is not null)
-        {
-            ClaimsByKey.Add(claim.Key, newest);
+            ClaimsByKey.Add(claim.Key, remaining);
         }
     }
 
@@ -119,5 +113,17 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
         {
             GoneSinceScan.Clear();
         }
+    }
+
+    /// <summary>Unlinks a claim from the claims of its job, and returns the newest one that remains.</summary>
+    private static ClaimRecord? Without(ClaimRecord claim, ClaimRecord newest)
+    {
+        if (newest == claim)
+        {
+            return claim.Older;
+        }
+
+        newest.Older = Without(claim, newest.Older!);
+        return newest;
     }
 }

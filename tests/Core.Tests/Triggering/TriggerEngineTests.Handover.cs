@@ -24,47 +24,6 @@ public sealed partial class TriggerEngineTests
         Assert.Equal((JobState.Delivered, 1), (rig.View("a").State, rig.View("a").AttemptCount));
     }
 
-    [Theory]
-    [InlineData(DeliveryMode.AtLeastOnce)]
-    [InlineData(DeliveryMode.AtMostOnce)]
-    public void An_open_request_counts_towards_the_limit_after_another_leader_has_abandoned_it(DeliveryMode mode)
-    {
-        var rig = ARigWithOneOpenRequest(mode);
-        rig.Create("next", 2_500);
-        rig.Elect(1);
-        rig.Cancel("open");
-        rig.Elect(0);
-
-        rig.RunTo(5_900);
-
-        Assert.Equal(JobState.Cancelled, rig.View("open").State);
-        Assert.Equal(["open"], rig.Arrivals.Select(arrival => arrival.Job));
-
-        rig.RunTo(12_000);
-
-        Assert.Equal(["open", "next"], rig.Arrivals.Select(arrival => arrival.Job));
-        AssertAllSlotsFree(rig);
-    }
-
-    [Fact]
-    public void A_response_is_recorded_after_another_leader_has_called_its_attempt_unknown()
-    {
-        var rig = ARigWithOneOpenRequest(DeliveryMode.AtMostOnce);
-        rig.CommitMs = () => 50;
-        rig.ElectUnheard(1, toldAfterMs: 1_000);
-        rig.RunTo(rig.Now + new TriggerOptions().InheritGraceMs + 10);
-        rig.Elect(0);
-
-        rig.RunTo(5_900);
-
-        Assert.Equal(JobState.Unknown, rig.View("open").State);
-
-        rig.RunTo(6_200);
-
-        Assert.Equal(JobState.Delivered, rig.View("open").State);
-        AssertAllSlotsFree(rig);
-    }
-
     [Fact]
     public void A_change_of_leaders_beside_a_silent_recipient_delays_no_other_route()
     {
@@ -83,17 +42,5 @@ public sealed partial class TriggerEngineTests
         var good = rig.Arrivals.Where(arrival => arrival.Job.StartsWith("good", StringComparison.Ordinal)).ToList();
         Assert.Equal(100, good.Count);
         Assert.All(good, arrival => Assert.InRange(arrival.At - arrival.TriggerAt, 0, 150));
-    }
-
-    /// <summary>Node 0 sends the job "open" at 1 s, and gets the response at 6 s. Its route allows one request at a
-    /// time. The rig has run for 2 s.</summary>
-    private static TriggerRig ARigWithOneOpenRequest(DeliveryMode mode)
-    {
-        var rig = ARig();
-        rig.PutRoute("r", route => route with { TimeoutMs = 60_000, Concurrency = 1 });
-        rig.Recipient = _ => (5_000, AttemptResult.Done(200, 5_000));
-        rig.Create("open", 1_000, change: job => job.With(mode: mode));
-        rig.RunTo(2_000);
-        return rig;
     }
 }

@@ -83,6 +83,9 @@ internal sealed class TriggerRig
     /// <summary>Whether a proposal is refused.</summary>
     public Func<bool> IsRefused { get; set; } = static () => false;
 
+    /// <summary>Whether an outcome that a former leader forwards is lost.</summary>
+    public Func<bool> IsForwardLost { get; set; } = static () => false;
+
     /// <summary>Changes effects on their way to the engine: a lost wake-up.</summary>
     public Func<JobEffect, bool> IsEffectLost { get; set; } = static _ => false;
 
@@ -267,7 +270,7 @@ internal sealed class TriggerRig
             At(node.TrueOf(send.At), () => Connect(node, send));
         }
 
-        foreach (var forward in node.Output.Forwards)
+        foreach (var forward in node.Output.Forwards.Where(_ => !IsForwardLost()))
         {
             var payload = forward.Payload.ToArray();
             At(Now + 2, () => Apply(payload));

@@ -24,7 +24,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
     }
 
     /// <summary>Frees the claim's slot in its route's limits, unless its response is still arriving.</summary>
-    /// <exception cref="InvariantViolationException">The claim's attempt has not ended.</exception>
+    /// <exception cref="InvariantViolationException">The claim still waits for its response.</exception>
     public void FreeGate(ClaimRecord claim)
     {
         Invariant.Require(!claim.IsSending);

@@ -5,6 +5,8 @@ namespace TimeMachine.Core.Triggering.Claims;
 /// <summary>Tracks the attempts of groups that this node no longer leads. It reports them to the new leader while they
 /// are open, and then forwards their outcomes. So a leader change alone causes no duplicate request and leaves no job
 /// unknown.</summary>
+/// <remarks>It also tracks attempts that another leader has given up on, even if this node leads their group again.
+/// </remarks>
 internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
 {
     private const int TellSoonMs = 50;
@@ -38,7 +40,8 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
     public void ForwardOutcome(ClaimRecord claim, RecordOutcome outcome)
     {
         _deposed.Remove((claim.Group.Id, claim.Number));
-        _forwards.Add(new Forward(claim.Group.Id, outcome, context.Now, Options.ForwardTries));
+        _forwards.Add(
+            new Forward(claim.Group.Id, outcome, claim.CanCorrectUnknown, context.Now, Options.ForwardTries));
     }
 
     /// <summary>Called when this node leads the group again. Returns the claim if its attempt is open, or its outcome
@@ -49,7 +52,10 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
         return (open, _forwards.Find(forward => forward.Group == group && forward.Outcome.Claim == number)?.Outcome);
     }
 
-    public void StopForwarding(GroupId group) => _forwards.RemoveAll(forward => forward.Group == group);
+    /// <summary>Called when this node leads the group again and has taken back its open claims. An outcome that can
+    /// correct an unknown job is still forwarded, because that job has no open claim.</summary>
+    public void StopForwarding(GroupId group) =>
+        _forwards.RemoveAll(forward => forward.Group == group && !forward.CanCorrectUnknown);
 
     public void Flush(TriggerOutput output)
     {
@@ -120,5 +126,6 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
         return next;
     }
 
-    private sealed record Forward(GroupId Group, RecordOutcome Outcome, MonoMs NextAt, int TriesLeft);
+    private sealed record Forward(
+        GroupId Group, RecordOutcome Outcome, bool CanCorrectUnknown, MonoMs NextAt, int TriesLeft);
 }

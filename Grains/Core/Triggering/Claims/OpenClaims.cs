@@ -147,16 +147,12 @@ internal sealed class OpenClaims
 
     public void OnResponseClosed(GroupId groupId, CommandNumber claim) => _outcomes.OnResponseClosed(groupId, claim);
 
-    /// <summary>Forgets a claim whose outcome was applied, unless its request is still open on this node.</summary>
-    /// <remarks>That happens when the leadership moves away and back: the leader in between gives up on the attempt,
-    /// and forwards that outcome. The request must keep its slots. When it ends, its own outcome settles the claim
-    /// here, even if the state machine ignores that outcome.</remarks>
     public void OnSettled(LedGroup group, in JobEffect effect)
     {
         group.HasDoneSinceFloor = true;
-        if (group.FindClaim(effect.Claim) is { IsSending: false } claim)
+        if (group.FindClaim(effect.Claim) is { } claim)
         {
-            _table.Settle(claim);
+            Settle(claim, effect.State);
         }
 
         _due.Waiting.RemoveSuperseding(group, effect.Key, effect.Claim);
@@ -199,6 +195,26 @@ internal sealed class OpenClaims
         while (_table.TakeExpired() is { } claim)
         {
             OnTimer(claim);
+        }
+    }
+
+    /// <summary>Removes a settled claim from its group.</summary>
+    /// <remarks>The applied outcome may be a guess. If the leadership moves away and back, the leader in between may
+    /// give up on the attempt and forward its guess to this node. An open request must then keep its slots, and the
+    /// real outcome must still reach the log.</remarks>
+    private void Settle(ClaimRecord claim, JobState state)
+    {
+        if (claim.IsSending)
+        {
+            claim.Group.Remove(claim);
+            Deposed.Add(claim);
+            return;
+        }
+
+        _table.Settle(claim);
+        if (state == JobState.Unknown && claim.CanCorrectUnknown)
+        {
+            Deposed.ForwardOutcome(claim, claim.Outcome!);
         }
     }
 

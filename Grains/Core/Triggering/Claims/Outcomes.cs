@@ -65,8 +65,10 @@ internal sealed class Outcomes(
         claim.Outcome = outcome;
         claim.Stage = ClaimStage.Ended;
         claim.TimerAt = default;
+
+        // A sending claim must keep its slot, so the stage changes first.
         table.FreeGate(claim);
-        if (claim.Group.IsOver)
+        if (claim.Group.IsOver || deposed.Find(claim.Group.Id, claim.Number) is not null)
         {
             table.FreeSlots(claim);
             deposed.ForwardOutcome(claim, outcome);
