@@ -47,8 +47,7 @@ internal enum ClaimSlots : byte
 /// is certain that the job still waits.</summary>
 internal readonly record struct UnclaimedJob(DueJob Job, bool InBacklog, bool IsConfirmed);
 
-/// <summary>A claim that this node tracks, from its proposal until its attempt has ended and it is settled.
-/// </summary>
+/// <summary>A claim that this node tracks until the claim is settled and its attempt has ended.</summary>
 internal sealed class ClaimRecord
 {
     public required LedGroup Group { get; set; }
@@ -131,7 +130,7 @@ internal sealed class ClaimRecord
 
     /// <summary>Whether its outcome counts even after another leader has recorded the attempt as unknown.</summary>
     public bool CanCorrectUnknown =>
-        Mode == DeliveryMode.AtMostOnce && Outcome?.Outcome is OutcomeKind.Complete or OutcomeKind.Dead;
+        Mode == DeliveryMode.AtMostOnce && Outcome is { Outcome: OutcomeKind.Complete or OutcomeKind.Dead };
 
     /// <summary>The previous claim of the same job in its group.</summary>
     public ClaimRecord? Older { get; set; }

@@ -2,7 +2,7 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>The claims whose attempts are still open on a node that no longer leads their group.</summary>
+/// <summary>The claims whose attempts are still open on a node that led their group in an earlier term.</summary>
 public readonly record struct OpenAttempts(GroupId Group, CommandNumber[] Claims)
 {
     private const int ClaimsMax = 65_536;

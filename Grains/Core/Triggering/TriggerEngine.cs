@@ -67,8 +67,8 @@ public sealed class TriggerEngine
     /// <summary>The number of claims that hold a slot of the node.</summary>
     public int ClaimCount => _queues.Shares.ClaimCount;
 
-    /// <summary>Whether a group that this node no longer leads has an open attempt here, or an outcome that has
-    /// been forwarded to the new leader fewer than two times.</summary>
+    /// <summary>Whether an attempt from an earlier term of its group is still open here, or its outcome has been
+    /// forwarded to the current leader fewer than two times.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;
 
     /// <summary>When <see cref="Advance"/> must be called again, unless an input arrives earlier.</summary>

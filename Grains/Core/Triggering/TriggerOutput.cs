@@ -23,10 +23,10 @@ public sealed class TriggerOutput
 
     public List<ReadySend> Sends { get; } = [];
 
-    /// <summary>Outcomes of claims whose groups this node no longer leads.</summary>
+    /// <summary>Outcomes of claims from earlier terms of their groups.</summary>
     public List<ForwardedOutcome> Forwards { get; } = [];
 
-    /// <summary>Attempts that are still open here, in groups that this node no longer leads.</summary>
+    /// <summary>Attempts from earlier terms of their groups that are still open here.</summary>
     public List<OpenAttempts> OpenHere { get; } = [];
 
     public void Clear()

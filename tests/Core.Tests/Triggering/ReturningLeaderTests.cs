@@ -17,7 +17,7 @@ public sealed class ReturningLeaderTests
         var rig = ARigWithAnOpenRequest(mode, concurrency: 1);
         rig.Create("next", 2_500);
 
-        // No time passes, so node 1 cannot commit the cancelled attempt's outcome. It forwards it to node 0.
+        // Node 1 loses the leadership before it commits its outcome, so it forwards the outcome to node 0.
         rig.Elect(1);
         rig.Cancel("open");
         rig.Elect(0);
@@ -32,7 +32,7 @@ public sealed class ReturningLeaderTests
     public void The_response_corrects_an_unknown_job()
     {
         var rig = ARigWithAnOpenRequest(DeliveryMode.AtMostOnce);
-        ReturnWithJobUnknown(rig);
+        ReelectNode0WithJobUnknown(rig);
 
         rig.RunTo(ResponseAt + 100);
 
@@ -44,7 +44,7 @@ public sealed class ReturningLeaderTests
     public void The_response_corrects_an_unknown_job_after_a_second_loss_of_the_leadership()
     {
         var rig = ARigWithAnOpenRequest(DeliveryMode.AtMostOnce);
-        ReturnWithJobUnknown(rig);
+        ReelectNode0WithJobUnknown(rig);
 
         rig.Elect(2);
         rig.RunTo(ResponseAt + 100);
@@ -57,7 +57,7 @@ public sealed class ReturningLeaderTests
     public void A_scan_finds_a_redriven_job_while_its_earlier_request_is_open()
     {
         var rig = ARigWithAnOpenRequest(DeliveryMode.AtMostOnce);
-        ReturnWithJobUnknown(rig);
+        ReelectNode0WithJobUnknown(rig);
         rig.IsEffectLost = effect => effect.Kind == JobEffectKind.Armed;
 
         rig.Do(new JobRequest { Kind = JobRequestKind.Redrive, Key = TriggerRig.Key("open") });
@@ -73,6 +73,8 @@ public sealed class ReturningLeaderTests
         rig.RunTo(ResponseAt - 500);
         LetNode1ProposeUnknown(rig);
         rig.IsRefused = () => true;
+
+        // Node 1's outcome arrives only after the response.
         rig.IsForwardLost = () => rig.Now < ResponseAt + 100;
 
         rig.Elect(0);
@@ -83,7 +85,7 @@ public sealed class ReturningLeaderTests
     }
 
     [Fact]
-    public void A_response_from_before_the_return_corrects_an_unknown_job()
+    public void A_response_that_precedes_the_reelection_corrects_an_unknown_job()
     {
         var rig = ARigWithAnOpenRequest(DeliveryMode.AtMostOnce);
         rig.IsForwardLost = () => rig.Leader != rig.Nodes[0];
@@ -109,7 +111,7 @@ public sealed class ReturningLeaderTests
     }
 
     /// <summary>Node 0 leads again, and has applied node 1's forwarded outcome.</summary>
-    private static void ReturnWithJobUnknown(TriggerRig rig)
+    private static void ReelectNode0WithJobUnknown(TriggerRig rig)
     {
         LetNode1ProposeUnknown(rig);
         rig.Elect(0);

@@ -52,8 +52,8 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
         return (open, _forwards.Find(forward => forward.Group == group && forward.Outcome.Claim == number)?.Outcome);
     }
 
-    /// <summary>Called when this node leads the group again and has taken back its open claims. An outcome that can
-    /// correct an unknown job is still forwarded, because that job has no open claim.</summary>
+    /// <summary>Called when this node leads the group again. Outcomes that can correct an unknown job are still
+    /// forwarded, because <see cref="TakeBack"/> is not called for claims that are already settled.</summary>
     public void StopForwarding(GroupId group) =>
         _forwards.RemoveAll(forward => forward.Group == group && !forward.CanCorrectUnknown);
 

@@ -152,7 +152,7 @@ internal sealed class OpenClaims
         group.HasDoneSinceFloor = true;
         if (group.FindClaim(effect.Claim) is { } claim)
         {
-            Settle(claim, effect.State);
+            RemoveSettled(claim, effect.State);
         }
 
         _due.Waiting.RemoveSuperseding(group, effect.Key, effect.Claim);
@@ -199,10 +199,9 @@ internal sealed class OpenClaims
     }
 
     /// <summary>Removes a settled claim from its group.</summary>
-    /// <remarks>The applied outcome may be a guess. If the leadership moves away and back, the leader in between may
-    /// give up on the attempt and forward its guess to this node. An open request must then keep its slots, and the
-    /// real outcome must still reach the log.</remarks>
-    private void Settle(ClaimRecord claim, JobState state)
+    /// <remarks>If the leadership has moved away and back, the leader in between may have given up on the attempt
+    /// without knowing its response. An open request then keeps its slots, and its real outcome is forwarded.</remarks>
+    private void RemoveSettled(ClaimRecord claim, JobState state)
     {
         if (claim.IsSending)
         {

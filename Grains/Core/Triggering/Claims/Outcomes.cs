@@ -66,9 +66,10 @@ internal sealed class Outcomes(
         claim.Stage = ClaimStage.Ended;
         claim.TimerAt = default;
 
-        // A sending claim must keep its slot, so the stage changes first.
+        // FreeGate rejects a claim that is still sending, so the stage changes first.
         table.FreeGate(claim);
-        if (claim.Group.IsOver || deposed.Find(claim.Group.Id, claim.Number) is not null)
+        var hasLeftGroup = deposed.Find(claim.Group.Id, claim.Number) is not null;
+        if (claim.Group.IsOver || hasLeftGroup)
         {
             table.FreeSlots(claim);
             deposed.ForwardOutcome(claim, outcome);
