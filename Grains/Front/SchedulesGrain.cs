@@ -124,7 +124,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
     }
 
     private static ErrorReply TooLong(UnixMs last) => TimingForms.Suggesting(
-        InvalidField.Because("to", "is too late: one backfill covers at most 1,000 times", "1000"),
+        InvalidField.Because("to", "must be earlier: one backfill covers at most 1,000 times", "1000"),
         new LocalMs(last.Value).ToString() + "Z");
 
     private static ErrorReply? ErrorOf(in JobAnswer answer) => answer.Code switch

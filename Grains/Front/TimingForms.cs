@@ -69,11 +69,42 @@ internal static class TimingForms
 
     private static ErrorReply ErrorOf(string text, CronError error)
     {
+        var fields = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+        var note = fields.Length == 6 ? ". The expression has six fields, so it begins with the seconds" : "";
+        error = CrontabErrorOf(text, fields) ?? error with { Problem = error.Problem + note };
         var position = (error.Start + 1).ToString(CultureInfo.InvariantCulture);
         var part = error.Length == 0 ? "" : $" ('{text.Substring(error.Start, error.Length)}')";
-        var hasSecond = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Length == 6;
-        var note = hasSecond ? ". The expression has six fields, so it begins with the seconds" : "";
-        var invalid = InvalidField.Because("cron", $"is wrong at character {position}{part}. {error.Problem}{note}");
+        var invalid = InvalidField.Because("cron", $"is wrong at character {position}{part}. {error.Problem}");
         return Suggesting(invalid with { Details = invalid.Details.Add("position", position) }, error.Suggestion);
+    }
+
+    /// <summary>Recognizes the zone or the command of a line that was copied from a crontab.</summary>
+    /// <returns>Null if the text has neither.</returns>
+    private static CronError? CrontabErrorOf(string text, string[] fields)
+    {
+        const int CrontabFields = 5;
+        if (fields is [var first, _, ..] && first.Contains("TZ=", StringComparison.Ordinal))
+        {
+            return ErrorAt(0, "Set the zone with time_zone", fields[1..]);
+        }
+
+        var hasCommand = fields.Skip(CrontabFields).Any(IsPath);
+        return hasCommand
+            ? ErrorAt(CrontabFields, "Leave out the command: a schedule sends meta to a route", fields[..CrontabFields])
+            : null;
+
+        CronError ErrorAt(int field, string problem, string[] remaining)
+        {
+            var end = 0;
+            foreach (var word in fields[..(field + 1)])
+            {
+                end = text.IndexOf(word, end, StringComparison.Ordinal) + word.Length;
+            }
+
+            var length = fields[field].Length;
+            return new CronError(end - length, length, problem, string.Join(' ', remaining));
+        }
+
+        static bool IsPath(string word) => (word[0] == '/' || word.Contains('.')) && word.Any(char.IsAsciiLetter);
     }
 }
