@@ -121,7 +121,7 @@ internal static class Tm
             ? command.Command.Options.Select(static option => option.Name)
             : command.Command.Subcommands.Select(static child => child.Name));
         return known.Length == 0
-            ? [$"'{unknown}' is not expected here."]
+            ? [$"'{unknown}' is not expected here. If it is part of a value with spaces, put that value in quotes."]
             : [$"'{unknown}' is not known. The {(isOption ? "options" : "commands")} are: {known}."];
     }
 

@@ -14,6 +14,7 @@ internal static class Hints
         { Code: "E002" } => "'tm job list DATABASE COLLECTION' shows the jobs. Finished jobs disappear after a day. "
             + "A schedule keeps only its last ten, unless --keep-last says otherwise.",
         { Code: "E003" } => "'tm job replace' replaces the job, and 'tm job move' changes its time.",
+        { Code: "E004", Details.Version: { } version } => $"The current version is {version}.",
         { Code: "E005", Details.Version: { } version, Details.State: JobState.Retrying } =>
             $"To change it anyway, add --if-version {version}. The recipient then gets it as a new job.",
         { Code: "E005" or "E006" or "E008", Details.State: { } state } =>

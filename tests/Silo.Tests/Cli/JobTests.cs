@@ -51,6 +51,34 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
     }
 
     [Fact]
+    public async Task A_stale_version_is_refused_with_the_current_one()
+    {
+        const string Create = "job create shop stale --id a --route one --at 2090-01-01T04:00Z -o json";
+        var version = (long)JsonNode.Parse(await _tm.OutputAsync(Create))!["version"]!;
+
+        var stale = await _tm.RunAsync($"job cancel shop stale a --if-version {version + 1}");
+
+        Assert.Contains($"The current version is {version}.", stale.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_commands_of_the_page_about_schedules_succeed()
+    {
+        var page = await File.ReadAllLinesAsync(
+            Path.Combine(Repository.Root, "docs", "schedules.md"), TestContext.Current.CancellationToken);
+        var commands = page.Where(line => line.StartsWith("tm ", StringComparison.Ordinal)).ToList();
+
+        Assert.NotEmpty(commands);
+        foreach (var command in commands)
+        {
+            // The other tests use the database shop, and a demo may listen on port 9000.
+            var isolated = command["tm ".Length..].Replace(" shop ", " guide ", StringComparison.Ordinal)
+                .Replace(":9000/", ":9/", StringComparison.Ordinal);
+            await _tm.OutputAsync(isolated);
+        }
+    }
+
+    [Fact]
     public async Task Jobs_are_found_counted_and_moved_by_their_tags()
     {
         const string Tagged = """{"id":"a","route":"one","trigger_time":"2090-01-01T05:00Z","tags":{"c":"7"}}""";
