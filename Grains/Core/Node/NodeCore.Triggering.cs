@@ -125,11 +125,23 @@ public sealed partial class NodeCore
 
         foreach (var open in _triggered.OpenHere)
         {
-            var isReadable = Engine.Level >= FeatureLevel.OpenAttempts;
-            if (isReadable && LeaderNodeOf(open.Group) is { } leader && leader != Self)
+            ReportOpen(open, output);
+        }
+    }
+
+    private void ReportOpen(in OpenAttempts open, NodeOutput output)
+    {
+        if (LeaderNodeOf(open.Group) is { } leader)
+        {
+            if (leader != Self && Engine.Level >= FeatureLevel.OpenAttempts)
             {
                 Tell(leader, NodeMessageKind.OpenAttempts, open.Group, open.Encode(), output);
             }
+        }
+        else if (Engine.Find(open.Group) is not null)
+        {
+            // Only a node with a replica of the group will learn of its next leader.
+            Trigger.OnLeaderUnknown(open.Group);
         }
     }
 

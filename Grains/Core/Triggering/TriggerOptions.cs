@@ -102,7 +102,8 @@ public sealed record TriggerOptions
     /// <summary>How long a refused proposal waits before it is made again, in ms.</summary>
     public int ProposeAgainMs { get; init; } = 20;
 
-    /// <summary>How many times an outcome is forwarded to the group's new leader.</summary>
+    /// <summary>How many times an outcome is forwarded to the group's new leader. For the response to an at-most-once
+    /// job, the count starts again while no leader is known.</summary>
     public int ForwardTries { get; init; } = 4;
 
     /// <summary>The interval between the forwards of an outcome, in ms.</summary>

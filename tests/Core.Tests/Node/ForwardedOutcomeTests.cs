@@ -1,5 +1,6 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
+using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Tests.Node;
 
@@ -20,5 +21,43 @@ public sealed class ForwardedOutcomeTests
         Assert.Equal(ErrorCode.None, leader.Core.Receive(message.Encode(), world.Now, leader.Output));
 
         Assert.True(world.Answer(world.Ask(leader, NodeWorld.Put(1))).IsOk);
+    }
+
+    [Fact]
+    public void The_response_to_an_at_most_once_job_outlasts_a_loss_of_the_majority()
+    {
+        const int VNode = 2;
+        var world = new NodeWorld();
+        var sender = world.AddReplicated(VNode);
+        var send = BeginAtMostOnce(world, sender, VNode);
+
+        world.IsLost = _ => true;
+        sender.Core.Trigger.OnAttemptEnded(send.Group, send.Claim, AttemptResult.Done(200, 1), world.Now);
+        world.Run(5_000);
+        var isStopDelayed = sender.Core.Trigger.HasOpenHere;
+
+        // The others elect a leader without the sender, so the proposal in the sender's log is lost.
+        world.IsLost = message => message.From == sender.Id || message.To == sender.Id;
+        world.Run(3_000);
+        var leader = world.Nodes.Single(node => node.Leads(send.Group));
+        var before = world.Answer(world.Get(leader, VNode, "1")).View!.State;
+        world.IsLost = _ => false;
+        world.Run(1_000);
+
+        var after = world.Answer(world.Get(leader, VNode, "1")).View!.State;
+        Assert.Equal((JobState.Unknown, JobState.Delivered), (before, after));
+        Assert.False(isStopDelayed);
+    }
+
+    /// <summary>Creates the job "1", and returns its claim once the request may be written.</summary>
+    private static ReadySend BeginAtMostOnce(NodeWorld world, TestNode sender, int vnode)
+    {
+        var put = NodeWorld.Put(1) with { Route = NodeWorld.ARoute() with { Mode = DeliveryMode.AtMostOnce } };
+        Assert.True(world.Answer(world.Ask(world.Leader!, put)).IsOk);
+        Assert.True(world.Answer(world.Create(sender, vnode, "1", delayMs: 100)).IsOk);
+        world.RunUntil(() => sender.Sends.Count > 0);
+        var send = sender.Sends[0];
+        world.RunUntil(() => sender.Core.BeginSend(send.Group, send.Claim, world.Now).Decision == SendDecision.Write);
+        return send;
     }
 }

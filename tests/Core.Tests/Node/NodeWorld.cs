@@ -67,6 +67,15 @@ internal sealed class NodeWorld
     public static Configuration OnlyOn(int node, int replica) =>
         new([new Member(new ReplicaId((ulong)replica), new NodeId(node), MemberKind.Voter)]);
 
+    /// <summary>Creates a vnode with a voter on each node, and returns its first leader.</summary>
+    public TestNode AddReplicated(int vnode)
+    {
+        var voters = new Configuration(Nodes.Select(node => VoterOn(node.Id.Value)));
+        Nodes.ForEach(node => node.Create(VNode(vnode), node.Id.Value, voters));
+        RunUntil(() => Nodes.Exists(node => node.Leads(VNode(vnode))));
+        return Nodes.Single(node => node.Leads(VNode(vnode)));
+    }
+
     public static Route ARoute() => new() { Key = Mail, WebhookUrl = "https://mail.example/hook" };
 
     public static SystemCommand Put(ulong request, RouteKey? route = null) => new()

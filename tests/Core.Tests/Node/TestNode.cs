@@ -3,6 +3,7 @@ using TimeMachine.Core.Log;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Tests.Log;
+using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Tests.Node;
 
@@ -37,6 +38,9 @@ internal sealed class TestNode
 
     /// <summary>All answers so far.</summary>
     public List<CallAnswer> Answers { get; } = [];
+
+    /// <summary>All committed claims so far. Nothing sends them, unless the test does.</summary>
+    public List<ReadySend> Sends { get; } = [];
 
     public bool Leads(GroupId group) => Core.Engine.Find(group) is { Role: RaftRole.Leader };
 
@@ -89,6 +93,7 @@ internal sealed class TestNode
 
         Prepare(now);
         Answers.AddRange(_output.Answers);
+        Sends.AddRange(_output.Sends);
         Damaged.AddRange(_output.Damaged);
         _output.Clear();
         return sent;

@@ -19,7 +19,7 @@ internal static class LevelMutants
                             continue;
             """, "The level rises while a node of the older version is cut off."),
         new("open-attempts-told-to-old-nodes", "NodeCore.Triggering.cs",
-            "var isReadable = Engine.Level >= FeatureLevel.OpenAttempts;", "var isReadable = true;")
+            "leader != Self && Engine.Level >= FeatureLevel.OpenAttempts", "leader != Self")
         {
             Also = ("NodeMessage.cs", "Invariant.Require(LevelOf(Kind) <= Level);", ""),
         },

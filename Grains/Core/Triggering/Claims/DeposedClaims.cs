@@ -21,8 +21,7 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
     private MonoMs _deposedAt;
     private MonoMs _tellAt;
 
-    public bool HasOpenHere =>
-        _deposed.Count > 0 || _forwards.Exists(forward => forward.TriesLeft > Options.ForwardTries - 2);
+    public bool HasOpenHere => _deposed.Count > 0 || _forwards.Exists(static forward => forward.TryCount < 2);
 
     public MonoMs NextDeadline => IsEmpty ? MonoMs.Never : MonoMs.Min(_tellAt, NextForward());
 
@@ -56,6 +55,19 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
     /// forwarded, because <see cref="TakeBack"/> is not called for claims that are already settled.</summary>
     public void StopForwarding(GroupId group) =>
         _forwards.RemoveAll(forward => forward.Group == group && !forward.CanCorrectUnknown);
+
+    /// <summary>Gives the outcomes that can correct an unknown job all their tries again. They therefore outlast a loss
+    /// of the majority. If any other outcome is lost, the next leader repeats the attempt or ends it.</summary>
+    public void OnLeaderUnknown(GroupId group)
+    {
+        for (var i = 0; i < _forwards.Count; i++)
+        {
+            if (_forwards[i] is { CanCorrectUnknown: true } forward && forward.Group == group)
+            {
+                _forwards[i] = forward with { TriesLeft = Options.ForwardTries };
+            }
+        }
+    }
 
     public void Flush(TriggerOutput output)
     {
@@ -109,6 +121,7 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
             {
                 NextAt = context.Now + Options.ForwardEveryMs,
                 TriesLeft = forward.TriesLeft - 1,
+                TryCount = forward.TryCount + 1,
             };
         }
 
@@ -127,5 +140,5 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
     }
 
     private sealed record Forward(
-        GroupId Group, RecordOutcome Outcome, bool CanCorrectUnknown, MonoMs NextAt, int TriesLeft);
+        GroupId Group, RecordOutcome Outcome, bool CanCorrectUnknown, MonoMs NextAt, int TriesLeft, int TryCount = 0);
 }
