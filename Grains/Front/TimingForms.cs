@@ -82,15 +82,16 @@ internal static class TimingForms
     /// <returns>Null if the text has neither.</returns>
     private static CronError? CrontabErrorOf(string text, string[] fields)
     {
-        const int CrontabFields = 5;
         if (fields is [var first, _, ..] && first.Contains("TZ=", StringComparison.Ordinal))
         {
             return ErrorAt(0, "Set the zone with time_zone", fields[1..]);
         }
 
-        var hasCommand = fields.Skip(CrontabFields).Any(IsPath);
+        var timeCount = fields is [['@', ..], ..] ? 1 : 5;
+        var hasCommand = fields.Skip(timeCount).Any(IsPath)
+            && CronExpression.TryParse(string.Join(' ', fields[..timeCount]), out _, out _);
         return hasCommand
-            ? ErrorAt(CrontabFields, "Leave out the command: a schedule sends meta to a route", fields[..CrontabFields])
+            ? ErrorAt(timeCount, "Leave out the command: a schedule sends meta to a route", fields[..timeCount])
             : null;
 
         CronError ErrorAt(int field, string problem, string[] remaining)
@@ -105,6 +106,6 @@ internal static class TimingForms
             return new CronError(end - length, length, problem, string.Join(' ', remaining));
         }
 
-        static bool IsPath(string word) => (word[0] == '/' || word.Contains('.')) && word.Any(char.IsAsciiLetter);
+        static bool IsPath(string word) => (word[0] is '/' or '.' or '~') && word.Any(char.IsAsciiLetter);
     }
 }
