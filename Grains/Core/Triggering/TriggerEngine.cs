@@ -68,7 +68,7 @@ public sealed class TriggerEngine
     public int ClaimCount => _queues.Shares.ClaimCount;
 
     /// <summary>Whether an attempt from an earlier term of its group is still open here, or its outcome has been
-    /// forwarded to the current leader fewer than two times.</summary>
+    /// in <see cref="TriggerOutput.Forwards"/> fewer than two times.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;
 
     /// <summary>When <see cref="Advance"/> must be called again, unless an input arrives earlier.</summary>

@@ -56,7 +56,7 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
     public void StopForwarding(GroupId group) =>
         _forwards.RemoveAll(forward => forward.Group == group && !forward.CanCorrectUnknown);
 
-    /// <summary>Gives the outcomes that can correct an unknown job all their tries again. They therefore outlast a loss
+    /// <summary>Restarts the tries of each outcome that can correct an unknown job, so that the outcome outlasts a loss
     /// of the majority. If any other outcome is lost, the next leader repeats the attempt or ends it.</summary>
     public void OnLeaderUnknown(GroupId group)
     {
