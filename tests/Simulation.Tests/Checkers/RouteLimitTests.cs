@@ -43,6 +43,24 @@ public sealed class RouteLimitTests
         _stage.ShouldHaveFound("claim-unconfirmed");
     }
 
+    [Theory]
+    [InlineData(1_900, false)]
+    [InlineData(2_100, true)]
+    public void A_claim_that_waited_for_the_log_is_judged_by_the_time_of_its_proposal(long proposedMs, bool isFound)
+    {
+        var version = _stage.Create();
+        var (jobs, term, confirmedUs) = (_stage.Observer.Jobs, new Term(_stage.Term), _stage.NowMs * 1_000);
+        jobs.RouteTableConfirmed(new NodeId(1), confirmedUs);
+        jobs.Proposals.Note(RaftStage.Group, term, version.Index, confirmedUs);
+        jobs.Proposals.Note(RaftStage.Group, term, version.Index + 1, confirmedUs + (proposedMs * 1_000));
+        jobs.Proposals.Note(RaftStage.Group, term, version.Index + 2, confirmedUs + 2_600_000);
+        _stage.NowMs += 2_700;
+
+        _stage.Claim(version);
+
+        Assert.Equal(isFound, _stage.Observer.Violations.Has("claim-unconfirmed"));
+    }
+
     [Fact]
     public void Claims_beyond_the_concurrency_of_a_route_are_found()
     {

@@ -30,6 +30,7 @@ public sealed class FixedBugTests
     [InlineData(3767, "followers had no room for the uncommitted entries of a new leader")]
     [InlineData(3929, "recycling had no room for its copies, and the log allocated no slot")]
     [InlineData(3859, "another leader's outcome freed the slot of a request that was still open")]
+    [InlineData(48, "a claim that waited for a slow log was judged by the time of its append")]
     [InlineData(1142, "a group followed a step of the clocks after another, and its jobs waited for the whole step")]
     [InlineData(4647, "a disk counted as healthy while its slow syncs were still queued")]
     [InlineData(9198, "a leader's refusals counted as silence, because earlier tries had gone to a dead node")]

@@ -17,9 +17,6 @@ public sealed class CommonClock(World world)
     /// <summary>The error now, in microseconds.</summary>
     public long OffsetUs => _steps[^1].OffsetUs;
 
-    /// <summary>The error before the last step, in microseconds.</summary>
-    public long FormerOffsetUs => _steps[Math.Max(0, _steps.Count - 2)].OffsetUs;
-
     /// <summary>The greatest error that nodes may still go by, in microseconds.</summary>
     public long OffsetUsMax => RangeUs(0).MostUs;
 

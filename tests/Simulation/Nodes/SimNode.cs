@@ -169,6 +169,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
                 break;
             case LoopStep.Advanced:
                 NoteClocks(output);
+                NoteProposals(_core!);
                 ObserveTouched(_core!, output.Engine);
                 break;
             case LoopStep.Sent:
@@ -249,6 +250,17 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
 
         var (term, vote, commit) = core.Engine.Log.HardStateAppended(group);
         return new AppendedRecords(core.Engine.Log.LastAppended(group), new HardFact(term, vote, commit));
+    }
+
+    private void NoteProposals(NodeCore core)
+    {
+        foreach (var raft in core.Engine.Groups)
+        {
+            if (raft.Role == RaftRole.Leader)
+            {
+                _observer.Jobs.Proposals.Note(raft.Group, raft.Term, raft.Log.LastIndex, _run.World.NowUs);
+            }
+        }
     }
 
     private void ObserveTouched(NodeCore core, EngineOutput engine)

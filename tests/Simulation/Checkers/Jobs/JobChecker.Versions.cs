@@ -3,8 +3,6 @@ namespace TimeMachine.Simulation.Checkers.Jobs;
 /// <summary>Versions and the claims made of them.</summary>
 public sealed partial class JobChecker
 {
-    private const long WaitUsMin = 1_000_000;
-
     private readonly Dictionary<(NodeId Node, string Route), HashSet<ClaimRecord>> _openByRoute = [];
     private readonly Dictionary<NodeId, HashSet<ClaimRecord>> _openByNode = [];
     /// <summary>A group's due time may move back so far: a clock that is wrong becomes the lower of two.</summary>
@@ -13,6 +11,9 @@ public sealed partial class JobChecker
     private readonly HashSet<(GroupId Group, CommandNumber Number)> _writers = [];
     private readonly Dictionary<GroupId, Term> _terms = [];
     private readonly Dictionary<NodeId, long> _confirmedUs = [];
+
+    /// <summary>When the claims were decided.</summary>
+    public ProposalTimes Proposals { get; } = new();
 
     /// <summary>A node heard from the system group that its route table is current.</summary>
     /// <param name="node">The node.</param>
@@ -215,23 +216,10 @@ public sealed partial class JobChecker
         return set;
     }
 
-    /// <summary>Returns how long a claim waited for room in the log, in microseconds.</summary>
-    private long WaitedUs(ClaimFact fact, long appendedUs)
-    {
-        var waitedUs = appendedUs + (_options.CommonClock?.OffsetUs ?? 0) - (fact.TimeMs * 1_000);
-        if (waitedUs < -WaitUsMin && _options.CommonClock is { } clock)
-        {
-            // The clocks were set back while the claim waited.
-            waitedUs += clock.FormerOffsetUs - clock.OffsetUs;
-        }
-
-        return waitedUs > WaitUsMin ? waitedUs : 0;
-    }
-
     private void CheckAdmission(VersionRecord version, ClaimRecord claim, long appendedUs)
     {
         var fact = claim.Fact;
-        var decidedUs = appendedUs - WaitedUs(fact, appendedUs);
+        var decidedUs = Proposals.Find(fact.Group, fact.Term, fact.Number.Index) ?? appendedUs;
         if (fact.DueMs - fact.TimeMs > _options.ClaimLeadMsMax)
         {
             _violations.Add("claim-lead", $"{version} was claimed {fact.DueMs - fact.TimeMs} ms ahead");
