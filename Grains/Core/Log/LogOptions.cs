@@ -16,7 +16,7 @@ public sealed record LogOptions
     public int SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>The configured number of slots (segment files): 4 to 65,536. The log allocates more only when
-    /// recycling or a start needs them; see NodeLog.Space.cs.</summary>
+    /// it needs them to recycle a segment or to start; see NodeLog.Space.cs.</summary>
     public int SlotsMax { get; init; } = 48;
 
     /// <summary>The number of slots kept free: 2 to <see cref="SlotsMax"/> - 2. The reserve may need more.</summary>

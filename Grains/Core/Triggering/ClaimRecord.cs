@@ -47,7 +47,7 @@ internal enum ClaimSlots : byte
 /// is certain that the job still waits.</summary>
 internal readonly record struct UnclaimedJob(DueJob Job, bool InBacklog, bool IsConfirmed);
 
-/// <summary>A claim that this node tracks until the claim is settled and its attempt has ended.</summary>
+/// <summary>Tracks a claim on this node until the claim is settled and its attempt has ended.</summary>
 internal sealed class ClaimRecord
 {
     public required LedGroup Group { get; set; }

@@ -67,8 +67,8 @@ public sealed class TriggerEngine
     /// <summary>The number of claims that hold a slot of the node.</summary>
     public int ClaimCount => _queues.Shares.ClaimCount;
 
-    /// <summary>Whether an attempt from an earlier term of its group is still open here, or its outcome has been
-    /// in <see cref="TriggerOutput.Forwards"/> fewer than two times.</summary>
+    /// <summary>Whether this node has an open attempt from an earlier term, or an outcome that it has tried to forward
+    /// fewer than two times.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;
 
     /// <summary>When <see cref="Advance"/> must be called again, unless an input arrives earlier.</summary>

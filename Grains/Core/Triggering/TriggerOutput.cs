@@ -23,10 +23,10 @@ public sealed class TriggerOutput
 
     public List<ReadySend> Sends { get; } = [];
 
-    /// <summary>Outcomes of claims from earlier terms of their groups.</summary>
+    /// <summary>The outcomes that this node must forward to the current leaders of their groups.</summary>
     public List<ForwardedOutcome> Forwards { get; } = [];
 
-    /// <summary>Attempts from earlier terms of their groups that are still open here.</summary>
+    /// <summary>The attempts that this node began in an earlier term and has not finished.</summary>
     public List<OpenAttempts> OpenHere { get; } = [];
 
     public void Clear()

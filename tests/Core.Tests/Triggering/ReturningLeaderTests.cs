@@ -110,7 +110,7 @@ public sealed class ReturningLeaderTests
         return rig;
     }
 
-    /// <summary>Node 0 leads again, and has applied node 1's forwarded outcome.</summary>
+    /// <summary>Elects node 1 and then node 0, and runs until node 1's forwarded outcome is applied.</summary>
     private static void ReelectNode0WithJobUnknown(TriggerRig rig)
     {
         LetNode1ProposeUnknown(rig);

@@ -83,7 +83,7 @@ internal sealed class TriggerRig
     /// <summary>Whether a proposal is refused.</summary>
     public Func<bool> IsRefused { get; set; } = static () => false;
 
-    /// <summary>Whether an outcome that a former leader forwards is lost.</summary>
+    /// <summary>Decides whether the network loses a forwarded outcome.</summary>
     public Func<bool> IsForwardLost { get; set; } = static () => false;
 
     /// <summary>Changes effects on their way to the engine: a lost wake-up.</summary>

@@ -71,7 +71,7 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
         Assert.NotEmpty(commands);
         foreach (var command in commands)
         {
-            // The other tests use the database shop, and a demo may listen on port 9000.
+            // Avoid the database "shop", which other tests use, and port 9000, where a demo may be listening.
             var isolated = command["tm ".Length..].Replace(" shop ", " guide ", StringComparison.Ordinal)
                 .Replace(":9000/", ":9/", StringComparison.Ordinal);
             await _tm.OutputAsync(isolated);

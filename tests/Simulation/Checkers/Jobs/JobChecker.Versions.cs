@@ -12,7 +12,7 @@ public sealed partial class JobChecker
     private readonly Dictionary<GroupId, Term> _terms = [];
     private readonly Dictionary<NodeId, long> _confirmedUs = [];
 
-    /// <summary>When the claims were decided.</summary>
+    /// <summary>The times at which leaders proposed their claims.</summary>
     public ProposalTimes Proposals { get; } = new();
 
     /// <summary>A node heard from the system group that its route table is current.</summary>

@@ -1,12 +1,12 @@
 namespace TimeMachine.Simulation.Checkers.Jobs;
 
-/// <summary>When each leader accepted its entries, in microseconds of true time. If its log is full or slow, an entry
-/// is appended much later.</summary>
+/// <summary>Records when each leader accepted its entries, in microseconds of true time. A full or slow log appends
+/// them much later.</summary>
 public sealed class ProposalTimes
 {
     private readonly Dictionary<(GroupId Group, Term Term), List<(LogIndex Last, long AtUs)>> _ends = [];
 
-    /// <summary>Records the last index in a leader's memory. Called in each turn of the leader.</summary>
+    /// <summary>Records the index of a leader's newest entry. Call it in each of the leader's turns.</summary>
     public void Note(GroupId group, Term term, LogIndex last, long nowUs)
     {
         if (!_ends.TryGetValue((group, term), out var ends))
@@ -20,7 +20,7 @@ public sealed class ProposalTimes
         }
     }
 
-    /// <summary>Returns when an entry was first in its leader's memory; null if it was never seen there.</summary>
+    /// <summary>Returns the time at which the leader accepted an entry, or null if none was recorded.</summary>
     public long? Find(GroupId group, Term term, LogIndex index)
     {
         if (!_ends.TryGetValue((group, term), out var ends))
