@@ -38,8 +38,11 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>Routes may name a route for notifications about dead jobs. Below this level none can.</summary>
     public static readonly FeatureLevel OnDead = new(1);
 
+    /// <summary>A job that only probes a held route keeps its attempts. Below this level a probe costs one.</summary>
+    public static readonly FeatureLevel FreeProbes = new(2);
+
     /// <summary>The highest level that this version reads.</summary>
-    public static readonly FeatureLevel Newest = new(1);
+    public static readonly FeatureLevel Newest = new(2);
 
     /// <summary>The first version that reads this level, as "major.minor".</summary>
     public string Version => Text(Value / MinorsMax) + "." + Text(Value % MinorsMax);
