@@ -1,17 +1,27 @@
+using TimeMachine.Api;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Hosting;
 
 if (args is ["--help" or "-h" or "help"])
 {
     Console.WriteLine("Runs a node. The command tm creates keys, and reads a node's files.\n\n" + CommandLine.Usage);
+    Console.WriteLine("\n" + DeprecatedCommands.Usage);
     return SiloProcess.Stopped;
+}
+
+if (await DeprecatedCommands.RunAsync(args, Console.Out, Console.Error) is { } status)
+{
+    return status;
 }
 
 try
 {
     var settings = SettingsReader.Read(args);
     using var logs = LoggerFactory.Create(logging => SiloHost.AddLogging(logging, settings.Console));
-    return await new SiloProcess(settings, logs.CreateLogger<SiloProcess>(), TimeProvider.System).RunAsync();
+    var logger = logs.CreateLogger<SiloProcess>();
+    DeprecatedSettings.LogWarnings(settings, logger);
+    DeprecatedScopes.AddClusterScopes(settings.Api, logger);
+    return await new SiloProcess(settings, logger, TimeProvider.System).RunAsync();
 }
 catch (BadSettingsException found)
 {

@@ -49,11 +49,35 @@ if [[ -f $data/cluster.json && $there -gt 0 && $there -ne $count ]]; then
     fail "$data holds a cluster of $there nodes: start it with $there, or use add-node.sh or remove-node.sh"
 fi
 
-write_config() {
-    local provider=sqlite connection="Data Source=$data/cluster.db" key hash key_file=${encryption_key:+$data/encryption.key}
+# Writes a new API key to data/key, and prints the sections of cluster.json that refer to it.
+write_key() {
+    local key hash
     key=$(tm key generate)
     [[ $key =~ ^key:\ ([^[:space:]]+).*\"Sha256\":\ \"([0-9a-f]+)\" ]] || fail "there is no key in '$key'"
     key=${BASH_REMATCH[1]} hash=${BASH_REMATCH[2]}
+    (umask 077 && echo "Authorization: Bearer $key" > "$data/key") || fail "$data/key cannot be written"
+    cat << JSON
+    "Api": { "Keys": [{ "Name": "first", "Sha256": "$hash", "Scopes": ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"] }] },
+    "Client": { "KeyFile": $(json_text "$data/key") },
+JSON
+}
+
+# The cluster.json of the first release has no API key, and these scripts need one. If the operator has set up access,
+# the file stays as it is.
+add_missing_key() {
+    local config sections opening='"TimeMachine": {'
+    config=$(< "$data/cluster.json")
+    [[ -z ${TIME_MACHINE_KEY:-}${!TIMEMACHINE_API__*} && $config == *"$opening"* ]] || return 0
+    [[ ! ${config,,} =~ \"(api|client)[\":] ]] || return 0
+    sections=$(write_key)
+    (umask 077 && printf '%s\n' "${config%%"$opening"*}$opening" "$sections${config#*"$opening"}" > "$data/cluster.json.new")
+    mv "$data/cluster.json.new" "$data/cluster.json"
+    echo "Requests need an API key. A new one is in $data/key and in cluster.json: see docs/upgrade.md"
+}
+
+write_config() {
+    local provider=sqlite connection="Data Source=$data/cluster.db" sections key_file=${encryption_key:+$data/encryption.key}
+    sections=$(write_key)
     if [[ -n $postgres ]]; then
         provider=postgresql connection=$postgres
     fi
@@ -61,15 +85,13 @@ write_config() {
     # The logs reserve little space. With the defaults, three nodes write a gigabyte to one disk, which delays the first jobs.
     (
         umask 077
-        echo "Authorization: Bearer $key" > "$data/key"
         [[ -z $key_file || $encryption_key -ef $key_file ]] || cat "$encryption_key" > "$key_file"
         cat > "$data/cluster.json" << JSON
 {
   "TimeMachine": {
     "Cluster": { "Id": "time-machine" },
     "Sql": { "Provider": "$provider", "ConnectionString": $(json_text "$connection") },
-    "Api": { "Keys": [{ "Name": "first", "Sha256": "$hash", "Scopes": ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"] }] },
-    "Client": { "KeyFile": $(json_text "$data/key") },
+$sections
     "Encryption": { "KeyFile": $(json_text "$key_file") },
     "Log": { "SegmentMib": 16, "SegmentsMax": 192, "ReserveMib": 32 },
     "Webhooks": { "AllowLoopback": true }
@@ -88,6 +110,7 @@ fi
 [[ -z $must_build && -f $(tm_dll) ]] || build
 mkdir -p "$data"
 [[ -f $data/cluster.json ]] || write_config
+add_missing_key
 
 mapfile -t numbers < <(seq 1 "$count")
 if [[ $there -gt 0 ]]; then

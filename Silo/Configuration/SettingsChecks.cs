@@ -30,6 +30,9 @@ internal static class SettingsChecks
         }
     }
 
+    public static bool Allows(PropertyInfo property, object? value) =>
+        property.GetCustomAttributes<ValidationAttribute>().All(rule => rule.IsValid(value));
+
     public static string Refusal(string key, PropertyInfo property, object? value)
     {
         var isSecret = property.GetCustomAttribute<SecretAttribute>() is not null;
@@ -50,8 +53,7 @@ internal static class SettingsChecks
     private static IEnumerable<string> OwnProblems(object section, PropertyInfo property, string key)
     {
         var value = property.GetValue(section);
-        var isGood = property.GetCustomAttributes<ValidationAttribute>().All(rule => rule.IsValid(value));
-        return isGood ? [] : [Refusal(key, property, value)];
+        return Allows(property, value) ? [] : [Refusal(key, property, value)];
     }
 
     private static IEnumerable<string> InnerProblems(object? value, string key) => value switch

@@ -43,7 +43,7 @@ internal static class SettingsReader
 
         var settings = new SiloSettings();
         var sections = settings.Sections();
-        new SettingsBinder(problems).BindAll(SectionOf(merged), sections);
+        new SettingsBinder(problems, settings.Warnings).BindAll(SectionOf(merged), sections);
         TakeDefaults(settings, merged);
         problems.AddRange(sections.SelectMany(section => SettingsChecks.ProblemsOf(section.Value, Root + section.Key)));
         problems.AddRange(SettingsRules.ProblemsOf(settings));
@@ -143,7 +143,7 @@ internal static class SettingsReader
 
         foreach (var part in parts)
         {
-            new SettingsBinder(problems).BindAll(part, new SiloSettings().Sections());
+            new SettingsBinder(problems, warnings: []).BindAll(part, new SiloSettings().Sections());
             if (part.GetSection("Node:Name").Value is { } inner && inner != part.Key)
             {
                 problems.Add($"{part.Path}:Node:Name '{inner}' is refused. Allowed: {part.Key}.");

@@ -41,6 +41,9 @@ public sealed class SiloSettings
     /// level as the other sections.</summary>
     public NodeServiceOptions NodeOptions { get; } = new() { Node = new NodeSettings() };
 
+    /// <summary>One sentence for each deprecated setting that was given.</summary>
+    internal List<string> Warnings { get; } = [];
+
     internal NodeSettings Node => NodeOptions.Node;
 
     internal WebhookOptions Webhooks => NodeOptions.Webhooks;

@@ -59,6 +59,7 @@ public sealed partial class SettingNamesTests
     {
         var parts = name.Split(':');
         return parts[0] == "Nodes"
+            || DeprecatedSettings.Successors.ContainsKey(name)
             || (Sections.TryGetValue(parts[0], out var section) && IsIn(section.GetType(), parts.AsSpan(1)));
     }
 
