@@ -1,0 +1,92 @@
+# shellcheck shell=bash
+# Functions that install what the checks need. The caller's directory is the top of the repository.
+
+has() { command -v "$1" > /dev/null; }
+
+# Installs Debian or Ubuntu packages, as root or through sudo. It never asks for a password.
+apt_install() {
+    local as_root=(env DEBIAN_FRONTEND=noninteractive)
+    if [ "$(id -u)" != 0 ]; then
+        as_root=(sudo --non-interactive "${as_root[@]}")
+    fi
+    if [ -z "${apt_is_updated:-}" ]; then
+        "${as_root[@]}" apt-get update -qq || return
+        apt_is_updated=true
+    fi
+    "${as_root[@]}" apt-get install -qq -o Dpkg::Use-Pty=0 --no-install-recommends "$@"
+}
+
+# require COMMAND PACKAGE...: installs the packages if the command is missing, and fails if it is still missing.
+require() {
+    has "$1" || apt_install "${@:2}" || true
+    has "$1" || { echo "FAILED: $1 is missing and could not be installed. Install the package ${*:2}."; return 1; }
+}
+
+# Installs the packages of a directory's lock file, unless they were installed after its last change.
+npm_install() {
+    [ "$1/node_modules/.package-lock.json" -nt "$1/package-lock.json" ] ||
+        npm ci --ignore-scripts --no-audit --no-fund --prefix "$1"
+}
+
+has_sdk() { has dotnet && dotnet --list-sdks | grep -q '^10\.'; }
+
+install_sdk() {
+    # https://learn.microsoft.com/dotnet/core/tools/dotnet-install-script; else the distribution's package.
+    local script
+    script=$(mktemp)
+    if curl -fsSL --retry 3 -o "$script" https://dot.net/v1/dotnet-install.sh; then
+        export DOTNET_ROOT="$HOME/.dotnet" PATH="$HOME/.dotnet:$PATH"
+        bash "$script" --channel 10.0 --install-dir "$DOTNET_ROOT"
+    else
+        apt_install dotnet-sdk-10.0
+    fi
+    # The SDK asks for ICU, which a bare machine lacks. Our programs do not depend on a culture.
+    export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+}
+
+# Debian 12 and Ubuntu 24.04 have no Ruff. It comes with mypy from conda-forge, or without micromamba from PyPI.
+install_python_linters() {
+    local wanted=.ci/linters/requirements.txt directory=$PWD/artifacts/linters
+    if ! cmp -s "$wanted" "$directory/requirements.txt"; then
+        rm -rf "$directory"
+        if has micromamba; then
+            micromamba create --yes --quiet --prefix "$directory" --override-channels --channel conda-forge \
+                --file "$wanted"
+        else
+            python3 -c 'import ensurepip' 2> /dev/null || apt_install python3-venv
+            python3 -m venv "$directory"
+            "$directory/bin/pip" install --quiet --requirement "$wanted"
+        fi
+        cp "$wanted" "$directory/requirements.txt"
+    fi
+}
+
+install_linters() {
+    require git git
+    require shellcheck shellcheck
+    require npm nodejs npm
+    install_python_linters
+    # The type check of a new file needs the packages that it imports.
+    local lock
+    for lock in $(git ls-files --cached --others --exclude-standard '*/package-lock.json'); do
+        npm_install "$(dirname "$lock")"
+    done
+}
+
+# Unpacks promtool alone, because its package would start a server.
+fetch_promtool() {
+    local directory
+    directory=$(mktemp -d)
+    apt_install && (cd "$directory" && apt-get download prometheus && dpkg-deb -x prometheus_*.deb .) &&
+        export PATH="$PATH:$directory/usr/bin"
+}
+
+# Tests that need one of these programs are skipped where it is missing, and say why.
+install_test_programs() {
+    has ip || apt_install iproute2 || echo 'not installed: iproute2'
+    has python3 || apt_install python3 || echo 'not installed: python3'
+    has promtool || fetch_promtool || echo 'not installed: promtool'
+    compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || has initdb || apt_install postgresql ||
+        echo 'not installed: postgresql'
+    [ -x /usr/sbin/pgbouncer ] || has pgbouncer || apt_install pgbouncer || echo 'not installed: pgbouncer'
+}
