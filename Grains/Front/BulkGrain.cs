@@ -21,6 +21,9 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     /// <summary>Vnodes keep a few more operations than are shown, so each shown one is known to all of them.</summary>
     private const int ShownMax = 50;
 
+    /// <summary>How long an incomplete operation refuses conflicting ones, in ms. No request lasts longer.</summary>
+    private const int StartMsMax = 120_000;
+
     /// <summary>The maximum time for counting jobs in a dry run, or before a start with a limit. The limit is divided
     /// among the vnodes by their counts.</summary>
     private static readonly TimeSpan FullCountTime = TimeSpan.FromSeconds(20);
@@ -45,13 +48,15 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
 
             // Another operation may start during the count, so the operations are read before and after it.
             var countTime = spec.Limit == 0 ? ProgressCountTime : FullCountTime;
-            if (await RepeatOrRefuseAsync(search, spec) is { } reply)
+            if (await RepeatOrRefuseAsync(search, spec, await ReadAllAsync(search)) is { } reply)
             {
                 return reply;
             }
 
             spec = await CountAsync(search, spec, countTime);
-            return await RepeatOrRefuseAsync(search, spec) ?? await StartAsync(search, spec);
+            var results = await search.AskAllAsync(ListQuery);
+            var seen = results[0].Operations.Select(static row => row.Start).DefaultIfEmpty().Max();
+            return await RepeatOrRefuseAsync(search, spec, KnownOf(results)) ?? await StartAsync(search, spec, seen);
         });
 
     public Task<BulkReply> GetAsync(string id) => searches.RunAsync(Database, NameRules.Check("id", id), async search =>
@@ -71,26 +76,22 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         new BulkList { Operations = [.. (await ReadAllAsync(search)).Select(static known => known.Operation)] });
 
     /// <returns>Null if the operation is new, and may start.</returns>
-    private async Task<BulkReply?> RepeatOrRefuseAsync(VNodeSearch search, OperationSpec spec)
+    private async Task<BulkReply?> RepeatOrRefuseAsync(VNodeSearch search, OperationSpec spec, List<Known> all)
     {
-        var all = await ReadAllAsync(search);
-        var others = all.FindAll(known => known.IsRunning && known.Spec.Id != spec.Id);
-        var isRefused = others.Count >= RunningMax || others.Exists(known => Conflicts(known.Spec, spec));
+        var others = all.FindAll(known => known.Spec.Id != spec.Id);
+        var isRefused = others.Count(static known => known.IsRunning) >= RunningMax
+            || others.Exists(known => (known.IsRunning || IsStarting(known)) && known.Spec.ConflictsWith(spec));
         var refusal = isRefused ? Refusal(ErrorCode.TooManyOperations) : null;
         return all.Find(known => known.Spec.Id == spec.Id) is not { } repeated ? refusal
             : !repeated.Spec.IsSameRequest(spec) ? Refusal(ErrorCode.KeyReused)
             : repeated.Operation.State != BulkStatus.Incomplete ? new() { Operation = repeated.Operation }
             : repeated.IsStopped ? await WriteAsync(search, QueryKind.StopOperation, repeated.Spec)
-            : refusal ?? await StartAsync(search, repeated.Spec);
+            : refusal ?? await StartAsync(search, repeated.Spec, seen: null);
     }
 
-    /// <summary>A move or a run gives its jobs new versions, which any other operation would skip.</summary>
-    private static bool Conflicts(OperationSpec left, OperationSpec right)
-    {
-        var (first, second) = (left.Filter.Collection, right.Filter.Collection);
-        return (first.Length == 0 || second.Length == 0 || first == second)
-            && (left.Action is BulkAction.Move or BulkAction.Run || right.Action is BulkAction.Move or BulkAction.Run);
-    }
+    /// <summary>An operation may have finished on vnode 0 before its start reaches the others.</summary>
+    private bool IsStarting(Known known) => known is { Operation.State: BulkStatus.Incomplete, IsStopped: false }
+        && time.GetUtcNow().ToUnixTimeMilliseconds() - known.Spec.CreatedAt.Value < StartMsMax;
 
     private OperationSpec SpecOf(BulkSpec operation, RequestOptions? options)
     {
@@ -136,10 +137,15 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     }
 
     /// <summary>Starts on vnode 0 first and uses the spec stored there, so concurrent repeats get the same quotas.
+    /// That vnode also refuses a conflict with an operation that it has started after <paramref name="seen"/>.
     /// </summary>
-    private async Task<BulkReply> StartAsync(VNodeSearch search, OperationSpec spec)
+    private async Task<BulkReply> StartAsync(VNodeSearch search, OperationSpec spec, CommandNumber? seen)
     {
-        var start = new VNodeQuery(QueryKind.StartOperation, spec.Filter) { Operation = spec };
+        var start = new VNodeQuery(QueryKind.StartOperation, spec.Filter)
+        {
+            Operation = spec,
+            SeenStart = vnodes.Level >= FeatureLevel.CheckedStarts ? seen : null,
+        };
         var first = await vnodes.QueryAsync(new VNodeId(0), start);
         if (first.Result?.Operations[0].Spec is not { } stored)
         {
@@ -184,9 +190,11 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         return refusal == ErrorCode.None ? null : throw new QueryRefusedException(refusal);
     }
 
-    private async Task<List<Known>> ReadAllAsync(VNodeSearch search)
+    private async Task<List<Known>> ReadAllAsync(VNodeSearch search) => KnownOf(await search.AskAllAsync(ListQuery));
+
+    private List<Known> KnownOf(QueryResult[] results)
     {
-        return [.. (await search.AskAllAsync(ListQuery)).SelectMany(static result => result.Operations)
+        return [.. results.SelectMany(static result => result.Operations)
             .GroupBy(static row => row.Spec.Id, (_, rows) => rows.ToList())
             .Select(rows => new Known(rows, OperationOf(rows[0].Spec, rows)))
             .OrderByDescending(static known => (known.Spec.CreatedAt, known.Spec.Id))

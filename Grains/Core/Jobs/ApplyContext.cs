@@ -33,6 +33,9 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     public ApplyOutput Output { get; set; } = new();
 
+    /// <summary>The level whose rules apply to the present entry; see <see cref="CommandBatch"/>.</summary>
+    public FeatureLevel Rules { get; set; }
+
     /// <summary>The number of the command that is being applied.</summary>
     public CommandNumber Number { get; private set; }
 
@@ -86,7 +89,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
         if (row.Content.Nominal != default)
         {
-            OccurrenceJobs.OnFinished(this, key, state);
+            OccurrenceJobs.OnFinished(this, key, row.Content.Nominal, state);
         }
     }
 

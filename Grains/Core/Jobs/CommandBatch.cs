@@ -3,9 +3,15 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Core.Jobs;
 
 /// <summary>The payload of one log entry: 1 to 65,536 commands in at most 64 KiB, or one larger command.</summary>
+/// <remarks>The version selects the rules by which the commands are applied. An entry must have the same effect on
+/// every replica and in every replay, so the rules of a released version never change.</remarks>
 public sealed class CommandBatch
 {
-    public const byte Version = 1;
+    /// <summary>The version below <see cref="FeatureLevel.BatchRules"/>.</summary>
+    public const byte FirstVersion = 1;
+
+    /// <summary>The newest version.</summary>
+    public const byte Version = 2;
 
     /// <summary>The most bytes of a batch with more than one command.</summary>
     public const int BytesMax = 64 * 1024;
@@ -26,7 +32,7 @@ public sealed class CommandBatch
         Clear();
     }
 
-    /// <summary>The cluster's feature level, which no command may exceed.</summary>
+    /// <summary>The cluster's feature level, which no command may exceed. It also decides the version.</summary>
     public FeatureLevel Level { get; set; }
 
     public int Count { get; private set; }
@@ -36,6 +42,7 @@ public sealed class CommandBatch
     {
         get
         {
+            _writer.PatchAt(0, 1)[0] = Level >= FeatureLevel.BatchRules ? Version : FirstVersion;
             System.Buffers.Binary.BinaryPrimitives.WriteUInt32LittleEndian(_writer.PatchAt(1, 4), (uint)Count);
             return _writer.Written;
         }
@@ -61,10 +68,14 @@ public sealed class CommandBatch
     public void Clear()
     {
         _writer.Clear();
-        _writer.U8(Version);
+        _writer.U8(FirstVersion);
         _writer.U32(0);
         Count = 0;
     }
+
+    /// <summary>Returns the level whose rules apply to a valid payload. Levels 0 and 1 have the same rules.</summary>
+    public static FeatureLevel RulesOf(ReadOnlySpan<byte> payload) =>
+        payload[0] == FirstVersion ? FeatureLevel.First : FeatureLevel.BatchRules;
 
     /// <summary>Like the other overload, but copies the payload first.</summary>
     public static ErrorCode TryDecode(ReadOnlySpan<byte> payload, out IReadOnlyList<JobCommand> commands) =>
@@ -81,7 +92,7 @@ public sealed class CommandBatch
         }
 
         var reader = new ByteReader(payload.Span);
-        if (reader.U8() != Version)
+        if (reader.U8() is not (FirstVersion or Version))
         {
             return ErrorCode.UnsupportedFormat;
         }

@@ -77,6 +77,8 @@ public sealed partial class JobStateMachine : IStateMachine
 
         var error = CommandBatch.TryDecode(payload, out var commands);
         Invariant.Require(error == ErrorCode.None);
+        _vnode.Rules = CommandBatch.RulesOf(payload.Span);
+        Invariant.Require(_vnode.Rules <= _vnode.Options.LevelMax);
         for (var position = 0; position < commands.Count; position++)
         {
             Invariant.Require(commands[position].LevelNeeded <= _vnode.Options.LevelMax);

@@ -27,7 +27,7 @@ public sealed partial class NodeCore
 
     private void CallOperation(ulong token, GroupId group, VNodeQuery query, MonoMs now, NodeOutput output)
     {
-        if (Engine.Level < FeatureLevel.Search || !TryTime(group, now, out var time))
+        if (Engine.Level < query.LevelNeeded || !TryTime(group, now, out var time))
         {
             output.Answers.Add(new CallAnswer(token, new JobAnswer(ErrorCode.Unavailable), default));
             return;
@@ -86,7 +86,7 @@ public sealed partial class NodeCore
         var operation = upkeep.Jobs.IsIndexed ? upkeep.NextOperation() : null;
 
         // A cancel or a delete is allowed on a full disk, because it frees space.
-        if (Engine.IsStorageFull(group) && operation?.Spec.Action is not (BulkAction.Cancel or BulkAction.Delete))
+        if (Engine.IsStorageFull(group) && operation is not { Spec.IsRemoval: true })
         {
             Requeue(upkeep, isHeld: true, now);
             return;
@@ -115,7 +115,7 @@ public sealed partial class NodeCore
     /// held until the system group has confirmed the table.</summary>
     private AdvanceOperation? PlanStep(Upkeep upkeep, OperationRow operation, MonoMs now, out bool isHeld)
     {
-        var (needsRoutes, isMissing) = (operation.Spec.Action is not (BulkAction.Cancel or BulkAction.Delete), false);
+        var (needsRoutes, isMissing) = (!operation.Spec.IsRemoval, false);
         var step = upkeep.Plan(operation, route =>
         {
             var hasRoute = RefusalFor(upkeep.Replica.Group, route) == ErrorCode.None;

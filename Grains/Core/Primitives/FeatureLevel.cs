@@ -38,8 +38,21 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>Routes may name a route for notifications about dead jobs. Below this level none can.</summary>
     public static readonly FeatureLevel OnDead = new(1);
 
-    /// <summary>A job that only probes a held route keeps its attempts. Below this level a probe costs one.</summary>
-    public static readonly FeatureLevel FreeProbes = new(2);
+    /// <summary>A batch of commands records that it was written at this level, so a command can have a new effect.
+    /// </summary>
+    public static readonly FeatureLevel BatchRules = new(2);
+
+    /// <summary>A schedule keeps its newest finished jobs. Below this level it keeps those that finished last.
+    /// </summary>
+    public static readonly FeatureLevel KeepNewest = new(2);
+
+    /// <summary>A bulk cancel or delete also changes a job that was moved after its start. Below this level it skips
+    /// that job.</summary>
+    public static readonly FeatureLevel FollowMoves = new(2);
+
+    /// <summary>The start of a bulk operation is checked for conflicts when it is applied. Below this level two starts
+    /// at the same moment can both succeed.</summary>
+    public static readonly FeatureLevel CheckedStarts = new(2);
 
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(2);

@@ -30,6 +30,11 @@ internal sealed class FaultyVNodes(IVNodes real, FaultyVNodes.Switches switches)
         }
 
         var answer = await real.QueryAsync(vnode, query);
+        if (switches.HidesOperations && query.Kind == QueryKind.Operations)
+        {
+            return answer with { Result = new QueryResult() };
+        }
+
         if (!switches.HidesEnds || answer.Result is not { } result)
         {
             return answer;
@@ -43,6 +48,9 @@ internal sealed class FaultyVNodes(IVNodes real, FaultyVNodes.Switches switches)
     {
         /// <summary>Queries of this kind do not reach the last vnode.</summary>
         public QueryKind? LostByLastVNode { get; set; }
+
+        /// <summary>Lists are empty, as if they were read just before the operations started.</summary>
+        public bool HidesOperations { get; set; }
 
         /// <summary>Finished operations appear to be running.</summary>
         public bool HidesEnds { get; set; }

@@ -148,9 +148,10 @@ public sealed partial class RealSearchTests
     [InlineData("cancel a", "run a", true)]
     [InlineData("run", "delete a", true)]
     [InlineData("redrive a", "move", true)]
+    [InlineData("redrive a", "cancel a", true)]
     [InlineData("move a", "cancel b", false)]
     [InlineData("cancel a", "delete a", false)]
-    public async Task A_move_or_run_does_not_overlap_with_another_operation(string first, string next, bool isRefused)
+    public async Task Conflicting_operations_do_not_overlap(string first, string next, bool isRefused)
     {
         var db = $"overlap-{first}-{next}".Replace(' ', '-');
         await RunAsync(db, BodyOf(first));
@@ -160,6 +161,29 @@ public sealed partial class RealSearchTests
         cluster.Faults.HidesEnds = false;
 
         Assert.Equal(isRefused ? "E081" : null, (string?)answer.Json["code"]);
+    }
+
+    [Fact]
+    public async Task A_cancel_is_refused_if_a_move_starts_just_after_its_check()
+    {
+        await RunAsync("race", BodyOf("move a"));
+
+        cluster.Faults.HidesOperations = true;
+        var cancel = await cluster.SendAsync("POST", "/operation/race", BodyOf("cancel a"));
+        cluster.Faults.HidesOperations = false;
+
+        Assert.Equal("E081", cancel.Code);
+        Assert.Single(await OperationsAsync("race"));
+    }
+
+    [Fact]
+    public async Task A_cancel_is_refused_while_a_move_has_not_reached_all_vnodes()
+    {
+        await StartIncompleteAsync("half");
+
+        var cancel = await cluster.SendAsync("POST", "/operation/half", BodyOf("cancel c"));
+
+        Assert.Equal("E081", cancel.Code);
     }
 
     [Fact]

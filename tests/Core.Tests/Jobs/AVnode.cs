@@ -31,6 +31,9 @@ internal sealed class AVnode
 
     public UnixMs Now { get; set; } = new(1_800_000_000_000);
 
+    /// <summary>The cluster's level, at which entries are written.</summary>
+    public FeatureLevel Level { get; set; } = FeatureLevel.Newest;
+
     public List<byte[]> Log { get; } = [];
 
     /// <summary>The number of the last command.</summary>
@@ -50,7 +53,7 @@ internal sealed class AVnode
 
     public List<JobAnswer> ApplyAll(params JobCommand[] commands)
     {
-        var batch = new CommandBatch { Level = FeatureLevel.Newest };
+        var batch = new CommandBatch { Level = Level };
         foreach (var command in commands)
         {
             Assert.True(batch.TryAdd(command));

@@ -84,7 +84,7 @@ public sealed class CodecTests
             Assert.True(code is ErrorCode.None or ErrorCode.MalformedFormat or ErrorCode.UnsupportedFormat);
             if (code == ErrorCode.None)
             {
-                var batch = new CommandBatch();
+                var batch = new CommandBatch { Level = CommandBatch.RulesOf(bytes) };
                 Assert.True(commands.All(batch.TryAdd));
                 Assert.Equal(bytes, batch.Payload.ToArray());
             }

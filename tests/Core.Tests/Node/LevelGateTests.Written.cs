@@ -47,14 +47,14 @@ public sealed partial class LevelGateTests
         ScheduleRow: State Version Step CreatedAt Definition RouteRevision Cursor Next WakeAt ZoneEdition IsWaiting
           Missed RestoredAt ZoneChanges CreatedCount SkippedCount Skips Open Finished Settled
         SkipReason: Outage Paused Overlap Restored RouteDeleted Limit Duplicate
-        PutOperation: Spec Quota IsStop
+        PutOperation: Spec Quota IsStop SeenStart=2
         AdvanceOperation: Operation Step Cursor Items Salt RouteRevision
         OperationSpec: Id Action Filter ByMs Limit Quotas ExpectedCount CreatedAt
         OperationRow: Spec Start Quota Cursor StepCount ChangedCount SkippedCount MarkCount IsStopped FinishedAt
         BulkAction: Cancel Run Redrive Move Delete
         JobFilter: Database Collection IdPrefix Route States Tags Due Finished
         QueryKind: Jobs Count Histogram Collections Routes Operations StartOperation StopOperation
-        VNodeQuery: Kind Filter After AfterName Limit StepMs Operation
+        VNodeQuery: Kind Filter After AfterName Limit StepMs Operation SeenStart=2
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
         JobContent: Route Mode Meta Trace=1 ExpireAfterMs Nominal=1 Tags=1
         TraceContext: TraceId ParentId Flags

@@ -3,6 +3,7 @@ using System.Reflection;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 
@@ -30,6 +31,8 @@ public sealed partial class LevelGateTests
         ["JobContent.Tags"] = new JobContent { Tags = JobTags.Of([new("a", "1")]) }.LevelNeeded,
         ["JobCommandKind.BuildIndex"] = new BuildIndex().LevelNeeded,
         ["JobCommandKind.PutOperation"] = new PutOperation { Spec = null! }.LevelNeeded,
+        ["PutOperation.SeenStart"] = new PutOperation { Spec = null!, SeenStart = new(1) }.LevelNeeded,
+        ["VNodeQuery.SeenStart"] = new VNodeQuery(QueryKind.StartOperation, null!) { SeenStart = new(1) }.LevelNeeded,
         ["JobCommandKind.AdvanceOperation"] = new AdvanceOperation().LevelNeeded,
         ["JobRequestKind.GetSchedule"] =
             new JobRequest { Kind = JobRequestKind.GetSchedule, Key = default }.LevelNeeded,
@@ -80,6 +83,13 @@ public sealed partial class LevelGateTests
 
         Assert.Throws<InvariantViolationException>(() => batch.TryAdd(new NextCommand()));
     }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 1)]
+    [InlineData(2, 2)]
+    public void A_batch_has_a_version_that_its_level_reads(ushort level, byte version) =>
+        Assert.Equal(version, new CommandBatch { Level = new FeatureLevel(level) }.Payload[0]);
 
     [Fact]
     public void Requests_and_commands_need_the_level_of_their_content()

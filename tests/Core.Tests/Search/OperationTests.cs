@@ -52,6 +52,81 @@ public sealed class OperationTests
         Assert.Equal((1, 1), (Operation.ChangedCount, Operation.SkippedCount));
     }
 
+    [Theory]
+    [InlineData(BulkAction.Cancel, JobCommandKind.Move, 2, false)]
+    [InlineData(BulkAction.Cancel, JobCommandKind.RunNow, 2, false)]
+    [InlineData(BulkAction.Delete, JobCommandKind.Move, 2, false)]
+    [InlineData(BulkAction.Delete, JobCommandKind.RunNow, 2, false)]
+    [InlineData(BulkAction.Cancel, JobCommandKind.Move, 1, true)]
+    public void A_cancel_or_delete_follows_a_job_that_a_client_moves_or_runs_meanwhile(
+        BulkAction action, JobCommandKind change, ushort level, bool isLeft)
+    {
+        _vnode.Level = new FeatureLevel(level);
+        _vnode.Create("a", 5_000);
+        _vnode.Apply(Start(action, Shop));
+
+        Assert.True(_vnode.Apply(_vnode.AskOf(change, "a", 9_000)).IsOk);
+        _vnode.Restart();
+        Assert.True(_vnode.Apply(_vnode.AskOf(change, "a", 7_000)).IsOk);
+        RunToEnd();
+
+        Assert.Equal(isLeft ? (1, 0, 1) : (0, 1, 0),
+            (_vnode.Machine.LiveCount, Operation.ChangedCount, Operation.SkippedCount));
+    }
+
+    [Fact]
+    public void A_cancel_follows_the_jobs_that_a_bulk_move_changes_meanwhile()
+    {
+        Array.ForEach(["a", "b", "c"], id => _vnode.Create(id, 5_000));
+        _vnode.Apply(Start(BulkAction.Cancel, Shop));
+        _vnode.Apply(Start(BulkAction.Move, Shop, id: 2));
+        RunToEnd();
+
+        RunToEnd(_vnode.Machine.AllOperations.First().Start);
+
+        Assert.Equal((3, 0), (Operation.ChangedCount, _vnode.Machine.LiveCount));
+    }
+
+    [Fact]
+    public void A_cancel_spares_a_job_that_was_replaced_or_moved_out_of_its_window_after_the_start()
+    {
+        Array.ForEach(["replaced", "away", "within"], id => _vnode.Create(id, 5_000));
+        _vnode.Apply(Start(BulkAction.Cancel, Shop with { Due = new TimeWindow(_vnode.Now, _vnode.Now + 10_000) }));
+        _vnode.Apply(_vnode.AskOf(JobCommandKind.Move, "replaced", 6_000));
+        _vnode.Apply(_vnode.UpsertOf("replaced", 7_000));
+        _vnode.Apply(_vnode.AskOf(JobCommandKind.Move, "replaced", 8_000));
+        _vnode.Apply(_vnode.AskOf(JobCommandKind.Move, "away", 10_000));
+        _vnode.Apply(_vnode.AskOf(JobCommandKind.Move, "within", 9_999));
+
+        RunToEnd();
+
+        Assert.Equal(["replaced", "away"], _vnode.Due());
+    }
+
+    [Theory]
+    [InlineData(BulkAction.Move, BulkAction.Cancel, "", true)]
+    [InlineData(BulkAction.Delete, BulkAction.Run, "invoices", true)]
+    [InlineData(BulkAction.Redrive, BulkAction.Cancel, "", true)]
+    [InlineData(BulkAction.Delete, BulkAction.Redrive, "", true)]
+    [InlineData(BulkAction.Move, BulkAction.Cancel, "other", false)]
+    [InlineData(BulkAction.Cancel, BulkAction.Delete, "", false)]
+    public void A_start_is_refused_if_it_conflicts_with_one_that_the_front_has_not_seen(
+        BulkAction first, BulkAction second, string collection, bool isRefused)
+    {
+        var firstStart = Start(first, Shop with { Collection = "invoices" }) with { SeenStart = new(0) };
+        var secondStart = Start(second, Shop with { Collection = collection, IdPrefix = "a" }, id: 2);
+        _vnode.Apply(firstStart);
+        RunToEnd();
+        var seen = Operation.Start;
+
+        var unaware = _vnode.Apply(secondStart with { SeenStart = new(0) });
+        var aware = _vnode.Apply(secondStart with { SeenStart = seen });
+
+        Assert.Equal(isRefused ? ErrorCode.TooManyOperations : ErrorCode.None, unaware.Code);
+        Assert.Equal((true, isRefused), (aware.IsOk, aware.IsNew));
+        Assert.True(_vnode.Apply(firstStart).IsOk);
+    }
+
     [Fact]
     public void A_move_skips_a_job_that_it_would_put_more_than_100_years_ahead()
     {
@@ -228,6 +303,17 @@ public sealed class OperationTests
         planner.Plan(vnode.Machine.AllOperations.Last(), _ => hasRoute) is { } step
             ? step with { Time = vnode.Now }
             : Plan(vnode, planner, hasRoute);
+
+    private void RunToEnd(CommandNumber start)
+    {
+        while (_vnode.Machine.AllOperations.Single(row => row.Start == start) is { NeedsSteps: true } operation)
+        {
+            _vnode.Apply(_vnode.Machine.PlannerOf(operation).Plan(operation, static _ => true)! with
+            {
+                Time = _vnode.Now,
+            });
+        }
+    }
 
     private void RunToEnd(bool hasRoute = true)
     {

@@ -115,13 +115,14 @@ public sealed partial class SimNode
     /// that version reads.</summary>
     private void CheckKind(in SimMessage message)
     {
-        if (LevelMax >= FeatureLevel.OpenAttempts || message.Lane != MessageLane)
+        if (LevelMax == FeatureLevel.Newest || message.Lane != MessageLane)
         {
             return;
         }
 
         NodeMessage.TryDecode(message.Bytes, out var decoded);
-        if (decoded.Kind == NodeMessageKind.OpenAttempts)
+        var lastKind = LevelMax == FeatureLevel.First ? NodeMessageKind.DatabaseUsage : NodeMessageKind.OpenAttempts;
+        if (decoded.Kind > lastKind)
         {
             _run.World.Violate("unknown-kind", $"node {Id} gets a message of kind {decoded.Kind}");
         }
@@ -130,7 +131,7 @@ public sealed partial class SimNode
     /// <summary>Checks that the node's version can read each entry in its log.</summary>
     private void CheckEntries(RaftCore raft, RaftReady ready)
     {
-        if (LevelMax >= FeatureLevel.Traces || raft.Group.IsSystem)
+        if (LevelMax == FeatureLevel.Newest || raft.Group.IsSystem)
         {
             return;
         }
@@ -139,12 +140,15 @@ public sealed partial class SimNode
         {
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
-                && commands.Any(static command =>
-                    command is WriteJob { Content: { Trace.IsNone: false } or { Tags.IsEmpty: false } }
-                        or ScheduleCommand or AdvanceSchedule or PutOperation or AdvanceOperation))
+                && (entry.Payload.Span[0] != CommandBatch.FirstVersion || commands.Any(IsUnknown)))
             {
                 _run.World.Violate("unknown-kind", $"node {Id} cannot read entry {entry.Index} of group {raft.Group}");
             }
         }
     }
+
+    private bool IsUnknown(JobCommand command) => LevelMax == FeatureLevel.First
+        ? command is WriteJob { Content: { Trace.IsNone: false } or { Tags.IsEmpty: false } }
+            or ScheduleCommand or AdvanceSchedule or PutOperation or AdvanceOperation
+        : command is PutOperation { SeenStart: not null } or { Kind: > JobCommandKind.AdvanceOperation };
 }

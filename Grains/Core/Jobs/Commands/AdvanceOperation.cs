@@ -119,12 +119,13 @@ public sealed record AdvanceOperation : JobCommand
                 continue;
             }
 
-            vnode.Operations.DeleteMark(operation, item.Key);
-            removedCount++;
             if (isOwed)
             {
-                owed.Add(item);
+                owed.Add(item with { MovedVersion = vnode.Operations.MovedVersionOf(operation, item.Key) });
             }
+
+            vnode.Operations.DeleteMark(operation, item.Key);
+            removedCount++;
         }
 
         return owed;
@@ -134,18 +135,21 @@ public sealed record AdvanceOperation : JobCommand
 
     private bool TryChange(ApplyContext vnode, OperationRow operation, OperationItem item)
     {
-        var isChanged = Find(vnode, item) is { } row && IsStillMeant(operation, row)
+        var isChanged = Find(vnode, item) is { } row && IsStillMeant(operation, item, row)
             && Change(vnode, operation.Spec, item, row);
         vnode.Output.Covered.Add(new CoveredJob(Operation, item.Key, isChanged));
         return isChanged;
     }
 
-    /// <summary>Returns false if the job has a new version since the start, or has left the selected states. Moving
-    /// between the unfinished states does not count, because every job does that by itself.</summary>
-    private static bool IsStillMeant(OperationRow operation, JobRow row)
+    /// <summary>Returns false if the job has a new version since the start, unless its mark has followed it and the
+    /// filter includes its new time. Also returns false if the job has left the selected states. Moving between the
+    /// unfinished states does not count, because every job does that by itself.</summary>
+    private static bool IsStillMeant(OperationRow operation, OperationItem item, JobRow row)
     {
+        var filter = operation.Spec.Filter;
         var present = row.IsUnfinished ? StateSet.Unfinished : StateSet.Of(row.State);
-        return row.Version < operation.Start && !operation.Spec.Filter.PossibleStates.Intersect(present).IsEmpty;
+        var isFollowed = row.Version == item.MovedVersion && filter.Due.Contains(row.TriggerTime);
+        return (row.Version < operation.Start || isFollowed) && !filter.PossibleStates.Intersect(present).IsEmpty;
     }
 
     private bool Change(ApplyContext vnode, OperationSpec spec, OperationItem item, JobRow row) => spec.Action switch

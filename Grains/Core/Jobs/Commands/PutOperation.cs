@@ -7,9 +7,11 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// stopped before its start arrives never runs.</summary>
 public sealed record PutOperation : JobCommand
 {
+    private const byte CheckedStart = 2;
+
     public override JobCommandKind Kind => JobCommandKind.PutOperation;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Search;
+    public override FeatureLevel LevelNeeded => SeenStart is null ? FeatureLevel.Search : FeatureLevel.CheckedStarts;
 
     public required OperationSpec Spec { get; init; }
 
@@ -18,20 +20,41 @@ public sealed record PutOperation : JobCommand
 
     public bool IsStop { get; init; }
 
-    internal static PutOperation Read(in CommandHead head, ref ByteReader reader) =>
-        new() { Head = head, Spec = OperationSpec.Read(ref reader), Quota = reader.VarI64(), IsStop = reader.Bool() };
+    /// <summary>The newest start in this vnode that the front saw when it checked for conflicts. A new operation is
+    /// refused if it conflicts with a later one. Null for a stop, or for no check.</summary>
+    public CommandNumber? SeenStart { get; init; }
+
+    internal static PutOperation Read(in CommandHead head, ref ByteReader reader)
+    {
+        var command = new PutOperation { Head = head, Spec = OperationSpec.Read(ref reader), Quota = reader.VarI64() };
+        var mode = reader.Closed(0, CheckedStart);
+        return command with { IsStop = mode == 1, SeenStart = mode == CheckedStart ? reader.Number() : null };
+    }
 
     private protected override void WriteFields(ByteWriter writer)
     {
         Spec.Write(writer);
         writer.VarI64(Quota);
-        writer.Bool(IsStop);
+        if (SeenStart is not { } seen)
+        {
+            writer.Bool(IsStop);
+            return;
+        }
+
+        Invariant.Require(!IsStop);
+        writer.U8(CheckedStart);
+        writer.VarI64(seen.Value);
     }
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {
-        var known = vnode.Operations.Of(Spec.Filter.Database).Find(row => row.Spec.Id == Spec.Id);
-        if (known is null && !IsStop && !vnode.Operations.MayStart(Spec))
+        var rows = vnode.Operations.Of(Spec.Filter.Database);
+        var known = rows.Find(row => row.Spec.Id == Spec.Id);
+
+        // An operation that has finished in this vnode may still run in others, so its state here does not matter.
+        var isInConflict =
+            SeenStart is { } seen && rows.Exists(row => row.Start > seen && row.Spec.ConflictsWith(Spec));
+        if (known is null && !IsStop && (isInConflict || !vnode.Operations.MayStart(Spec)))
         {
             return new JobAnswer(ErrorCode.TooManyOperations);
         }

@@ -54,6 +54,11 @@ public abstract record RescheduleJob : ClientCommand
             LatenessMs = 0,
             Requests = Remember(vnode, row, answer),
         });
+        if (vnode.Rules >= FeatureLevel.FollowMoves)
+        {
+            vnode.Operations.OnRescheduled(Key, row.Version, vnode.Number);
+        }
+
         return answer;
     }
 

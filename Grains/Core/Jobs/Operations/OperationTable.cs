@@ -11,7 +11,8 @@ namespace TimeMachine.Core.Jobs.Operations;
 /// <em>mark</em> when a change would mislead the search: the job enters or leaves the part that the search has not
 /// reached, or moves within it. The mark records whether the operation still owes the job its action. The search
 /// ignores marked jobs, and the marks are handled after it. A job that is created later needs no mark, because its
-/// version exceeds the start. <c>OperationTests</c> checks this under random changes.
+/// version exceeds the start. The mark of a cancel or delete also follows its job through moves, by recording the new
+/// version. <c>OperationTests</c> checks this under random changes.
 /// </remarks>
 internal sealed class OperationTable(IRowStore store)
 {
@@ -99,6 +100,37 @@ internal sealed class OperationTable(IRowStore store)
         var exists = operation.MarkCount > 0 && store.TryGet(MarkKeyOf(operation.Start, key), out value);
         isOwed = exists && value.Span[0] == 1;
         return exists;
+    }
+
+    /// <summary>Lets each cancel and delete that owes a job its action accept the version that a move or a run has
+    /// written. Call it after the change, which has marked the job.</summary>
+    public void OnRescheduled(JobKey key, CommandNumber old, CommandNumber next)
+    {
+        foreach (var (start, matcher) in _running)
+        {
+            var operation = _rows[start];
+            if (operation.Spec.IsRemoval && matcher.MatchesKey(key.Bytes)
+                && TryFindMark(operation, key, out var isOwed) && isOwed
+                && (old < start || old == MovedVersionOf(operation, key)))
+            {
+                _writer.Clear();
+                _writer.U8(1);
+                _writer.VarI64(next.Value);
+                store.Put(MarkKeyOf(start, key), _writer.Written);
+            }
+        }
+    }
+
+    /// <summary>Returns the version to which a job's mark has followed it; null if there is none.</summary>
+    public CommandNumber? MovedVersionOf(OperationRow operation, JobKey key)
+    {
+        if (!store.TryGet(MarkKeyOf(operation.Start, key), out var value) || value.Length == 1)
+        {
+            return null;
+        }
+
+        var reader = new ByteReader(value.Span[1..]);
+        return reader.Number();
     }
 
     /// <summary>Removes a mark. The caller lowers the operation's count.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Jobs.Schedules;
@@ -10,7 +11,7 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
 
     /// <summary>Records a finished job in its schedule, removes the oldest finished jobs, and wakes the schedule if it
     /// is waiting.</summary>
-    public static void OnFinished(ApplyContext vnode, JobKey job, JobState state)
+    public static void OnFinished(ApplyContext vnode, JobKey job, UnixMs nominal, JobState state)
     {
         if (!OccurrenceId.TrySplit(job.Id, out var id, out var name))
         {
@@ -23,11 +24,13 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
             return;
         }
 
-        var finished = row.Finished.RemoveAll(known => known.Name == name).Add(new FinishedOccurrence(name, state));
+        var (jobs, finished) = (new OccurrenceJobs(vnode, key), row.Finished.RemoveAll(known => known.Name == name));
+        var place = vnode.Rules >= FeatureLevel.KeepNewest ? jobs.PlaceOf(nominal, finished) : finished.Length;
+        finished = finished.Insert(place, new FinishedOccurrence(name, state));
         var excess = Math.Clamp(finished.Length - row.Definition.KeepLast, 0, ErasedMax);
         foreach (var old in finished.AsSpan(0, excess))
         {
-            new OccurrenceJobs(vnode, key).Erase(old.Name);
+            jobs.Erase(old.Name);
         }
 
         vnode.Schedules.Put(key, row, row with
@@ -142,6 +145,21 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
                 vnode.Emit(new ScheduleEvent(ScheduleEventKind.Cancelled, vnode.Number, key) { Cancel = result });
             }
         }
+    }
+
+    /// <summary>Returns where a nominal time belongs among the finished jobs. The list has only names, so the search
+    /// reads the jobs. A job that is gone counts as older.</summary>
+    private int PlaceOf(UnixMs nominal, ImmutableArray<FinishedOccurrence> finished)
+    {
+        // Jobs usually finish in order, so the first probe is the last job.
+        var (low, high) = (0, finished.Length);
+        for (var probe = high - 1; low < high; probe = (low + high) / 2)
+        {
+            var isNewer = Find(finished[probe].Name) is { } job && job.Content.Nominal > nominal;
+            (low, high) = isNewer ? (low, probe) : (probe + 1, high);
+        }
+
+        return low;
     }
 
     private bool IsAhead(JobRow job) => job.State == JobState.Scheduled && job.TriggerTime > vnode.Time;

@@ -87,7 +87,7 @@ public sealed record ScheduleRow
     /// <summary>The names of the newest unfinished occurrences, oldest first.</summary>
     public ImmutableArray<string> Open { get; init; } = [];
 
-    /// <summary>The newest finished occurrences, in the order in which they finished.</summary>
+    /// <summary>The newest finished occurrences, in the order of their nominal times.</summary>
     public ImmutableArray<FinishedOccurrence> Finished { get; init; } = [];
 
     /// <summary>The filled ranges without that of the newest job, which a change may still withdraw.</summary>

@@ -57,6 +57,12 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
     /// <summary>The operation to start or stop.</summary>
     public OperationSpec? Operation { get; init; }
 
+    /// <inheritdoc cref="PutOperation.SeenStart"/>
+    public CommandNumber? SeenStart { get; init; }
+
+    /// <summary>The lowest feature level at which the query may be sent to another node.</summary>
+    public FeatureLevel LevelNeeded => SeenStart is null ? FeatureLevel.Search : FeatureLevel.CheckedStarts;
+
     public bool IsWrite => Kind is QueryKind.StartOperation or QueryKind.StopOperation;
 
     /// <summary>The number of a histogram's steps. The last one may be shorter.</summary>
@@ -75,6 +81,7 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
             Limit = reader.VarInt(ItemsMax),
             StepMs = reader.VarI64(),
             Operation = reader.Bool() ? OperationSpec.Read(ref reader) : null,
+            SeenStart = kind == QueryKind.StartOperation && reader.Remaining > 0 ? reader.Number() : null,
         };
         var isValid = reader.AtEnd && query.Limit > 0 && query.IsWrite == query.Operation is not null
             && (kind != QueryKind.Histogram || query.StepCount is > 0 and <= ItemsMax);
@@ -92,6 +99,10 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
         writer.VarI64(StepMs);
         writer.Bool(Operation is not null);
         Operation?.Write(writer);
+        if (SeenStart is { } seen)
+        {
+            writer.VarI64(seen.Value);
+        }
     }
 
     /// <summary>Makes the command of a write for one vnode.</summary>
@@ -99,6 +110,7 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
     {
         var (spec, quotas) = (Operation!, Operation!.Quotas);
         var quota = spec.Limit == 0 ? long.MaxValue : vnode.Value < quotas.Count ? quotas[vnode.Value] : 0;
-        return new PutOperation { Time = time, Spec = spec, Quota = quota, IsStop = Kind == QueryKind.StopOperation };
+        var isStop = Kind == QueryKind.StopOperation;
+        return new PutOperation { Time = time, Spec = spec, Quota = quota, IsStop = isStop, SeenStart = SeenStart };
     }
 }

@@ -41,6 +41,7 @@ public sealed partial class JobChecker
             return;
         }
 
+        rows.Rules = CommandBatch.RulesOf(payload.Span);
         for (var i = 0; i < commands.Count; i++)
         {
             CheckNotifications(group, CommandNumber.At(index, i), commands[i], output);

@@ -15,7 +15,9 @@ public sealed partial class OperationChecker
         var (action, filter) = (operation.First.Spec.Action, operation.First.Spec.Filter);
         var kind = JobOracle.IsFinished(job) ? StateSet.Of(job.State) : StateSet.Unfinished;
         var isExpired = job.Content.ExpireAfterMs > 0 && time > job.TriggerTime + job.Content.ExpireAfterMs;
-        var isMeant = job.Version < operation.Start && !filter.PossibleStates.Intersect(kind).IsEmpty;
+        var isFollowed = operation.Followed.TryGetValue(job.Key, out var moved) && moved == job.Version
+            && job.TriggerTime >= filter.Due.From && job.TriggerTime < filter.Due.To;
+        var isMeant = (job.Version < operation.Start || isFollowed) && !filter.PossibleStates.Intersect(kind).IsEmpty;
         return isMeant && (action, job.State) switch
         {
             (BulkAction.Delete, _) => true,
@@ -55,11 +57,29 @@ public sealed partial class OperationChecker
         }
 
         var after = step.After.Get(covered.Key);
+        if (covered.IsChanged && after?.Version == step.Number)
+        {
+            Moved(RowsOf(step.Group), covered.Key, before!.Version, step.Number);
+        }
+
         var expected = covered.IsChanged ? Changed(operation.First.Spec, step, before!) : before;
         if (!JobOracle.IsSame(isErased ? null : expected, after))
         {
             violations.Add(Cover, $"{operation} leaves {JobOracle.Describe(after)}, expected: "
                 + JobOracle.Describe(expected));
+        }
+    }
+
+    private void Moved(VNodeRows rows, JobKey key, CommandNumber old, CommandNumber next)
+    {
+        foreach (var operation in _vnodes[rows.Group].Operations)
+        {
+            if (rows.Rules >= FeatureLevel.FollowMoves && operation.Owed.ContainsKey(key)
+                && operation.First.Spec.Action is BulkAction.Cancel or BulkAction.Delete
+                && (old < operation.Start || old == operation.Followed.GetValueOrDefault(key)))
+            {
+                operation.Followed[key] = next;
+            }
         }
     }
 

@@ -23,6 +23,13 @@ public sealed partial class OperationChecker(
     public void Committed(VNodeRows rows, IReadOnlyList<JobCommand> commands, int position, ApplyOutput output)
     {
         var answer = output.Answers[position].Answer;
+        if (commands[position] is RescheduleJob move && answer.IsOk
+            && _vnodes[rows.Group].Operations.Exists(known => !known.IsFinished && known.Owed.ContainsKey(move.Key))
+            && answer.Version == CommandNumber.At(rows.Machine.Numbered + 1, position))
+        {
+            Moved(rows, move.Key, rows.StateAfter(commands, position).Get(move.Key)!.Version, answer.Version);
+        }
+
         if (commands[position] is not (PutOperation or AdvanceOperation or AdvanceFinishedFloor) || !answer.IsOk)
         {
             return;

@@ -16,6 +16,9 @@ internal sealed class OperationModel(GroupId group, CommandNumber start, PutOper
     /// <summary>The owed jobs whose retention has ended. The operation may leave them out.</summary>
     public HashSet<JobKey> Lapsed { get; } = [];
 
+    /// <summary>The versions to which a cancel or a delete has followed its owed jobs.</summary>
+    public Dictionary<JobKey, CommandNumber> Followed { get; } = [];
+
     public long ChangedCount { get; set; }
 
     public long SkippedCount { get; set; }
