@@ -9,6 +9,9 @@ internal sealed class SendWindow(TriggerOptions options)
 {
     private const int FastestPeriodMs = 10_000;
     private const int QuickProbesMax = 100;
+
+    /// <summary>The jobs that have failed since the recipient last accepted one, until they are enough for a hold.
+    /// </summary>
     private readonly HashSet<JobKey> _failedJobs = [];
     private int _size = Math.Min(options.ConnectionsAtStart, options.ConnectionsPerRouteMax);
     private long _holdMs;
@@ -126,25 +129,25 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>Called when a job was refused or timed out. Enough different failed jobs in a row hold the
     /// route.</summary>
     /// <remarks>If the recipient responded, the jobs may be at fault. The next probes then follow quickly, so that a
-    /// run of bad jobs does not delay the good jobs after it for long.</remarks>
+    /// run of bad jobs does not delay the good jobs after it for long.
+    /// <para>Failures do not count during a hold. So the hold ends if the probes come back to a failed job before
+    /// enough different ones have failed: a few bad jobs would otherwise keep it up, and never end.</para></remarks>
     public void OnFailed(JobKey job, int probe, bool hasResponse, MonoMs now)
     {
         var isQuick = hasResponse && ++_refusedProbes <= QuickProbesMax;
-        var mostMs = isQuick ? options.HoldRespondingMs : options.HoldMaxMs;
-        if (IsHeld)
+        var isRepeated = _failedJobs.Count < options.FailuresToHold && !_failedJobs.Add(job);
+        if (IsHeld && probe != _hold)
         {
-            if (probe == _hold)
-            {
-                Hold(askedMs: 0, mostMs, now);
-            }
-
             return;
         }
 
-        _failedJobs.Add(job);
-        if (_failedJobs.Count >= options.FailuresToHold)
+        if (IsHeld && isRepeated && _heldUntil <= now)
         {
-            Hold(askedMs: 0, mostMs, now);
+            (IsHeld, _isDoubt, _probing, _holdMs) = (false, false, 0, 0);
+        }
+        else if (IsHeld || _failedJobs.Count >= options.FailuresToHold)
+        {
+            Hold(askedMs: 0, isQuick ? options.HoldRespondingMs : options.HoldMaxMs, now);
         }
     }
 
@@ -202,7 +205,6 @@ internal sealed class SendWindow(TriggerOptions options)
         (IsHeld, _isDoubt, _size) = (true, false, 1);
         _hold++;
         _heldUntil = Later(_heldUntil, now + Math.Max(askedMs, _holdMs));
-        _failedJobs.Clear();
     }
 
     private static MonoMs Later(MonoMs left, MonoMs right) => left >= right ? left : right;

@@ -16,6 +16,8 @@ public sealed partial class SimNode
 
     private long NowUs => _observer.Violations.NowUs;
 
+    private bool IsHeld(string route) => _core!.Trigger.FindLate().Held.Any(held => held.Route.ToString() == route);
+
     private void NoteFailure(string route, bool asksForTime) => _probings[route] = new Probing(
         AcceptedCount: 0, NowUs, asksForTime || _probings.GetValueOrDefault(route).MayBePaced);
 
@@ -33,7 +35,7 @@ public sealed partial class SimNode
             return;
         }
 
-        if (!_core!.Trigger.FindLate().Held.Any(held => held.Route.ToString() == route))
+        if (!IsHeld(route))
         {
             _probings.Remove(route);
             return;

@@ -24,6 +24,9 @@ public sealed class SendRecord(SendInfo info, long startUs, RecipientPlan plan)
     /// <summary>The HTTP status that the sender saw, or 0.</summary>
     public int SawStatus { get; internal set; }
 
+    /// <summary>Whether the sender's node held the route both before and after it learned the result.</summary>
+    public bool EndedInHold { get; internal set; }
+
     /// <summary>Whether the recipient read the request.</summary>
     public bool WasRead => Plan.IsRead;
 

@@ -104,16 +104,23 @@ internal sealed class Outcomes(
     }
 
     /// <summary>A failed job waits for its backoff. A job of a held route waits until the route's next probe.</summary>
+    /// <remarks>A job that fails during a hold may still be at fault. Its backoff lets other jobs go first.</remarks>
     private long DelayMs(ClaimRecord claim, OutcomeKind kind, in AttemptResult result)
     {
         var askedMs = (int)Math.Clamp(result.RetryAfterMs, 0, Options.RetryAfterMaxMs);
-        return kind == OutcomeKind.Retry
-            ? Backoff.DelayMs(claim.Route!, claim.FailedCount + 1, askedMs, ref context.Draws)
-            : Math.Max(askedMs, Math.Max(claim.Window!.HeldForMs(context.Now), Options.HoldMinMs));
+        if (kind == OutcomeKind.Retry)
+        {
+            return Backoff.DelayMs(claim.Route!, claim.FailedCount + 1, askedMs, ref context.Draws);
+        }
+
+        var leastMs = result.Verdict == AttemptVerdict.HoldRoute
+            ? askedMs
+            : Backoff.DelayMs(claim.Route!, claim.Attempt, askedMs, ref context.Draws);
+        return Math.Max(leastMs, Math.Max(claim.Window!.HeldForMs(context.Now), Options.HoldMinMs));
     }
 
     /// <summary>Updates the route's send window.</summary>
-    /// <returns>Whether a failure counts against the job: the recipient was reached, and accepts other jobs.</returns>
+    /// <returns>Whether a failure counts against the job: the recipient was reached, and the route is not held.</returns>
     private bool NoteResult(ClaimRecord claim, in AttemptResult result)
     {
         var (queue, window) = (claim.Queue!, claim.Window!);
@@ -145,7 +152,7 @@ internal sealed class Outcomes(
         if (result.Verdict != AttemptVerdict.HoldRoute && !result.WroteNothing)
         {
             window.OnFailed(claim.Key, claim.Probe, result.HttpStatus > 0, context.Now);
-            return true;
+            return !window.IsHeld;
         }
 
         // A refusal counts against the job only if the recipient has accepted another job since this job's
