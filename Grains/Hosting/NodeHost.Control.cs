@@ -66,7 +66,9 @@ public sealed partial class NodeHost
     {
         var isOver = StartTimeLimit(limit, token);
         _machine.Post(static loop => loop.Core.Trigger.IsStopping = true);
-        return AskLoopAsync(static loop => loop.Core.Trigger.ClaimCount, until: count => count == 0 || isOver());
+        return AskLoopAsync(
+            static loop => loop.Core.Trigger is { ClaimCount: 0, HasOpenHere: false },
+            until: isFinished => isFinished || isOver());
     }
 
     private Func<bool> StartTimeLimit(TimeSpan limit, CancellationToken token)

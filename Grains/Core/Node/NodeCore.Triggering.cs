@@ -44,9 +44,18 @@ public sealed partial class NodeCore
             return;
         }
 
-        if (replica.ArmedTerm == core.Term && core.Role == RaftRole.Leader)
+        var effects = CollectionsMarshal.AsSpan(_applied.Effects);
+        var isArmed = replica.ArmedTerm == core.Term && core.Role == RaftRole.Leader;
+        if (!isArmed && replica.ArmedTerm.Value > 0)
         {
-            Trigger.OnEffects(replica.Group, core.Term, CollectionsMarshal.AsSpan(_applied.Effects), now);
+            // The role has changed, and TakeRoleChanges has not seen it yet. This entry may hold proposed claims.
+            Trigger.OnLeadingEnded(replica.Group, now);
+        }
+
+        Trigger.OnApplied(replica.Group, entry.Term, effects, now);
+        if (isArmed)
+        {
+            Trigger.OnEffects(replica.Group, core.Term, effects, now);
             Tally.Add(_applied);
             _nextRoundAt = replica.Rounds!.HasNews ? now : _nextRoundAt;
             FindUpkeep(replica, jobs);
@@ -61,8 +70,8 @@ public sealed partial class NodeCore
             (replica.Rounds, _nextRoundAt) = (new ScheduleRounds(jobs, _planner, Routes), now);
             EndUpkeep(replica);
             FindUpkeep(replica, jobs);
-            Trigger.OnLeading(
-                replica.Group, core.Term, LeadingState.Of(jobs), VotersOf(core.Configuration), now);
+            var state = LeadingState.Of(jobs) with { IsHandedOver = core.FollowsTransfer };
+            Trigger.OnLeading(replica.Group, core.Term, state, VotersOf(core.Configuration), now);
         }
     }
 

@@ -70,6 +70,7 @@ public sealed partial class RaftCore
 
     private void SetRole(RaftRole role, ReplicaId leader)
     {
+        FollowsTransfer &= Role != RaftRole.Leader && (leader == ReplicaId.None || leader == Self);
         Role = role;
         Leader = leader;
         _roleChanged = true;
@@ -137,6 +138,7 @@ public sealed partial class RaftCore
         Invariant.Require(Role != RaftRole.Leader);
         _votes.Clear();
         _isForcedElection = isForced;
+        FollowsTransfer |= isForced;
         _campaignedAt = now;
         Term += 1;
         Vote = Self;
@@ -166,6 +168,7 @@ public sealed partial class RaftCore
     {
         var isPreVote = message.Kind == RaftMessageKind.RequestPreVote;
         var kind = isPreVote ? RaftMessageKind.PreVoteResponse : RaftMessageKind.VoteResponse;
+        FollowsTransfer |= message.IsForced && Leader == ReplicaId.None;
         var isGranted = isPreVote ? GrantsPreVote(message, now) : GrantsVote(message);
         if (isGranted && !isPreVote)
         {

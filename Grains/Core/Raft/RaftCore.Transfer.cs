@@ -8,6 +8,10 @@ public sealed partial class RaftCore
     /// <summary>The voter that leadership is being handed to; none outside of a transfer.</summary>
     public ReplicaId TransferTarget { get; private set; }
 
+    /// <summary>Whether the previous leader left by a transfer, and so was alive when it left. It remains set if the
+    /// transfer's election must be repeated, and while this replica leads afterwards.</summary>
+    public bool FollowsTransfer { get; private set; }
+
     /// <summary>Starts a leadership transfer to another voter. Proposals are refused meanwhile. The transfer is
     /// abandoned after the maximum election timeout.</summary>
     public TransferStatus TransferLeadership(ReplicaId target, MonoMs now)

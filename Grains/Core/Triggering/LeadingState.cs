@@ -14,6 +14,9 @@ public sealed record LeadingState(
     IReadOnlyList<ClaimView> OpenClaims,
     IReadOnlyList<RouteKey> RoutesWithBacklog)
 {
+    /// <summary>Whether the previous leader handed the group over. It will then report its open claims.</summary>
+    public bool IsHandedOver { get; init; }
+
     /// <summary>Copies the values from the applied state.</summary>
     public static LeadingState Of(JobStateMachine reader) => new(
         reader.Applied, reader.DueFloor, [.. reader.OpenClaims], [.. reader.RoutesWithBacklog]);

@@ -11,6 +11,9 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
 
     public ClockView Clock { get; set; } = clock;
 
+    /// <inheritdoc cref="LeadingState.IsHandedOver"/>
+    public bool IsHandedOver { get; set; }
+
     /// <summary>Whether the leadership has ended. The remaining claims only wait for their outcomes.</summary>
     public bool IsOver { get; set; }
 

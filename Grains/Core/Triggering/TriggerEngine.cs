@@ -67,8 +67,8 @@ public sealed class TriggerEngine
     /// <summary>The number of claims that hold a slot of the node.</summary>
     public int ClaimCount => _queues.Shares.ClaimCount;
 
-    /// <summary>Whether this node has an open attempt from an earlier term, or an outcome that it has tried to forward
-    /// fewer than two times.</summary>
+    /// <summary>Whether this node has a claim from an earlier term whose outcome is not applied yet. An outcome stops
+    /// counting after <see cref="TriggerOptions.ForwardTries"/>.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;
 
     /// <summary>When <see cref="Advance"/> must be called again, unless an input arrives earlier.</summary>
@@ -239,6 +239,7 @@ public sealed class TriggerEngine
     {
         OnLeadingEnded(groupId, now);
         var group = _groups.Add(groupId, term, voterNodes, state.DueFloor);
+        group.IsHandedOver = state.IsHandedOver;
         _claims.Inherited.Inherit(group, state.OpenClaims);
         _due.OnLeading(group, state, now);
     }
@@ -250,6 +251,17 @@ public sealed class TriggerEngine
         if (_groups.Find(groupId) is { } group)
         {
             _claims.Inherited.OnOpenElsewhere(group, claims);
+        }
+    }
+
+    /// <summary>Follows the claims of this node's earlier terms. Called for each entry that a replica applies, whether
+    /// it leads or not, before <see cref="OnEffects"/>. <paramref name="entryTerm"/> is the entry's own term.</summary>
+    public void OnApplied(GroupId groupId, Term entryTerm, ReadOnlySpan<JobEffect> effects, MonoMs now)
+    {
+        if (!_claims.Deposed.IsEmpty)
+        {
+            NoteInput(now);
+            _claims.Deposed.OnApplied(groupId, entryTerm, effects);
         }
     }
 

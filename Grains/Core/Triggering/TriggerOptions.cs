@@ -99,12 +99,16 @@ public sealed record TriggerOptions
     /// <summary>How long an inherited claim counts as open after its node reported it, in ms.</summary>
     public int OpenElsewhereMs { get; init; } = 1_000;
 
+    /// <summary>Replaces <see cref="InheritGraceMs"/> and <see cref="OpenElsewhereMs"/> after a planned handover. The
+    /// old leader is then alive, and a late report only means that a machine is busy.</summary>
+    public int HandoverGraceMs { get; init; } = 5_000;
+
     /// <summary>How long a refused proposal waits before it is made again, in ms.</summary>
     public int ProposeAgainMs { get; init; } = 20;
 
-    /// <summary>How many times an outcome is forwarded to the group's new leader. For the response to an at-most-once
-    /// job, the count starts again while no leader is known.</summary>
-    public int ForwardTries { get; init; } = 4;
+    /// <summary>How many times an outcome is forwarded to the group's new leader, unless it is applied earlier. For the
+    /// response to an at-most-once job, the count starts again while no leader is known.</summary>
+    public int ForwardTries { get; init; } = 16;
 
     /// <summary>The interval between the forwards of an outcome, in ms.</summary>
     public int ForwardEveryMs { get; init; } = 300;

@@ -33,7 +33,7 @@ public sealed class ForwardedOutcomeTests
 
         world.IsLost = _ => true;
         sender.Core.Trigger.OnAttemptEnded(send.Group, send.Claim, AttemptResult.Done(200, 1), world.Now);
-        world.Run(5_000);
+        world.Run(7_000);
         var isStopDelayed = sender.Core.Trigger.HasOpenHere;
 
         // The others elect a leader without the sender, so the proposal in the sender's log is lost.

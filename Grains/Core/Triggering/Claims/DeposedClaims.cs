@@ -1,10 +1,11 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>Tracks the attempts of groups that this node no longer leads. It reports them to the new leader while they
-/// are open, and then forwards their outcomes. So a leader change alone causes no duplicate request and leaves no job
-/// unknown.</summary>
+/// are open, and then forwards their outcomes until its own replica has applied them. So a leader change alone causes
+/// no duplicate request and leaves no job unknown.</summary>
 /// <remarks>It also tracks attempts that another leader has given up on, even if this node leads their group again.
 /// </remarks>
 internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
@@ -18,18 +19,49 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
     private readonly Dictionary<(GroupId Group, CommandNumber Claim), ClaimRecord> _deposed = [];
     private readonly List<Forward> _forwards = [];
     private readonly List<(GroupId Group, CommandNumber Claim)> _openHere = [];
+
+    /// <summary>The ended leaderships with proposed claims that may still be committed, and how long to wait for that.
+    /// </summary>
+    private readonly List<(LedGroup Group, MonoMs Until)> _undecided = [];
+
     private MonoMs _deposedAt;
     private MonoMs _tellAt;
 
-    public bool HasOpenHere => _deposed.Count > 0 || _forwards.Exists(static forward => forward.TryCount < 2);
+    public bool HasOpenHere => _deposed.Count > 0 || _undecided.Count > 0
+        || _forwards.Exists(forward => forward.TryCount < Options.ForwardTries);
 
     public MonoMs NextDeadline => IsEmpty ? MonoMs.Never : MonoMs.Min(_tellAt, NextForward());
 
-    private bool IsEmpty => _deposed.Count == 0 && _forwards.Count == 0;
+    public bool IsEmpty => _deposed.Count == 0 && _forwards.Count == 0 && _undecided.Count == 0;
 
     private TriggerOptions Options => context.Options;
 
-    public void OnLeadingEnded() => _deposedAt = _tellAt = context.Now;
+    public void OnLeadingEnded(LedGroup group)
+    {
+        _deposedAt = _tellAt = context.Now;
+        if (group.Claims.Exists(static claim => claim.Stage == ClaimStage.Proposed))
+        {
+            _undecided.Add((group, context.Now + Options.HandoverGraceMs));
+        }
+    }
+
+    /// <summary>Releases the claims that were committed too late for this node to send them, and stops forwarding the
+    /// outcomes that are applied. <paramref name="term"/> is the term of the applied entry.</summary>
+    public void OnApplied(GroupId groupId, Term term, ReadOnlySpan<JobEffect> effects)
+    {
+        var ended = FindProposer(groupId, term);
+        foreach (ref readonly var effect in effects)
+        {
+            if (effect.Kind == JobEffectKind.Settled)
+            {
+                RemoveForward(groupId, effect.Claim, effect.State);
+            }
+            else if (effect.Kind == JobEffectKind.Claimed && ended is not null)
+            {
+                ReleaseProposed(ended, effect);
+            }
+        }
+    }
 
     public void Add(ClaimRecord claim) => _deposed.Add((claim.Group.Id, claim.Number), claim);
 
@@ -73,10 +105,33 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
     {
         if (!IsEmpty)
         {
+            _undecided.RemoveAll(ended => ended.Until <= context.Now);
             ReportOpen(output);
             SendForwards(output);
         }
     }
+
+    /// <summary>Returns the ended leadership that proposed the entries of a term, and forgets the earlier ones: none of
+    /// their entries can follow.</summary>
+    private LedGroup? FindProposer(GroupId groupId, Term term)
+    {
+        _undecided.RemoveAll(ended => ended.Group.Id == groupId && ended.Group.Term < term);
+        return _undecided.Find(ended => ended.Group.Id == groupId && ended.Group.Term == term).Group;
+    }
+
+    private void ReleaseProposed(LedGroup ended, in JobEffect effect)
+    {
+        if (ended.TryFindProposed(effect.Key, effect.Version, out var claim) && claim.Attempt == effect.Attempt)
+        {
+            (claim.Number, claim.Stage) = (effect.Claim, ClaimStage.Ended);
+            context.Counters.SendsReleased++;
+            ForwardOutcome(claim, claim.OutcomeOf(OutcomeKind.Release));
+        }
+    }
+
+    private void RemoveForward(GroupId group, CommandNumber claim, JobState state) =>
+        _forwards.RemoveAll(forward => forward.Group == group && forward.Outcome.Claim == claim
+            && !(forward.CanCorrectUnknown && state == JobState.Unknown));
 
     private void ReportOpen(TriggerOutput output)
     {

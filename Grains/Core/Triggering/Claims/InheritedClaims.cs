@@ -4,10 +4,10 @@ using TimeMachine.Core.Triggering.Due;
 namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>Handles the open claims of earlier leaders.</summary>
-/// <remarks>The new leader cannot know whether such a claim was sent, so it never sends it. It first waits briefly,
-/// because the old leader may still report the attempt. Without a report, an at-most-once job becomes unknown. An
-/// at-least-once job passes admission again, and a new claim supersedes the old one. A late outcome of the old claim
-/// then has the wrong number, and cannot end the new attempt.</remarks>
+/// <remarks>The new leader cannot know whether such a claim was sent, so it never sends it. It first waits for the
+/// old leader's report: briefly after a failure, and longer after a handover. Without a report, an at-most-once job
+/// becomes unknown. An at-least-once job passes admission again, and a new claim supersedes the old one. A late outcome
+/// of the old claim then has the wrong number, and cannot end the new attempt.</remarks>
 internal sealed class InheritedClaims(
     TriggerContext context, WaitingJobs waiting, ClaimTable table, DeposedClaims deposed, Outcomes outcomes)
 {
@@ -22,7 +22,7 @@ internal sealed class InheritedClaims(
                 context.Counters.ClaimsInherited++;
                 var claim = RecordOf(group, view);
                 group.Add(claim);
-                table.SetTimer(claim, context.Now + Options.InheritGraceMs);
+                table.SetTimer(claim, WaitEnd(group, Options.InheritGraceMs));
             }
         }
 
@@ -37,7 +37,7 @@ internal sealed class InheritedClaims(
             if (group.ClaimsByNumber.TryGetValue(number, out var claim) && claim.Stage == ClaimStage.Inherited)
             {
                 waiting.RemoveSuperseding(group, claim.Key, number);
-                table.SetTimer(claim, context.Now + Options.OpenElsewhereMs);
+                table.SetTimer(claim, WaitEnd(group, Options.OpenElsewhereMs));
             }
         }
     }
@@ -85,6 +85,9 @@ internal sealed class InheritedClaims(
             Due = isGone ? default : group.Clock.Now,
         });
     }
+
+    private MonoMs WaitEnd(LedGroup group, int usualMs) =>
+        context.Now + (group.IsHandedOver ? Options.HandoverGraceMs : usualMs);
 
     private static ClaimRecord RecordOf(LedGroup group, in ClaimView view) => new()
     {

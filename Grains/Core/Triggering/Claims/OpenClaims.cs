@@ -159,11 +159,11 @@ internal sealed class OpenClaims
     }
 
     /// <summary>Releases unsent claims and forwards known outcomes. Open attempts continue. Claims that were only
-    /// proposed are left to the new leader.</summary>
+    /// proposed are released if they are committed.</summary>
     public void OnLeadingEnded(LedGroup group)
     {
         group.Outbox.Clear();
-        Deposed.OnLeadingEnded();
+        Deposed.OnLeadingEnded(group);
         foreach (var claim in group.Claims)
         {
             switch (claim.Stage)
