@@ -17,7 +17,15 @@ internal sealed class Admission(
     /// <summary>While memory is short, one turn spills the queues of at most this many routes.</summary>
     private const int RelievedMax = 64;
 
+    /// <summary>While memory is short, one turn looks at this many routes at most.</summary>
+    private const int VisitedMax = 1_024;
+
+    /// <summary>How often a route that has just begun to wait for a trial checks the reserve, in ms.</summary>
+    private const int ReserveRetryMs = 50;
+
     private int _claimsLeft;
+    private int _nextToRelieve;
+    private MonoMs _reserveRetryAt = MonoMs.Never;
 
     public MonoMs NextDeadline
     {
@@ -25,7 +33,7 @@ internal sealed class Admission(
         {
             var hasWork = queues.NextDeadline != MonoMs.Never || queues.Turns.Count > 0;
             var mustPoll = hasWork && !context.Gate.IsConfirmed(context.Now);
-            return mustPoll ? context.Now + Options.SlotRetryMs : queues.NextDeadline;
+            return mustPoll ? context.Now + Options.SlotRetryMs : MonoMs.Min(queues.NextDeadline, _reserveRetryAt);
         }
     }
 
@@ -34,6 +42,7 @@ internal sealed class Admission(
     /// <summary>Visits the databases with waiting routes in rotation, until nothing more can be claimed.</summary>
     public void AdmitAll()
     {
+        _reserveRetryAt = MonoMs.Never;
         if (!context.Gate.IsConfirmed(context.Now))
         {
             return;
@@ -48,9 +57,7 @@ internal sealed class Admission(
             for (var left = queues.Turns.Count; left > 0; left--)
             {
                 var database = queues.Turns.Dequeue();
-                ReadLimit(database);
-                hasProgress |= TakeTurn(database, isSlow: false);
-                hasProgress |= TakeTurn(database, isSlow: true);
+                hasProgress |= TakeTurns(database);
                 database.IsListed = database.HasTurns;
                 if (database.IsListed)
                 {
@@ -74,24 +81,31 @@ internal sealed class Admission(
         }
     }
 
-    /// <summary>Admits jobs of the database's next slow route if <paramref name="isSlow"/> is set, and otherwise of
-    /// its next quick route.</summary>
-    /// <returns>False if no such route waits, or the database has no room.</returns>
-    private bool TakeTurn(DatabaseShare database, bool isSlow)
+    /// <summary>Gives a turn to the next route of each of a database's pools.</summary>
+    /// <returns>False if no route waits for a pool that has room.</returns>
+    private bool TakeTurns(DatabaseShare database)
     {
-        var isFull = queues.Shares.RoomOf(database, isSlow) <= 0;
-        database.SetFull(isSlow, isFull);
-        if (isFull || !database.TryTake(isSlow, out var queue))
+        ReadLimit(database);
+        var hasProgress = false;
+        for (var pool = ClaimPool.Trial; pool <= ClaimPool.Quick; pool++)
         {
-            return false;
+            if (queues.Shares.NextOf(database, pool) is not { } queue)
+            {
+                continue;
+            }
+
+            hasProgress = true;
+            queue.LeaveTurns();
+
+            // While the route waited, its next claim may have come to belong to another pool, which is full.
+            if (!queues.Shares.HasPoolRoom(queue) || AdmitSome(queue))
+            {
+                queues.Append(queue);
+            }
         }
 
-        if (AdmitSome(queue))
-        {
-            database.Add(queue);
-        }
-
-        return true;
+        _reserveRetryAt = queues.Shares.HasNewcomer(database) ? context.Now + ReserveRetryMs : _reserveRetryAt;
+        return hasProgress;
     }
 
     /// <summary>Admits up to <see cref="TriggerOptions.RouteQuantum"/> jobs of a route.</summary>
@@ -275,26 +289,22 @@ internal sealed class Admission(
             return;
         }
 
-        var database = queues.Turns.Dequeue();
-        queues.Turns.Enqueue(database);
-        Relieve(database, isSlow: true);
-        Relieve(database, isSlow: false);
-    }
-
-    private void Relieve(DatabaseShare database, bool isSlow)
-    {
-        var count = Math.Min(database.CountTurns(isSlow), RelievedMax);
-        for (var left = count; left > 0 && outbox.MaintenanceLeft > 0; left--)
+        var relievedLeft = RelievedMax;
+        for (var left = Math.Min(queues.All.Count, VisitedMax); left > 0; left--)
         {
-            if (!database.TryTake(isSlow, out var queue))
+            if (relievedLeft == 0 || outbox.MaintenanceLeft <= 0)
             {
                 return;
             }
 
-            database.Add(queue);
-            queue.BlockedSince ??= context.Now;
-            queue.WaitsFor = LateReason.DatabaseShare;
-            due.Backlogs.Spill(queue);
+            _nextToRelieve = (_nextToRelieve + 1) % queues.All.Count;
+            if (queues.All[_nextToRelieve] is { IsActive: true, Jobs.Count: > 0 } queue)
+            {
+                relievedLeft--;
+                queue.BlockedSince ??= context.Now;
+                queue.WaitsFor = LateReason.DatabaseShare;
+                due.Backlogs.Spill(queue);
+            }
         }
     }
 }

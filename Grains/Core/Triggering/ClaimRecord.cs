@@ -77,6 +77,9 @@ internal sealed class ClaimRecord
     /// <summary>Whether it has held its slot for <see cref="TriggerOptions.QuickMs"/> or longer.</summary>
     public bool IsLong { get; set; }
 
+    /// <summary>Whether the recipient's response has arrived completely.</summary>
+    public bool HasResponse { get; set; }
+
     public ClaimStage Stage { get; set; }
 
     public bool IsSending => Stage is ClaimStage.Sending or ClaimStage.Overdue;
@@ -122,6 +125,9 @@ internal sealed class ClaimRecord
     public bool IsResponseOpen { get; set; }
 
     public ClaimSlots Slots { get; set; }
+
+    /// <summary>The pool of the claim's slot.</summary>
+    public ClaimPool Pool { get; set; }
 
     public bool HoldsSlot => Slots != ClaimSlots.None;
 

@@ -1,74 +1,145 @@
 namespace TimeMachine.Core.Triggering;
 
 /// <summary>Divides a node's claims, and so its connections, among databases and routes.</summary>
-/// <remarks>A claim cannot be revoked while it waits for a response, so some claims always stay free for later jobs: a
-/// database holds at most as many claims as are free. A route is slow if it holds a claim for a long time or has had no
-/// response yet. Slow routes hold at most half of their database's share, and half of the node's claims. They can
-/// exceed that if quick routes become slow. Other slow routes may then still use a sixteenth of the free claims,
-/// because every new route starts as slow.</remarks>
-internal sealed class ClaimShares(int claimsMax)
+/// <remarks>A claim cannot be revoked while it waits for a response, so some claims always stay free for later jobs. A
+/// database holds at most as many claims as are free. Within this share, and within the node, each
+/// <see cref="ClaimPool"/> whose claims may last long has a limit: a quarter for trials, a quarter for unearned claims,
+/// and half for slow and unearned ones together. The rest is left to routes that respond at the moment.
+/// <para>Enough untried routes fill any trial pool until they time out. So it has a reserve of an eighth, which opens
+/// evenly over the longest timeout. Half of the open part is kept for routes that have only just begun to wait.</para>
+/// </remarks>
+internal sealed class ClaimShares(TriggerContext context)
 {
+    /// <summary>A route responds at the moment if its last response is younger than this.</summary>
+    private const int RespondingMs = 100;
+
+    /// <summary>A route has just begun to wait if it has waited for less than this.</summary>
+    private const int NewcomerMs = 2_000;
+
+    private const int ReserveOpensInMs = 60_000;
+    private readonly ClaimCounts _claims = new();
+
     /// <summary>The number of claims that hold a slot.</summary>
-    public int ClaimCount { get; private set; }
+    public int ClaimCount => _claims.Total;
 
-    /// <summary>The part of <see cref="ClaimCount"/> that belongs to slow routes.</summary>
-    public int SlowCount { get; private set; }
+    public bool IsFull => FreeCount <= ClaimsMax / 16;
 
-    public bool IsFull => ClaimCount >= claimsMax - (claimsMax / 16);
+    private int ClaimsMax => context.Options.ClaimsMax;
 
-    /// <summary>How many more claims a database may make for its quick or its slow routes.</summary>
-    public int RoomOf(DatabaseShare database, bool isSlow)
+    private int FreeCount => ClaimsMax - _claims.Total;
+
+    /// <summary>Returns the pool of a route's next claim.</summary>
+    /// <remarks>Idle routes may all have fallen silent together, so they count as quick only while few claims are.
+    /// </remarks>
+    public ClaimPool PoolOf(RouteQueue route) => route.Standing switch
     {
-        var share = Math.Min(database.ClaimsMax, Half(database.ClaimCount + claimsMax - ClaimCount));
-        var room = share - database.ClaimCount;
-        if (!isSlow)
+        var standing when route.ClaimCount >= standing.Allowance => ClaimPool.Unearned,
+        { IsSlow: true } => ClaimPool.Slow,
+        { RespondedAt: { } at } when context.Now - at < RespondingMs
+            || route.Database.Claims[ClaimPool.Quick] < Quarter(ShareOf(route.Database)) => ClaimPool.Quick,
+        _ => ClaimPool.Trial,
+    };
+
+    /// <summary>Returns the route that may use a pool next; null if none waits, or the pool has no room.</summary>
+    public RouteQueue? NextOf(DatabaseShare database, ClaimPool pool)
+    {
+        if (database.Oldest(pool) is not { } oldest)
         {
-            return room;
+            return null;
         }
 
-        var freeForSlow = Math.Max(Half(claimsMax) - SlowCount, (claimsMax - ClaimCount) / 16);
-        var roomOfSlow = Math.Min(Half(share), Half(database.SlowCount + freeForSlow)) - database.SlowCount;
-        return Math.Min(room, roomOfSlow);
+        if (pool == ClaimPool.Trial)
+        {
+            var hasRoom = QuarterRoom(database, pool) > 0;
+            database.TrialsFullSince = hasRoom ? null : database.TrialsFullSince ?? context.Now;
+        }
+
+        var isFull = RoomOf(database, pool, isNewcomer: false) <= 0;
+        database.SetFull(pool, isFull);
+        return !isFull ? oldest
+            : pool == ClaimPool.Trial && HasNewcomer(database) && RoomOf(database, pool, isNewcomer: true) > 0
+                ? database.Newest(pool)
+                : null;
     }
 
-    /// <summary>Whether a route may make one more claim. A slow route must not hold more claims than the slow routes of
-    /// its database have left.</summary>
+    /// <summary>Whether a route waits that may use all of the reserve as it opens.</summary>
+    public bool HasNewcomer(DatabaseShare database) =>
+        database.Newest(ClaimPool.Trial) is { } route && IsNewcomer(route);
+
+    /// <summary>Whether the pool of a route's next claim has room, whatever the route holds already.</summary>
+    public bool HasPoolRoom(RouteQueue route) => RoomOf(route.Database, PoolOf(route), IsNewcomer(route)) > 0;
+
+    /// <summary>Whether a route may make one more claim. It must not hold more claims than it leaves to others. Only a
+    /// quick route may use up the configured limit of its database.</summary>
     public bool HasRoom(RouteQueue route)
     {
-        var room = RoomOf(route.Database, route.IsSlow);
-        return room > 0 && (!route.IsSlow || route.ClaimCount <= room);
+        var (database, pool) = (route.Database, PoolOf(route));
+        var room = RoomOf(database, pool, IsNewcomer(route));
+        var leftCount = pool is ClaimPool.Slow or ClaimPool.Unearned
+            ? room
+            : FairShareOf(database) - database.Claims.Total;
+        return room > 0 && route.ClaimCount <= leftCount;
     }
 
-    public void Take(RouteQueue route) => Add(route, 1);
-
-    public void Free(RouteQueue route) => Add(route, -1);
-
-    public void SetSlow(RouteQueue route, bool isSlow)
+    /// <returns>The pool from which the claim was taken.</returns>
+    public ClaimPool Take(RouteQueue route)
     {
-        if (route.IsSlow != isSlow)
-        {
-            route.IsSlow = isSlow;
-            var change = isSlow ? route.ClaimCount : -route.ClaimCount;
-            SlowCount += change;
-            route.Database.SlowCount += change;
-            if (route.IsActive)
-            {
-                route.Database.Add(route);
-            }
-        }
+        var pool = PoolOf(route);
+        Add(route, pool, 1);
+        return pool;
     }
 
-    private void Add(RouteQueue route, int change)
+    public void Free(RouteQueue route, ClaimPool pool) => Add(route, pool, -1);
+
+    private void Add(RouteQueue route, ClaimPool pool, int change)
     {
-        ClaimCount += change;
         route.ClaimCount += change;
-        route.Database.ClaimCount += change;
-        if (route.IsSlow)
+        route.Database.Claims.Add(pool, change);
+        _claims.Add(pool, change);
+    }
+
+    private bool IsNewcomer(RouteQueue route) => context.Now - route.WaitsSince < NewcomerMs;
+
+    private int FairShareOf(DatabaseShare database) => Half(database.Claims.Total + FreeCount);
+
+    private int ShareOf(DatabaseShare database) => Math.Min(database.ClaimsMax, FairShareOf(database));
+
+    private int RoomOf(DatabaseShare database, ClaimPool pool, bool isNewcomer)
+    {
+        var room = ShareOf(database) - database.Claims.Total;
+        return Math.Min(room, pool switch
         {
-            SlowCount += change;
-            route.Database.SlowCount += change;
-        }
+            ClaimPool.Trial => QuarterRoom(database, pool) + (OpenReserve(database) / (isNewcomer ? 1 : 2)),
+            ClaimPool.Unearned => Math.Min(QuarterRoom(database, pool), LastingRoom(database)),
+            ClaimPool.Slow => LastingRoom(database),
+            ClaimPool.Quick => room,
+            _ => throw new InvariantViolationException("A claim belongs to an unknown pool."),
+        });
+    }
+
+    private int QuarterRoom(DatabaseShare database, ClaimPool pool)
+    {
+        var (count, freeCount) = (database.Claims[pool], Math.Max(0, Quarter(ClaimsMax) - _claims[pool]));
+        var most = Math.Min(Quarter(ShareOf(database)), Half(count + freeCount));
+        return most - count;
+    }
+
+    /// <summary>If the node's half is used up, a sixteenth of the free claims is still open to other databases.
+    /// </summary>
+    private int LastingRoom(DatabaseShare database)
+    {
+        var (count, freeCount) = (database.Claims.Lasting, Math.Max(Half(ClaimsMax) - _claims.Lasting, FreeCount / 16));
+        return Math.Min(Half(ShareOf(database)), Half(count + freeCount)) - count;
+    }
+
+    private int OpenReserve(DatabaseShare database)
+    {
+        var reserve = Half(Quarter(ShareOf(database)));
+        var fullMs = context.Now - (database.TrialsFullSince ?? context.Now);
+        return (int)Math.Min(reserve, 1 + (reserve / 16) + (reserve * fullMs / ReserveOpensInMs));
     }
 
     private static int Half(int count) => (count + 1) / 2;
+
+    private static int Quarter(int count) => (count + 3) / 4;
 }

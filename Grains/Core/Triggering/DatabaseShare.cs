@@ -3,11 +3,8 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>One database's share of a node's claims, and its routes that wait for their turn.</summary>
 internal sealed class DatabaseShare(string name)
 {
-    private readonly Queue<(RouteQueue Route, long Turn)> _quick = new();
-    private readonly Queue<(RouteQueue Route, long Turn)> _slow = new();
-    private long _turns;
-    private bool _isSlowFull;
-    private bool _isQuickFull;
+    private readonly LinkedList<RouteQueue>[] _turns = [[], [], [], []];
+    private readonly bool[] _isFull = new bool[ClaimCounts.PoolCount];
 
     public string Name { get; } = name;
 
@@ -16,50 +13,31 @@ internal sealed class DatabaseShare(string name)
 
     public MonoMs? ReadAt { get; set; }
 
-    /// <summary>The number of the database's claims that hold a slot.</summary>
-    public int ClaimCount { get; set; }
+    public ClaimCounts Claims { get; } = new();
 
-    /// <summary>The part of <see cref="ClaimCount"/> that belongs to slow routes.</summary>
-    public int SlowCount { get; set; }
+    /// <summary>Since when the trial pool has had no room but its reserve; null if it has room.</summary>
+    public MonoMs? TrialsFullSince { get; set; }
 
     /// <summary>Whether the database is in <see cref="RouteQueues.Turns"/>.</summary>
     public bool IsListed { get; set; }
 
-    public bool HasTurns => _quick.Count > 0 || _slow.Count > 0;
+    public bool HasTurns => Array.Exists(_turns, static turns => turns.Count > 0);
 
-    /// <summary>Whether the slow or the quick routes had no room for a claim at their last turn.</summary>
-    public bool IsFull(bool isSlow) => isSlow ? _isSlowFull : _isQuickFull;
+    /// <summary>Whether a pool had no room for a claim at its last turn.</summary>
+    public bool IsFull(ClaimPool pool) => _isFull[(int)pool];
 
-    public void SetFull(bool isSlow, bool isFull)
+    public void SetFull(ClaimPool pool, bool isFull) => _isFull[(int)pool] = isFull;
+
+    /// <summary>The route that has waited longest for a pool; null if none waits.</summary>
+    public RouteQueue? Oldest(ClaimPool pool) => _turns[(int)pool].First?.Value;
+
+    public RouteQueue? Newest(ClaimPool pool) => _turns[(int)pool].Last?.Value;
+
+    /// <summary>Appends a route to those that wait for a pool. It leaves its earlier place.</summary>
+    public void Add(RouteQueue route, ClaimPool pool, MonoMs now)
     {
-        _isSlowFull = isSlow ? isFull : _isSlowFull;
-        _isQuickFull = isSlow ? _isQuickFull : isFull;
+        route.LeaveTurns();
+        (route.Pool, route.WaitsSince) = (pool, now);
+        _turns[(int)pool].AddLast(route.Turn);
     }
-
-    /// <summary>Appends a route to the slow or the quick queue. Its earlier entry becomes stale.</summary>
-    public void Add(RouteQueue route)
-    {
-        route.Turn = ++_turns;
-        TurnsOf(route.IsSlow).Enqueue((route, route.Turn));
-    }
-
-    public bool TryTake(bool isSlow, out RouteQueue route)
-    {
-        while (TurnsOf(isSlow).TryDequeue(out var next))
-        {
-            if (next.Turn == next.Route.Turn)
-            {
-                route = next.Route;
-                return true;
-            }
-        }
-
-        route = null!;
-        return false;
-    }
-
-    /// <summary>The length of the slow or the quick queue, including stale entries.</summary>
-    public int CountTurns(bool isSlow) => TurnsOf(isSlow).Count;
-
-    private Queue<(RouteQueue Route, long Turn)> TurnsOf(bool isSlow) => isSlow ? _slow : _quick;
 }

@@ -37,13 +37,13 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
             return queue.WaitsFor;
         }
 
-        if (!queue.Database.IsFull(queue.IsSlow))
+        if (!queue.Database.IsFull(queue.Pool))
         {
             return LateReason.None;
         }
 
         // If a database has no claims and no room, other databases are using the node's claims.
-        return queues.Shares.IsFull || queue.Database.ClaimCount == 0
+        return queues.Shares.IsFull || queue.Database.Claims.Total == 0
             ? LateReason.NodeFull
             : LateReason.DatabaseShare;
     }

@@ -52,11 +52,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>The number of the route's claims that hold a slot of the node.</summary>
     public int ClaimCount { get; set; }
 
-    /// <summary>The number of these claims with <see cref="ClaimRecord.IsLong"/>.</summary>
-    public int LongCount { get; set; }
-
-    /// <summary>Whether the route holds claims for a long time, or has had no response yet.</summary>
-    public bool IsSlow { get; set; } = true;
+    public RouteStanding Standing { get; } = new(options);
 
     /// <summary>The number of the route's waiting jobs in memory.</summary>
     public int PendingCount { get; set; }
@@ -64,8 +60,14 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>Whether the route waits for a turn in its database's queue.</summary>
     public bool IsActive { get; set; }
 
-    /// <summary>Identifies the route's current entry in that queue. Entries with another number are stale.</summary>
-    public long Turn { get; set; }
+    /// <summary>The route's entry in that queue.</summary>
+    public LinkedListNode<RouteQueue> Turn => field ??= new(this);
+
+    /// <summary>The pool for which the route waits there.</summary>
+    public ClaimPool Pool { get; set; }
+
+    /// <summary>When the route took its place there.</summary>
+    public MonoMs WaitsSince { get; set; }
 
     /// <summary>When a blocked route is checked again; null if it is not blocked.</summary>
     public MonoMs? RetryAt { get; set; }
@@ -84,6 +86,8 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public GroupBacklog? FindBacklog(LedGroup group) => Backlogs.Find(backlog => backlog.Group == group);
 
+    public void LeaveTurns() => Turn.List?.Remove(Turn);
+
     public void Adopt(Routes.Route route)
     {
         if (route.Revision == Revision)
@@ -92,6 +96,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         }
 
         Window = Revision == CommandNumber.None ? Window : new SendWindow(options);
+        Standing.Restart(ClaimCount);
         Revision = route.Revision;
         PrefersNew = route.PrefersNew;
     }

@@ -13,7 +13,7 @@ internal sealed class RouteQueues(TriggerContext context)
     private readonly PriorityQueue<RouteQueue, (long At, long Order)> _blocked = new();
     private int _nextToCheck;
 
-    public ClaimShares Shares { get; } = new(context.Options.ClaimsMax);
+    public ClaimShares Shares { get; } = new(context);
 
     /// <summary>The databases with active routes, in the order of their turns.</summary>
     public Queue<DatabaseShare> Turns { get; } = new();
@@ -60,14 +60,22 @@ internal sealed class RouteQueues(TriggerContext context)
             return;
         }
 
+        if (queue.ClaimCount == 0)
+        {
+            queue.Standing.OnWakeUp(context.Now);
+        }
+
         queue.IsActive = true;
-        queue.Database.Add(queue);
+        Append(queue);
         if (!queue.Database.IsListed)
         {
             queue.Database.IsListed = true;
             Turns.Enqueue(queue.Database);
         }
     }
+
+    /// <summary>Puts an active route last among those that wait for the pool of its next claim.</summary>
+    public void Append(RouteQueue queue) => queue.Database.Add(queue, Shares.PoolOf(queue), context.Now);
 
     public void Block(RouteQueue queue, long retryMs)
     {
@@ -76,11 +84,17 @@ internal sealed class RouteQueues(TriggerContext context)
         _blocked.Enqueue(queue, (queue.RetryAt.Value.Value, context.NextId()));
     }
 
+    /// <summary>Activates a blocked route, or moves an active one whose next claim now belongs to another pool.
+    /// </summary>
     public void Unblock(RouteQueue queue)
     {
         if (queue.RetryAt is not null)
         {
             Activate(queue);
+        }
+        else if (queue.Turn.List is not null && queue.Pool != Shares.PoolOf(queue))
+        {
+            Append(queue);
         }
     }
 
@@ -100,7 +114,13 @@ internal sealed class RouteQueues(TriggerContext context)
     {
         if (_queues.TryGetValue(route, out var queue))
         {
+            if (context.Routes.TryGet(route, out var settings))
+            {
+                queue.Adopt(settings);
+            }
+
             Activate(queue);
+            Unblock(queue);
         }
 
         ForgetSome();

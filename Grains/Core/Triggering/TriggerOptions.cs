@@ -42,7 +42,7 @@ public sealed record TriggerOptions
     public int ConnectionsAtStart { get; init; } = 10;
 
     /// <summary>A route's claim limit falls back to <see cref="ConnectionsAtStart"/> after this time without an
-    /// accepted job, in ms.</summary>
+    /// accepted job, in ms. A silent route counts as untried after this time without a claim.</summary>
     public int ProvenForMs { get; init; } = 120_000;
 
     /// <summary>A route counts as slow if one of its claims holds a connection for longer than this, in ms.</summary>

@@ -28,6 +28,11 @@ internal static class RecipientMutants
         {
             Rule = "blameless",
         },
+        new("failed-probe-counts", Outcomes, "return !window.IsHeld;", "return true;",
+            "A long outage uses up the attempts of the jobs that wait.")
+        {
+            Rule = "held-attempt",
+        },
         new("hold-ignored", Window, "return _probing == 0 && now >= _heldUntil;", "return openCount < _size;")
         {
             Also = (Window, "(probe == _hold && now >= _heldUntil);", "(probe >= 0);"),

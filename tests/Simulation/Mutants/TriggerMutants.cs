@@ -58,8 +58,8 @@ internal static class TriggerMutants
                         Group = group, Key = old.Key, Version = old.Version, Attempt = old.Attempt, Mode = old.Mode,
                         Due = old.Due, Stage = ClaimStage.Ready, Number = old.Number, Route = route, Queue = queue,
                         SendDeadline = now + 1_000, Window = queue.Window, Slots = ClaimSlots.NodeAndGate,
+                        Pool = _queues.Shares.Take(queue),
                     });
-                    _queues.Shares.Take(queue);
                     _outbox.Send(new ReadySend(group.Id, old.Number, old.Due, now));
                 }
             }

@@ -12,11 +12,18 @@ public sealed partial class SimNode
     /// <summary>A route whose recipient asked for time may stay held for this many further jobs.</summary>
     private static readonly int PacedJobs = new TriggerOptions().PacedJobs;
 
+    /// <summary>A node may end an attempt by itself if the sender's report is later than this.</summary>
+    private static readonly int ReportLateMsMax = new TriggerOptions().AttemptGraceMs / 2;
+
     private readonly Dictionary<string, Probing> _probings = [];
 
     private long NowUs => _observer.Violations.NowUs;
 
     private bool IsHeld(string route) => _core!.Trigger.FindLate().Held.Any(held => held.Route.ToString() == route);
+
+    /// <summary>Each revision of a route has its own hold.</summary>
+    private bool IsHeld(SendInfo send) => _core!.Trigger.FindLate().Held.Any(held => held.Route.ToString() == send.Route
+        && _core.Routes.TryGet(held.Route, out var route) && route.Revision == send.RouteRevision);
 
     private void NoteFailure(string route, bool asksForTime) => _probings[route] = new Probing(
         AcceptedCount: 0, NowUs, asksForTime || _probings.GetValueOrDefault(route).MayBePaced);

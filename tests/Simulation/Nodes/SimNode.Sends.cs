@@ -167,9 +167,9 @@ public sealed partial class SimNode
             _ => AttemptResult.Lost(AttemptError.Timeout, durationMs),
         };
         var openMs = saw == SenderSaw.Status ? Math.Min(record.Plan.OpenMs, info.TimeoutMs - durationMs) : 0;
-        var wasHeld = !record.SawSuccess && IsHeld(info.Route);
+        var wasHeld = !record.SawSuccess && durationMs <= info.TimeoutMs + ReportLateMsMax && IsHeld(info);
         _core!.Trigger.OnAttemptEnded(info.Group, info.Claim, result with { IsResponseOpen = openMs > 0 }, Now);
-        record.EndedInHold = wasHeld && IsHeld(info.Route);
+        record.EndedInHold = wasHeld && IsHeld(info);
         CheckHold(record);
         if (openMs > 0)
         {

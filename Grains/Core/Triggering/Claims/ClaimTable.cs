@@ -20,7 +20,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
     public void TakeSlots(ClaimRecord claim)
     {
         claim.Slots = ClaimSlots.NodeAndGate;
-        queues.Shares.Take(claim.Queue!);
+        claim.Pool = queues.Shares.Take(claim.Queue!);
     }
 
     /// <summary>Frees the claim's slot in its route's limits, unless its response is still arriving.</summary>
@@ -48,10 +48,15 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         }
 
         claim.Slots = ClaimSlots.None;
-        queues.Shares.Free(claim.Queue!);
-        claim.Queue!.LongCount -= claim.IsLong ? 1 : 0;
+        var queue = claim.Queue!;
+        queues.Shares.Free(queue, claim.Pool);
+        if (claim.IsLong)
+        {
+            queue.Standing.OnLongClaimEnded(claim.HasResponse, context.Now);
+        }
+
         claim.Window!.EndProbe(claim.Probe);
-        queues.Unblock(claim.Queue);
+        queues.Unblock(queue);
     }
 
     public void Settle(ClaimRecord claim)
@@ -73,8 +78,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
             if (next.Claim.HoldsSlot)
             {
                 next.Claim.IsLong = true;
-                next.Claim.Queue!.LongCount++;
-                queues.Shares.SetSlow(next.Claim.Queue, isSlow: true);
+                next.Claim.Queue!.Standing.OnLongClaim();
             }
         }
     }

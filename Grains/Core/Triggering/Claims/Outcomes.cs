@@ -47,7 +47,7 @@ internal sealed class Outcomes(
         if (_responding.Remove((groupId, claim), out var record))
         {
             record.IsResponseOpen = false;
-            NoteSpeed(record);
+            NoteResponse(record);
             table.FreeSlots(record);
         }
     }
@@ -126,7 +126,7 @@ internal sealed class Outcomes(
         var (queue, window) = (claim.Queue!, claim.Window!);
         if (!result.WroteNothing && !result.IsResponseOpen && result.Verdict != AttemptVerdict.Unknown)
         {
-            NoteSpeed(claim);
+            NoteResponse(claim);
         }
 
         queues.Unblock(queue);
@@ -164,12 +164,9 @@ internal sealed class Outcomes(
         return isRepeated && askedMs == 0;
     }
 
-    /// <summary>A complete response marks the route as quick, unless one of its claims counts as long.</summary>
-    private void NoteSpeed(ClaimRecord claim)
+    private void NoteResponse(ClaimRecord claim)
     {
-        if (claim.Queue!.LongCount == 0)
-        {
-            queues.Shares.SetSlow(claim.Queue, isSlow: false);
-        }
+        claim.HasResponse = true;
+        claim.Queue!.Standing.OnResponse(claim.Queue.ClaimCount, context.Now);
     }
 }

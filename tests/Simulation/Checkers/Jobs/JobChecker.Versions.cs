@@ -175,6 +175,11 @@ public sealed partial class JobChecker
                 + $"and is to be tried again at {fact.NextDueMs}");
         }
 
+        if (fact.Kind == OutcomeFactKind.Retry && claim.Send is { EndedInHold: true })
+        {
+            _violations.Add("held-attempt", $"{fact.Key}: claim {fact.Claim} counts as a failure of a held route");
+        }
+
         if (fact.Kind == OutcomeFactKind.Complete && claim.Send is not { SawSuccess: true })
         {
             _violations.Add("outcome-truth", $"{fact.Key}: claim {fact.Claim} is complete without an answered request");
