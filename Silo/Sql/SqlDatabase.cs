@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Runtime.ExceptionServices;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 using TimeMachine.Silo.Configuration;
@@ -15,6 +16,16 @@ internal sealed class SqlDatabase
     private const int SqliteCannotOpen = 14;
     private const int SqliteNoDatabase = 26;
 
+    /// <summary>Npgsql has no type and no code for this error: each host is down or of the wrong kind.</summary>
+    private const string NoSuitableHost = "No suitable host was found";
+
+    /// <summary>PgBouncer gives all its errors the code 08P01. Only these texts show a refusal.</summary>
+    private static readonly string[] PoolerRefusals =
+    [
+        "authentication failed", "no such user", "no such database", "not allowed", "login rejected", "SSL required",
+        "unsupported startup parameter",
+    ];
+
     private readonly bool _isSqlite;
 
     /// <summary>The settings must be validated. Creates the directory of an SQLite file.</summary>
@@ -22,7 +33,7 @@ internal sealed class SqlDatabase
     public SqlDatabase(SqlSettings settings)
     {
         _isSqlite = settings.Provider == SqlSettings.Sqlite;
-        ConnectionString = _isSqlite ? ForSqlite(settings.ConnectionString) : settings.ConnectionString;
+        ConnectionString = _isSqlite ? ForSqlite(settings.ConnectionString) : ForServer(settings.ConnectionString);
     }
 
     /// <summary>Orleans' name for the provider. For SQLite, it differs from the package that Orleans loads.</summary>
@@ -37,11 +48,29 @@ internal sealed class SqlDatabase
     public string Script => ReadScript(_isSqlite ? "sqlite.sql" : "postgresql.sql");
 
     /// <summary>Creates or updates the schema if needed. Any number of nodes may call this concurrently.</summary>
+    /// <exception cref="BadSettingsException">The database belongs to another application.</exception>
     public Task EnsureSchemaAsync(CancellationToken cancellation) =>
         new SqlSchema(this).EnsureAsync(cancellation);
 
-    public DbConnection CreateConnection() =>
-        _isSqlite ? new SqliteConnection(ConnectionString) : new NpgsqlConnection(ConnectionString);
+    /// <summary>The connection is not pooled, so that each try of a start resolves the host's name again.</summary>
+    public DbConnection CreateConnection() => _isSqlite
+        ? new SqliteConnection(ConnectionString)
+        : new NpgsqlConnection(new NpgsqlConnectionStringBuilder(ConnectionString) { Pooling = false }.ToString());
+
+    /// <summary>Opens a connection.</summary>
+    /// <exception cref="DbException">The database does not respond, or refuses. If one of several hosts refuses, the
+    /// exception is that host's, because Npgsql's own does not name the cause.</exception>
+    public static async Task OpenAsync(DbConnection connection, CancellationToken cancellation)
+    {
+        try
+        {
+            await connection.OpenAsync(cancellation);
+        }
+        catch (NpgsqlException error) when (IsOfAllHosts(error) && IsMisconfigured(error))
+        {
+            ExceptionDispatchInfo.Throw(Causes(error).First(IsRefusal));
+        }
+    }
 
     /// <summary>Begins a transaction that excludes all other transactions that change the schema.</summary>
     public static async Task<DbTransaction> BeginExclusiveAsync(DbConnection connection, CancellationToken cancellation)
@@ -59,29 +88,54 @@ internal sealed class SqlDatabase
         return transaction;
     }
 
-    /// <summary>Returns whether an error is transient: the database is unreachable or busy.</summary>
+    /// <summary>Returns whether an error is transient: the database is unreachable, busy, or read-only during a
+    /// failover. <see cref="IsMisconfigured"/> takes precedence.</summary>
     public static bool IsAway(Exception error) => Causes(error).Any(cause => cause switch
     {
-        PostgresException postgres => postgres.IsTransient || postgres.SqlState[..2] is "08" or "53" or "57",
-        NpgsqlException npgsql => npgsql.IsTransient,
+        PostgresException postgres => postgres.IsTransient || postgres.SqlState[..2] is "08" or "53" or "57"
+            || postgres.SqlState == PostgresErrorCodes.ReadOnlySqlTransaction,
+        NpgsqlException npgsql => npgsql.IsTransient || IsOfAllHosts(npgsql),
         SqliteException sqlite => sqlite.SqliteErrorCode is SqliteBusy or SqliteLocked,
         _ => false,
     });
 
-    /// <summary>Returns whether the connection string causes an error: a wrong user, password, database or file,
-    /// missing permissions, or a missing option that the server requires, such as a password or TLS.</summary>
-    public static bool IsMisconfigured(Exception error) => Causes(error).Any(cause => cause switch
-    {
-        PostgresException postgres => postgres.SqlState[..2] is "28" or "3D" || postgres.SqlState == "42501",
-        NpgsqlException npgsql => !npgsql.IsTransient,
-        SqliteException sqlite => sqlite.SqliteErrorCode is SqliteCannotOpen or SqliteNoDatabase or SqliteReadOnly,
-        _ => false,
-    });
+    /// <summary>Returns whether the connection string causes an error: a wrong user, password, database, schema or
+    /// file, missing permissions, or a missing option that the server requires, such as a password or TLS.</summary>
+    public static bool IsMisconfigured(Exception error) => Causes(error).Any(IsRefusal);
 
     /// <summary>Returns an exception and all its inner exceptions.</summary>
     public static IEnumerable<Exception> Causes(Exception error) => error is AggregateException many
         ? many.Flatten().InnerExceptions.SelectMany(Causes)
         : error.InnerException is { } inner ? Causes(inner).Prepend(error) : [error];
+
+    private static bool IsRefusal(Exception cause) => cause switch
+    {
+        PostgresException { SqlState: PostgresErrorCodes.ProtocolViolation } pooler =>
+            PoolerRefusals.Any(text => pooler.MessageText.Contains(text, StringComparison.Ordinal)),
+        PostgresException postgres => postgres.SqlState[..2] is "28" or "3D" or "3F"
+            || postgres.SqlState == PostgresErrorCodes.InsufficientPrivilege,
+        NpgsqlException npgsql => !npgsql.IsTransient && !IsOfAllHosts(npgsql),
+        SqliteException sqlite => sqlite.SqliteErrorCode is SqliteCannotOpen or SqliteNoDatabase or SqliteReadOnly,
+        _ => false,
+    };
+
+    /// <summary>Npgsql calls the failure of all listed hosts permanent, whatever the errors of the hosts are.</summary>
+    private static bool IsOfAllHosts(NpgsqlException error) => error.InnerException is AggregateException
+        || error.Message.StartsWith(NoSuitableHost, StringComparison.Ordinal);
+
+    // Nodes write. By default, Npgsql takes the first of several hosts that responds, even a standby.
+    private static string ForServer(string given)
+    {
+        var builder = new NpgsqlConnectionStringBuilder(given);
+        var hasSeveralHosts = builder.Host?.Contains(',', StringComparison.Ordinal) == true;
+        if (!hasSeveralHosts || builder.TargetSessionAttributes is not null)
+        {
+            return given;
+        }
+
+        builder.TargetSessionAttributes = "primary";
+        return builder.ToString();
+    }
 
     // No pooling: a pooled connection keeps the write lock forever if a statement fails between BEGIN and COMMIT.
     private static string ForSqlite(string given)

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Sql;
 
@@ -17,11 +18,16 @@ internal sealed class SqlSchema(SqlDatabase database)
 
     /// <summary>Creates the schema, or updates it if its version is lower.</summary>
     /// <exception cref="DbException">The database refuses a statement or does not respond.</exception>
+    /// <exception cref="BadSettingsException">The database belongs to another application.</exception>
     public async Task EnsureAsync(CancellationToken cancellation)
     {
         await using var connection = database.CreateConnection();
-        await connection.OpenAsync(cancellation);
+        await SqlDatabase.OpenAsync(connection, cancellation);
+
+        // The first check protects SQLite's journal mode. The second one holds until the commit.
+        await SqlOwnership.CheckAsync(connection, transaction: null, cancellation);
         await using var transaction = await SqlDatabase.BeginExclusiveAsync(connection, cancellation);
+        await SqlOwnership.CheckAsync(connection, transaction, cancellation);
         await ExecuteAsync(connection, transaction, CreateVersions, cancellation);
         if (await VersionAsync(connection, transaction, cancellation) < Version)
         {
@@ -49,7 +55,8 @@ internal sealed class SqlSchema(SqlDatabase database)
         return Convert.ToInt32(await command.ExecuteScalarAsync(cancellation), CultureInfo.InvariantCulture);
     }
 
-    private static DbCommand Command(DbConnection connection, DbTransaction? transaction, string text)
+    /// <summary>Creates a command from trusted SQL.</summary>
+    public static DbCommand Command(DbConnection connection, DbTransaction? transaction, string text)
     {
         var command = connection.CreateCommand();
         command.Transaction = transaction;

@@ -24,7 +24,7 @@ internal sealed class SqlSecrets(SqlDatabase database)
     public async Task<byte[]?> ReadAsync(string cluster, string name, CancellationToken cancellation)
     {
         await using var connection = database.CreateConnection();
-        await connection.OpenAsync(cancellation);
+        await SqlDatabase.OpenAsync(connection, cancellation);
         await using var read = Command(connection, transaction: null, Read, ("cluster", cluster), ("name", name));
         return await read.ExecuteScalarAsync(cancellation) is string found ? Convert.FromBase64String(found) : null;
     }
@@ -34,7 +34,7 @@ internal sealed class SqlSecrets(SqlDatabase database)
     public async Task<byte[]> ReadOrMakeAsync(string cluster, string name, CancellationToken cancellation)
     {
         await using var connection = database.CreateConnection();
-        await connection.OpenAsync(cancellation);
+        await SqlDatabase.OpenAsync(connection, cancellation);
         await using var transaction = await SqlDatabase.BeginExclusiveAsync(connection, cancellation);
         await SqlSchema.ExecuteAsync(connection, transaction, Create, cancellation);
         await using var read = Command(connection, transaction, Read, ("cluster", cluster), ("name", name));

@@ -1,16 +1,17 @@
-using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Tests.Sql;
 
-/// <summary>Built and run only where the variable TIME_MACHINE_TEST_POSTGRES names a database.</summary>
-public sealed class PostgreSqlStatementTests : StatementTests
+[Collection(nameof(SharedPostgres))]
+public sealed class PostgreSqlStatementTests(PostgresServer server) : StatementTests, IAsyncLifetime
 {
-    private protected override SqlDatabase Database { get; } = new(new SqlSettings
-    {
-        Provider = SqlSettings.PostgreSql,
-        ConnectionString = Environment.GetEnvironmentVariable("TIME_MACHINE_TEST_POSTGRES") ?? "",
-    });
+    private SqlDatabase _database = null!;
+
+    private protected override SqlDatabase Database => _database;
+
+    public async ValueTask InitializeAsync() => _database = await server.CreateDatabaseAsync();
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public Task A_member_joins_only_by_the_version_that_it_saw() =>

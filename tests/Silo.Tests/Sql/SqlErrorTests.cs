@@ -14,6 +14,7 @@ public sealed class SqlErrorTests
     [InlineData("57P01")]
     [InlineData("57P03")]
     [InlineData("40001")]
+    [InlineData("25006")]
     public void A_server_that_cannot_just_now_is_waited_for(string state)
     {
         Assert.True(SqlDatabase.IsAway(Inside(Server(state))));
@@ -43,6 +44,22 @@ public sealed class SqlErrorTests
     public void A_server_that_wants_a_password_that_is_not_given_is_a_setting_to_change()
     {
         Assert.True(SqlDatabase.IsMisconfigured(Inside(new NpgsqlException("No password has been provided"))));
+    }
+
+    [Theory]
+    [InlineData("SASL authentication failed", true)]
+    [InlineData("password authentication failed", true)]
+    [InlineData("no such database: timemachine", true)]
+    [InlineData("SSL required", true)]
+    [InlineData("unsupported startup parameter: search_path", true)]
+    [InlineData("no more connections allowed (max_client_conn)", false)]
+    [InlineData("server login has been failing, try again later (server_login_retry)", false)]
+    [InlineData("query_wait_timeout", false)]
+    public void Only_the_text_tells_a_refusal_of_PgBouncer_from_an_outage(string text, bool isMisconfigured)
+    {
+        var error = new PostgresException(text, "FATAL", "FATAL", PostgresErrorCodes.ProtocolViolation);
+
+        Assert.Equal(isMisconfigured, SqlDatabase.IsMisconfigured(Inside(error)));
     }
 
     [Theory]
