@@ -1,7 +1,7 @@
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The stable codes of refusals; docs/errors has a page for each.</summary>
-public static class ErrorCodes
+public static partial class ErrorCodes
 {
     /// <summary>The request is malformed or a field is out of its range.</summary>
     public const string InvalidRequest = "E001";
@@ -155,4 +155,7 @@ public static class ErrorCodes
 
     /// <summary>Jobs that an older version has written are still being indexed.</summary>
     public const string IndexBuilding = "E082";
+
+    /// <summary>A defect of the program has ended a request that changes nothing.</summary>
+    public const string InternalError = "E090";
 }

@@ -83,6 +83,7 @@ public static class ErrorMessages
         [ErrorCodes.TooManyOperations] =
             (429, "Too many bulk operations are running, or one conflicts with this one. Wait, or stop one."),
         [ErrorCodes.IndexBuilding] = (503, "The cluster is still indexing the jobs that an older version has written."),
+        [ErrorCodes.InternalError] = (500, "An internal error occurred. Nothing was changed. The log has the cause."),
     };
 
     /// <summary>Returns the default message of an error code.</summary>

@@ -31,7 +31,8 @@ internal static class ErrorResponses
         }
 
         var others = byStatus.Where(codes => !StatusesOfRequests.Contains(codes.Key)).ToList();
-        var statuses = string.Join(", ", others.Select(codes => codes.Key));
+        var statuses = string.Join(
+            ", ", others.Select(codes => codes.Key).Union([StatusCodes.Status500InternalServerError]).Order());
         var rest = Response($"Other errors: {statuses}", others.SelectMany(codes => codes), rules, context);
         var seconds = new OpenApiSchema
         {
@@ -57,7 +58,7 @@ internal static class ErrorResponses
             (ErrorCodes.UnsupportedMediaType, hasBody), (ErrorCodes.BodyTooSlow, hasBody),
             (ErrorCodes.UnsupportedTransferCoding, hasBody), (ErrorCodes.Overloaded, needsKey),
             (ErrorCodes.OutcomeUnknown, rules.IsChange), (ErrorCodes.Unavailable, true),
-            (ErrorCodes.VNodeDamaged, needsKey),
+            (ErrorCodes.VNodeDamaged, needsKey), (ErrorCodes.InternalError, !rules.IsChange),
         ];
         return codes.Where(code => code.Applies).Select(code => code.Code);
     }

@@ -13,6 +13,7 @@ internal sealed partial class OperationPipeline(
     BodyBudget budget,
     ApiMeter meter,
     TimeProvider clock,
+    IHostApplicationLifetime life,
     ILogger<OperationPipeline> log)
 {
     /// <summary>The last convention of each endpoint.</summary>
@@ -30,27 +31,29 @@ internal sealed partial class OperationPipeline(
         var begun = clock.GetTimestamp();
         var database = (string?)http.Request.RouteValues["db"];
         RequestBody.RemoveServerLimit(http);
-        RequestOptions? options = null;
-        var (caller, refusal) = await access.JudgeAsync(http, operation, database);
-        refusal ??= RequestChecks.Check(http.Request, operation, out options);
-        var call = refusal is null ? new ApiCall(caller!, options) : null;
-        if (call is not null)
+        ApiCall? call = null;
+        ErrorReply? refusal;
+        try
         {
-            // The limits of a database must not block the request that changes them.
-            using var body = new RequestBody(budget, operation.IsOfCluster ? "" : database ?? "", clock);
-            try
+            (var caller, refusal) = await access.JudgeAsync(http, operation, database);
+            RequestOptions? options = null;
+            refusal ??= RequestChecks.Check(http.Request, operation, out options);
+            if (refusal is null)
             {
+                call = new ApiCall(caller!, options);
                 http.Features.Set(call);
+
+                // The limits of a database must not block the request that changes them.
+                using var body = new RequestBody(budget, operation.IsOfCluster ? "" : database ?? "", clock);
                 refusal = QueryChecks.CheckValues(http.Request, operation.Query)
                     ?? await ReadBodyAsync(http.Request, operation, body, call);
                 await (refusal is null ? handler(http) : Task.CompletedTask);
             }
-            // Whatever failed, the client must learn whether its request may have taken effect.
-            catch (Exception error)
-            {
-                LogFailed(error, operation.Id);
-                refusal = operation.IsChange ? Refusals.OutcomeUnknown : Refusals.Unavailable;
-            }
+        }
+        // Whatever failed, the client must learn whether its request may have taken effect.
+        catch (Exception error)
+        {
+            refusal = ReportFailure(error, operation);
         }
 
         if (refusal is not null)
@@ -65,6 +68,19 @@ internal sealed partial class OperationPipeline(
 
         meter.Record(operation.Id, http.Response.StatusCode, clock.GetElapsedTime(begun));
         await http.Response.BodyWriter.FlushAsync();
+    }
+
+    private ErrorReply ReportFailure(Exception error, Operation operation)
+    {
+        // Until an Orleans client has connected, its calls fail with arbitrary exceptions.
+        if (Outages.IsOutage(error) || !life.ApplicationStarted.IsCancellationRequested)
+        {
+            LogFailed(error, operation.Id);
+            return operation.IsChange ? Refusals.OutcomeUnknown : Refusals.Unavailable;
+        }
+
+        LogDefect(error, operation.Id);
+        return operation.IsChange ? Refusals.ChangeFailed : Refusals.Of(ErrorCodes.InternalError);
     }
 
     private static async ValueTask<ErrorReply?> ReadBodyAsync(
@@ -83,4 +99,7 @@ internal sealed partial class OperationPipeline(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Operation} failed with an exception")]
     private partial void LogFailed(Exception error, string operation);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Operation} failed with an internal error")]
+    private partial void LogDefect(Exception error, string operation);
 }

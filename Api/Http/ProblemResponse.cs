@@ -9,6 +9,7 @@ internal readonly partial struct ProblemResponse(ErrorReply error)
 {
     private static readonly FrozenDictionary<string, string> Titles = typeof(ErrorCodes)
         .GetFields(BindingFlags.Public | BindingFlags.Static)
+        .Where(code => !code.IsDefined(typeof(ObsoleteAttribute)))
         .ToFrozenDictionary(code => (string)code.GetRawConstantValue()!, code => InWords(code.Name));
 
     /// <summary>The error message.</summary>
@@ -31,7 +32,7 @@ internal readonly partial struct ProblemResponse(ErrorReply error)
 
     /// <summary>The HTTP status.</summary>
     /// <example>404</example>
-    public int Status => ErrorMessages.StatusOf(error.Code);
+    public int Status => Refusals.StatusOf(error);
 
     /// <summary>The same text as <c>error</c>.</summary>
     public string Detail => error.Message;

@@ -31,11 +31,20 @@ internal static class Refusals
     public static ErrorReply Unavailable { get; } =
         new(ErrorCodes.Unavailable, "No response came in time. Nothing was changed.");
 
+    /// <summary>A defect has interrupted a change. Clients rely on this code for each change that may have taken
+    /// effect, so only the status differs from a time-out.</summary>
+    public static ErrorReply ChangeFailed { get; } = new(
+        ErrorCodes.OutcomeUnknown,
+        "An internal error occurred. The change may or may not have taken effect. The log has the cause.");
+
     public static ErrorReply BodyNotRead { get; } =
         InvalidField.Because("body", "must arrive whole, as its length or its chunks say");
 
     public static ErrorReply TwoLengths { get; } =
         InvalidField.Because("Content-Length", "must not be given beside Transfer-Encoding");
+
+    public static int StatusOf(ErrorReply error) =>
+        ErrorMessages.StatusOf(ReferenceEquals(error, ChangeFailed) ? ErrorCodes.InternalError : error.Code);
 
     /// <summary>Returns an error with the default message of its code.</summary>
     public static ErrorReply Of(string code) => new(code, ErrorMessages.Of(code));

@@ -29,7 +29,7 @@ internal static class ResponseWriting
 
     public static void WriteProblem(this HttpResponse response, ErrorReply error)
     {
-        var status = ErrorMessages.StatusOf(error.Code);
+        var status = Refusals.StatusOf(error);
         response.WriteJson(status, new ProblemResponse(error), MediaType.Problem);
         if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
         {

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Activities;
 
@@ -32,7 +33,7 @@ internal sealed partial class ClusterNodes(NodeService service, IGrainFactory gr
         {
             return await ask(grains.RaftLog(node));
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception error) when (Outages.IsOutage(error))
         {
             LogNoResponse(node, error);
             return null;

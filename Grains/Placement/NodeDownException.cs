@@ -4,7 +4,7 @@ namespace TimeMachine.Grains.Placement;
 /// those for hundreds of milliseconds.</summary>
 [GenerateSerializer]
 [Alias("timemachine.node-down")]
-public sealed class NodeDownException : Exception
+public sealed class NodeDownException : IOException
 {
     /// <inheritdoc cref="NodeDownException"/>
     public NodeDownException(string message)

@@ -4,6 +4,7 @@ using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routing;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Routing;
@@ -14,6 +15,9 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
     private readonly ConcurrentQueue<(ulong TryId, RouterAnswer Answer)> _answers = new();
     private readonly Action<ulong, RouterAnswer> _onAnswer;
     private int _isScheduled;
+
+    /// <summary>The core's router passes on only the code of a defect, so its exception waits here.</summary>
+    private volatile Exception? _lastDefect;
 
     /// <summary>Queues the answer to a try. Never blocks: a pool thread handles all queued answers together.</summary>
     public void OnAnswer(ulong tryId, in RouterAnswer answer)
@@ -87,10 +91,28 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
         {
             return new RouterAnswer(new JobAnswer(ErrorCode.Unavailable));
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception error) when (Outages.IsOutage(error))
         {
             // The request may have arrived before the connection broke, the time limit passed or the node ended.
             return new RouterAnswer(new JobAnswer(ErrorCode.OutcomeUnknown));
+        }
+        catch (Exception defect) when (defect is not OutOfMemoryException)
+        {
+            _lastDefect = defect;
+            return new RouterAnswer(new JobAnswer(ErrorCode.InternalError));
+        }
+    }
+
+    /// <summary>Completes a call. If a defect has ended one of its requests, the call throws.</summary>
+    private void Complete<T>(TaskCompletionSource<T>? call, T result, bool hasDefect)
+    {
+        if (hasDefect)
+        {
+            call?.SetException(new InvalidOperationException("A call to a vnode has failed.", _lastDefect));
+        }
+        else
+        {
+            call?.SetResult(result);
         }
     }
 

@@ -105,7 +105,13 @@ internal sealed partial class JobRouter : IDisposable
 
         var id = Interlocked.Increment(ref _lastBatch);
         var done = new TaskCompletionSource<JobAnswer[]>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var batch = new JobBatch(requests, VNodeCount) { Id = id, End = Now + BatchMsMax, OnDone = done.SetResult };
+        var batch = new JobBatch(requests, VNodeCount)
+        {
+            Id = id,
+            End = Now + BatchMsMax,
+            OnDone = answers => Complete(
+                done, answers, hasDefect: Array.Exists(answers, static one => one.Code == ErrorCode.InternalError)),
+        };
         List<RouterSend>? sends;
         lock (_gate)
         {
@@ -214,7 +220,7 @@ internal sealed partial class JobRouter : IDisposable
     {
         if (_requests.Remove(token, out var request))
         {
-            request.Answer?.SetResult(answer);
+            Complete(request.Answer, answer, hasDefect: answer.Code == ErrorCode.InternalError);
             if (request.Batch?.OnResult(request.Item, answer) is { } next)
             {
                 Enqueue(request.Batch, next);

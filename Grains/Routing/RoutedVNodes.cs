@@ -6,6 +6,7 @@ using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Node;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Routing;
 
@@ -84,7 +85,7 @@ internal sealed partial class RoutedVNodes(
                 return CallReply.Decode(reply.Value);
             }
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception error) when (Outages.IsOutage(error))
         {
             // A repeat has no further effect, so the caller may try again.
             LogUnavailable(log, vnode.Value, error);

@@ -5,6 +5,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Routes;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Routing;
@@ -89,9 +90,14 @@ internal sealed partial class SystemGroupClient(
                     routes = host.Routes;
                 }
             }
-            catch (Exception error) when (error is not OutOfMemoryException)
+            catch (Exception error) when (Outages.IsOutage(error))
             {
                 LogNotProven(log, error);
+            }
+            catch (Exception defect) when (defect is not OutOfMemoryException)
+            {
+                readers.ForEach(reader => reader.SetException(defect));
+                continue;
             }
 
             readers.ForEach(reader => reader.SetResult(routes));
@@ -143,7 +149,7 @@ internal sealed partial class SystemGroupClient(
         {
             return await count(grains.RaftLog(node)).ConfigureAwait(false);
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception error) when (Outages.IsOutage(error))
         {
             LogNotCounted(log, node, error);
             return default;
@@ -192,7 +198,7 @@ internal sealed partial class SystemGroupClient(
         {
             return (new JobAnswer(ErrorCode.NotLeader), default);
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception error) when (Outages.IsOutage(error))
         {
             // The command may have arrived before the connection broke or the time limit passed.
             return (new JobAnswer(ErrorCode.OutcomeUnknown), default);

@@ -92,7 +92,8 @@ internal sealed partial class EventEndpoints(
         // The status was sent already. The stream ends, and the client resumes it.
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            LogEnded(error is OperationCanceledException ? LogLevel.Debug : LogLevel.Warning, error);
+            var level = Outages.IsOutage(error) ? LogLevel.Warning : LogLevel.Error;
+            LogEnded(error is OperationCanceledException ? LogLevel.Debug : level, error);
         }
     }
 

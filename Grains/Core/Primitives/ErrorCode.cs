@@ -158,4 +158,7 @@ public enum ErrorCode : ushort
 
     /// <summary>Jobs that an older version has written are still being indexed.</summary>
     IndexBuilding = 82,
+
+    /// <summary>A defect of the program has ended a request that changes nothing.</summary>
+    InternalError = 90,
 }

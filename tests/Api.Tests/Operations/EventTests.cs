@@ -102,6 +102,18 @@ public sealed class EventTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_defect_ends_a_stream_and_is_logged_as_an_error()
+    {
+        using var stream = await OpenAsync();
+        Assert.NotEmpty(await stream.ReadAsync());
+
+        _host.Cluster.Fault = new KeyNotFoundException();
+
+        Assert.Empty(await stream.ReadAsync());
+        Assert.Contains("Error: An event stream has ended", _host.Log.All, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_stream_ends_when_its_process_begins_to_stop()
     {
         using var stream = await OpenAsync();

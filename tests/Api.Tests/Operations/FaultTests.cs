@@ -16,6 +16,7 @@ public sealed partial class FaultTests : IAsyncLifetime
     public static TheoryData<string> Codes =>
     [
         .. typeof(ErrorCodes).GetFields(BindingFlags.Public | BindingFlags.Static)
+            .Where(code => !code.IsDefined(typeof(ObsoleteAttribute)))
             .Select(code => (string)code.GetRawConstantValue()!),
     ];
 
@@ -39,6 +40,43 @@ public sealed partial class FaultTests : IAsyncLifetime
         Assert.All([created, got], answer => Assert.Equal("1", answer.Headers["Retry-After"]));
         Assert.DoesNotContain("no answer", created.Text, StringComparison.Ordinal);
         Assert.Contains("createJob failed with an exception", _host.Log.All, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("GET", ApiHost.Collection + "/a", null, "E090")]
+    [InlineData("GET", "/event/shop", null, "E090")]
+    [InlineData("POST", ApiHost.Collection, Body, "E017")]
+    [InlineData("POST", ApiHost.Collection + "/batch", $"[{Body}]", "E017")]
+    [InlineData("POST", "/route/shop/hook/pause", null, "E017")]
+    public async Task A_defect_is_a_logged_500_and_its_change_may_have_taken_effect(
+        string method, string path, string? body, string code)
+    {
+        _host.Cluster.Fault = new KeyNotFoundException("a detail of the defect");
+
+        var answer = await _host.SendAsync(method, path, body);
+
+        Assert.Equal((500, 500, code), (answer.Status, (int?)answer.Json["status"], answer.Code));
+        Assert.False(answer.Headers.ContainsKey("Retry-After"));
+        Assert.DoesNotContain("a detail", answer.Text, StringComparison.Ordinal);
+        Assert.Matches("Error: .* internal error .*a detail of the defect", _host.Log.All);
+    }
+
+    [Fact]
+    public async Task A_node_that_is_unreachable_or_stopping_is_no_defect()
+    {
+        Exception[] outages =
+        [
+            new SiloUnavailableException(), new OrleansException("No gateway"), new TaskCanceledException(),
+            new ObjectDisposedException("node"), new IOException(), new AggregateException(new TimeoutException()),
+        ];
+
+        foreach (var outage in outages)
+        {
+            _host.Cluster.Fault = outage;
+            Assert.Equal(503, (await _host.SendAsync("GET", ApiHost.Collection + "/a")).Status);
+        }
+
+        Assert.DoesNotContain("Error: ", _host.Log.All, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,7 +103,7 @@ public sealed partial class FaultTests : IAsyncLifetime
             Path.Combine(Repository.Root, "docs", "errors", code + ".md"), TestContext.Current.CancellationToken);
         Assert.Equal((code, ErrorMessages.StatusOf(code)), (answer.Code, answer.Status));
         Assert.Equal(int.Parse(StatusLine().Match(page).Groups[1].Value, null), answer.Status);
-        Assert.True(answer.Status is (>= 400 and < 500) or 501 or 503 or 507);
+        Assert.True(answer.Status is (>= 400 and <= 501) or 503 or 507);
         Assert.Equal(answer.Status is 429 or 503, answer.Headers.ContainsKey("Retry-After"));
     }
 

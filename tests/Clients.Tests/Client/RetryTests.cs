@@ -68,6 +68,17 @@ public sealed class RetryTests
     }
 
     [Fact]
+    public async Task A_change_with_an_internal_error_may_have_happened_and_is_not_repeated()
+    {
+        using var nodes = new ScriptedNodes(Refuses(500, "E017"));
+
+        var error = await ErrorOfAsync(nodes);
+
+        Assert.True(error.MayHaveTakenEffect);
+        Assert.Single(nodes.Seen);
+    }
+
+    [Fact]
     public async Task A_timeout_while_connecting_has_changed_nothing()
     {
         using var nodes = new ScriptedNodes(() => throw new TaskCanceledException("", new TimeoutException()));

@@ -1,0 +1,34 @@
+using System.Diagnostics;
+using TimeMachine.Api.Tests.Hosting;
+
+namespace TimeMachine.Api.Tests.EndToEnd;
+
+public sealed class RealDefectTests(DefectiveCluster cluster) : IClassFixture<DefectiveCluster>
+{
+    private const string Job = """{"delay_ms":3600000,"route":"hook","meta":1}""";
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    [Theory]
+    [InlineData("IJobsGrain.CreateManyAsync", "POST", "/job/shop/c/batch", $"[{Job}]", "E017")]
+    [InlineData("IVnodeGrain.CallAsync", "POST", "/job/shop/c", Job, "E017")]
+    [InlineData("IVnodeGrain.CallAsync", "POST", "/job/shop/c/batch", $"[{Job}]", "E017")]
+    [InlineData("IVnodeGrain.QueryAsync", "GET", "/count/shop", null, "E090")]
+    [InlineData("IRaftLogGrain.CountDatabaseAsync", "GET", "/database/shop", null, "E090")]
+    [InlineData("IRaftLogGrain.ReadActivityAsync", "GET", "/activity/shop", null, "E090")]
+    public async Task A_defect_in_a_grain_of_any_node_is_a_500(
+        string grainMethod, string method, string path, string? body, string code)
+    {
+        cluster.Break(grainMethod);
+
+        // A node does not call the grain of a vnode that it leads, so the request may have to be repeated.
+        var watch = Stopwatch.StartNew();
+        ApiAnswer answer;
+        do
+        {
+            answer = await cluster.SendOnceAsync(method, path, body, []);
+        }
+        while (!cluster.HasThrown && watch.Elapsed < Patience);
+
+        Assert.Equal((500, code), (answer.Status, answer.Code));
+    }
+}
