@@ -77,6 +77,20 @@ def method_of(path, verb, operation):
             *(f"            {value}," for value in values), f"            {'body' if body else None}))"]
 
 
+def fields_of(schema: dict, schemas: dict) -> list[str]:
+    if "$ref" in schema:
+        return fields_of(schemas[type_of(schema)], schemas)
+    parts = schema.get("allOf", []) + schema.get("oneOf", [])
+    return [*schema.get("properties", {}), *(field for part in parts for field in fields_of(part, schemas))]
+
+
+def marks_of(operation: dict, schemas: dict) -> list[str]:
+    """Many services respond with "status" or "id", so these count only if the response has no other field."""
+    success = next(response for status, response in operation["responses"].items() if status.startswith("2"))
+    fields = set(fields_of(success["content"]["application/json"]["schema"], schemas))
+    return sorted(fields - {"status", "id"} or fields - {"status"} or fields)
+
+
 def generate(document):
     lines = [HEAD.rstrip()]
     # Aliases come last, because they refer to classes.
@@ -87,6 +101,12 @@ def generate(document):
     for path, operations in document["paths"].items():
         for verb, operation in operations.items():
             lines += method_of(path, verb, operation)
+    lines += ["", "", "RESPONSE_MARKS: dict[str, list[str]] = {"]
+    for path, operations in document["paths"].items():
+        for verb, operation in operations.items():
+            marks = marks_of(operation, document["components"]["schemas"])
+            lines.append(f'    "{verb.upper()} {path}": {json.dumps(marks)},')
+    lines += ["}", '"""A successful response of a node has at least one of the fields of its operation."""']
     return "\n".join(lines) + "\n"
 
 

@@ -94,6 +94,16 @@ class ClientTests(unittest.TestCase):
         self.assertIsNone(self.error_of(lambda: client.cancel("c", "a")).code)
         self.assertTrue(self.error_of(lambda: client.cancel("c", "a")).may_have_taken_effect)
 
+    def test_the_response_of_another_operation_or_service_is_no_result(self):
+        client = self.connect((200, {"id": "a"}), (200, {"cursor": None}), (200, {"status": "UP"}))
+        self.assertEqual(self.error_of(lambda: self.schedule(client)).status, 200)
+        self.assertEqual(self.error_of(lambda: self.schedule(client)).status, 200)
+        self.assertEqual(self.error_of(lambda: client.api.join_cluster({"node_id": "a"})).status, 200)
+
+    def test_a_change_with_an_internal_error_may_have_happened_and_is_not_repeated(self):
+        client = self.connect(refuses(500, "E017"), CREATED)
+        self.assertTrue(self.error_of(lambda: self.schedule(client)).may_have_taken_effect)
+
     def test_a_cancel_that_is_too_late_has_an_outcome(self):
         client = self.connect(refuses(409, "E006", state="delivered"), refuses(404, "E002"))
         self.assertEqual([client.cancel("c", "a/b"), client.cancel("c", "a")], ["delivered", "not_found"])

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
+from .api import RESPONSE_MARKS
 from .errors import TimeMachineError
 
 KEY_LIFETIME = 45
@@ -18,9 +19,6 @@ UNREPEATABLE_PATHS = ("/key", "/key/{id}", "/route/{db}/{id}/test")
 """These operations ignore idempotency keys."""
 CONCLUSIVE_CODES = ("E002", "E003", "E004", "E005", "E006", "E008")
 """A node returns these codes only after it has looked for the key. So no earlier try has succeeded."""
-KNOWN_FIELDS = {"version", "cursor", "results", "ms", "scopes", "keys", "nodes", "restored", "reason", "minutes",
-                "exact", "action", "operations", "times"}
-"""Each successful response of a node has one of these fields."""
 CONNECT_TIMEOUT = 3
 
 
@@ -31,6 +29,7 @@ class Request:
     headers: dict[str, str]
     body: bytes | None
     timeout: float
+    response_marks: Sequence[str]
 
 
 @dataclass
@@ -104,7 +103,8 @@ class Retries:
             path + ("?" + urlencode(given, quote_via=quote) if given else ""),
             {name: value for name, value in [*defaults.items(), *headers.items()] if value is not None},
             None if body is None else json.dumps(body, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode(),
-            self.try_timeout + (slow if is_change else 0))
+            self.try_timeout + (slow if is_change else 0),
+            RESPONSE_MARKS[f"{method} {template}"])
 
     def _try(self, url: str, request: Request) -> Any:
         address = urlsplit(url)
@@ -124,9 +124,8 @@ class Retries:
             raise error from cause
         finally:
             connection.close()
-        # Changes of keys and of the cluster return only a status.
-        is_status = body.get("status") == "ok" and request.target.startswith(("/key", "/cluster"))
-        if response.status // 100 == 2 and (KNOWN_FIELDS & body.keys() or is_status):
+        is_of_node = any(body.get(field) == "ok" if field == "status" else field in body for field in request.response_marks)
+        if response.status // 100 == 2 and is_of_node:
             return body
         raise _error_of(url, response.status, response.getheader("Retry-After", ""), body)
 

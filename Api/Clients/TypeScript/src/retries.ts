@@ -1,4 +1,5 @@
 import { TimeMachineError } from './errors.js';
+import { responseMarks } from './marks.js';
 
 /** The settings of a client. */
 export interface Options {
@@ -23,11 +24,6 @@ const keyLifetimeMs = 45_000;
 const unsentCodes = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT'];
 /** A node returns these codes only after it has looked for the key. So no earlier try has succeeded. */
 const conclusiveCodes = ['E002', 'E003', 'E004', 'E005', 'E006', 'E008'];
-/** Each successful response of a node has one of these fields. */
-const knownFields = [
-  'version', 'cursor', 'results', 'ms', 'scopes', 'keys', 'nodes', 'restored', 'reason', 'minutes', 'exact', 'action',
-  'operations', 'times',
-];
 /** These operations ignore idempotency keys. */
 const unrepeatablePaths = ['/key', '/key/{id}', '/route/{db}/{id}/test'];
 
@@ -104,8 +100,9 @@ export class Retries {
       const response = await (this.options.fetch ?? fetch)(url, { ...init, signal });
       const text = await response.text();
       const json = parse(text);
-      // Changes of keys and of the cluster return only a status.
-      const isOfNode = json && (knownFields.some((field) => field in json) || (json.status === 'ok' && !template.includes('{db}')));
+      // An operation that is newer than this client has no marks.
+      const marks = responseMarks[`${init.method} ${template}`];
+      const isOfNode = json && (!marks || marks.some((field) => (field === 'status' ? json.status === 'ok' : field in json)));
       return response.ok && isOfNode ? new Response(text, response) : errorOf(url, response, json);
     } catch (cause) {
       caller.throwIfAborted();

@@ -3107,7 +3107,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3203,7 +3203,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3286,7 +3286,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3351,7 +3351,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3466,7 +3466,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3555,7 +3555,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3655,7 +3655,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3754,7 +3754,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3853,7 +3853,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3921,7 +3921,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -3985,7 +3985,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4060,7 +4060,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4110,7 +4110,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4160,7 +4160,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4205,7 +4205,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4276,7 +4276,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4335,7 +4335,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4397,7 +4397,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4458,7 +4458,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 429, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4513,7 +4513,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4611,7 +4611,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4661,7 +4661,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4726,7 +4726,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4842,7 +4842,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -4922,7 +4922,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5003,7 +5003,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5093,7 +5093,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503, 507 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5170,7 +5170,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503, 507 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5266,7 +5266,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5316,7 +5316,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5395,7 +5395,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5455,7 +5455,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5553,7 +5553,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5641,7 +5641,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5736,7 +5736,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5810,7 +5810,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5882,7 +5882,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5954,7 +5954,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -5999,7 +5999,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6058,7 +6058,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6102,7 +6102,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6148,7 +6148,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6231,7 +6231,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6270,7 +6270,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6331,7 +6331,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6385,7 +6385,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6448,7 +6448,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6487,7 +6487,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 413, 429, 503 */
+            /** @description Other errors: 401, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6526,7 +6526,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6565,7 +6565,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6624,7 +6624,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 429, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6691,7 +6691,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 429, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6758,7 +6758,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 429, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6802,7 +6802,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6860,7 +6860,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 429, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6899,7 +6899,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 413, 503 */
+            /** @description Other errors: 413, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6938,7 +6938,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 413, 503 */
+            /** @description Other errors: 413, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6977,7 +6977,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 413, 503 */
+            /** @description Other errors: 413, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

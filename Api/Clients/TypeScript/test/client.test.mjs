@@ -71,6 +71,18 @@ test('a response that is not from a node is never a result', async (t) => {
   await assert.rejects(client.cancel('c', 'a'), { status: 200, mayHaveTakenEffect: true });
 });
 
+test('the response of another operation or service is no result', async (t) => {
+  const [client] = connect(t, [responds(200, { id: 'a' }), responds(200, { cursor: null }), responds(200, { status: 'UP' })]);
+  await assert.rejects(client.schedule('c', job), { status: 200 });
+  await assert.rejects(client.schedule('c', job), { status: 200 });
+  await assert.rejects(client.api.POST('/cluster/join', { body: { node_id: 'a' } }), { status: 200 });
+});
+
+test('a change with an internal error may have happened, and is not repeated', async (t) => {
+  const [client] = connect(t, [refuses(500, 'E017'), created]);
+  await assert.rejects(client.schedule('c', job), { status: 500, mayHaveTakenEffect: true });
+});
+
 test('a cancel that is too late has an outcome', async (t) => {
   const late = responds(409, { error: 'No.', code: 'E006', details: { state: 'delivered' } });
   const [client] = connect(t, [late, refuses(404, 'E002')]);
