@@ -1,19 +1,17 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using TimeMachine.Api.Logging;
 
 namespace TimeMachine.Api.Tls;
 
 /// <summary>Logs refused connections: at most one line in 10 s, with the number of suppressed lines.</summary>
 public sealed partial class RefusedLinks(ILogger log, TimeProvider clock)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
-    private readonly Lock _gate = new();
-    private long? _toldAt;
-    private int _untold;
+    private readonly LineLimit _limit = new(burstMax: 1, TimeSpan.FromSeconds(10), clock);
 
     internal void TellHandshake(ConnectionContext link, string reason)
     {
-        if (TakeTurn() is { } untold)
+        if (_limit.TryTake(out var untold))
         {
             LogHandshake(PeerOf(link), reason.TrimEnd('.'), untold);
         }
@@ -23,7 +21,7 @@ public sealed partial class RefusedLinks(ILogger log, TimeProvider clock)
     public void TellStranger(ConnectionContext link, string reason)
     {
         ArgumentNullException.ThrowIfNull(link);
-        if (TakeTurn() is { } untold)
+        if (_limit.TryTake(out var untold))
         {
             LogStranger(PeerOf(link), reason, untold);
         }
@@ -32,29 +30,11 @@ public sealed partial class RefusedLinks(ILogger log, TimeProvider clock)
     /// <summary>Logs a connection that the peer closed before it sent anything.</summary>
     internal void TellSilence(ConnectionContext link, string hint)
     {
-        if (TakeTurn() is { } untold)
+        if (_limit.TryTake(out var untold))
         {
             LogSilence(PeerOf(link), hint, untold);
         }
     }
 
     private static EndPoint? PeerOf(ConnectionContext link) => link.RemoteEndPoint;
-
-    /// <summary>Returns the number of suppressed lines, or null if this line must be suppressed too.</summary>
-    private int? TakeTurn()
-    {
-        lock (_gate)
-        {
-            if (_toldAt is { } at && clock.GetElapsedTime(at) < Pause)
-            {
-                _untold++;
-                return null;
-            }
-
-            var untold = _untold;
-            _toldAt = clock.GetTimestamp();
-            _untold = 0;
-            return untold;
-        }
-    }
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Console;
 using TimeMachine.Api;
 using TimeMachine.Api.Connections;
 using TimeMachine.Api.Hosting;
+using TimeMachine.Api.Logging;
 using TimeMachine.Api.Tls;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Silo.Configuration;
@@ -78,6 +79,7 @@ internal static class SiloHost
             });
         }
 
+        logging.AddLimits();
         logging.SetMinimumLevel(LevelOf(settings.LibraryLevel));
         logging.AddFilter("TimeMachine", LevelOf(settings.Level));
 

@@ -1,0 +1,20 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace TimeMachine.Api.Logging;
+
+/// <summary>Keeps peers from filling the log of a process.</summary>
+public static class LogLimits
+{
+    /// <summary>Limits each event of the libraries and of our network code to five lines at once, then one a minute.
+    /// Categories with debug lines enabled are not limited.</summary>
+    public static ILoggingBuilder AddLimits(this ILoggingBuilder logging)
+    {
+        ArgumentNullException.ThrowIfNull(logging);
+        logging.Services.TryAddSingleton<LoggerFactory>();
+        logging.Services.Replace(ServiceDescriptor.Singleton<ILoggerFactory>(static services =>
+            new LimitedLoggerFactory(
+                services.GetRequiredService<LoggerFactory>(),
+                services.GetService<TimeProvider>() ?? TimeProvider.System)));
+        return logging;
+    }
+}
