@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using TimeMachine.Api.Hosting;
 
 namespace TimeMachine.Cli.Shell;
 
@@ -17,9 +18,10 @@ internal sealed class Output(TextWriter writer, string format)
 
     public bool IsTable => format == Table;
 
-    /// <summary>Replaces control characters, so that data cannot send commands to the terminal.</summary>
-    public static string Printable(string text) =>
-        string.Concat(text.Select(static character => char.IsControl(character) ? ' ' : character));
+    /// <summary>Replaces control characters by spaces and escapes invisible ones, so that data can neither command the
+    /// terminal nor reorder a line.</summary>
+    public static string Printable(string text) => PrintableText.Escape(
+        string.Concat(text.Select(static character => char.IsControl(character) ? ' ' : character)));
 
     public static string TextOfTime(long ms) => DateTimeOffset.FromUnixTimeMilliseconds(ms)
         .ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
@@ -35,7 +37,7 @@ internal sealed class Output(TextWriter writer, string format)
     {
         if (!IsTable)
         {
-            writer.WriteLine(format == Json ? value.GetRawText() : LineOf(value));
+            writer.WriteLine(format == Json ? JsonOf(value) : LineOf(value));
             return;
         }
 
@@ -95,8 +97,10 @@ internal sealed class Output(TextWriter writer, string format)
         ? attempt.TryGetProperty("status", out var status) ? $"status {status}" : Printable($"{error}")
         : null;
 
+    private static string JsonOf(JsonElement value) => PrintableText.Escape(value.GetRawText());
+
     // JSON has line breaks only between its tokens.
-    private static string LineOf(JsonElement value) => value.GetRawText().Replace('\r', ' ').Replace('\n', ' ');
+    private static string LineOf(JsonElement value) => JsonOf(value).Replace('\r', ' ').Replace('\n', ' ');
 
     /// <summary>Lists the fields of an object. Nested objects, and arrays of objects, get one row for each part.
     /// </summary>
