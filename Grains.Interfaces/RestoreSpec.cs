@@ -11,7 +11,8 @@ public sealed record RestoreSpec
     [Id(0)]
     public ReadOnlyMemory<byte> Data { get; init; }
 
-    /// <summary>The highest <see cref="BackupReply.Offset"/> of all pages of the backup.</summary>
+    /// <summary>The highest <see cref="BackupReply.Offset"/> of all pages of the backup: 0 to
+    /// <see cref="Validation.RestoreRules.OffsetMax"/>.</summary>
     [Id(1)]
     public long Offset { get; init; }
 
@@ -31,4 +32,14 @@ public sealed record RestoreSpec
     /// a key that outlives it.</summary>
     [Id(5)]
     public long? KeysExpireAtMs { get; init; }
+
+    /// <summary>Whether <see cref="Offset"/> comes from pages whose checksum was verified. It may then be up to
+    /// <see cref="Validation.RestoreRules.VerifiedOffsetMax"/>.</summary>
+    [Id(6)]
+    public bool IsOffsetVerified { get; init; }
+
+    /// <summary>Routes that have sent nothing since the backup began. Their overdue jobs do not count as attempted. If
+    /// such a route has sent an at-most-once job, the job is sent twice. At most 1,000; null for none.</summary>
+    [Id(7)]
+    public IReadOnlyList<RouteName>? StayedPaused { get; init; }
 }

@@ -63,6 +63,11 @@ internal sealed class BackupGrain(
 
     public async Task<RestoreReply> RestoreAsync(RestoreSpec page)
     {
+        if (RestoreRules.Check(page) is { } invalid)
+        {
+            return new RestoreReply { Error = invalid };
+        }
+
         if (service.Router is not { } router || await systemGroup.RoutesAsync() is not { } routes)
         {
             return new RestoreReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
@@ -78,12 +83,9 @@ internal sealed class BackupGrain(
             VNodeCount = router.VNodeCount,
             Routes = routes,
             Level = vnodes.Level,
+            StayedPaused = (page.StayedPaused ?? []).Select(static name => RouteKey.Of(name.Database, name.Id))
+                .ToHashSet(),
         };
-        if (!restore.IsNumbered)
-        {
-            return new RestoreReply { Error = InvalidField.Because("offset", "must be the highest of the backup") };
-        }
-
         if (page.Data.IsEmpty)
         {
             return await WriteJobsAsync(router, restore.RequestsForVersions(), 0);
@@ -261,18 +263,24 @@ internal sealed class BackupGrain(
             return new RestoreReply { Error = malformed };
         }
 
-        var routes = page.Routes.Where(route => Wants(route.Key.Database)).Select(route => CommandOf(route, restore));
+        var wanted = page.Routes.Where(route => Wants(route.Key.Database)).ToList();
+        var paused = wanted.Where(static route => route.IsPaused)
+            .Select(static route => new RouteName(route.Key.Database, route.Key.Id)).ToList();
+        var routes = wanted.Select(route => CommandOf(route, restore));
         var databases = page.Databases.Where(database => Wants(database.Name)).Select(CommandOf);
         var keys = page.Keys.Where(key => restore.Database is null && !key.IsExpired(restore.Now))
             .Select(key => CommandOf(key, keysExpireAtMs));
         var answers = await Task.WhenAll(routes.Concat(databases).Concat(keys).Select(systemGroup.AskAsync));
-        var failed = Array.FindIndex(answers, static answer => !answer.IsOk && answer.Code != ErrorCode.ApiKeyExists);
+        var failed = Array.FindIndex(answers, static answer => !answer.IsOk && !IsKept(answer));
         return new RestoreReply
         {
             Error = failed < 0 ? null : Replies.ErrorOf(answers[failed]),
             RestoredCount = answers.Count(static answer => answer.IsOk),
-            SkippedCount = answers.Count(static answer => answer.Code == ErrorCode.ApiKeyExists),
+            SkippedCount = answers.Count(IsKept),
+            PausedRoutes = paused.Count == 0 ? null : paused,
         };
+
+        static bool IsKept(JobAnswer answer) => answer.Code is ErrorCode.ApiKeyExists or ErrorCode.VersionMismatch;
 
         bool Wants(string database) => restore.Database is null || restore.Database == database;
     }
@@ -296,10 +304,12 @@ internal sealed class BackupGrain(
         };
     }
 
+    /// <summary>Limits that were set in this cluster are newer than those of the backup, and stay.</summary>
     private static SystemCommand CommandOf(Database database) => new()
     {
         Kind = SystemCommandKind.PutDatabase,
         RequestId = RequestIds.RequestIdOf(null, 0, 0),
         Database = database,
+        IfMatch = RequestIds.IfMatchOf(new RequestOptions { IfAbsent = true }),
     };
 }

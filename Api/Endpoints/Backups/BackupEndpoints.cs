@@ -25,26 +25,41 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
     }
 
     /// <summary>Restore a page of a backup</summary>
-    /// <remarks>Use <c>deploy/restore.sh</c>, because the order of the pages matters. Restored routes are paused.
-    /// Existing jobs are not changed, so repeating the request is safe.</remarks>
+    /// <remarks>Use <c>deploy/restore.sh</c>, because the order of the pages matters. Routes are replaced and
+    /// paused. Existing jobs, schedules, keys and limits are not changed, so repeating the request is safe.</remarks>
     [Body("""{"offset":0}""", BytesMax = Limits.RestoreBytesMax)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.RouteDeleted)]
     private async Task<ApiResult<RestoreResultResponse>> RestoreAsync(RestorePageRequest body, ApiCall call)
     {
-        var reply = await grains.Backups().RestoreAsync(new RestoreSpec
+        if (body.Offset is not { } offset)
+        {
+            return InvalidField.Because("offset", "is required");
+        }
+
+        var page = new RestoreSpec
         {
             Data = body.Data,
-            Offset = body.Offset ?? 0,
+            Offset = offset,
+            IsOffsetVerified = body.OffsetVerified ?? false,
+            StayedPaused = body.StayedPaused?.ConvertAll(static route => new RouteName(route?.Db!, route?.Id!)),
             ExpireBeforeMs = body.ExpireBefore,
             RestoresCancelled = body.RestoreCancelled ?? false,
             Database = body.Db,
             KeysExpireAtMs = call.Caller.ExpiresAtMs,
-        });
-        return new(new RestoreResultResponse(reply.RestoredCount, reply.SkippedCount), reply.Error);
+        };
+        if (RestoreRules.Check(page) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var reply = await grains.Backups().RestoreAsync(page);
+        var paused = reply.PausedRoutes?.Select(static route => new RouteNameResponse(route.Database, route.Id));
+        return new(new RestoreResultResponse(reply.RestoredCount, reply.SkippedCount, paused), reply.Error);
     }
 }
 
 /// <summary>The result.</summary>
 /// <param name="Restored">The number of records that were written.</param>
 /// <param name="Skipped">The number of records that existed already or were too old.</param>
-internal sealed record RestoreResultResponse(int Restored, int Skipped);
+/// <param name="PausedRoutes">The restored routes that were paused in the backup. Absent if there are none.</param>
+internal sealed record RestoreResultResponse(int Restored, int Skipped, IEnumerable<RouteNameResponse>? PausedRoutes);

@@ -10,10 +10,15 @@ internal sealed record RestorePageRequest : IJsonBody<RestorePageRequest>
     /// those in the backup.</summary>
     public byte[]? Data { get; set; }
 
-    /// <summary>The highest offset of all pages of the backup.</summary>
+    /// <summary>The highest offset of all pages of the backup. At most 2^36, so that a wrong number leaves room for
+    /// further restores.</summary>
     /// <example>0</example>
     [Required, Range(0, long.MaxValue)]
     public long? Offset { get; set; }
+
+    /// <summary>True if <c>offset</c> comes from a backup whose checksum was verified. It may then be up to
+    /// 2^37 - 2^32.</summary>
+    public bool? OffsetVerified { get; set; }
 
     /// <summary>Jobs that were due before this time expire: milliseconds since 1970, or RFC 3339. If it is absent, all
     /// overdue jobs are sent when their routes are resumed.</summary>
@@ -25,4 +30,21 @@ internal sealed record RestorePageRequest : IJsonBody<RestorePageRequest>
 
     /// <summary>Restore only this database.</summary>
     public string? Db { get; set; }
+
+    /// <summary>Routes that have sent nothing since the backup began. Their overdue jobs do not count as attempted.
+    /// </summary>
+    [MaxLength(RestoreRules.StayedPausedMax)]
+    public List<PausedRouteRequest?>? StayedPaused { get; set; }
+}
+
+/// <summary>A route.</summary>
+internal sealed record PausedRouteRequest
+{
+    /// <summary>The database.</summary>
+    [Required]
+    public string? Db { get; set; }
+
+    /// <summary>The id.</summary>
+    [Required]
+    public string? Id { get; set; }
 }

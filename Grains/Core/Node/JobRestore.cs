@@ -10,6 +10,7 @@ namespace TimeMachine.Core.Node;
 /// <summary>
 /// Prepares the jobs of a backup for this cluster. The old cluster may have sent any job that became due after the
 /// backup, and there is no way to check. So such a job counts as attempted, and an at-most-once job becomes unknown.
+/// Even a route that was paused in the backup may have been resumed, so only the operator can exempt it.
 /// </summary>
 public sealed record JobRestore
 {
@@ -37,6 +38,9 @@ public sealed record JobRestore
     /// <summary>Whether the restore overwrites jobs that were cancelled in this cluster.</summary>
     public bool ReplacesCancelled { get; init; }
 
+    /// <summary>Routes that have sent nothing since the backup began.</summary>
+    public IReadOnlySet<RouteKey> StayedPaused { get; init; } = new HashSet<RouteKey>();
+
     /// <summary>The highest log index in any version of the backup.</summary>
     public required LogIndex Numbered { get; init; }
 
@@ -50,9 +54,6 @@ public sealed record JobRestore
 
     /// <summary>The log index from which new versions are counted.</summary>
     public LogIndex NumbersFrom => Numbered + VersionsApart;
-
-    /// <summary>Whether <see cref="Numbered"/> is valid and leaves room for new versions after it.</summary>
-    public bool IsNumbered => Numbered.Value >= 0 && NumbersFrom.Value <= CommandNumber.IndexMax;
 
     /// <summary>Returns the requests that write the jobs of a page.</summary>
     public IReadOnlyList<JobRequest> RequestsFor(BackupPage page)
@@ -149,6 +150,12 @@ public sealed record JobRestore
         if (row.Due < ExpireBefore)
         {
             return row.EndedAs(JobState.Expired);
+        }
+
+        // An attempt that was open when the route was paused may have arrived.
+        if (!job.IsClaimed && StayedPaused.Contains(row.Route))
+        {
+            return row with { TriedSince = default };
         }
 
         var attempts = new List<AttemptRecord>(row.Attempts);

@@ -1,22 +1,43 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Nodes;
 
 namespace TimeMachine.Cli.Backups;
 
-/// <summary>Reads a backup from a file.</summary>
-/// <param name="Content">The open file. A newer backup may replace its path while it is restored.</param>
-/// <param name="Offset">The highest offset of all pages.</param>
-/// <param name="JobCount">The number of jobs.</param>
-/// <param name="Due">When the unfinished jobs are due, in ms since 1970, ascending.</param>
-/// <param name="ActiveRoutes">The routes that were not paused.</param>
-internal sealed record BackupFile(
-    Stream Content,
-    long Offset,
-    long JobCount,
-    IReadOnlyList<long> Due,
-    IReadOnlyList<(string Db, string Id)> ActiveRoutes)
+/// <summary>A backup that was checked as a whole. Its figures come from its pages, and the last line must agree.
+/// Format: docs/formats/backup.md.</summary>
+internal sealed class BackupFile
 {
+    private static readonly string[] EndFields =
+        ["ended_at", "offset", .. BackupPageLine.Kinds, "sha256", BackupWriter.EndChecksum];
+
+    /// <summary>The file stays open, because a newer backup may replace its path while it is restored.</summary>
+    private readonly Stream _content;
+    private readonly string _path;
+    private readonly Dictionary<string, long> _counts = [];
+    private readonly Dictionary<int, string> _kindByLine = [];
+    private readonly List<long> _due = [];
+    private readonly List<(string Db, string Id)> _activeRoutes = [];
+
+    private BackupFile(Stream content, string path) => (_content, _path) = (content, path);
+
+    public DateTimeOffset BegunAt { get; private set; }
+
+    /// <summary>The only database in the backup; null if it has all.</summary>
+    public string? Database { get; private set; }
+
+    /// <summary>The highest offset of all pages.</summary>
+    public long Offset { get; private set; }
+
+    public long JobCount => _counts.GetValueOrDefault("jobs");
+
+    public long PausedRouteCount => _counts.GetValueOrDefault("routes") - _activeRoutes.Count;
+
+    /// <summary>When the unfinished jobs are due, in ms since 1970, ascending.</summary>
+    public IReadOnlyList<long> Due => _due;
+
+    /// <summary>The routes that were not paused.</summary>
+    public IReadOnlyList<(string Db, string Id)> ActiveRoutes => _activeRoutes;
+
     /// <summary>Reads all of a file, and checks that it is complete and unchanged.</summary>
     /// <exception cref="InvalidDataException">It is not.</exception>
     public static async Task<BackupFile> CheckAsync(Stream content, string path)
@@ -26,64 +47,104 @@ internal sealed record BackupFile(
             throw new InvalidDataException($"{path} is a pipe. Write the backup to a file first: it is read twice.");
         }
 
+        var file = new BackupFile(content, path);
+        await file.CheckLinesAsync();
+        file._due.Sort();
+        return file;
+    }
+
+    /// <summary>Reads the data of the pages of some kind.</summary>
+    public IAsyncEnumerable<string> PagesAsync(string kind) => BackupLine.ReadAllAsync(_content, _path)
+        .Where(line => _kindByLine.GetValueOrDefault(line.Number) == kind).Select(static line => line.TextOf("data"));
+
+    private async Task CheckLinesAsync()
+    {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var due = new List<long>();
-        var routes = new List<(string Db, string Id)>();
-        JsonObject? last = null;
-        var isFirst = true;
-        try
+        var (isEmpty, hasEnded) = (true, false);
+        await foreach (var line in BackupLine.ReadAllAsync(_content, _path))
         {
-            await foreach (var line in LinesAsync(content))
+            if (hasEnded)
             {
-                var digest = Convert.ToHexStringLower(hash.GetCurrentHash());
-                hash.AppendData(Encoding.UTF8.GetBytes(line + "\n"));
-                var read = JsonNode.Parse(line)!.AsObject();
-                if (isFirst && read["format"]?.GetValue<int>() != BackupWriter.Format)
-                {
-                    throw new InvalidDataException($"{path} is no backup, or was made by a newer version.");
-                }
-
-                isFirst = false;
-                due.AddRange((read["due"]?.AsArray() ?? []).Select(time => time!.GetValue<long>()));
-                routes.AddRange((read["active_routes"]?.AsArray() ?? []).Select(
-                    route => (route!["db"]!.GetValue<string>(), route["id"]!.GetValue<string>())));
-                last = read["sha256"]?.GetValue<string>() == digest ? read : null;
+                throw line.Refusal("text follows the last line of the backup");
             }
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException or NullReferenceException)
-        {
-            throw new InvalidDataException($"{path} is damaged, or is not a backup. Nothing was restored.", error);
-        }
 
-        if (last is null)
-        {
-            throw new InvalidDataException($"{path} is incomplete or was changed. Nothing was restored.");
-        }
-
-        due.Sort();
-        return new BackupFile(content, last["offset"]!.GetValue<long>(), last["jobs"]!.GetValue<long>(), due, routes);
-    }
-
-    /// <summary>Reads the pages of some kind.</summary>
-    public async IAsyncEnumerable<string> PagesAsync(string kind)
-    {
-        var start = $"{{\"kind\":\"{kind}\"";
-        await foreach (var line in LinesAsync(Content))
-        {
-            if (line.StartsWith(start, StringComparison.Ordinal))
+            hasEnded = !isEmpty && (line.Has("sha256") || line.Has("ended_at"));
+            if (isEmpty)
             {
-                yield return JsonNode.Parse(line)!["data"]!.GetValue<string>();
+                ReadStart(line);
             }
+            else if (hasEnded)
+            {
+                CheckEnd(line, Convert.ToHexStringLower(hash.GetCurrentHash()));
+            }
+            else
+            {
+                Add(line);
+            }
+
+            hash.AppendData(Encoding.UTF8.GetBytes(line.Text + "\n"));
+            isEmpty = false;
+        }
+
+        if (!hasEnded)
+        {
+            var problem = isEmpty ? "is empty" : "is incomplete or was changed: its last line is missing";
+            throw new InvalidDataException($"{_path} {problem}. Nothing was restored.");
         }
     }
 
-    private static async IAsyncEnumerable<string> LinesAsync(Stream content)
+    private void ReadStart(BackupLine line)
     {
-        content.Position = 0;
-        using var reader = new StreamReader(content, leaveOpen: true);
-        while (await reader.ReadLineAsync() is { } line)
+        var problem = line.Text.StartsWith('\u001F') ? "is compressed. Unpack it with gunzip first"
+            : !line.Text.StartsWith('{') || !line.Has("format") ? "is not a backup, or its first line is missing"
+            : line.NumberOf("format") > BackupWriter.Format ? "was made by a newer version"
+            : null;
+        if (problem is not null)
         {
-            yield return line;
+            throw new InvalidDataException($"{_path} {problem}. Nothing was restored.");
+        }
+
+        (BegunAt, Database) = line.NumberOf("format") == BackupWriter.Format
+            ? (line.TimeOf("begun_at"), line.TextOrNullOf("db"))
+            : throw line.Refusal("format", $"{BackupWriter.Format}");
+    }
+
+    private void Add(BackupLine line)
+    {
+        var page = BackupPageLine.Read(line);
+        _kindByLine.Add(line.Number, page.Kind);
+        _counts[page.Kind] = _counts.GetValueOrDefault(page.Kind) + page.Count;
+        _due.AddRange(page.Due);
+        _activeRoutes.AddRange(page.ActiveRoutes);
+        Offset = Math.Max(Offset, page.Offset);
+    }
+
+    private void CheckEnd(BackupLine line, string sha256)
+    {
+        if (line.TextOf("sha256") != sha256)
+        {
+            throw line.Refusal("'sha256' is not the checksum of the lines before it");
+        }
+
+        if (line.Names.Except(EndFields).FirstOrDefault() is { } unknown)
+        {
+            throw line.Refusal($"'{unknown[..Math.Min(unknown.Length, 64)]}' is not a field of the last line");
+        }
+
+        _ = line.TimeOf("ended_at");
+        foreach (var field in BackupPageLine.Kinds.Append("offset"))
+        {
+            var ofPages = field == "offset" ? Offset : _counts.GetValueOrDefault(field);
+            if (line.NumberOf(field) != ofPages)
+            {
+                throw line.Refusal($"'{field}' is {line.NumberOf(field)}, but the pages have {ofPages}");
+            }
+        }
+
+        if (line.Has(BackupWriter.EndChecksum)
+            && line.TextOf(BackupWriter.EndChecksum) != BackupWriter.EndChecksumOf(line.TextOf("ended_at"), sha256))
+        {
+            throw line.Refusal($"'{BackupWriter.EndChecksum}' is not the checksum of 'ended_at' and 'sha256'");
         }
     }
 }

@@ -77,12 +77,29 @@ internal sealed class BackupRun(Session session, TimeMachineClient client)
             cursor = (string?)page["cursor"];
             page.Remove("cursor");
             var (kind, count) = ((string)page["kind"]!, (long)page["count"]!);
-            _counts[kind] += count;
             _offset = Math.Max(_offset, (long)page["offset"]!);
+            CheckRestorable(kind);
+            _counts[kind] += count;
             await file.WriteAsync(page);
             report(kind == "jobs" ? count : 0);
         }
         while (cursor is not null);
+    }
+
+    /// <summary>A file that no restore accepts must not replace an older backup, or pass for a success.</summary>
+    private void CheckRestorable(string kind)
+    {
+        if (!_counts.ContainsKey(kind))
+        {
+            throw new InvalidDataException($"The cluster has '{kind}', which only a newer tm can back up.");
+        }
+
+        if (_offset > BackupPageLine.OffsetMax)
+        {
+            throw new InvalidDataException(
+                $"The cluster's offset {_offset} is above {BackupPageLine.OffsetMax}, so its backup could not be "
+                + "restored: new versions would pass 2^53. See docs/backup.md.");
+        }
     }
 
     private static string Now() =>

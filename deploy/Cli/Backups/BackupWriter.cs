@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json.Nodes;
 
@@ -10,12 +11,19 @@ internal sealed class BackupWriter(Stream output)
     /// <summary>The version of the file's form.</summary>
     public const int Format = 1;
 
+    /// <summary>The optional field that protects <c>ended_at</c>. The other fields of the last line follow from the
+    /// pages.</summary>
+    public const string EndChecksum = "end_sha256";
+
     private static readonly JsonSerializerOptions Json = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+
+    public static string EndChecksumOf(string endedAt, string sha256) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(endedAt + sha256)));
 
     /// <summary>Writes a line.</summary>
     public async Task WriteAsync(JsonObject line)
@@ -28,7 +36,8 @@ internal sealed class BackupWriter(Stream output)
     /// <summary>Writes the last line.</summary>
     public async Task EndAsync(JsonObject summary)
     {
-        summary["sha256"] = Convert.ToHexStringLower(_hash.GetHashAndReset());
+        var sha256 = Convert.ToHexStringLower(_hash.GetHashAndReset());
+        (summary["sha256"], summary[EndChecksum]) = (sha256, EndChecksumOf((string)summary["ended_at"]!, sha256));
         await output.WriteAsync(LineOf(summary));
         await output.FlushAsync();
         _hash.Dispose();

@@ -13,6 +13,9 @@ internal sealed record RestoreOptions(string Path, string? Database)
     /// <summary>Whether jobs come back that were cancelled after the backup.</summary>
     public bool RestoresCancelled { get; init; }
 
+    /// <summary>Whether the operator knows that the backup's paused routes have sent nothing since it began.</summary>
+    public bool HaveStayedPaused { get; init; }
+
     public bool IsDryRun { get; init; }
 
     public string ResumeCommand => $"tm backup resume {Path}" + (Database is null ? "" : $" --db {Database}");

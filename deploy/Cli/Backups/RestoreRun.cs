@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 
 namespace TimeMachine.Cli.Backups;
@@ -6,6 +7,23 @@ namespace TimeMachine.Cli.Backups;
 internal sealed class RestoreRun(Session session, RestoreOptions options)
 {
     private const int PagesAtOnce = 4;
+
+    /// <summary>A node takes a higher offset only with the statement that the backup was verified.</summary>
+    private const long UnverifiedOffsetMax = 1L << 36;
+
+    /// <summary>The most paused routes that a request can name.</summary>
+    private const int StayedPausedMax = 1_000;
+
+    /// <summary>How often a page is sent while its outcome stays unknown.</summary>
+    private const int CallsMax = 4;
+
+    private const string InUseWarning = """
+        The cluster is in use. Existing jobs, schedules and limits of databases stay as they are.
+        Routes of the backup replace those with the same names, with their addresses and secrets, and are paused.
+        Routes, schedules and jobs that were deleted after the backup come back. New versions are much higher.
+        """;
+
+    private readonly ConcurrentQueue<JsonElement> _pausedRoutes = [];
     private readonly long _nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Checks the file, asks what to do with overdue jobs, and restores all or one database.</summary>
@@ -13,8 +31,9 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     {
         _ = options.Overdue is null ? null : RestoreOptions.ExpireBefore(options.Overdue, _nowMs);
         await using var content = File.OpenRead(options.Path);
-        var file = await BackupFile.CheckAsync(content, options.Path);
+        var file = await CheckAsync(content);
         var overdueCount = file.Due.TakeWhile(due => due <= _nowMs).Count();
+        session.Note(overdueCount > 0 && file.PausedRouteCount > 0 ? AboutPausedRoutes(file) : null);
         if (options.IsDryRun)
         {
             session.Output.WriteResult(
@@ -34,6 +53,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
                 + "or --merge for all. Existing jobs are kept. Routes with the same names are replaced and paused.");
         }
 
+        session.Note(isInUse ? InUseWarning : null);
         var common = new JsonObject
         {
             ["offset"] = file.Offset,
@@ -41,6 +61,11 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             ["restore_cancelled"] = options.RestoresCancelled,
             ["db"] = options.Database,
         };
+        if (file.Offset > UnverifiedOffsetMax)
+        {
+            common["offset_verified"] = true;
+        }
+
         await RestoreAsync(new Restore(client, file, common), withKeys: !isInUse && options.Database is null);
         session.Note("Routes with secrets or headers need the encryption key of the old cluster: see docs/backup.md.");
         session.Note($"The restored routes are paused. To resume those that were active:\n  {options.ResumeCommand}");
@@ -50,7 +75,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     public async Task<int> ResumeAsync()
     {
         await using var content = File.OpenRead(options.Path);
-        var file = await BackupFile.CheckAsync(content, options.Path);
+        var file = await CheckAsync(content);
         var routes = file.ActiveRoutes.Where(route => (options.Database ?? route.Db) == route.Db).ToList();
         if (options.Database is not null && routes.Count == 0)
         {
@@ -76,6 +101,24 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         return resumedCount == routes.Count ? ExitStatus.Done : ExitStatus.Refused;
     }
 
+    private async Task<BackupFile> CheckAsync(Stream content)
+    {
+        var file = await BackupFile.CheckAsync(content, options.Path);
+        return file.Database is { } only && (options.Database ?? only) != only
+            ? throw new InvalidDataException($"{options.Path} has only the database '{only}'.")
+            : file;
+    }
+
+    /// <summary>No file can show what happened after it was written, so only the operator can tell.</summary>
+    private string AboutPausedRoutes(BackupFile file)
+    {
+        var begun = Output.TextOfTime(file.BegunAt.ToUnixTimeMilliseconds());
+        return $"{file.PausedRouteCount:N0} routes are paused in the backup. " + (options.HaveStayedPaused
+            ? $"You state that they have sent nothing since {begun}, so their jobs do not count as attempted."
+            : "They may have been resumed later, so their overdue jobs count as attempted, and at-most-once jobs "
+                + $"become unknown.\nIf they have been paused ever since {begun}, add --stayed-paused.");
+    }
+
     private async Task RestoreAsync(Restore restore, bool withKeys)
     {
         await SendAsync(restore, data: null);
@@ -89,11 +132,15 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             session.Note("API keys are skipped, because revoked keys would work again.");
         }
 
-        await RestoreAsync(restore, "databases");
+        var limits = await RestoreAsync(restore, "databases");
+        session.Note(limits is (0, 0)
+            ? null
+            : $"{limits.Restored} databases got the limits of the backup. "
+                + $"{limits.Skipped} databases keep their current limits.");
         var routes = await RestoreAsync(restore, "routes");
-        var jobs = await RestoreAsync(restore, "jobs");
+        var jobs = await RestoreAsync(options.HaveStayedPaused ? WithPausedRoutes(restore) : restore, "jobs");
         var schedules = await RestoreAsync(restore, "schedules");
-        if (options.Database is { } name && routes.Restored + jobs.Restored + jobs.Skipped == 0)
+        if (options.Database is { } name && (limits, routes, jobs, schedules) == default)
         {
             throw new InvalidDataException($"The backup contains no database '{name}'.");
         }
@@ -113,6 +160,21 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
                 ["schedules"] = schedules.Restored,
                 ["skipped_jobs"] = jobs.Skipped,
             }));
+    }
+
+    /// <summary>Adds the paused routes, which the nodes have decoded from the pages of routes.</summary>
+    private Restore WithPausedRoutes(Restore restore)
+    {
+        if (_pausedRoutes.Count > StayedPausedMax)
+        {
+            throw new InvalidDataException(
+                $"--stayed-paused covers at most {StayedPausedMax:N0} routes, and {_pausedRoutes.Count:N0} are paused. "
+                + "No job was restored. Restore one database at a time with --db, or add --merge without this option.");
+        }
+
+        var common = restore.Common.DeepClone().AsObject();
+        common["stayed_paused"] = new JsonArray([.. _pausedRoutes.Select(static route => JsonObject.Create(route))]);
+        return restore with { Common = common };
     }
 
     private long? AskAboutOverdue(BackupFile file, int overdueCount)
@@ -144,16 +206,34 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
                 Interlocked.Add(ref restored, pageRestored);
                 Interlocked.Add(ref skipped, pageSkipped);
                 report(pageRestored + pageSkipped);
+                if (page.TryGetProperty("paused_routes", out var paused))
+                {
+                    paused.EnumerateArray().ToList().ForEach(_pausedRoutes.Enqueue);
+                }
             }));
         return (restored, skipped);
     }
 
-    private Task<JsonElement> SendAsync(Restore restore, string? data)
+    /// <summary>The client stops repeating a change when the cluster may forget its idempotency key, after 45 s. A page
+    /// needs no key, so it is sent again.</summary>
+    private async Task<JsonElement> SendAsync(Restore restore, string? data)
     {
         var page = restore.Common.DeepClone();
         page["data"] = data;
         var request = new RestRequest(HttpMethod.Post, "/restore", page.ToJsonString());
-        return session.SendAsync(request with { ExtraTime = BackupRun.PageTime }, restore.Client);
+        var begun = TimeProvider.System.GetTimestamp();
+        for (var callCount = 1; ; callCount++)
+        {
+            try
+            {
+                return await session.SendAsync(request with { ExtraTime = BackupRun.PageTime }, restore.Client);
+            }
+            catch (TimeMachineException failure) when (failure.Error is { MayHaveTakenEffect: true, IsTransient: true }
+                && callCount < CallsMax && TimeProvider.System.GetElapsedTime(begun) < session.Patience)
+            {
+                session.Note($"{failure.Message} The page is sent again.");
+            }
+        }
     }
 
     /// <param name="Client">The cluster.</param>

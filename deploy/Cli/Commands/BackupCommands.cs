@@ -16,11 +16,16 @@ internal static class BackupCommands
         };
         var merge = new Option<bool>("--merge")
         {
-            Description = "Restores into a cluster that is not empty. Existing jobs are kept, and routes are replaced",
+            Description = "Restores into a cluster that is not empty. Keeps its jobs and limits, and replaces routes",
         };
         var cancelled = new Option<bool>("--cancelled")
         {
             Description = "Also restores jobs that were cancelled after the backup",
+        };
+        var stayedPaused = new Option<bool>("--stayed-paused")
+        {
+            Description = "States that the backup's paused routes have sent nothing since it began. "
+                + "Their overdue jobs then do not count as attempted",
         };
         var dryRun = new Symbols(session).DryRun;
         return Symbols.Group(
@@ -36,7 +41,7 @@ internal static class BackupCommands
             session.Command(
                 "restore",
                 "Restore a backup. The restored routes are paused until 'tm backup resume'",
-                [source, database, overdue, merge, cancelled, dryRun],
+                [source, database, overdue, merge, cancelled, stayedPaused, dryRun],
                 () => new RestoreRun(session, Options()).RunAsync()),
             session.Command(
                 "resume",
@@ -49,6 +54,7 @@ internal static class BackupCommands
             Overdue = session.Get(overdue),
             MayMerge = session.Get(merge),
             RestoresCancelled = session.Get(cancelled),
+            HaveStayedPaused = session.Get(stayedPaused),
             IsDryRun = session.Get(dryRun),
         };
     }

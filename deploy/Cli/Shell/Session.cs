@@ -6,9 +6,6 @@ internal sealed class Session(Terminal terminal) : IDisposable
     public const string DefaultUrl = "http://127.0.0.1:8001";
     private const int PageItemsMax = 1_000;
 
-    /// <summary>Long work continues through the restart of a node.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-
     private readonly Option<string[]> _urls = Global<string[]>(
         "--url", "url", $"Addresses of nodes, with commas between. Default: $TIME_MACHINE_URLS, then {DefaultUrl}");
 
@@ -41,6 +38,9 @@ internal sealed class Session(Terminal terminal) : IDisposable
     public Terminal Terminal => terminal;
 
     public CancellationToken Token { get; private set; }
+
+    /// <summary>How long a request of long work is repeated. By default, it outlasts the restart of a node.</summary>
+    public TimeSpan Patience => Get(_retryFor) ?? TimeSpan.FromMinutes(2);
 
     public Output Output => field ??= new Output(terminal.Out, Get(_format)!);
 
@@ -92,7 +92,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
     public async Task<TimeMachineClient> PatientClientAsync()
     {
         await Client.SendAsync(new RestRequest(HttpMethod.Get, "/livez"), Token);
-        return Connect(Target.Urls, Get(_retryFor) ?? Patience);
+        return Connect(Target.Urls, Patience);
     }
 
     public TimeMachineClient Connect(IEnumerable<string> urls, TimeSpan retryFor, string? key = null)

@@ -58,7 +58,8 @@ public sealed class StoredKeyTests : IAsyncLifetime
             "expires_at":1893456060000}
             """);
 
-        await _host.SendAsync("POST", "/restore", """{"data":"AQID"}""", Keys.Header((string)created.Json["key"]!));
+        await _host.SendAsync(
+            "POST", "/restore", """{"data":"AQID","offset":0}""", Keys.Header((string)created.Json["key"]!));
 
         Assert.Equal(1_893_456_060_000, Assert.Single(_host.Cluster.Backups.Restored).KeysExpireAtMs);
     }

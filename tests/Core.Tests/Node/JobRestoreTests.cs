@@ -128,6 +128,21 @@ public sealed class JobRestoreTests
         Assert.Equal((JobState.Retrying, 1), (_new.StateOf("a"), _new.Get("a")!.AttemptCount));
     }
 
+    [Theory]
+    [InlineData("billing", JobState.Scheduled)]
+    [InlineData("mail", JobState.Unknown)]
+    public void A_job_whose_route_stayed_paused_is_not_attempted_unless_it_was_claimed(string paused, JobState state)
+    {
+        _old.Apply(_old.CreateOf("waiting", 1_000).With(mode: DeliveryMode.AtMostOnce));
+        _old.Apply(_old.CreateOf("claimed").With(mode: DeliveryMode.AtMostOnce));
+        _old.Claim("claimed", DeliveryMode.AtMostOnce);
+        _new.Now += 2_000;
+
+        Restore(PlanOf(_old) with { StayedPaused = new HashSet<RouteKey> { RouteKey.Of("shop", paused) } });
+
+        Assert.Equal((state, JobState.Unknown), (_new.StateOf("waiting"), _new.StateOf("claimed")));
+    }
+
     [Fact]
     public void Overdue_jobs_expire_if_the_operator_wants_it()
     {

@@ -26,12 +26,12 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     private const string Policies =
         "--exclude 2090-01-01 --missed all --missed-window 1h --overlap wait --jitter 1s --keep-last 3";
 
-    /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing.
-    /// </summary>
+    /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
+    /// or are for backups with very high offsets.</summary>
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "createRoute type", "putRoute type", "patchRoute type",
-        "joinCluster raft_address",
+        "joinCluster raft_address", "restoreBackup offset_verified",
     ];
 
     /// <summary>The script creates too few items for a second page of these lists.</summary>
@@ -75,7 +75,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, "database get shop"), (0, "database list"),
         (0, "key create till --scope read:shop --expires +1d"), (0, "key list"), (1, "key get 0123456789abcdef"),
         (1, "key revoke 0123456789abcdef"), (0, "key whoami"),
-        (0, "backup create ~/backup --db shop"), (0, "backup restore ~/backup --db shop --overdue expire --cancelled"),
+        (0, "backup create ~/backup --db shop"),
+        (0, "backup restore ~/backup --db shop --overdue expire --cancelled --stayed-paused"),
         (0, "cluster wait"), (0, "cluster nodes"), (0, "cluster configure --replicas 1"),
         (1, "cluster join nobody"), (1, "cluster remove node1"), (0, "cluster health --probe livez"),
         (0, "route delete shop hook --force"),

@@ -1,0 +1,132 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using TimeMachine.Silo.Tests.Documents;
+
+namespace TimeMachine.Silo.Tests.Cli;
+
+/// <summary>Backups and restores of single databases in a cluster that is in use.</summary>
+public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>, IDisposable
+{
+    private const string Nowhere = "--webhook-url http://127.0.0.1:9/";
+    private readonly TmShell _tm = new(node.Url);
+
+    public void Dispose() => _tm.Dispose();
+
+    [Fact]
+    public async Task A_backup_of_a_release_is_restored()
+    {
+        await _tm.OutputAsync($"backup restore '{BackupFileTests.Sample}' --db shop --overdue send");
+
+        Assert.Equal("""{"order":1}""", (await ReadAsync("job get shop orders later"))["meta"]!.ToJsonString());
+        Assert.Equal("0 0 1 1 *", (string?)(await ReadAsync("schedule get shop reports yearly"))["cron"]);
+        Assert.Equal(777_777, (int)(await ReadAsync("database get shop"))["jobs_max"]!);
+    }
+
+    [Fact]
+    public async Task A_database_keeps_its_limits_and_the_warning_names_what_changes()
+    {
+        await _tm.OutputAsync("database set limited --jobs-max 777777");
+        await _tm.OutputAsync("backup create ~/backup --db limited");
+        await _tm.OutputAsync("database set limited --jobs-max 5555555");
+
+        var restore = await _tm.RunAsync("backup restore ~/backup --db limited");
+
+        Assert.Equal(5_555_555, (int)(await ReadAsync("database get limited"))["jobs_max"]!);
+        Assert.True(restore.Status == 0, restore.Errors);
+        Assert.All(
+            ["secrets", "come back", "1 databases keep their current limits"],
+            part => Assert.Contains(part, restore.Errors, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("unsure", "", "unknown", 1)]
+    [InlineData("sure", "--stayed-paused", "scheduled", 0)]
+    public async Task The_operator_decides_whether_the_jobs_of_a_paused_route_count_as_attempted(
+        string db, string option, string state, int attemptCount)
+    {
+        await _tm.OutputAsync($"route set {db} once {Nowhere} --mode at_most_once --paused true");
+        await _tm.OutputAsync($"job create {db} orders --id a --route once --at -1h");
+        await _tm.OutputAsync($"backup create ~/backup --db {db}");
+        await _tm.OutputAsync($"job delete {db} orders --all --yes");
+
+        var restore = await _tm.RunAsync($"backup restore ~/backup --db {db} --overdue send {option}");
+
+        var job = await ReadAsync($"job get {db} orders a");
+        Assert.Equal((state, attemptCount), ((string?)job["state"], (int)job["attempt_count"]!));
+        Assert.Equal(option == "", restore.Errors.Contains("add --stayed-paused", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_new_backup_shows_a_change_of_any_character_of_its_last_line()
+    {
+        await _tm.OutputAsync("database set sealed --jobs-max 5");
+        await _tm.OutputAsync("backup create ~/backup --db sealed");
+        var path = Path.Combine(_tm.Directory, "backup");
+        var whole = await File.ReadAllBytesAsync(path, TestContext.Current.CancellationToken);
+
+        for (var i = whole.AsSpan().LastIndexOf("{\"ended_at"u8); i < whole.Length - 1; i++)
+        {
+            using var changed = new MemoryStream([.. whole[..i], (byte)(whole[i] ^ 1), .. whole[(i + 1)..]]);
+
+            await Assert.ThrowsAsync<InvalidDataException>(
+                () => TimeMachine.Cli.Backups.BackupFile.CheckAsync(changed, path));
+        }
+    }
+
+    [Fact]
+    public async Task A_page_whose_outcome_stays_unknown_is_sent_again()
+    {
+        await _tm.OutputAsync($"route set patient hook {Nowhere}");
+        await _tm.OutputAsync("backup create ~/backup --db patient");
+        using var tm = new TmShell(node.Url) { Handler = new UnknownOnce() };
+
+        var restore = await tm.RunAsync($"backup restore '{_tm.Directory}/backup' --db patient");
+
+        Assert.Equal((0, "restored: 0 jobs, 1 routes; 0 jobs stay as they are\n"), (restore.Status, restore.Output));
+    }
+
+    [Fact]
+    public async Task Characters_that_a_terminal_acts_on_are_escaped_in_every_format()
+    {
+        const string Id = "a\u202Eb\u2028c\u2066";
+        const string Text = "\u009B2J\u009D\u007F\u2029\u061C é 👩\u200D💻";
+        var file = Path.Combine(_tm.Directory, "jobs.ndjson");
+        var line = $$"""{"id":"{{Id}}","route":"hook","delay_ms":3600000,"meta":"{{Text}}"}""";
+        await File.WriteAllTextAsync(file, line, TestContext.Current.CancellationToken);
+        await _tm.OutputAsync($"route set odd hook {Nowhere}");
+        await _tm.OutputAsync("job import odd orders ~/jobs.ndjson");
+
+        foreach (var command in (string[])[$"job get odd orders '{Id}'", "job search odd"])
+        {
+            foreach (var format in (string[])["table", "json", "ndjson"])
+            {
+                var output = await _tm.OutputAsync($"{command} --output {format}");
+
+                Assert.Equal(-1, output.AsSpan().IndexOfAny("\u009B\u009D\u007F\u202E\u2028\u2029\u2066\u061C"));
+                Assert.Contains(@"a\u202Eb\u2028c\u2066", output, StringComparison.Ordinal);
+            }
+        }
+
+        var json = await _tm.OutputAsync($"job get odd orders '{Id}' --output json");
+        Assert.Equal(Text, (string?)JsonNode.Parse(json)!["meta"]);
+        Assert.Contains("é 👩\u200D💻", json, StringComparison.Ordinal);
+    }
+
+    private async Task<JsonNode> ReadAsync(string line) => JsonNode.Parse(await _tm.OutputAsync(line + " -o json"))!;
+
+    /// <summary>Ends the first restore request with an unknown outcome, and with a pause that no call waits for.
+    /// </summary>
+    private sealed class UnknownOnce() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        private int _count;
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken token) =>
+            request.RequestUri!.AbsolutePath != "/restore" || Interlocked.Increment(ref _count) > 1
+                ? base.SendAsync(request, token)
+                : Task.FromResult(new HttpResponseMessage(HttpStatusCode.ServiceUnavailable)
+                {
+                    Content = new StringContent("""{"error":"No response came in time.","code":"E017"}"""),
+                    Headers = { RetryAfter = new(TimeSpan.FromMinutes(1)) },
+                });
+    }
+}
