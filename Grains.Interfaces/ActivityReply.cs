@@ -15,7 +15,8 @@ public sealed record ActivityReply : Reply
     [Id(0)]
     public long NowMs { get; init; }
 
-    /// <summary>False if a node did not respond. Its attempts are then missing.</summary>
+    /// <summary>False if attempts may be missing: a node did not respond, has stopped or restarted within the hour, or
+    /// had no room to track them.</summary>
     [Id(1)]
     public bool IsComplete { get; init; }
 

@@ -23,4 +23,9 @@ internal sealed record NodeActivity
     /// <summary>The ids of the routes that this node holds.</summary>
     [Id(4)]
     public List<string> Held { get; init; } = [];
+
+    /// <summary>Whether this node knows that attempts of the hour may be missing, here or on a node that has left.
+    /// </summary>
+    [Id(5)]
+    public bool HasLosses { get; init; }
 }

@@ -17,6 +17,12 @@ internal sealed class RecentAttempts(TimeProvider time, int recordsMax = 10_000)
     private readonly Dictionary<RouteKey, RouteRecord> _routes = [];
     private int _sweptMinute;
 
+    /// <summary>The last minute in which a process left the cluster; 0 for none.</summary>
+    private int _departedMinute;
+
+    /// <summary>The last minute in which a database got no record; 0 for none.</summary>
+    private int _refusedMinute;
+
     private int FreeCount => recordsMax - _databases.Count - _routes.Count;
 
     /// <summary>Counts an attempt that has ended. Its lateness is null if it had no connection.</summary>
@@ -36,16 +42,27 @@ internal sealed class RecentAttempts(TimeProvider time, int recordsMax = 10_000)
             var record = _routes.GetValueOrDefault(route);
             if ((record?.Database ?? FindOrAdd(route.Database)) is not { } database)
             {
+                _refusedMinute = minute;
                 return;
             }
 
             database.Hour.Add(minute, hasSucceeded, latenessMs);
             record ??= TryAdd(route, database, hasSucceeded);
             record?.Hour.Add(minute, hasSucceeded, latenessMs);
+            database.LossMinute = record is null ? minute : database.LossMinute;
             if (record is not null && !hasSucceeded)
             {
                 record.LastError = new Failure(nowMs, result.HttpStatus, result.Error, job);
             }
+        }
+    }
+
+    /// <summary>Notes that a process has left the cluster with the attempts that it remembered.</summary>
+    public void NoteDeparture()
+    {
+        lock (_gate)
+        {
+            _departedMinute = AttemptHour.MinuteOf(time.GetUtcNow().ToUnixTimeMilliseconds());
         }
     }
 
@@ -56,12 +73,15 @@ internal sealed class RecentAttempts(TimeProvider time, int recordsMax = 10_000)
         RouteRecord[] routes;
         lock (_gate)
         {
-            if (!_databases.TryGetValue(database, out var record))
+            var record = _databases.GetValueOrDefault(database);
+            var lossMinute = Math.Max(_departedMinute, record?.LossMinute ?? _refusedMinute);
+            var hasLosses = lossMinute > Math.Max(0, lastMinute - AttemptHour.Minutes);
+            if (record is null)
             {
-                return new NodeActivity();
+                return new NodeActivity { HasLosses = hasLosses };
             }
 
-            (activity, routes) = (TotalsOf(record.Hour, lastMinute), [.. record.Routes]);
+            (activity, routes) = (TotalsOf(record.Hour, lastMinute) with { HasLosses = hasLosses }, [.. record.Routes]);
         }
 
         foreach (var route in routes)
@@ -103,7 +123,7 @@ internal sealed class RecentAttempts(TimeProvider time, int recordsMax = 10_000)
     {
         if (!_databases.TryGetValue(database, out var record) && FreeCount > 0)
         {
-            _databases.Add(database, record = new DatabaseRecord());
+            _databases.Add(database, record = new DatabaseRecord { LossMinute = _refusedMinute });
         }
 
         return record;
@@ -147,6 +167,9 @@ internal sealed class RecentAttempts(TimeProvider time, int recordsMax = 10_000)
         public AttemptHour Hour { get; } = new();
 
         public List<RouteRecord> Routes { get; } = [];
+
+        /// <summary>The last minute in which an attempt may have found no record; 0 for none.</summary>
+        public int LossMinute { get; set; }
     }
 
     private sealed class RouteRecord(RouteKey key, DatabaseRecord database)

@@ -29,6 +29,7 @@ internal sealed partial class NodeService
         do
         {
             timer.Period = PauseOf(LookPause);
+            NoteDepartures();
             var (reason, figures, keys) = await host.SampleAsync(_troubles.Routes, _metrics.Routes.Databases)
                 .WaitAsync(_stopping.Token);
             Volatile.Write(ref _lookedAt, _time.GetTimestamp());

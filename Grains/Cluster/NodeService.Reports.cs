@@ -7,6 +7,7 @@ namespace TimeMachine.Grains.Cluster;
 internal sealed partial class NodeService
 {
     private static readonly TimeSpan ReportWait = TimeSpan.FromSeconds(1);
+    private readonly Departures _departures = new();
 
     /// <summary>Returns the node's report; null while the node is not open.</summary>
     public async Task<NodeReport?> ReportAsync()
@@ -27,9 +28,13 @@ internal sealed partial class NodeService
     }
 
     /// <inheritdoc cref="IRaftLogGrain.ReadActivityAsync"/>
-    public async Task<NodeActivity?> ReadActivityAsync(string database, int lastMinute) => _host is { } host
-        ? _recent.Read(database, lastMinute) with { Held = await host.ListHeldAsync(database) }
-        : null;
+    public async Task<NodeActivity?> ReadActivityAsync(string database, int lastMinute)
+    {
+        NoteDepartures();
+        return _host is { } host
+            ? _recent.Read(database, lastMinute) with { Held = await host.ListHeldAsync(database) }
+            : null;
+    }
 
     /// <summary>Ends the replicas that their leaders' reports no longer list as members.</summary>
     public async Task DropLeftoversAsync()
@@ -50,6 +55,17 @@ internal sealed partial class NodeService
         await Task.WhenAll(ClusterKeeper.LeftoversOf(reports)
             .Where(found => found.Node.Value == own.Node && present.Contains(found.Replica.Replica))
             .Select(found => DropAsync(host, found.Replica)));
+    }
+
+    private void NoteDepartures()
+    {
+        lock (_departures)
+        {
+            if (_departures.HasNew(Membership.CurrentSnapshot))
+            {
+                _recent.NoteDeparture();
+            }
+        }
     }
 
     private async Task DropAsync(NodeHost host, NamedReplica replica)

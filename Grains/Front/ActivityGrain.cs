@@ -39,7 +39,7 @@ internal sealed class ActivityGrain(
         return new ActivityReply
         {
             NowMs = nowMs,
-            IsComplete = parts.Count == asked.Length,
+            IsComplete = parts.Count == asked.Length && !parts.Exists(static part => part.HasLosses),
             Minutes = [.. MinutesOf(parts, AttemptHour.MinuteOf(nowMs))],
             Lateness = lateness.Summarize(),
             Routes = [.. RoutesOf(parts, await counting, routes).Take(ActivityReply.RoutesMax)],

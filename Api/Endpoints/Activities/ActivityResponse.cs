@@ -7,7 +7,8 @@ internal sealed class ActivityResponse(ActivityReply reply)
     /// <example>1893456000000</example>
     public long Now => reply.NowMs;
 
-    /// <summary>False if a node did not respond. Its attempts are then missing.</summary>
+    /// <summary>False if attempts may be missing: a node did not respond, has stopped or restarted within the hour, or
+    /// had no room to track them.</summary>
     public bool Complete => reply.IsComplete;
 
     /// <summary>The last 60 minutes, oldest first. The last one has not ended yet.</summary>

@@ -88,8 +88,9 @@ internal sealed class ActivityCommands(Session session)
             session.Output.WriteObject(activity);
         }
 
-        session.Note(
-            activity.GetProperty("complete").GetBoolean() ? null : "A node did not respond: its attempts are missing.");
+        session.Note(activity.GetProperty("complete").GetBoolean()
+            ? null
+            : "Attempts may be missing: a node did not respond, has stopped in this hour, or tracks too many routes.");
         return ExitStatus.Done;
     }
 }

@@ -31,6 +31,31 @@ public sealed class RecentAttemptsTests
     }
 
     [Fact]
+    public void The_departure_of_a_process_is_a_loss_for_an_hour()
+    {
+        Add("shop", "hook", Accepted);
+        var before = Read("shop").HasLosses;
+
+        _attempts.NoteDeparture();
+        _time.Advance(TimeSpan.FromMinutes(59));
+        var during = (Read("shop").HasLosses, Read("idle").HasLosses);
+        _time.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal((false, (true, true), false), (before, during, Read("shop").HasLosses));
+    }
+
+    [Fact]
+    public void An_attempt_that_finds_no_room_is_a_loss_for_its_database_only()
+    {
+        foreach (var i in Enumerable.Range(0, 40))
+        {
+            Add($"db-{i}", "hook", Accepted);
+        }
+
+        Assert.Equal((false, true, true), (Read("db-0").HasLosses, Read("db-15").HasLosses, Read("db-39").HasLosses));
+    }
+
+    [Fact]
     public void A_closed_idle_connection_is_no_failure()
     {
         Add("shop", "hook", AttemptResult.NotSent(1));

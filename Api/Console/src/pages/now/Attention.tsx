@@ -87,7 +87,7 @@ const expiredJobs = ({ total, exact }: { total: number; exact: boolean }): Conce
 
 const incomplete = (): Concern => ({
   tone: "warn",
-  title: "The figures of the last hour are incomplete",
-  detail: "A node did not respond.",
+  title: "The figures of the last hour may be incomplete",
+  detail: "A node did not respond, has stopped in this hour, or tracks too many routes.",
   href: link("cluster"),
 });

@@ -30,7 +30,7 @@ export function RoutesPage({ db, params: { q, cursor } }: PageProps) {
         {may("admin", db) && <button onClick={() => open(<RouteDialog db={db} />)}>New route</button>}
       </Heading>
       {error && <Failure error={error}> The figures of the routes are not up to date.</Failure>}
-      {activity.value?.complete === false && <Note tone="warn">A node did not respond. Its figures are missing.</Note>}
+      {activity.value?.complete === false && <Note tone="warn">Some attempts of the last hour may be missing.</Note>}
       <Loaded live={routes}>{(page) => (
         <>
           {rows.length > 0
