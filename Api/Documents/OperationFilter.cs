@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
+using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Http;
 
@@ -34,6 +35,12 @@ internal sealed class OperationFilter : IOperationFilter
         operation.Security = rules.Scope == ApiScope.None
             ? null
             : [new() { [new OpenApiSecuritySchemeReference(SecurityScheme, context.Document)] = [] }];
+        if (metadata.OfType<WithoutReadAttribute>().SingleOrDefault() is { } shown)
+        {
+            var json = (OpenApiMediaType)operation.Responses!["200"].Content![MediaType.Json];
+            json.Schema = ReducedOf((OpenApiSchemaReference)json.Schema!, shown, context.SchemaRepository);
+        }
+
         DescribeSuccesses(operation.Responses!, metadata.OfType<IProducesResponseTypeMetadata>().Last().Type!);
         ErrorResponses.Add(operation.Responses!, rules, takesKey, context);
     }
@@ -77,6 +84,22 @@ internal sealed class OperationFilter : IOperationFilter
         }
 
         (parameter.Description, schema.Description) = (schema.Description, null);
+    }
+
+    /// <summary>Copies a schema, and requires only the fields that every key gets. Reads keep the original.</summary>
+    private static OpenApiSchemaReference ReducedOf(
+        OpenApiSchemaReference reference, WithoutReadAttribute shown, SchemaRepository schemas)
+    {
+        var whole = schemas.Schemas[reference.Reference.Id!];
+        var names = string.Join(", ", shown.Fields.Select(static name => $"`{name}`"));
+        schemas.Schemas[shown.Schema] = new OpenApiSchema
+        {
+            Type = JsonSchemaType.Object,
+            Description = $"{whole.Description} A key without the scope `read` gets only {names}.",
+            Properties = whole.Properties,
+            Required = whole.Required!.Intersect(shown.Fields).ToHashSet(),
+        };
+        return new OpenApiSchemaReference(shown.Schema);
     }
 
     private static IEnumerable<OpenApiParameter> HeadersOf(Operation rules, bool takesKey)

@@ -17,6 +17,9 @@ internal sealed class ApiCall(Caller caller, RequestOptions? options) : IBindabl
 
     public object? Body { get; set; }
 
+    /// <summary>Whether the response may describe what is stored in a database.</summary>
+    public bool MayRead(string database) => caller.Allows(KeyScope.Of(ApiScope.Read, database));
+
     public static ValueTask<ApiCall?> BindAsync(HttpContext context, ParameterInfo parameter) =>
         new(context.Features.GetRequiredFeature<ApiCall>());
 }

@@ -1,11 +1,13 @@
 using System.Globalization;
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
+using TimeMachine.Api.Access;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints;
 
-/// <summary>The result of a handler: a JSON body with status 200 or 201, or an error.</summary>
+/// <summary>The result of a handler: a JSON body with status 200 or 201, or an error. It is reduced for a key that
+/// may not read the database.</summary>
 internal sealed class ApiResult<T>(T body, ErrorReply? error = null, bool isNew = false)
     : IResult, IEndpointMetadataProvider
 {
@@ -18,11 +20,21 @@ internal sealed class ApiResult<T>(T body, ErrorReply? error = null, bool isNew 
     {
         if (error is not null)
         {
-            httpContext.Response.WriteProblem(error);
+            httpContext.Response.WriteProblem(MayRead(httpContext) ? error : WithoutReadAttribute.Reduce(error));
             return Task.CompletedTask;
         }
 
-        httpContext.Response.WriteJson(isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK, body);
+        var status = isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK;
+        if (httpContext.GetEndpoint()?.Metadata.GetMetadata<WithoutReadAttribute>() is { } shown
+            && !MayRead(httpContext))
+        {
+            httpContext.Response.WriteJson(status, shown.Reduce(body));
+        }
+        else
+        {
+            httpContext.Response.WriteJson(status, body);
+        }
+
         if (body is IVersioned)
         {
             var version = ((IVersioned)body).Version;
@@ -31,6 +43,9 @@ internal sealed class ApiResult<T>(T body, ErrorReply? error = null, bool isNew 
 
         return Task.CompletedTask;
     }
+
+    private static bool MayRead(HttpContext http) => http.Request.RouteValues["db"] is not string database
+        || http.Features.Get<ApiCall>()?.MayRead(database) == true;
 }
 
 /// <summary>A response body whose version is also sent as the ETag.</summary>

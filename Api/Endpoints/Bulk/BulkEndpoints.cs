@@ -1,9 +1,16 @@
+using TimeMachine.Api.Access;
+using TimeMachine.Api.Http;
+
 namespace TimeMachine.Api.Endpoints.Bulk;
 
 /// <summary>Starts, shows and stops bulk operations.</summary>
 internal sealed class BulkEndpoints(IGrainFactory grains)
 {
     private const string All = "/operation/{db}";
+
+    /// <summary>A count with a chosen filter would reveal the ids, tags and times of jobs, one question at a time.
+    /// </summary>
+    private const string NoCounts = "id db action state";
 
     public void Map(RouteGroupBuilder api)
     {
@@ -16,7 +23,7 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     /// <summary>Cancel, run, redrive, move or delete all matching jobs</summary>
     /// <remarks>
     /// The operation runs in the background, and cannot be undone. Try it with <c>dry_run</c> first: <c>expected</c>
-    /// then has the number of jobs.
+    /// then has the number of jobs. A dry run also needs the scope <c>read</c>.
     ///
     /// It covers the jobs that match at its start, and handles each of them once, even if nodes fail. Jobs that are
     /// created or replaced later are left alone. A database can have four running operations. A move or a run cannot
@@ -26,8 +33,11 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     /// <response code="200">This was a dry run, or a repeat with the same <c>Idempotency-Key</c>.</response>
     [Body("""{"action":"redrive","filter":{"route":"hook"},"dry_run":true}""")]
     [Errors(ErrorCodes.TooManyOperations, ErrorCodes.IndexBuilding)]
+    [WithoutRead("OperationChange", NoCounts)]
     private async Task<ApiResult<OperationResponse>> StartAsync(string db, OperationSpecRequest body, ApiCall call) =>
-        body.Check(out var operation) ?? ResultOf(await grains.Bulk(db).StartAsync(operation, call.Options));
+        body is { DryRun: true } && !call.MayRead(db)
+            ? Refusals.Forbidden(KeyScope.Of(ApiScope.Read, db))
+            : body.Check(out var operation) ?? ResultOf(await grains.Bulk(db).StartAsync(operation, call.Options));
 
     /// <summary>List bulk operations</summary>
     /// <remarks>Returns the running operations and the 50 newest ones, newest first.</remarks>
@@ -46,6 +56,7 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     /// <summary>Stop a bulk operation</summary>
     /// <remarks>After the response, it changes no further job. The jobs that it has changed stay changed.</remarks>
     [Errors(ErrorCodes.OperationNotFound)]
+    [WithoutRead("OperationChange", NoCounts)]
     private async Task<ApiResult<OperationResponse>> StopAsync(string db, string id) =>
         ResultOf(await grains.Bulk(db).StopAsync(id));
 

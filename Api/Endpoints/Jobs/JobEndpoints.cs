@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Mvc;
+using TimeMachine.Api.Access;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
@@ -98,7 +99,7 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
             ? await calls.CreateManyAsync(new(db, collection), jobs!, call.Options)
             : new BatchReply();
         var results = refusals.Select((refusal, i) => (refusal ?? reply.Jobs[i].Error) is { } error
-            ? new BatchResultResponse(i, reply: null, error)
+            ? new BatchResultResponse(i, reply: null, call.MayRead(db) ? error : WithoutReadAttribute.Reduce(error))
             : new BatchResultResponse(i, reply.Jobs[i], error: null));
         return new(new BatchResultsResponse(results), reply.Error);
     }

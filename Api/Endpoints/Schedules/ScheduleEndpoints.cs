@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Mvc;
+using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Http;
 
@@ -10,6 +11,12 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     private const string Collection = "/schedule/{db}/{collection}";
     private const string Schedule = Collection + "/{id}";
     private const int PreviewLimitDefault = 10;
+    private const string StateOnly = "id db collection state version";
+
+    /// <summary>The definition in the request, and empty lists. Released clients require both.</summary>
+    private const string OwnDefinition = StateOnly + " cron every_ms anchor_at dates time_zone start_at end_at count"
+        + " exclude_dates route meta mode expire_after_ms missed missed_window_ms overlap jitter_ms keep_last"
+        + " next skipped open_jobs finished_jobs filled";
 
     public void Map(RouteGroupBuilder api)
     {
@@ -48,17 +55,20 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     /// For each of its times, the schedule creates an ordinary job in its collection, with an id like
     /// <c>{report}@2027-01-05T09:30:00</c>. Each time gets exactly one job, or is listed in <c>skipped</c>.
     ///
-    /// Repeating the request is safe. The same id with a different definition returns 409.
+    /// Repeating the request is safe. The same id with a different definition returns 409. A key without the scope
+    /// <c>read</c> gets its own definition back, and empty lists of times and jobs.
     /// </remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already, with the same definition.</response>
     [Body("""{"id":"swagger-2","cron":"@daily","count":3,"route":"hook","meta":{"report":"daily"}}""")]
     [Errors(ErrorCodes.ScheduleExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooManyRequests)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    [WithoutRead("WrittenSchedule", OwnDefinition)]
     private async Task<ApiResult<ScheduleResponse>> CreateAsync(
         string db, string collection, ScheduleSpecRequest body, ApiCall call) =>
         body.Check(pathId: null, out var schedule)
-            ?? await ShowAsync(db, collection, schedules => schedules.CreateAsync(schedule, call.Options));
+            ?? await ShowAsync(
+                db, collection, all => all.CreateAsync(schedule, call.Options), call.MayRead(db) ? null : schedule);
 
     /// <summary>List schedules</summary>
     /// <remarks>Returns the schedules of a collection page by page, in a stable order. A page can be shorter than
@@ -90,17 +100,20 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     /// <summary>Create or replace a schedule</summary>
     /// <remarks>The schedule keeps its history, and stays paused if it was. An update neither repeats a time nor loses
     /// one. An equal definition changes nothing, so an application can send this request at each start.
-    /// <c>If-Match</c> replaces only that version.</remarks>
+    /// <c>If-Match</c> replaces only that version. A key without the scope <c>read</c> gets its own definition back,
+    /// and empty lists of times and jobs.</remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already.</response>
     [Body("""{"cron":"30 9 * * MON-FRI","time_zone":"Europe/Berlin","count":3,"route":"hook","meta":{"report":1}}""")]
     [TakesVersion]
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooManyRequests)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    [WithoutRead("WrittenSchedule", OwnDefinition)]
     private async Task<ApiResult<ScheduleResponse>> PutAsync(
         string db, string collection, string id, ScheduleSpecRequest body, ApiCall call) =>
         body.Check(id, out var schedule)
-            ?? await ShowAsync(db, collection, schedules => schedules.PutAsync(schedule, call.Options));
+            ?? await ShowAsync(
+                db, collection, all => all.PutAsync(schedule, call.Options), call.MayRead(db) ? null : schedule);
 
     /// <summary>Read a schedule</summary>
     /// <remarks>Shows the definition, the next times, the newest jobs, and the times that were skipped.</remarks>
@@ -121,6 +134,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     /// <remarks>No later time gets a job until the schedule is resumed. Jobs that are already due go on.</remarks>
     [TakesVersion]
     [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.VersionMismatch, ErrorCodes.TooManyRequests)]
+    [WithoutRead("ScheduleChange", StateOnly)]
     private Task<ApiResult<ScheduleResponse>> PauseAsync(string db, string collection, string id, ApiCall call) =>
         ShowAsync(db, collection, schedules => schedules.PauseAsync(id, call.Options));
 
@@ -130,6 +144,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     [TakesVersion]
     [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.VersionMismatch, ErrorCodes.TooManyRequests)]
     [Errors(ErrorCodes.RouteDeleted, ErrorCodes.StorageFull)]
+    [WithoutRead("ScheduleChange", StateOnly)]
     private Task<ApiResult<ScheduleResponse>> ResumeAsync(string db, string collection, string id, ApiCall call) =>
         ShowAsync(db, collection, schedules => schedules.ResumeAsync(id, call.Options));
 
@@ -152,8 +167,9 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.RangeForgotten, ErrorCodes.VersionMismatch)]
     [Errors(ErrorCodes.RouteDeleted)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    [WithoutRead("BackfillResult", "status created_count")]
     private async Task<ApiResult<BackfillResultResponse>> BackfillAsync(
-        string db, string collection, string id, BackfillRequest body)
+        string db, string collection, string id, BackfillRequest body, ApiCall call)
     {
         if (body is not { From: { } from, To: { } to })
         {
@@ -161,15 +177,24 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         }
 
         var reply = await grains.Schedules(db, collection).BackfillAsync(id, new() { FromMs = from, ToMs = to });
-        return new(new("ok", reply.CreatedCount, reply.FilledCount), reply.Error);
+
+        // The suggested end of a range is a time of the schedule.
+        var error = reply.Error is { } refusal && !call.MayRead(db)
+            ? refusal with { Details = refusal.Details.Remove("suggestion") }
+            : reply.Error;
+        return new(new("ok", reply.CreatedCount, reply.FilledCount), error);
     }
 
-    /// <summary>A repeated request may succeed although the schedule has been deleted since.</summary>
+    /// <summary>A repeated request may succeed although the schedule has been deleted or replaced since. So a key
+    /// that may not read gets its <c>own</c> definition instead of the stored one.</summary>
     private async Task<ApiResult<ScheduleResponse>> ShowAsync(
-        string db, string collection, Func<ISchedulesGrain, Task<ScheduleReply>> call)
+        string db, string collection, Func<ISchedulesGrain, Task<ScheduleReply>> call, ScheduleSpec? own = null)
     {
         var reply = await call(grains.Schedules(db, collection));
-        return reply is { Error: null, Schedule: { } schedule }
+        var shown = own is not null && reply.Schedule is { } stored
+            ? new Schedule { Spec = own, State = stored.State, Version = stored.Version }
+            : reply.Schedule;
+        return reply.Error is null && shown is { } schedule
             ? new ApiResult<ScheduleResponse>(new(new(db, collection), schedule), isNew: reply.IsNew)
             : reply.Error ?? Refusals.Of(ErrorCodes.ScheduleNotFound) with
             {

@@ -18,6 +18,15 @@ internal sealed class OperationCommands(Session session)
     /// <summary>Shows the progress of an operation until it has ended, and then its result.</summary>
     public static async Task<int> WaitAsync(Session session, TimeMachineClient client, JsonElement operation)
     {
+        if (!operation.TryGetProperty("changed", out _))
+        {
+            session.Output.WriteObject(operation);
+            session.Note("The key does not have the scope read, so tm cannot show the progress or the result.");
+            return operation.GetProperty("state").GetString() is "running" or "done"
+                ? ExitStatus.Done
+                : ExitStatus.Refused;
+        }
+
         var (database, id) = (operation.GetProperty("db").GetString()!, operation.GetProperty("id").GetString()!);
         var total = operation.TryGetProperty("expected", out var expected) ? expected.GetInt64() : (long?)null;
         var read = new RestRequest(HttpMethod.Get, RestPath.Of("operation", database, id));

@@ -39,6 +39,8 @@ public class RealCluster : IAsyncLifetime
 
     protected virtual int NodeCount => 1;
 
+    protected virtual ApiOptions Options => new() { AllowAnonymous = true };
+
     public async ValueTask InitializeAsync()
     {
         _silos = await SiloCluster.StartAsync(NodeCount, Configure);
@@ -46,7 +48,7 @@ public class RealCluster : IAsyncLifetime
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Services.AddSingleton(_silos.Client);
-        builder.Services.AddTimeMachineApi(new ApiOptions { AllowAnonymous = true });
+        builder.Services.AddTimeMachineApi(Options);
         _app = builder.Build();
         _app.MapTimeMachine();
         await _app.StartAsync();

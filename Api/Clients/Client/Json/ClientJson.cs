@@ -9,8 +9,8 @@ namespace TimeMachine.Client;
     RespectNullableAnnotations = true,
     MaxDepth = 72,
     Converters = [typeof(TimeConverter), typeof(DurationConverter)])]
+[JsonSerializable(typeof(BackfillChange))]
 [JsonSerializable(typeof(BackfillRange))]
-[JsonSerializable(typeof(BackfillResult))]
 [JsonSerializable(typeof(BatchResponse))]
 [JsonSerializable(typeof(CancelResponse))]
 [JsonSerializable(typeof(ClusterStatus))]
@@ -22,6 +22,7 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(Problem))]
 [JsonSerializable(typeof(RouteChange))]
 [JsonSerializable(typeof(RouteSpec))]
+[JsonSerializable(typeof(ScheduleChange))]
 [JsonSerializable(typeof(ScheduleDeletion))]
 [JsonSerializable(typeof(SchedulePage))]
 [JsonSerializable(typeof(ScheduleSpec))]

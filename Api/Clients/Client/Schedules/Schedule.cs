@@ -1,6 +1,8 @@
 namespace TimeMachine.Client;
 
 /// <summary>A stored schedule. To change it, pass a changed copy to <see cref="SchedulesClient.PutAsync"/>.</summary>
+/// <remarks>If the API key lacks the scope <c>read</c>, the result of a change has no times, counts or jobs. After a
+/// pause or a resume it has no definition either: its route and its meta are empty.</remarks>
 public sealed record Schedule : ScheduleSpec
 {
     /// <summary>Whether it creates jobs.</summary>
@@ -63,8 +65,28 @@ public sealed record FinishedJob(string Id, JobState State);
 
 /// <summary>The result of a backfill.</summary>
 /// <param name="CreatedCount">The number of jobs that were created.</param>
-/// <param name="FilledCount">The number of times that had already had their jobs.</param>
+/// <param name="FilledCount">The number of times that had already had their jobs; -1 if the API key lacks the scope
+/// <c>read</c>.</param>
 public sealed record BackfillResult(int CreatedCount, int FilledCount);
+
+internal sealed record BackfillChange(int CreatedCount, int FilledCount = -1);
+
+/// <summary>The part of a pause's or resume's response that every key gets, and the route if it gets more.</summary>
+internal sealed record ScheduleChange(string Id, ScheduleState State, long Version, string? Route = null)
+{
+    public Schedule ToSchedule() => new()
+    {
+        Id = Id,
+        State = State,
+        Version = Version,
+        Route = "",
+        Meta = "",
+        Next = [],
+        Skipped = [],
+        OpenJobs = [],
+        FinishedJobs = [],
+    };
+}
 
 internal sealed record BackfillRange(DateTimeOffset From, DateTimeOffset To);
 

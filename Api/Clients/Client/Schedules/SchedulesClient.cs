@@ -65,12 +65,12 @@ public sealed class SchedulesClient
     /// <summary>Stops a schedule until it is resumed. Its jobs that are already due go on.</summary>
     public Task<Schedule> PauseAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ReadAsync(ActionOf(id, "pause", options), ClientJson.Default.Schedule, cancellationToken);
+        ChangeStateAsync(ActionOf(id, "pause", options), cancellationToken);
 
     /// <summary>Ends a pause. <see cref="Recurrence.Missed"/> decides about the times that have passed.</summary>
     public Task<Schedule> ResumeAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ReadAsync(ActionOf(id, "resume", options), ClientJson.Default.Schedule, cancellationToken);
+        ChangeStateAsync(ActionOf(id, "resume", options), cancellationToken);
 
     /// <summary>Creates an extra job that is due now, even during a pause or an overlap.</summary>
     public Task<JobChange> RunAsync(
@@ -80,12 +80,14 @@ public sealed class SchedulesClient
     /// <summary>Creates a job that is due now for each past time of a range, unless that time has had one. The range
     /// includes both ends, and may have up to 1,000 times. After an error, call it again for the missing
     /// jobs.</summary>
-    public Task<BackfillResult> BackfillAsync(
+    public async Task<BackfillResult> BackfillAsync(
         string id, DateTimeOffset from, DateTimeOffset to, CancellationToken cancellationToken = default)
     {
         var json = JsonSerializer.Serialize(new BackfillRange(from, to), ClientJson.Default.BackfillRange);
         var request = ActionOf(id, "backfill", null) with { Json = json, ExtraTime = BackfillTime };
-        return ReadAsync(request, ClientJson.Default.BackfillResult, cancellationToken);
+        var (createdCount, filledCount) =
+            await ReadAsync(request, ClientJson.Default.BackfillChange, cancellationToken).ConfigureAwait(false);
+        return new BackfillResult(createdCount, filledCount);
     }
 
     /// <summary>Computes the next 1 to 1,000 times of a timing after a given time, or after now. Stores nothing.
@@ -101,6 +103,13 @@ public sealed class SchedulesClient
             HttpMethod.Post, _path + "/preview", JsonSerializer.Serialize(preview, ClientJson.Default.PreviewSpec));
         return (await ReadAsync(request, ClientJson.Default.ScheduleTimes, cancellationToken).ConfigureAwait(false))
             .Times;
+    }
+
+    private async Task<Schedule> ChangeStateAsync(RestRequest request, CancellationToken token)
+    {
+        var response = await _client.SendAsync(request, token).ConfigureAwait(false);
+        var change = response.Read(ClientJson.Default.ScheduleChange);
+        return change.Route is null ? change.ToSchedule() : response.Read(ClientJson.Default.Schedule);
     }
 
     private async Task<T> ReadAsync<T>(RestRequest request, JsonTypeInfo<T> type, CancellationToken token) =>

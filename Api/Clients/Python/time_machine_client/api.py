@@ -8,7 +8,8 @@ class Activity(TypedDict):
     now: 'int'
     """The end of the hour, in milliseconds since 1970."""
     complete: 'bool'
-    """False if a node did not respond. Its attempts are then missing."""
+    """False if attempts may be missing: a node did not respond, has stopped or restarted within the hour, or had no
+    room to track them."""
     minutes: 'list[ActivityMinute]'
     """The last 60 minutes, oldest first. The last one has not ended yet."""
     lateness: NotRequired['Lateness | None']
@@ -48,12 +49,12 @@ Backfill = TypedDict('Backfill', {
 
 
 class BackfillResult(TypedDict):
-    """The result of a backfill."""
+    """The result of a backfill. A key without the scope `read` gets only `status`, `created_count`."""
     status: 'str'
     """Always `ok`."""
     created_count: 'int'
     """The number of jobs that were created."""
-    filled_count: 'int'
+    filled_count: NotRequired['int']
     """The number of times that had already had their jobs."""
 
 
@@ -682,6 +683,36 @@ class Operation(TypedDict):
     """When it ended, in milliseconds since 1970."""
 
 
+class OperationChange(TypedDict):
+    """A bulk operation and its progress. A key without the scope `read` gets only `id`, `db`, `action`, `state`."""
+    id: NotRequired['str | None']
+    """The id of the operation. Absent in a dry run."""
+    db: 'str'
+    """The database of its jobs."""
+    action: 'Literal["cancel", "run", "redrive", "move", "delete"]'
+    """The change that it makes to each job."""
+    filter: NotRequired['Filter']
+    """The jobs that it covers, with the states that the action has implied."""
+    by_ms: NotRequired['int | None']
+    """For `move`: the milliseconds that it moves each job by."""
+    limit: NotRequired['int | None']
+    """It covers at most this number of jobs. Absent if there is no limit."""
+    state: 'Literal["dry_run", "running", "done", "stopped", "incomplete"]'
+    """How far it has come. `incomplete`: the start failed on some vnodes. Repeat it with the same `Idempotency-
+    Key`, or stop the operation."""
+    expected: NotRequired['int | None']
+    """The number of jobs that were counted just before the start. Absent if counting took too long."""
+    changed: NotRequired['int']
+    """The number of jobs that it has changed."""
+    skipped: NotRequired['int']
+    """The number of jobs that matched at the start, but that it could not change. For example, they were delivered
+    or replaced meanwhile, or their route no longer exists."""
+    created_at: NotRequired['int']
+    """When it was requested, in milliseconds since 1970."""
+    finished_at: NotRequired['int | None']
+    """When it ended, in milliseconds since 1970."""
+
+
 class OperationSpec(TypedDict):
     """A bulk operation to start. Unknown fields are refused."""
     action: 'Literal["cancel", "run", "redrive", "move", "delete"]'
@@ -702,6 +733,14 @@ class Operations(TypedDict):
     """The recent bulk operations of a database."""
     operations: 'list[Operation]'
     """The running operations and the 50 newest ones, newest first."""
+
+
+class PausedRoute(TypedDict):
+    """A route."""
+    db: 'str'
+    """The database."""
+    id: 'str'
+    """The id."""
 
 
 class Problem(TypedDict):
@@ -744,7 +783,10 @@ class RestorePage(TypedDict):
     """The `data` of the page. If it is absent, nothing is restored, but new versions will be higher than those in
     the backup."""
     offset: 'int'
-    """The highest offset of all pages of the backup."""
+    """The highest offset of all pages of the backup. At most 2^36, so that a wrong number leaves room for further
+    restores."""
+    offset_verified: NotRequired['bool | None']
+    """True if `offset` comes from a backup whose checksum was verified. It may then be up to 2^37 - 2^32."""
     expire_before: NotRequired['str | None']
     """Jobs that were due before this time expire: milliseconds since 1970, or RFC 3339. If it is absent, all
     overdue jobs are sent when their routes are resumed."""
@@ -752,6 +794,8 @@ class RestorePage(TypedDict):
     """True to restore jobs that were cancelled in this cluster after the backup."""
     db: NotRequired['str | None']
     """Restore only this database."""
+    stayed_paused: NotRequired['list[PausedRoute] | None']
+    """Routes that have sent nothing since the backup began. Their overdue jobs do not count as attempted."""
 
 
 class RestoreResult(TypedDict):
@@ -760,6 +804,8 @@ class RestoreResult(TypedDict):
     """The number of records that were written."""
     skipped: 'int'
     """The number of records that existed already or were too old."""
+    paused_routes: NotRequired['list[RouteName] | None']
+    """The restored routes that were paused in the backup. Absent if there are none."""
 
 
 class Route(TypedDict):
@@ -1049,6 +1095,74 @@ class Schedule(TypedDict):
     """The 32 newest ranges in which every time has had its job. A backfill leaves them out."""
 
 
+class ScheduleChange(TypedDict):
+    """A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`."""
+    id: 'str'
+    """The id of the schedule."""
+    db: 'str'
+    """The database of the schedule."""
+    collection: 'str'
+    """The collection of the schedule and its jobs."""
+    state: 'Literal["active", "paused", "finished"]'
+    """`finished` means that no time is left."""
+    version: 'int'
+    """The version. It rises with each change of the definition, each pause and each resume."""
+    cron: NotRequired['str | None']
+    """The cron expression, if it has one."""
+    every_ms: NotRequired['int | None']
+    """The interval in milliseconds, if it has one."""
+    anchor_at: NotRequired['int | None']
+    """One time of the interval, in milliseconds since 1970."""
+    dates: NotRequired['list[str] | None']
+    """The local times, if it has a list."""
+    time_zone: NotRequired['str']
+    """The IANA time zone."""
+    start_at: NotRequired['int | None']
+    """No occurrence is before this time, in milliseconds since 1970."""
+    end_at: NotRequired['int | None']
+    """No occurrence is after this time, in milliseconds since 1970."""
+    count: NotRequired['int | None']
+    """The schedule ends when `created_count` reaches this number."""
+    exclude_dates: NotRequired['list[str] | None']
+    """Local dates without occurrences."""
+    route: NotRequired['str']
+    """The route that its jobs are sent to."""
+    meta: NotRequired['Any']
+    """The data of each job."""
+    mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
+    """How often each job may be sent. Absent if the route defines it."""
+    expire_after_ms: NotRequired['int | None']
+    """A job that is later than this number of milliseconds expires."""
+    missed: NotRequired['Literal["latest", "all", "none"]']
+    """Which of the times that passed during a pause or an outage get a job."""
+    missed_window_ms: NotRequired['int']
+    """How far `missed: all` reaches back, in milliseconds."""
+    overlap: NotRequired['Literal["allow", "skip", "wait"]']
+    """What happens to a time while an earlier job is unfinished."""
+    jitter_ms: NotRequired['int']
+    """The limit of `delay_ms`."""
+    delay_ms: NotRequired['int']
+    """The delay of each job after its nominal time, in milliseconds."""
+    keep_last: NotRequired['int']
+    """How many finished jobs are kept."""
+    created_at: NotRequired['int']
+    """When the schedule was created, in milliseconds since 1970."""
+    next: NotRequired['list[ScheduleTime]']
+    """The next times without a job: ten, or one in a list. Empty during a pause."""
+    created_count: NotRequired['int']
+    """The number of jobs that it has created, without runs and backfills."""
+    skipped_count: NotRequired['int']
+    """The number of times that got no job."""
+    skipped: NotRequired['list[ScheduleSkip]']
+    """The ten newest runs of skipped times, oldest first."""
+    open_jobs: NotRequired['list[str]']
+    """The ids of up to eight of its newest unfinished jobs."""
+    finished_jobs: NotRequired['list[ScheduleJob]']
+    """Its newest finished jobs, in the order in which they finished."""
+    filled: NotRequired['list[ScheduleRange]']
+    """The 32 newest ranges in which every time has had its job. A backfill leaves them out."""
+
+
 class ScheduleDeletion(TypedDict):
     """The result of a delete."""
     status: 'str'
@@ -1226,6 +1340,77 @@ class VNode(TypedDict):
     """The node that leads the vnode. `null` if there is no leader."""
     replicas: 'list[Replica]'
     """The replicas."""
+
+
+class WrittenSchedule(TypedDict):
+    """A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`,
+    `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`,
+    `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `next`, `skipped`,
+    `open_jobs`, `finished_jobs`, `filled`."""
+    id: 'str'
+    """The id of the schedule."""
+    db: 'str'
+    """The database of the schedule."""
+    collection: 'str'
+    """The collection of the schedule and its jobs."""
+    state: 'Literal["active", "paused", "finished"]'
+    """`finished` means that no time is left."""
+    version: 'int'
+    """The version. It rises with each change of the definition, each pause and each resume."""
+    cron: NotRequired['str | None']
+    """The cron expression, if it has one."""
+    every_ms: NotRequired['int | None']
+    """The interval in milliseconds, if it has one."""
+    anchor_at: NotRequired['int | None']
+    """One time of the interval, in milliseconds since 1970."""
+    dates: NotRequired['list[str] | None']
+    """The local times, if it has a list."""
+    time_zone: 'str'
+    """The IANA time zone."""
+    start_at: NotRequired['int | None']
+    """No occurrence is before this time, in milliseconds since 1970."""
+    end_at: NotRequired['int | None']
+    """No occurrence is after this time, in milliseconds since 1970."""
+    count: NotRequired['int | None']
+    """The schedule ends when `created_count` reaches this number."""
+    exclude_dates: NotRequired['list[str] | None']
+    """Local dates without occurrences."""
+    route: 'str'
+    """The route that its jobs are sent to."""
+    meta: NotRequired['Any']
+    """The data of each job."""
+    mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
+    """How often each job may be sent. Absent if the route defines it."""
+    expire_after_ms: NotRequired['int | None']
+    """A job that is later than this number of milliseconds expires."""
+    missed: 'Literal["latest", "all", "none"]'
+    """Which of the times that passed during a pause or an outage get a job."""
+    missed_window_ms: 'int'
+    """How far `missed: all` reaches back, in milliseconds."""
+    overlap: 'Literal["allow", "skip", "wait"]'
+    """What happens to a time while an earlier job is unfinished."""
+    jitter_ms: 'int'
+    """The limit of `delay_ms`."""
+    delay_ms: NotRequired['int']
+    """The delay of each job after its nominal time, in milliseconds."""
+    keep_last: 'int'
+    """How many finished jobs are kept."""
+    created_at: NotRequired['int']
+    """When the schedule was created, in milliseconds since 1970."""
+    next: 'list[ScheduleTime]'
+    """The next times without a job: ten, or one in a list. Empty during a pause."""
+    created_count: NotRequired['int']
+    """The number of jobs that it has created, without runs and backfills."""
+    skipped_count: NotRequired['int']
+    """The number of times that got no job."""
+    skipped: 'list[ScheduleSkip]'
+    """The ten newest runs of skipped times, oldest first."""
+    open_jobs: 'list[str]'
+    """The ids of up to eight of its newest unfinished jobs."""
+    finished_jobs: 'list[ScheduleJob]'
+    """Its newest finished jobs, in the order in which they finished."""
+    filled: 'list[ScheduleRange]'
+    """The 32 newest ranges in which every time has had its job. A backfill leaves them out."""
 
 
 JobBatch: TypeAlias = list[JobSpec]
@@ -1503,9 +1688,9 @@ class Api:
         body: OperationSpec,
         *,
         idempotency_key: str | None = None,
-    ) -> Operation:
+    ) -> OperationChange:
         """Cancel, run, redrive, move or delete all matching jobs"""
-        return cast("Operation", self._send(
+        return cast("OperationChange", self._send(
             "POST", "/operation/{db}",
             {"db": db},
             {},
@@ -1543,9 +1728,9 @@ class Api:
         id: str,
         *,
         idempotency_key: str | None = None,
-    ) -> Operation:
+    ) -> OperationChange:
         """Stop a bulk operation"""
-        return cast("Operation", self._send(
+        return cast("OperationChange", self._send(
             "POST", "/operation/{db}/{id}/stop",
             {"db": db, "id": id},
             {},
@@ -1573,9 +1758,9 @@ class Api:
         body: ScheduleSpec,
         *,
         idempotency_key: str | None = None,
-    ) -> Schedule:
+    ) -> WrittenSchedule:
         """Create a schedule"""
-        return cast("Schedule", self._send(
+        return cast("WrittenSchedule", self._send(
             "POST", "/schedule/{db}/{collection}",
             {"db": db, "collection": collection},
             {},
@@ -1623,9 +1808,9 @@ class Api:
         if_match: str | None = None,
         if_none_match: str | None = None,
         idempotency_key: str | None = None,
-    ) -> Schedule:
+    ) -> WrittenSchedule:
         """Create or replace a schedule"""
-        return cast("Schedule", self._send(
+        return cast("WrittenSchedule", self._send(
             "PUT", "/schedule/{db}/{collection}/{id}",
             {"db": db, "collection": collection, "id": id},
             {},
@@ -1673,9 +1858,9 @@ class Api:
         if_match: str | None = None,
         if_none_match: str | None = None,
         idempotency_key: str | None = None,
-    ) -> Schedule:
+    ) -> ScheduleChange:
         """Pause a schedule"""
-        return cast("Schedule", self._send(
+        return cast("ScheduleChange", self._send(
             "POST", "/schedule/{db}/{collection}/{id}/pause",
             {"db": db, "collection": collection, "id": id},
             {},
@@ -1691,9 +1876,9 @@ class Api:
         if_match: str | None = None,
         if_none_match: str | None = None,
         idempotency_key: str | None = None,
-    ) -> Schedule:
+    ) -> ScheduleChange:
         """Resume a schedule"""
-        return cast("Schedule", self._send(
+        return cast("ScheduleChange", self._send(
             "POST", "/schedule/{db}/{collection}/{id}/resume",
             {"db": db, "collection": collection, "id": id},
             {},

@@ -263,7 +263,7 @@ export interface paths {
         put?: never;
         /**
          * Cancel, run, redrive, move or delete all matching jobs
-         * @description The operation runs in the background, and cannot be undone. Try it with `dry_run` first: `expected` then has the number of jobs.
+         * @description The operation runs in the background, and cannot be undone. Try it with `dry_run` first: `expected` then has the number of jobs. A dry run also needs the scope `read`.
          *
          *     It covers the jobs that match at its start, and handles each of them once, even if nodes fail. Jobs that are created or replaced later are left alone. A database can have four running operations. A move or a run cannot overlap with another operation, unless their filters name different collections.
          */
@@ -351,7 +351,7 @@ export interface paths {
          * Create a schedule
          * @description For each of its times, the schedule creates an ordinary job in its collection, with an id like `{report}@2027-01-05T09:30:00`. Each time gets exactly one job, or is listed in `skipped`.
          *
-         *     Repeating the request is safe. The same id with a different definition returns 409.
+         *     Repeating the request is safe. The same id with a different definition returns 409. A key without the scope `read` gets its own definition back, and empty lists of times and jobs.
          */
         post: operations["createSchedule"];
         delete?: never;
@@ -394,7 +394,7 @@ export interface paths {
         get: operations["getSchedule"];
         /**
          * Create or replace a schedule
-         * @description The schedule keeps its history, and stays paused if it was. An update neither repeats a time nor loses one. An equal definition changes nothing, so an application can send this request at each start. `If-Match` replaces only that version.
+         * @description The schedule keeps its history, and stays paused if it was. An update neither repeats a time nor loses one. An equal definition changes nothing, so an application can send this request at each start. `If-Match` replaces only that version. A key without the scope `read` gets its own definition back, and empty lists of times and jobs.
          */
         put: operations["putSchedule"];
         post?: never;
@@ -889,7 +889,7 @@ export interface paths {
         put?: never;
         /**
          * Restore a page of a backup
-         * @description Use `deploy/restore.sh`, because the order of the pages matters. Restored routes are paused. Existing jobs are not changed, so repeating the request is safe.
+         * @description Use `deploy/restore.sh`, because the order of the pages matters. Routes are replaced and paused. Existing jobs, schedules, keys and limits are not changed, so repeating the request is safe.
          */
         post: operations["restoreBackup"];
         delete?: never;
@@ -970,7 +970,7 @@ export interface components {
              * @example 1893456000000
              */
             now: number;
-            /** @description False if a node did not respond. Its attempts are then missing. */
+            /** @description False if attempts may be missing: a node did not respond, has stopped or restarted within the hour, or had no room to track them. */
             complete: boolean;
             /** @description The last 60 minutes, oldest first. The last one has not ended yet. */
             minutes: components["schemas"]["ActivityMinute"][];
@@ -1029,7 +1029,7 @@ export interface components {
             /** @description The end: milliseconds since 1970, or an RFC 3339 time. */
             to: number | string;
         };
-        /** @description The result of a backfill. */
+        /** @description The result of a backfill. A key without the scope `read` gets only `status`, `created_count`. */
         BackfillResult: {
             /**
              * @description Always `ok`.
@@ -1045,7 +1045,7 @@ export interface components {
              * Format: int64
              * @description The number of times that had already had their jobs.
              */
-            filled_count: number;
+            filled_count?: number;
         };
         /** @description A page of a backup. */
         BackupPage: {
@@ -2139,6 +2139,66 @@ export interface components {
              */
             finished_at?: number | null;
         };
+        /** @description A bulk operation and its progress. A key without the scope `read` gets only `id`, `db`, `action`, `state`. */
+        OperationChange: {
+            /**
+             * @description The id of the operation. Absent in a dry run.
+             * @example 5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f
+             */
+            id?: string | null;
+            /**
+             * @description The database of its jobs.
+             * @example demo
+             */
+            db: string;
+            /**
+             * @description The change that it makes to each job.
+             * @enum {string}
+             */
+            action: "cancel" | "run" | "redrive" | "move" | "delete";
+            /** @description The jobs that it covers, with the states that the action has implied. */
+            filter?: components["schemas"]["Filter"];
+            /**
+             * Format: int64
+             * @description For `move`: the milliseconds that it moves each job by.
+             */
+            by_ms?: number | null;
+            /**
+             * Format: int64
+             * @description It covers at most this number of jobs. Absent if there is no limit.
+             */
+            limit?: number | null;
+            /**
+             * @description How far it has come. `incomplete`: the start failed on some vnodes. Repeat it with the same `Idempotency-Key`, or stop the operation.
+             * @enum {string}
+             */
+            state: "dry_run" | "running" | "done" | "stopped" | "incomplete";
+            /**
+             * Format: int64
+             * @description The number of jobs that were counted just before the start. Absent if counting took too long.
+             */
+            expected?: number | null;
+            /**
+             * Format: int64
+             * @description The number of jobs that it has changed.
+             */
+            changed?: number;
+            /**
+             * Format: int64
+             * @description The number of jobs that matched at the start, but that it could not change. For example, they were delivered or replaced meanwhile, or their route no longer exists.
+             */
+            skipped?: number;
+            /**
+             * Format: int64
+             * @description When it was requested, in milliseconds since 1970.
+             */
+            created_at?: number;
+            /**
+             * Format: int64
+             * @description When it ended, in milliseconds since 1970.
+             */
+            finished_at?: number | null;
+        };
         /** @description A bulk operation to start. Unknown fields are refused. */
         OperationSpec: {
             /**
@@ -2167,6 +2227,13 @@ export interface components {
         Operations: {
             /** @description The running operations and the 50 newest ones, newest first. */
             operations: components["schemas"]["Operation"][];
+        };
+        /** @description A route. */
+        PausedRoute: {
+            /** @description The database. */
+            db: string;
+            /** @description The id. */
+            id: string;
         };
         /** @description An error, with the members of RFC 9457 (Problem Details). */
         Problem: {
@@ -2227,16 +2294,20 @@ export interface components {
             data?: string | null;
             /**
              * Format: int64
-             * @description The highest offset of all pages of the backup.
+             * @description The highest offset of all pages of the backup. At most 2^36, so that a wrong number leaves room for further restores.
              * @example 0
              */
             offset: number;
+            /** @description True if `offset` comes from a backup whose checksum was verified. It may then be up to 2^37 - 2^32. */
+            offset_verified?: boolean | null;
             /** @description Jobs that were due before this time expire: milliseconds since 1970, or RFC 3339. If it is absent, all overdue jobs are sent when their routes are resumed. */
             expire_before?: string | null;
             /** @description True to restore jobs that were cancelled in this cluster after the backup. */
             restore_cancelled?: boolean | null;
             /** @description Restore only this database. */
             db?: string | null;
+            /** @description Routes that have sent nothing since the backup began. Their overdue jobs do not count as attempted. */
+            stayed_paused?: components["schemas"]["PausedRoute"][] | null;
         };
         /** @description The result. */
         RestoreResult: {
@@ -2250,6 +2321,8 @@ export interface components {
              * @description The number of records that existed already or were too old.
              */
             skipped: number;
+            /** @description The restored routes that were paused in the backup. Absent if there are none. */
+            paused_routes?: components["schemas"]["RouteName"][] | null;
         };
         /** @description A route. */
         Route: {
@@ -2760,6 +2833,146 @@ export interface components {
             /** @description The 32 newest ranges in which every time has had its job. A backfill leaves them out. */
             filled: components["schemas"]["ScheduleRange"][];
         };
+        /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`. */
+        ScheduleChange: {
+            /**
+             * @description The id of the schedule.
+             * @example swagger-1
+             */
+            id: string;
+            /**
+             * @description The database of the schedule.
+             * @example demo
+             */
+            db: string;
+            /**
+             * @description The collection of the schedule and its jobs.
+             * @example orders
+             */
+            collection: string;
+            /**
+             * @description `finished` means that no time is left.
+             * @enum {string}
+             */
+            state: "active" | "paused" | "finished";
+            /**
+             * Format: int64
+             * @description The version. It rises with each change of the definition, each pause and each resume.
+             * @example 65536
+             */
+            version: number;
+            /**
+             * @description The cron expression, if it has one.
+             * @example 30 9 * * MON-FRI
+             */
+            cron?: string | null;
+            /**
+             * Format: int64
+             * @description The interval in milliseconds, if it has one.
+             */
+            every_ms?: number | null;
+            /**
+             * Format: int64
+             * @description One time of the interval, in milliseconds since 1970.
+             */
+            anchor_at?: number | null;
+            /** @description The local times, if it has a list. */
+            dates?: string[] | null;
+            /**
+             * @description The IANA time zone.
+             * @example Europe/Berlin
+             */
+            time_zone?: string;
+            /**
+             * Format: int64
+             * @description No occurrence is before this time, in milliseconds since 1970.
+             */
+            start_at?: number | null;
+            /**
+             * Format: int64
+             * @description No occurrence is after this time, in milliseconds since 1970.
+             */
+            end_at?: number | null;
+            /**
+             * Format: int64
+             * @description The schedule ends when `created_count` reaches this number.
+             */
+            count?: number | null;
+            /** @description Local dates without occurrences. */
+            exclude_dates?: string[] | null;
+            /**
+             * @description The route that its jobs are sent to.
+             * @example hook
+             */
+            route?: string;
+            /** @description The data of each job. */
+            meta?: unknown;
+            /**
+             * @description How often each job may be sent. Absent if the route defines it.
+             * @enum {string|null}
+             */
+            mode?: "at_least_once" | "at_most_once" | null;
+            /**
+             * Format: int64
+             * @description A job that is later than this number of milliseconds expires.
+             */
+            expire_after_ms?: number | null;
+            /**
+             * @description Which of the times that passed during a pause or an outage get a job.
+             * @enum {string}
+             */
+            missed?: "latest" | "all" | "none";
+            /**
+             * Format: int64
+             * @description How far `missed: all` reaches back, in milliseconds.
+             */
+            missed_window_ms?: number;
+            /**
+             * @description What happens to a time while an earlier job is unfinished.
+             * @enum {string}
+             */
+            overlap?: "allow" | "skip" | "wait";
+            /**
+             * Format: int64
+             * @description The limit of `delay_ms`.
+             */
+            jitter_ms?: number;
+            /**
+             * Format: int64
+             * @description The delay of each job after its nominal time, in milliseconds.
+             */
+            delay_ms?: number;
+            /**
+             * Format: int64
+             * @description How many finished jobs are kept.
+             */
+            keep_last?: number;
+            /**
+             * Format: int64
+             * @description When the schedule was created, in milliseconds since 1970.
+             */
+            created_at?: number;
+            /** @description The next times without a job: ten, or one in a list. Empty during a pause. */
+            next?: components["schemas"]["ScheduleTime"][];
+            /**
+             * Format: int64
+             * @description The number of jobs that it has created, without runs and backfills.
+             */
+            created_count?: number;
+            /**
+             * Format: int64
+             * @description The number of times that got no job.
+             */
+            skipped_count?: number;
+            /** @description The ten newest runs of skipped times, oldest first. */
+            skipped?: components["schemas"]["ScheduleSkip"][];
+            /** @description The ids of up to eight of its newest unfinished jobs. */
+            open_jobs?: string[];
+            /** @description Its newest finished jobs, in the order in which they finished. */
+            finished_jobs?: components["schemas"]["ScheduleJob"][];
+            /** @description The 32 newest ranges in which every time has had its job. A backfill leaves them out. */
+            filled?: components["schemas"]["ScheduleRange"][];
+        };
         /** @description The result of a delete. */
         ScheduleDeletion: {
             /**
@@ -3046,6 +3259,146 @@ export interface components {
             leader: string | null;
             /** @description The replicas. */
             replicas: components["schemas"]["Replica"][];
+        };
+        /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
+        WrittenSchedule: {
+            /**
+             * @description The id of the schedule.
+             * @example swagger-1
+             */
+            id: string;
+            /**
+             * @description The database of the schedule.
+             * @example demo
+             */
+            db: string;
+            /**
+             * @description The collection of the schedule and its jobs.
+             * @example orders
+             */
+            collection: string;
+            /**
+             * @description `finished` means that no time is left.
+             * @enum {string}
+             */
+            state: "active" | "paused" | "finished";
+            /**
+             * Format: int64
+             * @description The version. It rises with each change of the definition, each pause and each resume.
+             * @example 65536
+             */
+            version: number;
+            /**
+             * @description The cron expression, if it has one.
+             * @example 30 9 * * MON-FRI
+             */
+            cron?: string | null;
+            /**
+             * Format: int64
+             * @description The interval in milliseconds, if it has one.
+             */
+            every_ms?: number | null;
+            /**
+             * Format: int64
+             * @description One time of the interval, in milliseconds since 1970.
+             */
+            anchor_at?: number | null;
+            /** @description The local times, if it has a list. */
+            dates?: string[] | null;
+            /**
+             * @description The IANA time zone.
+             * @example Europe/Berlin
+             */
+            time_zone: string;
+            /**
+             * Format: int64
+             * @description No occurrence is before this time, in milliseconds since 1970.
+             */
+            start_at?: number | null;
+            /**
+             * Format: int64
+             * @description No occurrence is after this time, in milliseconds since 1970.
+             */
+            end_at?: number | null;
+            /**
+             * Format: int64
+             * @description The schedule ends when `created_count` reaches this number.
+             */
+            count?: number | null;
+            /** @description Local dates without occurrences. */
+            exclude_dates?: string[] | null;
+            /**
+             * @description The route that its jobs are sent to.
+             * @example hook
+             */
+            route: string;
+            /** @description The data of each job. */
+            meta?: unknown;
+            /**
+             * @description How often each job may be sent. Absent if the route defines it.
+             * @enum {string|null}
+             */
+            mode?: "at_least_once" | "at_most_once" | null;
+            /**
+             * Format: int64
+             * @description A job that is later than this number of milliseconds expires.
+             */
+            expire_after_ms?: number | null;
+            /**
+             * @description Which of the times that passed during a pause or an outage get a job.
+             * @enum {string}
+             */
+            missed: "latest" | "all" | "none";
+            /**
+             * Format: int64
+             * @description How far `missed: all` reaches back, in milliseconds.
+             */
+            missed_window_ms: number;
+            /**
+             * @description What happens to a time while an earlier job is unfinished.
+             * @enum {string}
+             */
+            overlap: "allow" | "skip" | "wait";
+            /**
+             * Format: int64
+             * @description The limit of `delay_ms`.
+             */
+            jitter_ms: number;
+            /**
+             * Format: int64
+             * @description The delay of each job after its nominal time, in milliseconds.
+             */
+            delay_ms?: number;
+            /**
+             * Format: int64
+             * @description How many finished jobs are kept.
+             */
+            keep_last: number;
+            /**
+             * Format: int64
+             * @description When the schedule was created, in milliseconds since 1970.
+             */
+            created_at?: number;
+            /** @description The next times without a job: ten, or one in a list. Empty during a pause. */
+            next: components["schemas"]["ScheduleTime"][];
+            /**
+             * Format: int64
+             * @description The number of jobs that it has created, without runs and backfills.
+             */
+            created_count?: number;
+            /**
+             * Format: int64
+             * @description The number of times that got no job.
+             */
+            skipped_count?: number;
+            /** @description The ten newest runs of skipped times, oldest first. */
+            skipped: components["schemas"]["ScheduleSkip"][];
+            /** @description The ids of up to eight of its newest unfinished jobs. */
+            open_jobs: string[];
+            /** @description Its newest finished jobs, in the order in which they finished. */
+            finished_jobs: components["schemas"]["ScheduleJob"][];
+            /** @description The 32 newest ranges in which every time has had its job. A backfill leaves them out. */
+            filled: components["schemas"]["ScheduleRange"][];
         };
     };
     responses: never;
@@ -4255,7 +4608,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Operation"];
+                    "application/json": components["schemas"]["OperationChange"];
                 };
             };
             /** @description It was started. */
@@ -4264,7 +4617,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Operation"];
+                    "application/json": components["schemas"]["OperationChange"];
                 };
             };
             /** @description E001 Invalid request */
@@ -4376,7 +4729,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Operation"];
+                    "application/json": components["schemas"]["OperationChange"];
                 };
             };
             /** @description E001 Invalid request */
@@ -4571,7 +4924,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Schedule"];
+                    "application/json": components["schemas"]["WrittenSchedule"];
                 };
             };
             /** @description It was created. */
@@ -4581,7 +4934,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Schedule"];
+                    "application/json": components["schemas"]["WrittenSchedule"];
                 };
             };
             /** @description E001 Invalid request */
@@ -4793,7 +5146,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Schedule"];
+                    "application/json": components["schemas"]["WrittenSchedule"];
                 };
             };
             /** @description It was created. */
@@ -4803,7 +5156,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Schedule"];
+                    "application/json": components["schemas"]["WrittenSchedule"];
                 };
             };
             /** @description E001 Invalid request */
@@ -4973,7 +5326,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Schedule"];
+                    "application/json": components["schemas"]["ScheduleChange"];
                 };
             };
             /** @description E001 Invalid request */
@@ -5054,7 +5407,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Schedule"];
+                    "application/json": components["schemas"]["ScheduleChange"];
                 };
             };
             /** @description E001 Invalid request */

@@ -1,7 +1,7 @@
 // Only the same request with the same key can complete a failed start. A new operation would cover some jobs again.
 import { itemName } from "../state/storage";
 import { ApiError, ok, rest } from "./client";
-import type { Operation, OperationSpec } from "./types";
+import type { OperationChange, OperationSpec } from "./types";
 
 export interface Start {
   db: string;
@@ -16,7 +16,7 @@ export const operationOf = (error: unknown) =>
 const itemOf = (id: string) => itemName(`start-${id}`);
 
 /** Starts an operation. If that fails on some vnodes, the request is kept until the tab is closed. */
-export async function startOperation(start: Start): Promise<Operation> {
+export async function startOperation(start: Start): Promise<OperationChange> {
   const params = { path: { db: start.db }, header: { "Idempotency-Key": start.idempotencyKey } };
   try {
     return await ok(rest.POST("/operation/{db}", { params, body: start.body }));

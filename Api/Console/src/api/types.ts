@@ -15,6 +15,7 @@ export type JobEvent = Schemas["JobEvent"];
 export type JobState = Schemas["JobState"];
 export type Key = Schemas["Key"];
 export type Operation = Schemas["Operation"];
+export type OperationChange = Schemas["OperationChange"];
 export type OperationSpec = Schemas["OperationSpec"];
 export type Problem = Schemas["Problem"];
 export type Route = Schemas["Route"];

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { ApiError, ok, randomText, rest } from "../../api/client";
 import { operationOf, startOperation } from "../../api/starts";
-import type { Action, Operation, OperationSpec } from "../../api/types";
+import type { Action, OperationChange, OperationSpec } from "../../api/types";
 import { Code, Facts, Failure, Note } from "../../parts/basics";
 import { Check, Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
@@ -41,7 +41,7 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
   const dryRunBody = { ...spec, dry_run: true, by_ms: action === "move" ? 1 : undefined };
 
   // The count must not change either: it is the limit, and a second try after an error must be the same request.
-  const dryRun: Live<Operation> = useLive(async (signal) => {
+  const dryRun: Live<OperationChange> = useLive(async (signal) => {
     if (dryRun.value) return dryRun.value;
     return ok(rest.POST("/operation/{db}", { params: { path: { db } }, body: dryRunBody, signal }));
   }, [], Infinity);
