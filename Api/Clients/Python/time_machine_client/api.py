@@ -2366,7 +2366,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /cluster/join": ["status"],
     "POST /cluster/remove": ["status"],
     "GET /backup": ["active_routes", "count", "cursor", "data", "due", "kind", "offset"],
-    "POST /restore": ["restored", "skipped"],
+    "POST /restore": ["paused_routes", "restored", "skipped"],
     "GET /health": ["reason"],
     "GET /livez": ["reason"],
     "GET /readyz": ["reason"],

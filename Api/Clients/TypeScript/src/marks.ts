@@ -56,7 +56,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /cluster/join": ["status"],
   "POST /cluster/remove": ["status"],
   "GET /backup": ["active_routes","count","cursor","data","due","kind","offset"],
-  "POST /restore": ["restored","skipped"],
+  "POST /restore": ["paused_routes","restored","skipped"],
   "GET /health": ["reason"],
   "GET /livez": ["reason"],
   "GET /readyz": ["reason"],
