@@ -23,25 +23,29 @@ internal sealed class BackupLine(string path, int number, string text)
 
     private JsonElement Fields => _fields ??= Parse();
 
-    /// <summary>Reads the lines that are not blank. A byte order mark and Windows line ends are accepted.</summary>
+    /// <summary>Reads the lines that are not blank. A byte order mark and all kinds of line end are accepted.</summary>
     public static async IAsyncEnumerable<BackupLine> ReadAllAsync(Stream content, string path)
     {
         content.Position = 0;
         using var reader = new StreamReader(content, bufferSize: 64 * 1024, leaveOpen: true);
         var (buffer, line, number) = (new char[64 * 1024], new StringBuilder(), 1);
+        var lastEnd = '\n';
         for (var isAtEnd = false; !isAtEnd;)
         {
             var count = await reader.ReadAsync(buffer);
             isAtEnd = count == 0;
             var rest = isAtEnd ? "\n".AsMemory() : buffer.AsMemory(0, count);
-            for (int end; (end = rest.Span.IndexOf('\n')) >= 0; rest = rest[(end + 1)..], number++)
+            for (int end; (end = rest.Span.IndexOfAny('\r', '\n')) >= 0; rest = rest[(end + 1)..])
             {
                 var text = line.Append(rest[..end]).ToString().TrimEnd();
-                line.Clear();
                 if (text.Length > 0)
                 {
                     yield return new BackupLine(path, number, text);
                 }
+
+                number += (lastEnd, line.Length, rest.Span[end]) is ('\r', 0, '\n') ? 0 : 1;
+                lastEnd = rest.Span[end];
+                line.Clear();
             }
 
             if (line.Append(rest).Length > CharactersMax)
@@ -59,7 +63,8 @@ internal sealed class BackupLine(string path, int number, string text)
     public bool Has(string field) => Fields.TryGetProperty(field, out _);
 
     public long NumberOf(string field, long max = long.MaxValue) =>
-        AsNumber(Get(field), max) ?? throw Refusal(field, $"a whole number from 0 to {max}");
+        AsNumber(Get(field), max) ?? throw Refusal(
+            field, max == long.MaxValue ? "a whole number, 0 or more" : $"a whole number from 0 to {max}");
 
     public string TextOf(string field) => AsText(Get(field)) ?? throw Refusal(field, "a text");
 

@@ -26,6 +26,7 @@ public sealed class BackupFileTests : IDisposable
     [InlineData("\uFEFF", "\r\n", "\r\n", "utf-8")]
     [InlineData("\uFEFF", "\r\n", "\r\n", "utf-16")]
     [InlineData("", "\n", "", "utf-8")]
+    [InlineData("", "\r", "\r", "utf-8")]
     [InlineData("\n", "\n\n", "\n \n", "utf-8")]
     public async Task A_backup_survives_the_habits_of_editors_and_shells(
         string start, string lineEnd, string end, string encoding)
@@ -99,7 +100,7 @@ public sealed class BackupFileTests : IDisposable
     {
         var lines = File.ReadLines(Sample).Select((line, i) => i + 1 == JobsLine ? text : line);
 
-        AssertRefused(await CheckAsync(Encoding.UTF8.GetBytes(string.Join('\n', lines))), $"line {JobsLine}");
+        AssertRefused(await CheckAsync(Encoding.UTF8.GetBytes(string.Join("\r\n", lines))), $"line {JobsLine}");
     }
 
     [Fact]

@@ -1,6 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using TimeMachine.Cli.Backups;
+using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Silo.Tests.Documents;
+using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Cli;
 
@@ -68,9 +71,24 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
         {
             using var changed = new MemoryStream([.. whole[..i], (byte)(whole[i] ^ 1), .. whole[(i + 1)..]]);
 
-            await Assert.ThrowsAsync<InvalidDataException>(
-                () => TimeMachine.Cli.Backups.BackupFile.CheckAsync(changed, path));
+            await Assert.ThrowsAsync<InvalidDataException>(() => BackupFile.CheckAsync(changed, path));
         }
+    }
+
+    [Fact]
+    public async Task After_the_highest_offset_that_is_taken_on_trust_the_next_backup_is_restored()
+    {
+        using var probe = new NodeProbe(node.Url.ToString());
+        var raised = await probe.SendAsync(HttpMethod.Post, "/restore", $$"""{"offset":{{RestoreRules.OffsetMax}}}""");
+        await _tm.OutputAsync($"route set high hook {Nowhere}");
+        await _tm.OutputAsync("backup create ~/backup --db high");
+
+        await _tm.OutputAsync("backup restore ~/backup --db high");
+
+        var version = (long)(await ReadAsync("job create high orders --route hook --in 1h"))["version"]!;
+        Assert.Equal(HttpStatusCode.OK, raised.Status);
+        Assert.InRange(version, (1L << 52) + (2L << 44), 1L << 53);
+        Assert.Equal(RestoreRules.VerifiedOffsetMax, BackupPageLine.OffsetMax);
     }
 
     [Fact]
