@@ -16,7 +16,7 @@ internal static class SqlOwnership
     // The journal mode and the write lock apply to the whole file, so each table counts.
     private const string SqliteColumns = """
         SELECT lower(m.name), lower(coalesce(c.name, ''))
-        FROM sqlite_master m LEFT JOIN pragma_table_info(
+        FROM sqlite_schema m LEFT JOIN pragma_table_info(
             CASE WHEN m.name LIKE 'Orleans%' OR m.name LIKE 'TimeMachine%' THEN m.name END) c
         WHERE m.type IN ('table', 'view') AND m.name NOT LIKE 'sqlite~_%' ESCAPE '~'
         """;
