@@ -120,7 +120,7 @@ internal sealed class Outcomes(
     }
 
     /// <summary>Updates the route's send window.</summary>
-    /// <returns>Whether a failure counts against the job: the recipient was reached, and the route is not held.</returns>
+    /// <returns>Whether a failure counts against the job: it was sent, and the route is not held.</returns>
     private bool NoteResult(ClaimRecord claim, in AttemptResult result)
     {
         var (queue, window) = (claim.Queue!, claim.Window!);
