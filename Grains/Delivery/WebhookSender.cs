@@ -128,7 +128,9 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
         }
         else
         {
-            report.EndUnconnected(new ConnectResult(null, AttemptError.ConnectClosed));
+            target.HasResponded = false;
+            var error = connection.MayBeRefused ? AttemptError.TlsHandshake : AttemptError.ConnectClosed;
+            report.EndUnconnected(new ConnectResult(null, error));
         }
     }
 }

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
@@ -11,6 +13,7 @@ internal sealed class Connection : IDisposable
     private readonly Stream _stream;
     private readonly TimeProvider _time;
     private readonly Deadline _deadline;
+    private readonly bool _isTls13;
     private long _idleSince;
     private long? _checkedAt;
     private ulong _ackedBytes;
@@ -21,6 +24,7 @@ internal sealed class Connection : IDisposable
     public Connection(Socket socket, Stream stream, IPAddress address, TimeProvider time)
     {
         (_socket, _stream, Address, _time) = (socket, stream, address, time);
+        _isTls13 = stream is SslStream { SslProtocol: > SslProtocols.Tls12 };
         _deadline = new Deadline(time, Dispose);
         _idleSince = time.GetTimestamp();
     }
@@ -32,6 +36,12 @@ internal sealed class Connection : IDisposable
 
     /// <summary>Whether the connection has carried a request before.</summary>
     public bool IsUsed { get; private set; }
+
+    /// <inheritdoc cref="TlsHandshake.MayBeRefused"/>
+    public bool MayBeRefused { get; init; }
+
+    /// <summary>Whether the connection uses TLS 1.3 or later, and has carried no response yet.</summary>
+    public bool IsHandshakeUnconfirmed => _isTls13 && !IsUsed;
 
     public TimeSpan IdleTime => _time.GetElapsedTime(_idleSince);
 
@@ -64,6 +74,13 @@ internal sealed class Connection : IDisposable
         {
             return false;
         }
+    }
+
+    /// <summary>Waits, and returns whether the connection is still open afterwards.</summary>
+    public async Task<bool> StaysOpenAsync(TimeSpan wait)
+    {
+        await Task.Delay(wait, _time).ConfigureAwait(false);
+        return IsOpenNow();
     }
 
     /// <summary>Starts an exchange, and closes the connection if it exceeds <paramref name="limit"/>.</summary>

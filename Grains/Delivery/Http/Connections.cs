@@ -6,6 +6,8 @@ namespace TimeMachine.Grains.Delivery.Http;
 internal sealed class Connections : IDisposable
 {
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RefusalWaitMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RefusalWaitMax = TimeSpan.FromMilliseconds(400);
     private readonly TargetAddresses _addresses;
     private readonly AddressRace _race;
     private readonly IdleConnections _idle = new();
@@ -86,7 +88,30 @@ internal sealed class Connections : IDisposable
             return new(null, error);
         }
 
-        var (encrypted, refusal) = await new TlsHandshake(target).RunAsync(stream, token).ConfigureAwait(false);
-        return encrypted is null ? new(null, refusal) : new(new Connection(socket, encrypted, address, _time));
+        var (handshake, begun) = (new TlsHandshake(target), _time.GetTimestamp());
+        var (encrypted, refusal) = await handshake.RunAsync(stream, token).ConfigureAwait(false);
+        if (encrypted is null)
+        {
+            return new(null, refusal);
+        }
+
+        var connection = new Connection(socket, encrypted, address, _time) { MayBeRefused = handshake.MayBeRefused };
+        return connection.MayBeRefused && !target.HasResponded
+            ? await AwaitRefusalAsync(connection, _time.GetElapsedTime(begun)).ConfigureAwait(false)
+            : new(connection);
+    }
+
+    /// <summary>Gives the recipient time to refuse the client's certificate before a request is written. Some servers
+    /// only close the connection, and after a write that would not prove that they have read nothing.</summary>
+    private static async Task<ConnectResult> AwaitRefusalAsync(Connection connection, TimeSpan handshakeTime)
+    {
+        var wait = TimeSpan.FromTicks(Math.Clamp(2 * handshakeTime.Ticks, RefusalWaitMin.Ticks, RefusalWaitMax.Ticks));
+        if (await connection.StaysOpenAsync(wait).ConfigureAwait(false))
+        {
+            return new(connection);
+        }
+
+        connection.Dispose();
+        return new(null, AttemptError.TlsHandshake);
     }
 }

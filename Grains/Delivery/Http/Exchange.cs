@@ -34,6 +34,7 @@ internal sealed class Exchange(
                 return TryEndWithoutStatus(response, report);
             }
 
+            target.HasResponded = true;
             if (IsProxyRefusal(response.Head.Status))
             {
                 report.EndUnconnected(new ConnectResult(null, AttemptError.ProxyRefused));
@@ -66,6 +67,14 @@ internal sealed class Exchange(
             return true;
         }
 
+        target.HasResponded &= connection.IsUsed;
+        if (connection.IsHandshakeUnconfirmed && TlsAlerts.RefusesCertificate(response.EarlyError))
+        {
+            // The recipient's handshake has failed, so it has decrypted no byte of the request.
+            report.EndUnconnected(new ConnectResult(null, AttemptError.TlsHandshake));
+            return true;
+        }
+
         if (response.IsEnded && connection.WasClosedUnread())
         {
             return false;
@@ -80,7 +89,7 @@ internal sealed class Exchange(
     private async Task FinishAsync(ResponseReader response, AttemptReport report)
     {
         var status = response.Head.Status;
-        if (StatusVerdict.Of(status) == AttemptVerdict.HoldRoute)
+        if (StatusVerdict.Of(status) is AttemptVerdict.HoldRoute or AttemptVerdict.Retry)
         {
             // `Retry-After` may follow in the rest of the head.
             await response.ReadHeadAsync().ConfigureAwait(false);

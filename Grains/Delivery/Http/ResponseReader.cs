@@ -23,6 +23,9 @@ internal sealed class ResponseReader(Stream stream, bool hasBody) : IDisposable
     /// <summary>Whether the recipient closed the connection normally before the response was complete.</summary>
     public bool IsEnded { get; private set; }
 
+    /// <summary>The error of a read that failed before any byte of the response had arrived; otherwise null.</summary>
+    public Exception? EarlyError { get; private set; }
+
     /// <summary>Reads up to the final status line, and skips interim responses.</summary>
     /// <returns>False if the connection ended first, or the response is not HTTP.</returns>
     public ValueTask<bool> ReadStatusAsync() => ReadLinesAsync(static head => head.Status >= 200 || head.Status == 101);
@@ -134,6 +137,7 @@ internal sealed class ResponseReader(Stream stream, bool hasBody) : IDisposable
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
+            EarlyError = _headBytes == 0 && _end == 0 ? error : null;
             return false;
         }
     }

@@ -71,6 +71,10 @@ internal sealed class RouteTarget
 
     public SslStreamCertificateContext? ClientCertificate { get; private set; }
 
+    /// <summary>Whether the recipient has responded, and has not ended a new connection without a response since.
+    /// </summary>
+    public bool HasResponded { get; set; }
+
     /// <summary>Caches the last check of the host's addresses.</summary>
     public AllowedAddresses? Allowed { get; set; }
 

@@ -9,6 +9,11 @@ namespace TimeMachine.Grains.Delivery.Http;
 internal sealed class TlsHandshake(RouteTarget target)
 {
     private AttemptError _error;
+    private bool _isCertificateAsked;
+
+    /// <summary>Whether the recipient may still refuse the client's certificate, or its absence. In TLS 1.3, it checks
+    /// that only after the client's part of the handshake has ended.</summary>
+    public bool MayBeRefused { get; private set; }
 
     /// <summary>Returns the encrypted stream, or else closes the connection and returns the error.</summary>
     public async Task<(SslStream? Stream, AttemptError Error)> RunAsync(RecipientStream stream, CancellationToken token)
@@ -17,6 +22,8 @@ internal sealed class TlsHandshake(RouteTarget target)
         try
         {
             await encrypted.AuthenticateAsClientAsync(Options(), token).ConfigureAwait(false);
+            MayBeRefused = encrypted.SslProtocol > SslProtocols.Tls12
+                && (_isCertificateAsked || target.ClientCertificate is not null);
             return (encrypted, AttemptError.None);
         }
         catch (Exception error) when (error is AuthenticationException or IOException or OperationCanceledException
@@ -31,6 +38,9 @@ internal sealed class TlsHandshake(RouteTarget target)
     {
         TargetHost = target.Host,
         ClientCertificateContext = target.ClientCertificate,
+
+        // A selection callback disables session resumption, so a recipient that responds gets none.
+        LocalCertificateSelectionCallback = target.ClientCertificate is null && !target.HasResponded ? NoteAsked : null,
         CertificateChainPolicy = Policy(),
         RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
@@ -38,6 +48,14 @@ internal sealed class TlsHandshake(RouteTarget target)
             return _error == AttemptError.None;
         },
     };
+
+    /// <summary>Called once before the handshake, and again if the recipient asks for a certificate.</summary>
+    private X509Certificate? NoteAsked(
+        object sender, string host, X509CertificateCollection own, X509Certificate? remote, string[] issuers)
+    {
+        _isCertificateAsked |= remote is not null;
+        return null;
+    }
 
     /// <summary>Disables downloads. A recipient's certificate contains URLs of issuers and revocation lists; the TLS
     /// stack would request them itself, without the address rules, and block a pool thread for each.</summary>
@@ -52,6 +70,7 @@ internal sealed class TlsHandshake(RouteTarget target)
         {
             policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
             policy.CustomTrustStore.AddRange(authorities);
+            policy.ExtraStore.AddRange(authorities);
         }
 
         return policy;
@@ -64,21 +83,24 @@ internal sealed class TlsHandshake(RouteTarget target)
         : AttemptError.NoTls;
 
     /// <summary>Returns the most specific reason: an expired certificate often has an unknown issuer too.</summary>
-    private static AttemptError ErrorOf(SslPolicyErrors errors, X509Certificate? certificate, X509Chain? chain)
+    private AttemptError ErrorOf(SslPolicyErrors errors, X509Certificate? certificate, X509Chain? chain)
     {
         if (errors == SslPolicyErrors.None)
         {
             return AttemptError.None;
         }
 
-        if (certificate is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
+        if (certificate is null || chain is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
         {
             return AttemptError.TlsHandshake;
         }
 
-        var isExpired = chain?.ChainStatus.Any(static status => status.Status == X509ChainStatusFlags.NotTimeValid);
-        return isExpired == true ? AttemptError.CertificateExpired
+        var faults = target.Authorities is { } authorities
+            ? RouteTrust.FaultsOf(chain, authorities)
+            : chain.ChainStatus.Aggregate(X509ChainStatusFlags.PartialChain, static (all, one) => all | one.Status);
+        return faults.HasFlag(X509ChainStatusFlags.NotTimeValid) ? AttemptError.CertificateExpired
             : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? AttemptError.CertificateName
+            : faults == X509ChainStatusFlags.NoError ? AttemptError.None
             : AttemptError.CertificateIssuer;
     }
 }

@@ -40,6 +40,18 @@ internal sealed class ManualTime : TimeProvider
         due.ForEach(static timer => timer.Run());
     }
 
+    /// <summary>Moves the clock to the next timer, if one is due within the time.</summary>
+    public void RunTimersWithin(TimeSpan time)
+    {
+        TimeSpan? wait;
+        lock (_gate)
+        {
+            wait = _timers.Where(timer => timer.Due <= _now + time).Min(timer => (TimeSpan?)(timer.Due - _now));
+        }
+
+        Advance(wait ?? TimeSpan.Zero);
+    }
+
     private sealed class ManualTimer(ManualTime time, Action run) : ITimer
     {
         public TimeSpan Due { get; set; } = TimeSpan.MaxValue;

@@ -60,6 +60,29 @@ public sealed class ResponseTests : IDisposable
         Assert.Equal((AttemptVerdict.HoldRoute, 7_000), (result.Verdict, result.RetryAfterMs));
     }
 
+    /// <summary>The header between the status line and Retry-After takes hundreds of reads.</summary>
+    [Theory]
+    [InlineData(500)]
+    [InlineData(404)]
+    [InlineData(503)]
+    public async Task The_time_to_wait_may_arrive_long_after_the_status_line(int status)
+    {
+        var head = $"HTTP/1.1 {status} No\r\nX: {new string('x', 1_000_000)}\r\nRetry-After: 3600\r\n\r\n";
+        using var recipient = new StreamRecipient(async stream =>
+        {
+            await RawRecipient.ReadRequestAsync(stream);
+            foreach (var piece in Encoding.ASCII.GetBytes(head).Chunk(100))
+            {
+                await stream.WriteAsync(piece);
+                await Task.Yield();
+            }
+        });
+
+        var result = await _bench.SendAsync(UrlOf(recipient));
+
+        Assert.Equal((status, 3_600_000L), ((int)result.HttpStatus, result.RetryAfterMs));
+    }
+
     [Fact]
     public async Task A_response_that_is_not_http_is_told_apart()
     {

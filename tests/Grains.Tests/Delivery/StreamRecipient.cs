@@ -15,14 +15,18 @@ internal sealed class StreamRecipient : IDisposable
     private readonly TcpListener _listener;
     private readonly Func<Stream, Task> _serve;
     private readonly SslServerAuthenticationOptions? _tls;
+    private readonly TaskCompletionSource _firstClosed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public StreamRecipient(
-        Func<Stream, Task> serve, X509Certificate2? certificate = null, bool wantsClient = false)
+        Func<Stream, Task> serve,
+        X509Certificate2? certificate = null,
+        bool wantsClient = false,
+        X509Certificate2Collection? chain = null)
     {
         (_serve, _listener) = (serve, new TcpListener(IPAddress.Loopback, 0));
         _tls = certificate is null ? null : new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = SslStreamCertificateContext.Create(certificate, null, offline: true),
+            ServerCertificateContext = SslStreamCertificateContext.Create(certificate, chain, offline: true),
             ClientCertificateRequired = wantsClient,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             RemoteCertificateValidationCallback = (_, shown, _, _) =>
@@ -39,6 +43,9 @@ internal sealed class StreamRecipient : IDisposable
 
     public int Connections { get; private set; }
 
+    /// <summary>Ends when the recipient has closed a connection.</summary>
+    public Task FirstClosed => _firstClosed.Task;
+
     /// <summary>The names on the certificates that clients showed, one for each TLS connection.</summary>
     public ConcurrentQueue<string> ClientNames { get; } = [];
 
@@ -47,7 +54,10 @@ internal sealed class StreamRecipient : IDisposable
 
     /// <summary>Serves each request of a connection with the same response.</summary>
     public static StreamRecipient Answering(
-        string answer = Ok, X509Certificate2? certificate = null, bool wantsClient = false)
+        string answer = Ok,
+        X509Certificate2? certificate = null,
+        bool wantsClient = false,
+        X509Certificate2Collection? chain = null)
     {
         StreamRecipient? recipient = null;
         recipient = new StreamRecipient(
@@ -60,7 +70,8 @@ internal sealed class StreamRecipient : IDisposable
                 }
             },
             certificate,
-            wantsClient);
+            wantsClient,
+            chain);
         return recipient;
     }
 
@@ -86,7 +97,6 @@ internal sealed class StreamRecipient : IDisposable
 
     private async Task ServeAsync(TcpClient client)
     {
-        using var owned = client;
         try
         {
             Stream stream = client.GetStream();
@@ -102,7 +112,12 @@ internal sealed class StreamRecipient : IDisposable
         catch (Exception error) when (error is IOException or AuthenticationException or ObjectDisposedException)
         {
             // The sender refused the certificate, or closed the connection.
-            client.Close();
+            return;
+        }
+        finally
+        {
+            client.Dispose();
+            _firstClosed.TrySetResult();
         }
     }
 }
