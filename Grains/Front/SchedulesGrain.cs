@@ -18,6 +18,10 @@ namespace TimeMachine.Grains.Front;
 internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimeProvider time) : Grain, ISchedulesGrain
 {
     private const int NextCount = 10;
+
+    /// <summary>After this time a backfill sends no further run, because its caller's timeout follows soon.</summary>
+    private static readonly TimeSpan BackfillTimeMax = TimeSpan.FromSeconds(100);
+
     private CollectionName? _name;
 
     /// <summary>The collection that the grain's key names. The test server sets it, because it runs grains without
@@ -170,33 +174,51 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         };
     }
 
+    /// <summary>Sends the times in runs, and waits for each. Out of order, they would leave more gaps than the filled
+    /// ranges can hold.</summary>
     private async Task<BackfillReply> FillAsync(List<BackfillSchedule> commands, FilledRanges filled)
     {
-        var requests = commands.Where(command => !filled.Contains(command.Occurrence))
-            .Select(static command => (command with { RequestId = RequestIds.RequestIdOf(null, 0, 0) }).ToRequest())
-            .ToList();
-        if (requests.Count > 0 && !vnodes.MayBegin(Name.Database, requests.Count, 0, out var retryAfterMs))
+        var left = commands.FindAll(command => !filled.Contains(command.Occurrence));
+        if (left.Count > 0 && !vnodes.MayBegin(Name.Database, left.Count, 0, out var retryAfterMs))
         {
             return new BackfillReply { Error = Replies.Overloaded(retryAfterMs) };
         }
 
-        var answers = await vnodes.AskAllAsync(requests);
-        var createdCount = answers.Count(static answer => answer.IsNew);
-        var failed = Array.FindAll(answers, static answer => !answer.IsOk);
+        var (createdCount, begun, error) = (0, time.GetTimestamp(), (ErrorReply?)null);
+        while (left.Count > 0 && error is null)
+        {
+            var answer = time.GetElapsedTime(begun) < BackfillTimeMax
+                ? await SendRunAsync(left)
+                : new JobAnswer(ErrorCode.Unavailable);
+
+            // An older leader handles one time, and reports only whether it has created the job.
+            createdCount += Math.Max(answer.RestoredCount, answer.IsNew ? 1 : 0);
+            var handledCount = Math.Max(1, left.Count(command => command.Occurrence.Time <= answer.TriggerTime));
+            left.RemoveRange(0, answer.IsOk ? handledCount : 0);
+            error = ErrorOf(answer);
+        }
+
         return new BackfillReply
         {
-            Error = failed.Length == 0 ? null : PartlyFilled(failed, createdCount),
+            Error = error is null ? null : PartlyFilled(error, createdCount),
             CreatedCount = createdCount,
-            FilledCount = commands.Count - createdCount - failed.Length,
+            FilledCount = commands.Count - createdCount - left.Count,
         };
+    }
+
+    private async Task<JobAnswer> SendRunAsync(List<BackfillSchedule> left)
+    {
+        var run = vnodes.Level >= FeatureLevel.BackfillRuns ? BackfillSchedule.Join([.. left]) : left[0];
+        var request = (run with { RequestId = RequestIds.RequestIdOf(null, 0, 0) }).ToRequest();
+
+        // Unlike a single request, a batch is repeated while its outcome is unknown.
+        return (await vnodes.AskAllAsync([request]))[0];
     }
 
     /// <summary>Returns the error of a backfill. The usual messages say that nothing was changed, so they are
     /// replaced if some jobs were created.</summary>
-    private static ErrorReply PartlyFilled(JobAnswer[] failed, int createdCount)
+    private static ErrorReply PartlyFilled(ErrorReply error, int createdCount)
     {
-        var isUnknown = Array.Exists(failed, static answer => answer.Code == ErrorCode.OutcomeUnknown);
-        var error = isUnknown ? Replies.ErrorOf(ErrorCode.OutcomeUnknown) : ErrorOf(failed[0])!;
         var count = createdCount.ToString(CultureInfo.InvariantCulture);
         return createdCount == 0 ? error : error with
         {

@@ -61,6 +61,15 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     public bool IsExpired(JobRow row) => row.Content.ExpireAfterMs > 0 && Time > row.ExpiresAt;
 
+    /// <summary>Returns the refusal if the database has reached a limit that a change would exceed further.</summary>
+    public JobAnswer? CheckGrowth(bool addsJob, bool addsBytes)
+    {
+        var isRefused = _terms.Refusal == ErrorCode.DatabaseJobsFull
+            ? addsJob
+            : addsBytes && _terms.Refusal == ErrorCode.DatabaseBytesFull;
+        return isRefused && Rules >= FeatureLevel.GrowthLimits ? new JobAnswer(_terms.Refusal) : null;
+    }
+
     /// <summary>Writes a job that waits for an attempt into the due index.</summary>
     public void Wait(JobKey key, JobRow? old, JobRow next)
     {

@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Jobs;
 /// same.</summary>
 /// <param name="FinishedExtraMs">The retention of delivered, cancelled and expired jobs minus the usual one.</param>
 /// <param name="DeadExtraMs">The same for dead and unknown jobs.</param>
-/// <param name="Refusal">Why the database accepts no new job; none if it does.</param>
+/// <param name="Refusal">The limit that the database has reached, or none. The limit for bytes comes first.</param>
 public readonly record struct DatabaseTerms(long FinishedExtraMs, long DeadExtraMs, ErrorCode Refusal = ErrorCode.None)
 {
     internal void Write(ByteWriter writer)

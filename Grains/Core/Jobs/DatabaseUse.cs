@@ -5,4 +5,7 @@ public readonly record struct DatabaseUse(long Jobs, long Bytes)
 {
     public static DatabaseUse operator +(DatabaseUse left, DatabaseUse right) =>
         new(left.Jobs + right.Jobs, left.Bytes + right.Bytes);
+
+    public static DatabaseUse operator -(DatabaseUse left, DatabaseUse right) =>
+        new(left.Jobs - right.Jobs, left.Bytes - right.Bytes);
 }

@@ -33,7 +33,7 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>For a fence: the number of the route's unfinished jobs.</summary>
     public long UnfinishedCount { get; init; }
 
-    /// <summary>For a restore: the number of jobs that were written.</summary>
+    /// <summary>For a restore or a backfill: the number of jobs that were written.</summary>
     public int RestoredCount { get; init; }
 
     /// <summary>For a read: the job.</summary>

@@ -32,6 +32,7 @@ public enum JobCommandKind : byte
     BuildIndex = 24,
     PutOperation = 25,
     AdvanceOperation = 26,
+    BackfillRun = 27,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -98,6 +99,7 @@ public abstract record JobCommand
             JobCommandKind.ResumeSchedule => ResumeSchedule.Read(head, ref reader),
             JobCommandKind.RunSchedule => RunSchedule.Read(head, ref reader),
             JobCommandKind.BackfillSchedule => BackfillSchedule.Read(head, ref reader),
+            JobCommandKind.BackfillRun => BackfillSchedule.ReadRun(head, ref reader),
             JobCommandKind.RestoreSchedule => RestoreSchedule.Read(head, payload, ref reader),
             JobCommandKind.AdvanceSchedule => AdvanceSchedule.Read(head, ref reader),
             JobCommandKind.BuildIndex => BuildIndex.Read(head, ref reader),

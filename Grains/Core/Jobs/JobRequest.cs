@@ -61,10 +61,15 @@ public sealed record JobRequest
     /// <inheritdoc cref="ClientCommand.IfMatch"/>
     public CommandNumber? IfMatch { get; init; }
 
+    /// <summary>For the restore of jobs or of a schedule: whether the limits of the database apply. They always apply
+    /// to other requests.</summary>
+    public bool ChecksLimits { get; init; }
+
     /// <summary>The lowest feature level at which the request may be sent to another node.</summary>
     /// <exception cref="InvariantViolationException">The kind has no level.</exception>
     public FeatureLevel LevelNeeded => Kind switch
     {
+        _ when ChecksLimits => FeatureLevel.GrowthLimits,
         >= JobRequestKind.Create and <= JobRequestKind.Restore => Content.LevelNeeded,
         JobRequestKind.GetSchedule or JobRequestKind.ChangeSchedule => FeatureLevel.Schedules,
         _ => throw new InvariantViolationException($"{Kind} has no level."),
@@ -112,6 +117,10 @@ public sealed record JobRequest
         WriteTime(writer);
         Content.Write(writer, RouteRevision);
         writer.Optional(IfMatch);
+        if (ChecksLimits)
+        {
+            writer.U8(1);
+        }
     }
 
     /// <summary>Reads the binary form. The meta is a slice of <paramref name="bytes"/>.</summary>
@@ -138,6 +147,7 @@ public sealed record JobRequest
             Content = JobContent.Read(bytes, ref reader, out var routeRevision),
             RouteRevision = routeRevision,
             IfMatch = reader.OptionalNumber(),
+            ChecksLimits = reader.Remaining > 0 && reader.Closed(1, 1) == 1,
         };
         request = reader.AtEnd ? read : null;
         return request is null ? ErrorCode.MalformedFormat : ErrorCode.None;

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs;
@@ -26,6 +27,12 @@ public sealed partial class JobStateMachine
 
     /// <summary>Adds the jobs and bytes of each database to the sums, and returns the number of databases.</summary>
     public int AddUses(Dictionary<byte[], DatabaseUse> sums) => Jobs.Databases.AddTo(sums);
+
+    /// <inheritdoc cref="Growth.MaxOf"/>
+    internal DatabaseUse GrowthMaxOf(KeyedCommand command) => Growth.MaxOf(command, _vnode);
+
+    /// <inheritdoc cref="Growth.Of"/>
+    internal DatabaseUse GrowthOf(KeyedCommand command) => Growth.Of(command, _vnode);
 
     /// <summary>Reads a job; null if there is none, or its retention is over.</summary>
     public JobView? Get(JobKey key) => Jobs.Find(key) is { } row ? Jobs.ViewOf(key, row) : null;

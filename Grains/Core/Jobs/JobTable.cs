@@ -308,7 +308,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     private void Count(JobKey key, JobRow row, ReadOnlySpan<byte> value, int sign)
     {
         var hash = sign > 0 ? HashOf(key, value) : UInt128.Zero - HashOf(key, value);
-        var bytes = sign * (key.Bytes.Length + value.Length + JobIndex.TagBytesOf(key, row));
+        var bytes = sign * (key.Bytes.Length + value.Length + JobIndex.TagBytesOf(key, row.Content));
         Databases.Add(key, row, sign, bytes);
         if (!row.IsUnfinished)
         {

@@ -1,185 +1,196 @@
-using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routes;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>
-/// Enforces the job and byte limits of databases. The usage is the last count of the vnodes that this node leads, plus
-/// the jobs accepted since, plus the other nodes' last reports. Nodes report each database above 1/100 of a limit every
-/// second, and again whenever it grows by 1/64 of a limit. So each node may exceed the limit by that 1/64.
-/// </summary>
+/// <summary>Enforces the job and byte limits of databases on one node.</summary>
+/// <remarks>
+/// A command reserves its room before it is proposed. It is refused only if the applied usage of all nodes has reached
+/// a limit. It has to wait if open reservations may reach the limit, or if this node has spent its allowance.
+///
+/// The allowance is what a node may reserve before all others know of it: half of an equal share of the remaining room,
+/// and at least a step of the limit. One of the <see cref="UsageRounds"/> renews it. Far from a limit, a node
+/// therefore almost never asks. Near it, the nodes advance by steps, so each can exceed the limit by only one step,
+/// plus a usage too small to be reported, plus its last command.
+/// </remarks>
 /// <param name="routes">Holds the records of the databases.</param>
 /// <param name="defaults">The limits of databases whose records do not set them.</param>
 /// <param name="count">Returns a database's usage in the vnodes that this node leads, given its UTF-8 name.</param>
-internal sealed class DatabaseUsage(RouteTable routes, DatabaseDefaults defaults, Func<byte[], DatabaseUse> count)
+/// <param name="rounds">Asks the other nodes.</param>
+internal sealed class DatabaseUsage(
+    RouteTable routes, DatabaseDefaults defaults, Func<byte[], DatabaseUse> count, UsageRounds rounds)
 {
-    /// <summary>How long a silent node's report stays valid, in ms. Its vnodes have new leaders by then.</summary>
-    private const int ReportLifeMs = 5_000;
+    /// <summary>The verdict for a command that may fit. It can be decided in a moment.</summary>
+    public const ErrorCode MustWait = ErrorCode.Overloaded;
 
-    private const int RecountMs = 100;
-    private const int StepsOfLimit = 64;
-    private const int ReportedShare = 100;
-    private const int ReportsMax = 4_096;
-    private readonly Dictionary<string, Entry> _entries = [];
-    private readonly Dictionary<NodeId, Report> _reports = [];
-    private readonly Dictionary<string, DatabaseUse> _news = [];
+    /// <summary>A step is this fraction of a limit. The periodic reports leave out a smaller usage.</summary>
+    private const int StepsOfLimit = 128;
 
-    /// <summary>Counts a new job against its database. Returns None, or the limit that refuses it.</summary>
-    public ErrorCode Admit(string name, int bytes, MonoMs now)
+    /// <summary>The account of a database is dropped after this time without use, in ms.</summary>
+    private const int IdleMs = 5_000;
+
+    private readonly Dictionary<string, DatabaseRoom> _rooms = [];
+    private long _generation;
+
+    public UsageReports Others { get; } = new();
+
+    /// <summary>Makes all counts stale. Call it for each applied entry.</summary>
+    public void OnApplied() => _generation++;
+
+    public DatabaseRoom RoomOf(string name, MonoMs now)
     {
-        var (jobsMax, bytesMax) = LimitsOf(name);
-        if (!_entries.TryGetValue(name, out var entry))
+        if (!_rooms.TryGetValue(name, out var room))
         {
-            entry = new Entry(System.Text.Encoding.UTF8.GetBytes(name));
-            _entries[name] = entry;
-            entry.Recount(count, now);
+            _rooms[name] = room = new DatabaseRoom(name);
+            TryCount(room);
         }
 
-        var others = OthersOf(name, now);
-        if (IsFull(entry, others, jobsMax, bytesMax) != ErrorCode.None && now - entry.CountedAt >= RecountMs)
-        {
-            entry.Recount(count, now);
-        }
+        room.UsedAt = now;
+        return room;
+    }
 
-        var refusal = IsFull(entry, others, jobsMax, bytesMax);
-        if (refusal == ErrorCode.None)
+    /// <summary>Returns None if a growth fits, <see cref="MustWait"/>, or the limit that refuses it.</summary>
+    public ErrorCode Check(DatabaseRoom room, DatabaseUse growth, MonoMs now) => Decide(room, growth, now, out _);
+
+    /// <summary>Like <see cref="Check"/>, but adds a growth that fits to a reservation.</summary>
+    public ErrorCode Reserve(DatabaseRoom room, DatabaseUse growth, MonoMs now, ref Reservation reserved)
+    {
+        var verdict = Decide(room, growth, now, out var isHalfSpent);
+        if (verdict == ErrorCode.None)
         {
-            entry.Accept(bytes);
-            var isStep = (entry.Unreported.Jobs * StepsOfLimit >= jobsMax)
-                | (entry.Unreported.Bytes * StepsOfLimit >= bytesMax);
-            if (isStep)
+            (room.Pending, room.Unconfirmed) = (room.Pending + growth, room.Unconfirmed + growth);
+            reserved = new Reservation(room, reserved.Use + growth);
+            if (isHalfSpent)
             {
-                entry.Unreported = default;
-                _news[name] = entry.Known;
+                // The round begins early, so that a steady load does not have to wait for it.
+                rounds.Request(room);
             }
         }
 
-        return refusal;
+        return verdict;
+    }
+
+    /// <summary>Ends a reservation. Until the next count, its command is assumed to have used it.</summary>
+    public static void Release(Reservation reserved)
+    {
+        if (reserved.Room is { } room)
+        {
+            room.Pending -= reserved.Use;
+            (room.Applied, room.CountedIn) = (room.Applied + reserved.Use, -1);
+        }
+    }
+
+    /// <summary>Returns this node's present usage, for another node.</summary>
+    public UsageCheck CheckOf(DatabaseRoom room, ulong round, bool isAnswer)
+    {
+        TryCount(room);
+        return new UsageCheck(room.Name, round, isAnswer, room.Applied, room.Pending);
+    }
+
+    /// <summary>Records another node's usage.</summary>
+    public DatabaseRoom OnCheck(NodeId node, UsageCheck check, MonoMs now)
+    {
+        var room = RoomOf(check.Database, now);
+        Others.Set(node, check.Database, check.Applied, now);
+        room.PendingElsewhere[node] = check.Pending;
+        return room;
     }
 
     /// <summary>Replaces the counts with fresh totals of the vnodes that this node leads.</summary>
     /// <returns>The databases to report to the other nodes.</returns>
-    public IReadOnlyCollection<KeyValuePair<string, DatabaseUse>> Recount(
-        Dictionary<byte[], DatabaseUse> counted, MonoMs now)
+    public List<(string Name, DatabaseUse Use)> Recount(Dictionary<byte[], DatabaseUse> counted, MonoMs now)
     {
-        _news.Clear();
-        _entries.Clear();
-        foreach (var (bytes, use) in counted)
+        foreach (var (name, room) in _rooms)
         {
-            var name = System.Text.Encoding.UTF8.GetString(bytes);
-            var (jobsMax, bytesMax) = LimitsOf(name);
-            _entries[name] = new Entry(bytes) { Known = use, CountedAt = now };
-            if (_news.Count < ReportsMax
-                && (use.Jobs >= jobsMax / ReportedShare || use.Bytes >= bytesMax / ReportedShare))
+            (room.Applied, room.CountedIn) = (counted.GetValueOrDefault(room.NameBytes), _generation);
+            if (room.Pending == default && now - room.UsedAt > IdleMs)
             {
-                _news[name] = use;
+                _rooms.Remove(name);
             }
         }
 
-        return TakeNews();
+        var reported = new List<(string, DatabaseUse)>();
+        foreach (var (bytes, use) in counted)
+        {
+            var name = System.Text.Encoding.UTF8.GetString(bytes);
+            var limit = LimitOf(name);
+            if (reported.Count < UsageReports.DatabasesMax
+                && (use.Jobs >= limit.Jobs / StepsOfLimit || use.Bytes >= limit.Bytes / StepsOfLimit))
+            {
+                reported.Add((name, use));
+            }
+        }
+
+        return reported;
     }
 
-    /// <summary>Returns and clears the databases that grew enough to be reported at once.</summary>
-    public IReadOnlyCollection<KeyValuePair<string, DatabaseUse>> TakeNews()
+    /// <summary>The size of a job is only an estimate, so the last job may exceed the limit for bytes.</summary>
+    private static ErrorCode RefusalOf(DatabaseUse used, DatabaseUse growth, DatabaseUse limit) =>
+        growth.Bytes > 0 && used.Bytes >= limit.Bytes ? ErrorCode.DatabaseBytesFull
+        : growth.Jobs > 0 && used.Jobs + growth.Jobs > limit.Jobs ? ErrorCode.DatabaseJobsFull
+        : ErrorCode.None;
+
+    private ErrorCode Decide(DatabaseRoom room, DatabaseUse growth, MonoMs now, out bool isHalfSpent)
     {
-        if (_news.Count == 0)
+        var verdict = Judge(room, growth, now, out isHalfSpent);
+        if (verdict != ErrorCode.None && TryCount(room))
         {
-            return [];
+            verdict = Judge(room, growth, now, out isHalfSpent);
         }
 
-        KeyValuePair<string, DatabaseUse>[] news = [.. _news];
-        _news.Clear();
-        return news;
+        // Otherwise the command waits only for this node's own reservations.
+        if (verdict == MustWait && (room.PendingOfOthers() != default || (isHalfSpent && room.Unconfirmed != default)))
+        {
+            rounds.Request(room);
+        }
+
+        return verdict;
     }
 
-    /// <summary>Encodes a report. If <paramref name="isWhole"/> is set, it replaces all earlier ones.</summary>
-    public static void Write(
-        ByteWriter writer, IReadOnlyCollection<KeyValuePair<string, DatabaseUse>> news, bool isWhole)
+    /// <summary><paramref name="isHalfSpent"/> says whether the growth reaches half of the allowance.</summary>
+    private ErrorCode Judge(DatabaseRoom room, DatabaseUse growth, MonoMs now, out bool isHalfSpent)
     {
-        writer.Bool(isWhole);
-        writer.VarInt(news.Count);
-        foreach (var (name, use) in news)
+        isHalfSpent = false;
+        var (limit, applied) = (LimitOf(room.Name), room.Applied + Others.SumOf(room.Name, now));
+        if (RefusalOf(applied, growth, limit) is not ErrorCode.None and var refusal)
         {
-            writer.Bytes(System.Text.Encoding.UTF8.GetBytes(name));
-            writer.VarI64(use.Jobs);
-            writer.VarI64(use.Bytes);
+            return refusal;
         }
+
+        var all = applied + room.Pending + room.PendingOfOthers();
+        var isUncertain = RefusalOf(all, growth, limit) != ErrorCode.None;
+        if (rounds.PeerCount == 0)
+        {
+            return isUncertain ? MustWait : ErrorCode.None;
+        }
+
+        var allowance = new DatabaseUse(AllowanceOf(limit.Jobs, all.Jobs), AllowanceOf(limit.Bytes, all.Bytes));
+        var after = room.Unconfirmed + growth;
+        isHalfSpent = IsSpent(after + after);
+        return isUncertain || IsSpent(room.Unconfirmed) ? MustWait : ErrorCode.None;
+
+        bool IsSpent(DatabaseUse use) =>
+            (growth.Jobs > 0 && use.Jobs >= allowance.Jobs) || (growth.Bytes > 0 && use.Bytes >= allowance.Bytes);
     }
 
-    public ErrorCode OnReport(NodeId node, ReadOnlySpan<byte> bytes, MonoMs now)
+    private long AllowanceOf(long limit, long used) =>
+        Math.Max(Math.Max(1, limit / StepsOfLimit), (limit - used) / (2 * (rounds.PeerCount + 1)));
+
+    /// <returns>False if the count was up to date.</returns>
+    private bool TryCount(DatabaseRoom room)
     {
-        var reader = new ByteReader(bytes);
-        var isWhole = reader.Bool();
-        var uses = new Dictionary<string, DatabaseUse>();
-        for (var left = reader.VarInt(2 * ReportsMax); left > 0 && !reader.Failed; left--)
+        if (room.CountedIn == _generation)
         {
-            var name = System.Text.Encoding.UTF8.GetString(reader.Bytes(DatabaseLimits.NameBytesMax));
-            uses[name] = new DatabaseUse(reader.VarI64(), reader.VarI64());
+            return false;
         }
 
-        if (!reader.AtEnd)
-        {
-            return ErrorCode.MalformedFormat;
-        }
-
-        if (isWhole || !_reports.TryGetValue(node, out var report))
-        {
-            _reports[node] = new Report(uses, now);
-            return ErrorCode.None;
-        }
-
-        foreach (var (name, use) in uses)
-        {
-            report.Uses[name] = use;
-        }
-
-        return ErrorCode.None;
+        (room.Applied, room.CountedIn) = (count(room.NameBytes), _generation);
+        return true;
     }
 
-    private (long Jobs, long Bytes) LimitsOf(string name)
+    private DatabaseUse LimitOf(string name)
     {
         var record = routes.Databases.Of(name);
-        return (record.JobsMax ?? defaults.JobsMax, record.JobBytesMax ?? defaults.JobBytesMax);
-    }
-
-    private DatabaseUse OthersOf(string name, MonoMs now)
-    {
-        var sum = default(DatabaseUse);
-        foreach (var report in _reports.Values)
-        {
-            var isFresh = now - report.At < ReportLifeMs;
-            sum += isFresh ? report.Uses.GetValueOrDefault(name) : default;
-        }
-
-        return sum;
-    }
-
-    private static ErrorCode IsFull(Entry entry, DatabaseUse others, long jobsMax, long bytesMax)
-    {
-        var all = entry.Known + others;
-        return all.Jobs >= jobsMax ? ErrorCode.DatabaseJobsFull
-            : all.Bytes >= bytesMax ? ErrorCode.DatabaseBytesFull
-            : ErrorCode.None;
-    }
-
-    private sealed record Report(Dictionary<string, DatabaseUse> Uses, MonoMs At);
-
-    private sealed class Entry(byte[] name)
-    {
-        public DatabaseUse Known { get; set; }
-
-        public DatabaseUse Unreported { get; set; }
-
-        public MonoMs CountedAt { get; set; }
-
-        public void Accept(int bytes)
-        {
-            var one = new DatabaseUse(1, bytes);
-            Known += one;
-            Unreported += one;
-        }
-
-        public void Recount(Func<byte[], DatabaseUse> count, MonoMs now) => (Known, CountedAt) = (count(name), now);
+        return new DatabaseUse(record.JobsMax ?? defaults.JobsMax, record.JobBytesMax ?? defaults.JobBytesMax);
     }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
@@ -79,10 +80,8 @@ public sealed partial class NodeCore
             return;
         }
 
-        _callCount++;
         var asked = request with { RouteRevision = Routes.Revision, Content = request.Content.AtLevel(Engine.Level) };
-        var command = asked.ToCommand(time, _salts.Next());
-        AddCommand(_replicas[group], command, new Waiter(WaiterKind.Client, token), now, output);
+        AddLimited((token, group, request), (KeyedCommand)asked.ToCommand(time, _salts.Next()), now, output);
     }
 
     /// <summary>Whether this node can serve a call for the group. If not, adds the refusal to the output.</summary>
@@ -124,7 +123,7 @@ public sealed partial class NodeCore
     /// <summary>Adds a command to the entry that the group's leader proposes at the next turn.</summary>
     private void AddCommand(GroupReplica replica, JobCommand command, Waiter waiter, MonoMs now, NodeOutput output)
     {
-        command = WithTerms(command, now);
+        command = WithRetention(command);
         replica.Batch.Level = Engine.Level;
         if (!replica.Batch.TryAdd(command))
         {
@@ -190,6 +189,7 @@ public sealed partial class NodeCore
 
     private void AnswerOne(Waiter waiter, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
+        Release(waiter.Reserved);
         if (waiter.Kind == WaiterKind.Trigger)
         {
             OnTriggerAnswer(waiter.Token, answer, now);

@@ -1,10 +1,9 @@
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Node;
 
-/// <content>The limits and the retention of databases, which leaders put into the commands of their vnodes.</content>
+/// <content>Counts the usage of databases, and exchanges it with the other nodes.</content>
 public sealed partial class NodeCore
 {
     private const int RecountMs = 1_000;
@@ -17,6 +16,8 @@ public sealed partial class NodeCore
 
     private readonly Dictionary<byte[], DatabaseUse> _counted = new(NameComparer.Instance);
     private readonly DatabaseUsage _usage;
+    private readonly UsageRounds _usageRounds;
+    private readonly List<(DatabaseRoom Room, ulong Round)> _questions = [];
     private MonoMs _nextRecount;
     private bool _hasReported;
 
@@ -41,27 +42,89 @@ public sealed partial class NodeCore
         return sum;
     }
 
-    /// <summary>Adds the database's retention or refusal to a client's command. A full database refuses the command
-    /// only when it is applied, because an existing job may still be changed.</summary>
-    private JobCommand WithTerms(JobCommand command, MonoMs now)
+    /// <summary>Adds the database's retention to a command, and keeps its refusal.</summary>
+    private JobCommand WithRetention(JobCommand command)
     {
-        if (command is not WriteJob write)
-        {
-            return Trigger.WithRetention(command);
-        }
-
-        var refusal = _usage.Admit(write.Key.Database, write.Key.Bytes.Length + write.Content.Meta.Length, now);
-        return refusal == ErrorCode.None ? command : command with { Terms = new DatabaseTerms(0, 0, refusal) };
+        var retained = Trigger.WithRetention(command);
+        return retained.Terms.Refusal == command.Terms.Refusal
+            ? retained
+            : retained with { Terms = retained.Terms with { Refusal = command.Terms.Refusal } };
     }
 
     private void AdvanceUsage(MonoMs now, NodeOutput output)
     {
-        if (now < _nextRecount)
+        if (now >= _nextRecount)
         {
-            Report(_usage.TakeNews(), isWhole: false, output);
-            return;
+            Recount(now, output);
         }
 
+        AdvanceRoomWaits(now, output);
+        var hasAnswers = Engine.Level >= FeatureLevel.UsageChecks;
+        _hasRoomNews |= _usageRounds.Advance(now, hasAnswers, _questions);
+        foreach (var (room, round) in _questions)
+        {
+            var check = _usage.CheckOf(room, round, isAnswer: false);
+            _writer.Clear();
+            if (hasAnswers)
+            {
+                check.Write(_writer);
+            }
+            else
+            {
+                UsageReports.Write(_writer, [(room.Name, check.Applied + check.Pending)], isWhole: false);
+            }
+
+            PostToPeers(hasAnswers ? NodeMessageKind.UsageCheck : NodeMessageKind.DatabaseUsage, output);
+        }
+
+        _questions.Clear();
+    }
+
+    private ErrorCode TakeUsageCheck(in NodeMessage message, MonoMs now, NodeOutput output)
+    {
+        if (UsageCheck.Read(message.Body.Span) is not { } check)
+        {
+            return ErrorCode.MalformedFormat;
+        }
+
+        var room = _usage.OnCheck(message.From, check, now);
+        _usageRounds.OnCheck(message.From, room, check);
+        _hasRoomNews = true;
+        if (!check.IsAnswer)
+        {
+            _writer.Clear();
+            _usage.CheckOf(room, check.Round, isAnswer: true).Write(_writer);
+            Post(NodeMessageKind.UsageCheck, message.From, output);
+            _hasReported = true;
+        }
+
+        return ErrorCode.None;
+    }
+
+    private void OnUsageApplied(GroupReplica replica)
+    {
+        _usage.OnApplied();
+        if (replica.Group.IsSystem)
+        {
+            FindPeers();
+        }
+    }
+
+    private void FindPeers()
+    {
+        _usageRounds.Peers.Clear();
+        foreach (var node in SystemMachine?.Nodes.List() ?? [])
+        {
+            if (node.Node != Self && !node.IsRetired)
+            {
+                _usageRounds.Peers.Add(node.Node);
+            }
+        }
+    }
+
+    private void Recount(MonoMs now, NodeOutput output)
+    {
+        FindPeers();
         var additions = 0;
         _counted.Clear();
         foreach (var replica in _replicas.Values)
@@ -79,32 +142,23 @@ public sealed partial class NodeCore
         }
 
         _nextRecount = now + Math.Min(RecountMsMax, RecountMs + (additions / CountsPerMs));
-        var news = _usage.Recount(_counted, now);
-        if (news.Count > 0 || _hasReported)
+        var uses = _usage.Recount(_counted, now);
+        if (uses.Count > 0 || _hasReported)
         {
-            Report(news, isWhole: true, output);
+            _writer.Clear();
+            UsageReports.Write(_writer, uses, isWhole: true);
+            PostToPeers(NodeMessageKind.DatabaseUsage, output);
         }
 
-        _hasReported = news.Count > 0;
+        _hasReported = uses.Count > 0;
     }
 
-    private void Report(
-        IReadOnlyCollection<KeyValuePair<string, DatabaseUse>> news, bool isWhole, NodeOutput output)
+    private void PostToPeers(NodeMessageKind kind, NodeOutput output)
     {
-        if (SystemMachine is not { } system || (news.Count == 0 && !isWhole))
-        {
-            return;
-        }
-
         _hasReported = true;
-        _writer.Clear();
-        DatabaseUsage.Write(_writer, news, isWhole);
-        foreach (var node in system.Nodes.List())
+        foreach (var peer in _usageRounds.Peers)
         {
-            if (node.Node != Self && !node.IsRetired)
-            {
-                Post(NodeMessageKind.DatabaseUsage, node.Node, output);
-            }
+            Post(kind, peer, output);
         }
     }
 

@@ -61,7 +61,9 @@ public sealed partial class NodeCore
 
                 return error;
             case NodeMessageKind.DatabaseUsage:
-                return _usage.OnReport(message.From, message.Body.Span, now);
+                return _usage.Others.OnReport(message.From, message.Body.Span, now);
+            case NodeMessageKind.UsageCheck:
+                return TakeUsageCheck(message, now, output);
             default:
                 return ErrorCode.MalformedFormat;
         }

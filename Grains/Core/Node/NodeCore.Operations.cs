@@ -94,6 +94,13 @@ public sealed partial class NodeCore
 
         var isHeld = false;
         JobCommand? command = operation is null ? new BuildIndex() : PlanStep(upkeep, operation, now, out isHeld);
+        var reserved = default(Reservation);
+        if (command is AdvanceOperation redrive && operation!.Spec.Action == BulkAction.Redrive)
+        {
+            command = AdmitRedrive(upkeep, operation, redrive, now, out reserved);
+            isHeld = command is null;
+        }
+
         if (command is null)
         {
             Requeue(upkeep, isHeld, now);
@@ -108,7 +115,31 @@ public sealed partial class NodeCore
 
         _openSteps.Add(++_lastStep, (upkeep, now));
         _upkeepHeldUntil = now + StepWaitMsMax;
-        AddCommand(upkeep.Replica, command with { Time = time }, new Waiter(WaiterKind.Upkeep, _lastStep), now, output);
+        var waiter = new Waiter(WaiterKind.Upkeep, _lastStep) { Reserved = reserved };
+        AddCommand(upkeep.Replica, command with { Time = time }, waiter, now, output);
+    }
+
+    /// <summary>Each redriven job needs room in its database. A full database skips the jobs. If the room is uncertain,
+    /// the step ends before the first job that would have to wait.</summary>
+    /// <returns>Null if even the first job has to wait.</returns>
+    private AdvanceOperation? AdmitRedrive(
+        Upkeep upkeep, OperationRow operation, AdvanceOperation step, MonoMs now, out Reservation reserved)
+    {
+        var (room, items) = (_usage.RoomOf(operation.Spec.Filter.Database, now), new List<OperationItem>());
+        reserved = default;
+        foreach (var item in step.Items)
+        {
+            var verdict = item.MayWake ? _usage.Reserve(room, new DatabaseUse(1, 0), now, ref reserved) : default;
+            if (verdict == DatabaseUsage.MustWait)
+            {
+                upkeep.Shorten(operation);
+                return items.Count == 0 ? null : step with { Items = items, Cursor = items[^1].Position };
+            }
+
+            items.Add(item with { MayWake = item.MayWake && verdict == ErrorCode.None });
+        }
+
+        return step with { Items = items };
     }
 
     /// <summary>A job whose route is missing is skipped. But this node's route table may be stale, so the operation is

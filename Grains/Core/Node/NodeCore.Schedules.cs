@@ -27,30 +27,23 @@ public sealed partial class NodeCore
             return;
         }
 
-        var (hasTime, bytes) = (TryTime(group, now, out var time), request.Content.Meta.Length);
+        var hasTime = TryTime(group, now, out var time);
         var refusal = command is null ? ErrorCode.InvalidRequest
             : Engine.Level < command.LevelNeeded ? ErrorCode.Unavailable
             : !hasTime ? ErrorCode.Overloaded
-            : RefusalOf(group, command, ref bytes, now, output);
+            : RefusalOf(group, command, now, output);
         if (refusal != ErrorCode.None)
         {
             output.Answers.Add(new CallAnswer(token, new JobAnswer(refusal), default));
             return;
         }
 
-        _callCount++;
         command = command! with { Time = time, RouteRevision = Routes.Revision, Salt = _salts.Next() };
-        if (command is PutSchedule or RunSchedule or BackfillSchedule)
-        {
-            command = command with { Terms = AdmitJob(command.Key, bytes, now) };
-        }
-
-        AddCommand(_replicas[group], command, new Waiter(WaiterKind.Client, token), now, output);
+        AddLimited((token, group, request), command, now, output);
     }
 
-    /// <summary>Refuses a change whose jobs could not be stored or sent. If it has to read the schedule, it adds the
-    /// size of its meta to <paramref name="bytes"/>.</summary>
-    private ErrorCode RefusalOf(GroupId group, ScheduleCommand command, ref int bytes, MonoMs now, NodeOutput output)
+    /// <summary>Refuses a change whose jobs could not be stored or sent.</summary>
+    private ErrorCode RefusalOf(GroupId group, ScheduleCommand command, MonoMs now, NodeOutput output)
     {
         if (command is not (PauseSchedule or DeleteSchedule) && Engine.IsStorageFull(group))
         {
@@ -69,12 +62,8 @@ public sealed partial class NodeCore
         }
 
         var row = ScheduleTable.Decode(view.Row);
-        bytes += row.Definition.Content.Meta.Length;
         return ScheduleRounds.IsRouteDeleted(Routes, row) ? ErrorCode.RouteDeleted : ErrorCode.None;
     }
-
-    private DatabaseTerms AdmitJob(JobKey key, int bytes, MonoMs now) =>
-        new(0, 0, _usage.Admit(key.Database, bytes, now));
 
     private void AdvanceSchedules(MonoMs now, NodeOutput output)
     {
@@ -141,10 +130,21 @@ public sealed partial class NodeCore
             _openRounds.Add(waiter.Token, rounds);
         }
 
-        foreach (var (command, jobBytes) in planned)
+        foreach (var (command, growth) in planned)
         {
-            var terms = command.Occurrence is null ? default : AdmitJob(command.Key, jobBytes, now);
-            AddCommand(replica, command with { Salt = _salts.Next(), Terms = terms }, waiter, now, output);
+            var reserved = default(Reservation);
+            var verdict = command.Occurrence is null
+                ? ErrorCode.None
+                : _usage.Reserve(_usage.RoomOf(command.Key.Database, now), growth, now, ref reserved);
+            if (verdict == DatabaseUsage.MustWait)
+            {
+                // The next round plans this step again.
+                OnScheduleAnswer(waiter.Token, verdict, now);
+                continue;
+            }
+
+            var step = command with { Salt = _salts.Next(), Terms = new DatabaseTerms(0, 0, verdict) };
+            AddCommand(replica, step, waiter with { Reserved = reserved }, now, output);
         }
 
         return planned.Count;

@@ -18,7 +18,7 @@ public sealed partial class NodeCore
     /// <summary>Whether a turn now would produce output.</summary>
     public bool HasWork(MonoMs now) =>
         _open.Count > 0 || !_lists.IsEmpty || _scans.Count > 0 || _hasSystemNews || Engine.HasWork
-        || Trigger.NextDeadline <= now || _nextRoundAt <= now || NextUpkeep <= now;
+        || Trigger.NextDeadline <= now || _nextRoundAt <= now || NextUpkeep <= now || HasRoomWork;
 
     /// <summary>Returns a one-line summary of the node's pending work, for logs and traces.</summary>
     public string Describe(MonoMs now) =>
@@ -29,7 +29,7 @@ public sealed partial class NodeCore
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
     public MonoMs NextDeadline(MonoMs now) => MonoMs.Min(
         Engine.NextDeadline,
-        Trigger.NextDeadline,
+        MonoMs.Min(Trigger.NextDeadline, NextRoomPoll(now)),
         Gate.NextDeadline(now),
         MonoMs.Min(MonoMs.Min(NextRouteWait(), _nextRoundAt), NextUpkeep),
         _granter?.NextDeadline(now) ?? MonoMs.Never);
@@ -42,13 +42,14 @@ public sealed partial class NodeCore
         AdvanceTrigger(now, output);
         AdvanceSystem(now, output);
         AdvanceRouteWaits(now, output);
-        AdvanceUsage(now, output);
         AdvanceUpkeep(now, output);
+        AdvanceUsage(now, output);
         ProposeAll(now, output);
         Engine.Advance(new TurnContext(now, Clock.Own(now), Clock.Wall(now)), output.Engine);
         TakeLost(output, now);
         TakeReadings(output, now);
         TakeRoleChanges(output, now);
+        ReleaseDeposed(output);
         TakeReads(now, output);
         AdvanceLists(now, output);
         if (_checkpoints.HasNews || now >= _nextCheckpointSearch)
@@ -124,6 +125,7 @@ public sealed partial class NodeCore
     {
         _applied.Clear();
         replica.Apply(entry, _applied);
+        OnUsageApplied(replica);
         replica.Changes.Add(entry.Index, _applied.Changes.All, now);
         AppliedObserver?.Invoke(replica, entry, _applied);
         OnEffects(replica, core, entry, now);

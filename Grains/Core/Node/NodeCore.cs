@@ -28,7 +28,6 @@ public sealed partial class NodeCore
         Engine = engine;
         Clock = new DueClock(engine.Self, options.Clock);
         Routes = new RouteTable { Databases = new DatabaseTable { Defaults = options.Databases } };
-        _usage = new DatabaseUsage(Routes, options.Databases, UseOf);
         Gate = new RouteGate(options.Gate, engine.Self, incarnation, draws.Next(), Routes);
         var trigger = options.Trigger with
         {
@@ -40,6 +39,8 @@ public sealed partial class NodeCore
         _changeMemory = new ChangeMemory(options.ChangeBytesMax);
         _planner = new SchedulePlanner(options.TimeZones);
         _salts = new SplitMix64(draws.Next());
+        _usageRounds = new UsageRounds(draws.Next());
+        _usage = new DatabaseUsage(Routes, options.Databases, UseOf, _usageRounds);
     }
 
     public MultiRaft Engine { get; }

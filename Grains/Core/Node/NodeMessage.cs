@@ -25,6 +25,9 @@ public enum NodeMessageKind : byte
 
     /// <summary>A deposed leader lists inherited claims whose attempts it still runs; see OpenAttempts.</summary>
     OpenAttempts = 7,
+
+    /// <summary>A question for the usage of one database, or its answer; see UsageCheck.</summary>
+    UsageCheck = 8,
 }
 
 /// <summary>A message between nodes outside Raft. It may be lost or duplicated. For leases, <paramref name="Group"/> is
@@ -40,8 +43,10 @@ public readonly record struct NodeMessage(
     /// <summary>Returns the lowest feature level at which a kind may be sent.</summary>
     public static FeatureLevel LevelOf(NodeMessageKind kind)
     {
-        Invariant.Require(kind is >= NodeMessageKind.LeaseRequest and <= NodeMessageKind.OpenAttempts);
-        return kind == NodeMessageKind.OpenAttempts ? FeatureLevel.OpenAttempts : FeatureLevel.First;
+        Invariant.Require(kind is >= NodeMessageKind.LeaseRequest and <= NodeMessageKind.UsageCheck);
+        return kind == NodeMessageKind.UsageCheck ? FeatureLevel.UsageChecks
+            : kind == NodeMessageKind.OpenAttempts ? FeatureLevel.OpenAttempts
+            : FeatureLevel.First;
     }
 
     /// <summary>Encodes the message.</summary>
@@ -86,7 +91,7 @@ public readonly record struct NodeMessage(
         }
 
         message = new NodeMessage(kind, from, group, replica, bytes.Slice(start, length)) { Level = level };
-        var isKnown = kind is >= NodeMessageKind.LeaseRequest and <= NodeMessageKind.OpenAttempts;
+        var isKnown = kind is >= NodeMessageKind.LeaseRequest and <= NodeMessageKind.UsageCheck;
         return isKnown ? ErrorCode.None : ErrorCode.MalformedFormat;
     }
 }

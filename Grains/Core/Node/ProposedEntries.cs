@@ -51,6 +51,19 @@ public sealed class ProposedEntries
         return isOurs;
     }
 
+    /// <summary>Removes the reservations from all waiters, and passes each to <paramref name="release"/>.</summary>
+    internal void TakeReservations(Action<Reservation> release)
+    {
+        foreach (var (_, _, waiters) in _waiting)
+        {
+            for (var i = 0; i < waiters.Count; i++)
+            {
+                release(waiters[i].Reserved);
+                waiters[i] = waiters[i] with { Reserved = default };
+            }
+        }
+    }
+
     public IReadOnlyList<ProposedEntry> TakeAll()
     {
         var all = _waiting.ToArray();

@@ -63,7 +63,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
     /// <summary>Plans a round. The caller proposes each command, and reports its result.</summary>
     /// <returns>The commands, each with the size of the job that it may create.</returns>
-    public List<(AdvanceSchedule Command, int JobBytes)> Plan(MonoMs now, UnixMs time)
+    public List<(AdvanceSchedule Command, DatabaseUse Growth)> Plan(MonoMs now, UnixMs time)
     {
         var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, RowsMax) : [];
         if (NeedsRetime && now >= _nextRetime)
@@ -72,13 +72,13 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
             keys.AddRange(FindOfOtherEdition());
         }
 
-        var (commands, bytes) = (new List<(AdvanceSchedule, int)>(keys.Count), 0);
+        var (commands, bytes) = (new List<(AdvanceSchedule, DatabaseUse)>(keys.Count), 0);
         for (var i = 0; i < keys.Count && bytes < MetaBytesMax; i++)
         {
             var row = vnode.Schedules.Find(keys[i]);
             Invariant.Require(row is not null);
             var command = planner.Plan(keys[i], row, time) with { IsRouteDeleted = IsRouteDeleted(routes, row) };
-            commands.Add((command, keys[i].Bytes.Length + row.Definition.Content.Meta.Length));
+            commands.Add((command, Growth.OfOccurrence(keys[i], row)));
             bytes += row.Definition.Content.Meta.Length;
         }
 

@@ -52,6 +52,9 @@ internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
     /// <summary>Makes an operation continue at its stored cursor.</summary>
     public void Discard(OperationRow operation) => _planners[operation.Start] = jobs.PlannerOf(operation);
 
+    /// <summary>Makes an operation continue at the cursor that it has after its open step.</summary>
+    public void Shorten(OperationRow operation) => _planners.Remove(operation.Start);
+
     /// <summary>Makes all operations continue at their stored cursors, because a step was lost.</summary>
     public void Reset() => _planners.Clear();
 }

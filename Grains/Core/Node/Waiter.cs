@@ -21,4 +21,8 @@ public enum WaiterKind
 
 /// <summary>Who waits for the result of a proposed command. The token is unique among the waiters of its kind.
 /// </summary>
-public readonly record struct Waiter(WaiterKind Kind, ulong Token);
+public readonly record struct Waiter(WaiterKind Kind, ulong Token)
+{
+    /// <summary>The room that the command holds in its database until its result is known.</summary>
+    internal Reservation Reserved { get; init; }
+}

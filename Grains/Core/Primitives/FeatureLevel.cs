@@ -54,6 +54,17 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// at the same moment can both succeed.</summary>
     public static readonly FeatureLevel CheckedStarts = new(2);
 
+    /// <summary>A full database also refuses a redrive, a restore, and a larger version of a job or schedule. Below
+    /// this level it refuses only new jobs and schedules.</summary>
+    public static readonly FeatureLevel GrowthLimits = new(2);
+
+    /// <summary>Nodes ask each other before a database reaches a limit. Below this level they only report, and each
+    /// node may fill the remaining room.</summary>
+    public static readonly FeatureLevel UsageChecks = new(2);
+
+    /// <summary>One command backfills many times. Below this level each time needs its own command.</summary>
+    public static readonly FeatureLevel BackfillRuns = new(2);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(2);
 

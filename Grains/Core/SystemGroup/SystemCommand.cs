@@ -72,7 +72,10 @@ public sealed record SystemCommand
     /// <summary>Put, patch: the fields to set; the others stay as they are when the command is applied.</summary>
     public RouteFields Fields { get; init; } = RouteFields.All;
 
-    /// <summary>Put, patch: the leader's default limit of routes per database; 0 for no limit.</summary>
+    /// <summary>Restore: whether the limit of the route's database applies.</summary>
+    public bool ChecksLimits { get; init; }
+
+    /// <summary>Put, patch, restore: the leader's default limit of routes per database; 0 for no limit.</summary>
     public int RoutesMax { get; init; }
 
     /// <summary>Put database: the record; its revision is ignored.</summary>
@@ -117,7 +120,8 @@ public sealed record SystemCommand
             Invariant.Require(Kind is >= SystemCommandKind.PutRoute and <= SystemCommandKind.DeleteKey);
             var setsOnDead = Route is { OnDead.IsEmpty: false }
                 || (Kind == SystemCommandKind.PatchRoute && (Fields & RouteFields.OnDead) != 0);
-            return Kind is SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey ? FeatureLevel.ApiKeys
+            return ChecksLimits ? FeatureLevel.GrowthLimits
+                : Kind is SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey ? FeatureLevel.ApiKeys
                 : setsOnDead ? FeatureLevel.OnDead
                 : FeatureLevel.First;
         }

@@ -14,6 +14,9 @@ public static class SystemCommandCodec
     /// <summary>The maximum number of changes in one grant.</summary>
     public const int LeasesMax = 4_096;
 
+    /// <summary>Added to the kind of a restore that checks the limit of its database.</summary>
+    private const byte LimitsFlag = 0x80;
+
     /// <summary>Writes an entry.</summary>
     /// <exception cref="InvariantViolationException">There are no commands, or too many.</exception>
     public static void Write(ByteWriter writer, ReadOnlySpan<SystemCommand> commands)
@@ -68,7 +71,7 @@ public static class SystemCommandCodec
 
     private static void Write(ByteWriter writer, SystemCommand command)
     {
-        writer.U8((byte)command.Kind);
+        writer.U8((byte)((byte)command.Kind | (command.ChecksLimits ? LimitsFlag : 0)));
         writer.U128(command.RequestId.Value);
         writer.VarI64(command.Time.Value);
         switch (command.Kind)
@@ -82,6 +85,11 @@ public static class SystemCommandCodec
             case SystemCommandKind.RestoreRoute:
                 RouteCodec.Write(writer, command.Route!);
                 writer.VarI64(command.NumbersFrom.Value);
+                if (command.ChecksLimits)
+                {
+                    writer.VarInt(command.RoutesMax);
+                }
+
                 break;
             case SystemCommandKind.PutDatabase:
                 DatabaseCodec.Write(writer, command.Database!);
@@ -123,9 +131,12 @@ public static class SystemCommandCodec
 
     private static SystemCommand? Read(ref ByteReader reader)
     {
+        var kind = reader.U8();
+        var checksLimits = kind == ((byte)SystemCommandKind.RestoreRoute | LimitsFlag);
         var head = new SystemCommand
         {
-            Kind = (SystemCommandKind)reader.U8(),
+            Kind = checksLimits ? SystemCommandKind.RestoreRoute : (SystemCommandKind)kind,
+            ChecksLimits = checksLimits,
             RequestId = new RequestId(reader.U128()),
             Time = new UnixMs(reader.VarI64()),
         };
@@ -145,6 +156,7 @@ public static class SystemCommandCodec
                 {
                     Route = RouteCodec.Read(ref reader),
                     NumbersFrom = new LogIndex(reader.VarI64()),
+                    RoutesMax = checksLimits ? reader.VarInt() : 0,
                 };
             case SystemCommandKind.PutDatabase:
                 return head with { Database = DatabaseCodec.Read(ref reader), IfMatch = ReadOptional(ref reader) };

@@ -75,6 +75,11 @@ public sealed partial class SystemStateMachine
             return new JobAnswer(ErrorCode.VNodeFull);
         }
 
+        if (command.ChecksLimits && IsDatabaseFull(command, present, stored))
+        {
+            return new JobAnswer(ErrorCode.DatabaseRoutesFull);
+        }
+
         Write(stored with
         {
             Revision = number,

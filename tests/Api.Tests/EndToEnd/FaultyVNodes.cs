@@ -18,7 +18,11 @@ internal sealed class FaultyVNodes(IVNodes real, FaultyVNodes.Switches switches)
     public bool MayBegin(string database, int count, long bytes, out int retryAfterMs) =>
         real.MayBegin(database, count, bytes, out retryAfterMs);
 
-    public Task<JobAnswer[]> AskAllAsync(IReadOnlyList<JobRequest> requests) => real.AskAllAsync(requests);
+    public Task<JobAnswer[]> AskAllAsync(IReadOnlyList<JobRequest> requests)
+    {
+        switches.BatchedCount += requests.Count;
+        return real.AskAllAsync(requests);
+    }
 
     public Task<JobAnswer> ListAsync(VNodeId vnode, JobListRequest request) => real.ListAsync(vnode, request);
 
@@ -46,6 +50,9 @@ internal sealed class FaultyVNodes(IVNodes real, FaultyVNodes.Switches switches)
 
     internal sealed class Switches
     {
+        /// <summary>The number of requests that were sent in batches.</summary>
+        public int BatchedCount { get; set; }
+
         /// <summary>Queries of this kind do not reach the last vnode.</summary>
         public QueryKind? LostByLastVNode { get; set; }
 

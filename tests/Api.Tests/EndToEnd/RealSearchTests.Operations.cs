@@ -148,10 +148,9 @@ public sealed partial class RealSearchTests
     [InlineData("cancel a", "run a", true)]
     [InlineData("run", "delete a", true)]
     [InlineData("redrive a", "move", true)]
-    [InlineData("redrive a", "cancel a", true)]
     [InlineData("move a", "cancel b", false)]
     [InlineData("cancel a", "delete a", false)]
-    public async Task Conflicting_operations_do_not_overlap(string first, string next, bool isRefused)
+    public async Task A_move_or_run_does_not_overlap_with_another_operation(string first, string next, bool isRefused)
     {
         var db = $"overlap-{first}-{next}".Replace(' ', '-');
         await RunAsync(db, BodyOf(first));

@@ -19,7 +19,8 @@ public sealed class CodecTests
             Assert.True(batch.TryAdd(command));
         }
 
-        var all = Samples().Concat(ScheduleCodecTests.Samples).Concat(Search.SearchCodecTests.Samples);
+        var all = Samples().Concat(ScheduleCodecTests.Samples).Concat(Search.SearchCodecTests.Samples)
+            .Append(BackfillTests.Sample);
         Assert.Equal(Enum.GetValues<JobCommandKind>(), all.Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }

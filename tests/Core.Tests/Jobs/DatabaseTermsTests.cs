@@ -52,6 +52,24 @@ public sealed class DatabaseTermsTests
         Assert.Null(_vnode.Get("b"));
     }
 
+    [Theory]
+    [InlineData(1, ErrorCode.None, ErrorCode.None)]
+    [InlineData(2, ErrorCode.DatabaseBytesFull, ErrorCode.DatabaseJobsFull)]
+    public void Only_level_2_refuses_a_larger_job_and_a_redrive(ushort level, ErrorCode put, ErrorCode redrive)
+    {
+        _vnode.Level = new FeatureLevel(level);
+        _vnode.Create("a", delayMs: 5_000);
+        _vnode.Create("dead");
+        _vnode.OnVersion(JobCommandKind.RouteGone, "dead");
+        var larger = _vnode.UpsertOf("a") with { Content = _vnode.CreateOf("a", meta: "mm").Content };
+
+        var answers = _vnode.ApplyAll(
+            larger with { Terms = new(0, 0, ErrorCode.DatabaseBytesFull) },
+            _vnode.AskOf(JobCommandKind.Redrive, "dead") with { Terms = new(0, 0, ErrorCode.DatabaseJobsFull) });
+
+        Assert.Equal((put, redrive), (answers[0].Code, answers[1].Code));
+    }
+
     [Fact]
     public void Uses_are_counted_by_database_and_survive_a_restart()
     {

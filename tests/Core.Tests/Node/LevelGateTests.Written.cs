@@ -21,7 +21,7 @@ public sealed partial class LevelGateTests
         JobCommandKind: Create Upsert Cancel RunNow Redrive Claim Outcome Expire RouteGone Refile
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
-          BuildIndex=1 PutOperation=1 AdvanceOperation=1
+          BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2
         JobCommand: Time RequestId Terms
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -39,7 +39,7 @@ public sealed partial class LevelGateTests
         RestoreJobs: Salt RouteRevision Block
         ScheduleCommand: IfMatch RouteRevision Salt
         PutSchedule: Definition OnlyCreates
-        BackfillSchedule: Occurrence Range
+        BackfillSchedule: Occurrence Range Later=2
         RestoreSchedule: Row NumbersFrom
         AdvanceSchedule: Step Occurrence Skipped Next Missed ZoneEdition IsZoneUnknown IsRouteDeleted Salt
         ScheduleDefinition: Timetable Content Missed MissedWindowMs Overlap JitterMs KeepLast
@@ -60,7 +60,7 @@ public sealed partial class LevelGateTests
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         JobRequestKind: Create Upsert Cancel Get RunNow Redrive Move Restore GetSchedule=1 ChangeSchedule=1
-        JobRequest: Kind Key RequestId TriggerTime DelayMs Content RouteRevision IfMatch
+        JobRequest: Kind Key RequestId TriggerTime DelayMs Content RouteRevision IfMatch ChecksLimits=2
         JobListRequest: Database Collection IsBackup After State Route From ToExclusive RowsMax JobsMax BytesMax
           IsOfSchedules
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
@@ -84,7 +84,7 @@ public sealed partial class LevelGateTests
           AdmitNode RetireNode GrantLeases PatchRoute PutDatabase RaiseLevel
           RestoreRoute CreateKey=1 DeleteKey=1
         SystemCommand: Kind RequestId Time Route Fields RoutesMax Database ApiKey=1 Key IfMatch IsForced
-          UnfinishedCount Refusal Name Node Incarnation SilentMs Level NumbersFrom Grant Leases
+          UnfinishedCount Refusal Name Node Incarnation SilentMs Level NumbersFrom Grant Leases ChecksLimits=2
         LeaseChange: Route Node Session Slots Rate
         Route: Key Revision Created WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs
           BackoffMaxMs Concurrency RatePerSecond IsPaused IsDeleting IsDeleteForced PrefersNew Method Headers
@@ -97,7 +97,7 @@ public sealed partial class LevelGateTests
         ApiKey: Id Name Revision Sha256 Scopes CreatedAt ExpiresAt
         NodeRecord: Node Name Incarnation IsRetired AdmittedAt
         NodeMessageKind: LeaseRequest LeaseResponse ForwardOutcomes FenceRequest FenceResponse DatabaseUsage
-          OpenAttempts=1
+          OpenAttempts=1 UsageCheck=2
         NodeMessage: Kind From Group Replica Body Level
         LeaseRequest: Node Incarnation Session Sequence AdoptedTerm AdoptedNumber LevelMax RouteRevision
           Demands
@@ -106,6 +106,7 @@ public sealed partial class LevelGateTests
         LeaseResponse: Node Session Sequence Number Code Term RouteRevision Grants
         RouteFence: Route Revision IsForced UnfinishedCount VNodes Floor Code
         DatabaseUse: Jobs Bytes
+        UsageCheck: Database Round IsAnswer Applied Pending
         PeerBatchHeader: From To Lane Session SentBytes SeenSession SeenBytes DueNow WallNow IsStorageFull
           Level
         Lane: Control Data
@@ -133,6 +134,6 @@ public sealed partial class LevelGateTests
         typeof(RaftMessageKind), typeof(RaftMessage), typeof(EntryKind), typeof(ConfigurationChangeKind),
         typeof(MemberKind), typeof(LogRecordKind), typeof(ScheduleDefinition), typeof(Timetable), typeof(ScheduleRow),
         typeof(SkipReason), typeof(OperationSpec), typeof(OperationRow), typeof(BulkAction), typeof(JobFilter),
-        typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms),
+        typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms), typeof(UsageCheck),
     ];
 }

@@ -18,6 +18,13 @@ public sealed partial class LevelGateTests
     private static readonly Dictionary<string, FeatureLevel> Gates = new()
     {
         ["NodeMessageKind.OpenAttempts"] = NodeMessage.LevelOf(NodeMessageKind.OpenAttempts),
+        ["NodeMessageKind.UsageCheck"] = NodeMessage.LevelOf(NodeMessageKind.UsageCheck),
+        ["JobCommandKind.BackfillRun"] = new BackfillSchedule { Later = [default] }.LevelNeeded,
+        ["BackfillSchedule.Later"] = new BackfillSchedule { Later = [default] }.LevelNeeded,
+        ["JobRequest.ChecksLimits"] =
+            new JobRequest { Kind = JobRequestKind.Restore, Key = default, ChecksLimits = true }.LevelNeeded,
+        ["SystemCommand.ChecksLimits"] =
+            new SystemCommand { Kind = SystemCommandKind.RestoreRoute, ChecksLimits = true }.LevelNeeded,
         ["JobContent.Trace"] = new JobContent { Trace = ATrace }.LevelNeeded,
         ["JobContent.Nominal"] = new JobContent { Nominal = new UnixMs(1) }.LevelNeeded,
         ["JobCommandKind.PutSchedule"] = new PutSchedule { Definition = null! }.LevelNeeded,

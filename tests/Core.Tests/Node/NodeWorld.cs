@@ -18,10 +18,10 @@ internal sealed class NodeWorld
     private readonly List<(NodeId From, NodeId To, bool IsBatch, byte[] Bytes)> _onTheWay = [];
     private ulong _token;
 
-    public NodeWorld(TriggerOptions? trigger = null, EngineOptions? engine = null)
+    public NodeWorld(TriggerOptions? trigger = null, EngineOptions? engine = null, int segmentBytes = 64 * 1024)
     {
         var options = Options with { Trigger = trigger ?? Options.Trigger, Engine = engine ?? Options.Engine };
-        Nodes = [.. Enumerable.Range(1, 3).Select(node => new TestNode(node, options))];
+        Nodes = [.. Enumerable.Range(1, 3).Select(node => new TestNode(node, options, segmentBytes))];
         var system = new Configuration(Enumerable.Range(1, 3).Select(node => VoterOn(node)));
         foreach (var node in Nodes)
         {

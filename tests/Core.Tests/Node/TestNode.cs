@@ -10,15 +10,16 @@ namespace TimeMachine.Core.Tests.Node;
 /// <summary>A whole node with a disk in memory; unless it hangs, every sync is done at once.</summary>
 internal sealed class TestNode
 {
-    private readonly LogOptions _log = new() { SegmentBytes = 64 * 1024, SlotsMax = 16, ReserveBytes = 64 * 1024 };
+    private readonly LogOptions _log;
     private readonly TestDisk _disk;
     private readonly NodeOutput _output = new();
     private readonly Queue<ApplyRange> _toApply = new();
     private long _newestWritten;
     private long _newestSynced;
 
-    public TestNode(int node, NodeOptions options)
+    public TestNode(int node, NodeOptions options, int segmentBytes = 64 * 1024)
     {
+        _log = new LogOptions { SegmentBytes = segmentBytes, SlotsMax = 16, ReserveBytes = segmentBytes };
         Id = new NodeId(node);
         _disk = new TestDisk(_log.SegmentBytes);
         var log = LogRecovery.Recover(_log, [], default).Log!;

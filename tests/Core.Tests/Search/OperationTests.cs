@@ -106,8 +106,8 @@ public sealed class OperationTests
     [Theory]
     [InlineData(BulkAction.Move, BulkAction.Cancel, "", true)]
     [InlineData(BulkAction.Delete, BulkAction.Run, "invoices", true)]
-    [InlineData(BulkAction.Redrive, BulkAction.Cancel, "", true)]
-    [InlineData(BulkAction.Delete, BulkAction.Redrive, "", true)]
+    [InlineData(BulkAction.Redrive, BulkAction.Cancel, "", false)]
+    [InlineData(BulkAction.Run, BulkAction.Redrive, "", true)]
     [InlineData(BulkAction.Move, BulkAction.Cancel, "other", false)]
     [InlineData(BulkAction.Cancel, BulkAction.Delete, "", false)]
     public void A_start_is_refused_if_it_conflicts_with_one_that_the_front_has_not_seen(

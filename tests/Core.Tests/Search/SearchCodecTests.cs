@@ -65,7 +65,7 @@ public sealed class SearchCodecTests
         {
             Operation = CommandNumber.At(new LogIndex(1), 2),
             Cursor = Position,
-            Items = [new OperationItem(Key, new UnixMs(9), HasRoute: true)],
+            Items = [new OperationItem(Key, new UnixMs(9), MayWake: true)],
             Salt = 4,
             RouteRevision = new(5),
         },

@@ -27,6 +27,19 @@ public sealed class RouteRestoreTests
         Assert.True(desk.Apply(Put(ARoute("b"))).Version > answer.Version);
     }
 
+    [Theory]
+    [InlineData(true, ErrorCode.DatabaseRoutesFull)]
+    [InlineData(false, ErrorCode.None)]
+    public void A_full_database_refuses_a_further_route_if_the_restore_checks_limits(bool checks, ErrorCode code)
+    {
+        var desk = new SystemDesk();
+        desk.Apply(Put(ARoute("other")));
+
+        var answer = desk.Apply(Restore(StoredRoute()) with { ChecksLimits = checks, RoutesMax = 1 });
+
+        Assert.Equal(code, answer.Code);
+    }
+
     [Fact]
     public void A_route_keeps_on_dead_through_a_backup_and_a_restart()
     {

@@ -20,7 +20,7 @@ internal static class ScheduleMutants
             "existing is not null", "The job of the backfill is already removed when the schedule reaches its time."),
         new("schedule-count-ignored", "ScheduleRow.cs", "Definition.Timetable.Count - CreatedCount",
             "Definition.Timetable.Count - CreatedCount + 1"),
-        new("backfill-forgets-filled-ranges", "BackfillSchedule.cs", "row.Filled.Contains(Occurrence) || ", ""),
+        new("backfill-forgets-filled-ranges", "BackfillSchedule.cs", "row.Filled.Contains(occurrence) || ", ""),
         new("pause-leaves-a-claimed-job", "PauseSchedule.cs", "jobs.CancelAhead(row);", "")
         {
             Also = ("OccurrenceJobs.cs", "job.TriggerTime <= vnode.Time + vnode.Options.StopWaitMs", "job.InBacklog"),

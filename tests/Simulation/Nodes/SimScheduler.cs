@@ -90,11 +90,15 @@ public sealed class SimScheduler : ISimProcess
     {
         (null, _) or (_, < 4) => [new PutSchedule { Definition = _definitions.Next(row?.Definition) }],
         (_, 4) => [new RunSchedule()],
-        (_, 5 or 6) => [.. BackfillSchedule.For(key, row, TimelineOf(row), NextRange(), countMax: 4)],
+        (_, 5 or 6) => Backfill(BackfillSchedule.For(key, row, TimelineOf(row), NextRange(), countMax: 4)),
         (_, 7) => [new DeleteSchedule()],
         ({ State: ScheduleState.Paused }, _) or (_, 8) => [new ResumeSchedule()],
         _ => [new PauseSchedule()],
     };
+
+    /// <summary>A leader refuses a run if the cluster's level is too low for it.</summary>
+    private List<ScheduleCommand> Backfill(List<BackfillSchedule> times) =>
+        times.Count > 0 && _draws.Chance(1, 2) ? [BackfillSchedule.Join([.. times])] : [.. times];
 
     private TimeRange NextRange() => new(Now - _draws.Between(1_000, 90_000), Now);
 

@@ -59,7 +59,7 @@ public sealed record AdvanceOperation : JobCommand
         {
             writer.Bytes(item.Key.Bytes);
             writer.VarI64(item.Due.Value);
-            writer.Bool(item.HasRoute);
+            writer.Bool(item.MayWake);
         }
     }
 
@@ -155,11 +155,11 @@ public sealed record AdvanceOperation : JobCommand
     private bool Change(ApplyContext vnode, OperationSpec spec, OperationItem item, JobRow row) => spec.Action switch
     {
         BulkAction.Cancel => Run(vnode, new CancelJob { Key = item.Key }, row),
-        BulkAction.Run => item.HasRoute && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
-        BulkAction.Redrive => item.HasRoute && Run(vnode, new RedriveJob { Key = item.Key }, row),
+        BulkAction.Run => item.MayWake && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
+        BulkAction.Redrive => item.MayWake && Run(vnode, new RedriveJob { Key = item.Key }, row),
 
         // A retrying job may have reached its recipient, so it is moved only if the filter names that state.
-        BulkAction.Move => item.HasRoute && spec.Filter.States.Contains(row.State)
+        BulkAction.Move => item.MayWake && spec.Filter.States.Contains(row.State)
             && row.Due + spec.ByMs <= Time + HorizonMs
             && Run(vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = row.Due + spec.ByMs }, row),
         BulkAction.Delete => Delete(vnode, item.Key, row),

@@ -1,20 +1,32 @@
+using System.Collections.Immutable;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Jobs.Commands;
 
-/// <summary>Creates the job of one past nominal time, unless that time has had one. The job is due now.
-/// <see cref="JobAnswer.IsNew"/> is true if it was created. The filled ranges make a repeat harmless, so the request is
-/// not remembered.</summary>
+/// <summary>Creates the jobs of consecutive past nominal times, except for times that have had one. The jobs are due
+/// now. The filled ranges make a repeat harmless, so the request is not remembered.</summary>
+/// <remarks>The command may handle only its first times. <see cref="JobAnswer.TriggerTime"/> is the last of them, and
+/// <see cref="JobAnswer.RestoredCount"/> is the number of new jobs.</remarks>
 public sealed record BackfillSchedule : ScheduleCommand
 {
-    public override JobCommandKind Kind => JobCommandKind.BackfillSchedule;
+    /// <summary>The most times of one command. Triggers wait while it is applied.</summary>
+    public const int TimesMax = 128;
 
+    public override JobCommandKind Kind =>
+        Later.IsEmpty ? JobCommandKind.BackfillSchedule : JobCommandKind.BackfillRun;
+
+    public override FeatureLevel LevelNeeded => Later.IsEmpty ? FeatureLevel.Schedules : FeatureLevel.BackfillRuns;
+
+    /// <summary>The first time.</summary>
     public Occurrence Occurrence { get; init; }
 
-    /// <summary>A range around the occurrence that has no other nominal time. It counts as filled afterwards.</summary>
+    /// <summary>A range around the first time that has no other nominal time. It counts as filled afterwards.</summary>
     public TimeRange Range { get; init; }
+
+    /// <summary>The times that follow the first one in the timetable, without a gap.</summary>
+    public ImmutableArray<Occurrence> Later { get; init; } = [];
 
     /// <summary>Returns a command for each time of a range, up to a limit. They are void if the schedule changes.
     /// </summary>
@@ -32,6 +44,23 @@ public sealed record BackfillSchedule : ScheduleCommand
         return commands;
     }
 
+    /// <summary>Joins the first commands that <see cref="For"/> has returned, as far as their ranges touch.</summary>
+    public static BackfillSchedule Join(ReadOnlySpan<BackfillSchedule> commands)
+    {
+        var later = new List<Occurrence>();
+        for (var i = 1; i < Math.Min(commands.Length, TimesMax); i++)
+        {
+            if (commands[i].Range.From != commands[i - 1].Range.To + 1)
+            {
+                break;
+            }
+
+            later.Add(commands[i].Occurrence);
+        }
+
+        return commands[0] with { Later = [.. later] };
+    }
+
     internal override bool NeedsRetention => false;
 
     internal static BackfillSchedule Read(in CommandHead head, ref ByteReader reader) => new()
@@ -41,39 +70,77 @@ public sealed record BackfillSchedule : ScheduleCommand
         Range = TimeRange.Read(ref reader),
     };
 
+    internal static BackfillSchedule? ReadRun(in CommandHead head, ref ByteReader reader) =>
+        Read(head, ref reader) with { Later = reader.List(TimesMax - 1, Occurrence.Read) } is { Later.Length: > 0 } run
+            ? run
+            : null;
+
     private protected override void WriteFields(ByteWriter writer)
     {
         base.WriteFields(writer);
         Occurrence.Write(writer);
         Range.Write(writer);
+        if (!Later.IsEmpty)
+        {
+            writer.List(Later, static (to, occurrence) => occurrence.Write(to));
+        }
     }
 
     private protected override JobAnswer Change(ApplyContext vnode, ScheduleRow? stored)
     {
-        var (row, nominal) = (stored!, Occurrence.Time);
-        if (nominal == default || nominal > Time || nominal < Range.From || nominal > Range.To)
+        var (row, answer) = (stored!, vnode.Done());
+        for (var i = 0; i <= Later.Length; i++)
         {
-            return new JobAnswer(ErrorCode.InvalidRequest);
+            var occurrence = i == 0 ? Occurrence : Later[i - 1];
+            var range = i == 0 ? Range : new TimeRange(answer.TriggerTime + 1, occurrence.Time);
+            var (refusal, next) = Fill(vnode, row, occurrence, range, Salt + (ulong)i);
+            if (refusal != ErrorCode.None)
+            {
+                // A refusal promises that nothing was changed. After the first time, the next request gets it.
+                answer = i == 0 ? new JobAnswer(refusal) : answer;
+                break;
+            }
+
+            var createdCount = answer.RestoredCount + (next is null ? 0 : 1);
+            (row, answer) = (next ?? row, answer with { TriggerTime = occurrence.Time, RestoredCount = createdCount });
+        }
+
+        if (answer.RestoredCount == 0)
+        {
+            return answer;
+        }
+
+        vnode.Schedules.Put(Key, stored, row);
+        return answer with { Version = vnode.Number, IsNew = true };
+    }
+
+    /// <returns>The schedule with the new job; null if no job was created.</returns>
+    private (ErrorCode Refusal, ScheduleRow? Next) Fill(
+        ApplyContext vnode, ScheduleRow row, Occurrence occurrence, TimeRange range, ulong salt)
+    {
+        var nominal = occurrence.Time;
+        if (nominal == default || nominal > Time || nominal < range.From || nominal > range.To)
+        {
+            return (ErrorCode.InvalidRequest, null);
         }
 
         if (row.Filled.HasForgotten(new TimeRange(nominal, nominal)))
         {
-            return new JobAnswer(ErrorCode.RangeForgotten);
+            return (ErrorCode.RangeForgotten, null);
         }
 
-        var (jobs, name) = (new OccurrenceJobs(vnode, Key), row.NameOf(Occurrence));
-        if (row.Filled.Contains(Occurrence) || jobs.Find(name) is not null)
+        var (jobs, name) = (new OccurrenceJobs(vnode, Key), row.NameOf(occurrence));
+        if (row.Filled.Contains(occurrence) || jobs.Find(name) is not null)
         {
-            return vnode.Done();
+            return (ErrorCode.None, null);
         }
 
         if (jobs.LimitOf(row, Terms) is not ErrorCode.None and var limit)
         {
-            return new JobAnswer(limit);
+            return (limit, null);
         }
 
-        var next = jobs.Create(row, name, nominal, Time, Salt);
-        vnode.Schedules.Put(Key, row, next with { Settled = row.Settled.With(FilledRange.Of(Range, Occurrence)) });
-        return vnode.Done() with { Version = vnode.Number, IsNew = true };
+        var next = jobs.Create(row, name, nominal, Time, salt);
+        return (ErrorCode.None, next with { Settled = row.Settled.With(FilledRange.Of(range, occurrence)) });
     }
 }

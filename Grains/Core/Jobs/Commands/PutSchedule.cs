@@ -71,6 +71,11 @@ public sealed record PutSchedule : ScheduleCommand
 
     private JobAnswer Replace(ApplyContext vnode, ScheduleRow stored)
     {
+        if (vnode.CheckGrowth(addsJob: false, addsBytes: Definition.Bytes > stored.Definition.Bytes) is { } refused)
+        {
+            return refused;
+        }
+
         var row = new OccurrenceJobs(vnode, Key).Withdraw(stored);
         row = Definition.Timetable.IsSameAs(row.Definition.Timetable) ? row : WithNewTimetable(row);
         row = row with { Version = vnode.Number, Definition = Definition, RouteRevision = RouteRevision };

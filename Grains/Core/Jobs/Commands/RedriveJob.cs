@@ -31,7 +31,7 @@ public sealed record RedriveJob : ClientCommand
             return vnode.Refused(ErrorCode.NotRedrivable, Key, row);
         }
 
-        if (CheckMemory(vnode, row) is { } refused)
+        if ((CheckMemory(vnode, row) ?? vnode.CheckGrowth(addsJob: true, addsBytes: false)) is { } refused)
         {
             return refused;
         }

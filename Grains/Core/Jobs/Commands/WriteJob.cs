@@ -91,9 +91,11 @@ public abstract record WriteJob : ClientCommand
             return new JobAnswer(ErrorCode.InvalidRequest);
         }
 
-        // A database at its limit accepts no new job, but its unfinished jobs may still be replaced.
+        // A database at its limit accepts no new job, but an unfinished job may be replaced by one that is no larger.
         var isOverLimit = old is not { IsUnfinished: true } && Terms.Refusal != ErrorCode.None;
+        var isLarger = old is not null && Growth.BytesOf(Key, Content) > Growth.BytesOf(Key, old.Content);
         return vnode.Fences.Check(Content.Route, RouteRevision)
+            ?? vnode.CheckGrowth(addsJob: false, addsBytes: isLarger)
             ?? (isOverLimit ? new JobAnswer(Terms.Refusal)
             : vnode.Jobs.IsFull(Key, Content, old) ? new JobAnswer(ErrorCode.VNodeFull)
             : null);

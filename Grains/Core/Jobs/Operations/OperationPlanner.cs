@@ -50,7 +50,7 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     {
         _found.Clear();
         _search.Step(ItemsMax - _items.Count, _found, BytesMax);
-        _found.ForEach(job => Add(job.Key, job.Row, hasRoute));
+        _found.ForEach(job => Add(job.Key, job.Row, JobPosition.Of(job.Key, job.Row!), hasRoute));
         return _search.IsAtEnd;
     }
 
@@ -58,14 +58,14 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     {
         var keys = new List<JobKey>();
         _marksAfter = vnode.Operations.ScanMarks(operation, _marksAfter, MarksPerRead, keys);
-        keys.ForEach(key => Add(key, vnode.Jobs.Find(key), hasRoute));
+        keys.ForEach(key => Add(key, vnode.Jobs.Find(key), JobPosition.End, hasRoute));
         return _marksAfter.IsEmpty;
     }
 
-    private void Add(JobKey key, JobRow? row, Func<RouteKey, bool> hasRoute)
+    private void Add(JobKey key, JobRow? row, JobPosition position, Func<RouteKey, bool> hasRoute)
     {
         var due = row is { IsUnfinished: true } ? row.Due : default;
-        _items.Add(new OperationItem(key, due, row is not null && hasRoute(row.Route)));
+        _items.Add(new OperationItem(key, due, row is not null && hasRoute(row.Route)) { Position = position });
         _bytes += key.Bytes.Length + (row?.Content.Meta.Length ?? 0);
     }
 }

@@ -8,7 +8,6 @@ namespace TimeMachine.Core.Jobs.Operations;
 public sealed record OperationSpec
 {
     private const int VNodesMax = 4_096;
-    private static readonly StateSet Sendable = StateSet.Unfinished.With(JobState.Dead).With(JobState.Unknown);
 
     /// <summary>Unique within the database.</summary>
     public required UInt128 Id { get; init; }
@@ -38,18 +37,14 @@ public sealed record OperationSpec
     /// <summary>Whether the operation exists to keep its jobs from being sent.</summary>
     public bool IsRemoval => Action is BulkAction.Cancel or BulkAction.Delete;
 
-    /// <summary>Returns whether two operations of a database must not run together.</summary>
+    /// <summary>Returns whether two operations of a database must not run together. A move or a run changes which jobs
+    /// the other's filter selects.</summary>
     public bool ConflictsWith(OperationSpec other)
     {
         var (mine, theirs) = (Filter.Collection, other.Filter.Collection);
-        return (mine.Length == 0 || theirs.Length == 0 || mine == theirs) && (Disturbs(other) || other.Disturbs(this));
+        return (mine.Length == 0 || theirs.Length == 0 || mine == theirs)
+            && (Action is BulkAction.Move or BulkAction.Run || other.Action is BulkAction.Move or BulkAction.Run);
     }
-
-    /// <summary>A move or a run changes which jobs another filter selects. A redrive makes jobs unfinished that a
-    /// cancel or a delete would then miss.</summary>
-    private bool Disturbs(OperationSpec other) => Action is BulkAction.Move or BulkAction.Run
-        || (Action == BulkAction.Redrive && other.IsRemoval
-            && !other.Filter.PossibleStates.Intersect(Sendable).IsEmpty);
 
     internal static OperationSpec Read(ref ByteReader reader)
     {

@@ -49,6 +49,17 @@ public sealed record ScheduleDefinition
     /// <summary>How many finished occurrences are kept: 1 to <see cref="KeepLastMax"/>.</summary>
     public int KeepLast { get; init; } = 1;
 
+    /// <summary>The size of the parts that can be large: the timetable and the content.</summary>
+    internal int Bytes
+    {
+        get
+        {
+            var writer = new ByteWriter();
+            Timetable.Write(writer);
+            return writer.Length + Content.Route.Bytes.Length + Content.Meta.Length;
+        }
+    }
+
     /// <summary>Returns the delay of all jobs of a schedule, in ms. It differs between schedules, but not between the
     /// occurrences of one, so they keep their order and their distance.</summary>
     public long DelayMsOf(JobKey schedule) => (long)(schedule.Hash % (ulong)(JitterMs + 1));

@@ -27,10 +27,10 @@ internal sealed class JobIndex(IRowStore store)
     public bool IsComplete => _builtBelow is null;
 
     /// <summary>Returns the approximate size of a job's entries by tag.</summary>
-    public static long TagBytesOf(JobKey key, JobRow row) => row.Content.Tags.IsEmpty
+    public static long TagBytesOf(JobKey key, JobContent content) => content.Tags.IsEmpty
         ? 0
-        : row.Content.Tags.Bytes.Length
-            + (row.Content.Tags.Count * (long)(key.Bytes.Length + row.Route.IdBytes.Length + EntryBytes));
+        : content.Tags.Bytes.Length
+            + (content.Tags.Count * (long)(key.Bytes.Length + content.Route.IdBytes.Length + EntryBytes));
 
     /// <summary>Returns the prefix of the entries for one state and tag. The rank, the collection and the id follow.
     /// </summary>

@@ -152,8 +152,8 @@ public sealed partial class ScheduleChecker(
                 break;
             default:
                 reach.Hit(Reach.Backfilled, asked is BackfillSchedule ? 1 : 0);
-                var created = applied.Events.Single(happened => happened.Kind == ScheduleEventKind.Created);
-                Created(schedule!, created, applied, isRun: asked is RunSchedule);
+                applied.Events.FindAll(happened => happened.Kind == ScheduleEventKind.Created)
+                    .ForEach(created => Created(schedule!, created, applied, isRun: asked is RunSchedule));
                 break;
         }
     }
