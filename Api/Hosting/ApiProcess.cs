@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.Extensions.Configuration.Json;
 using Microsoft.Extensions.Configuration.Memory;
+using TimeMachine.Api.Logging;
 using TimeMachine.Api.Tls;
 
 namespace TimeMachine.Api.Hosting;
@@ -126,6 +127,7 @@ internal static class ApiProcess
         // The process responds to probes while it searches for the cluster.
         builder.Services.Configure<HostOptions>(host => host.ServicesStartConcurrently = true);
         EndingServer.Wrap(builder.Services);
+        builder.Logging.AddLimits();
         builder.Services.AddSingleton<MetricsEndpoint>();
         builder.Services.AddHostedService<CertificateWatch>();
         builder.Services.AddTimeMachineApi(api);
