@@ -77,6 +77,8 @@ add_missing_key() {
 
 write_config() {
     local provider=sqlite connection="Data Source=$data/cluster.db" sections key_file=${encryption_key:+$data/encryption.key}
+    [[ -z $key_file || ! -s $key_file ]] || cmp -s "$encryption_key" "$key_file" \
+        || fail "$key_file holds another key: move it away, or name it with --encryption-key"
     sections=$(write_key)
     if [[ -n $postgres ]]; then
         provider=postgresql connection=$postgres
