@@ -22,7 +22,7 @@ using TimeMachine.Api.Http;
 namespace TimeMachine.Api;
 
 /// <summary>The REST interface, for a web application that has an <see cref="IGrainFactory"/>.</summary>
-public static class TimeMachineApi
+public static partial class TimeMachineApi
 {
     /// <summary>Room for three percent-encoded names of 256 code points, and a query.</summary>
     private const int RequestLineBytesMax = 32 * 1024;

@@ -23,7 +23,14 @@ public static class TimeMachineSiloExtensions
     {
         ArgumentNullException.ThrowIfNull(silo);
         ArgumentNullException.ThrowIfNull(options);
-        ArgumentException.ThrowIfNullOrEmpty(options.CallToken);
+        if (options.CallToken.Length == 0 || options.RouteKeys.Count == 0)
+        {
+            throw new ArgumentException(
+                "A node needs a secret CallToken and at least one of RouteKeys, the same on all nodes. See "
+                    + "docs/upgrade.md.",
+                nameof(options));
+        }
+
         ArgumentException.ThrowIfNullOrEmpty(options.AuditCategory);
         var services = silo.Services;
         services.AddSingleton(options);
@@ -36,6 +43,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeMetrics>(provider, options.Node));
         services.AddSingleton<NodeService>();
         services.AddSingleton<INode>(provider => provider.GetRequiredService<NodeService>());
+        DeprecatedNode.AddTo(services);
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
             provider => provider.GetRequiredService<NodeService>());
         silo.AddOutgoingGrainCallFilter<NodeCallFilter>();

@@ -101,7 +101,7 @@ internal sealed partial class SchemaFilter : ISchemaFilter
         (field.Type, field.Format) = form == DataType.Text ? (JsonSchemaType.String, null) : (field.Type, field.Format);
         if (form == DataType.DateTime)
         {
-            var ms = new OpenApiSchema { Type = field.Type, Format = "int64", Minimum = "100000000000" };
+            var ms = new OpenApiSchema { Type = field.Type, Format = "int64", Minimum = "1" };
             field.OneOf = [ms, new OpenApiSchema { Type = JsonSchemaType.String, Format = "date-time" }];
             (field.Type, field.Format) = (null, null);
         }

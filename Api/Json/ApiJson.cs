@@ -49,6 +49,7 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(KeySpecRequest))]
 [JsonSerializable(typeof(KeysResponse))]
 [JsonSerializable(typeof(NodesResponse))]
+[JsonSerializable(typeof(ServersResponse))]
 [JsonSerializable(typeof(OperationResponse))]
 [JsonSerializable(typeof(OperationSpecRequest))]
 [JsonSerializable(typeof(OperationsResponse))]

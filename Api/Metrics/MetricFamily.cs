@@ -12,7 +12,7 @@ internal sealed class MetricFamily
     private const int SeriesMax = 2_000;
 
     private const string OverflowLabel = "overflow=\"true\"";
-    private readonly MetricName _name;
+    private readonly MetricName[] _names;
     private readonly double[] _bounds;
     private readonly bool _isObserved;
     private readonly bool _isSet;
@@ -24,7 +24,7 @@ internal sealed class MetricFamily
 
     public MetricFamily(Instrument instrument, MetricName name)
     {
-        _name = name;
+        _names = DeprecatedMetrics.AliasOf(instrument, name) is { } alias ? [name, alias] : [name];
         _byTags = _series.GetAlternateLookup<ReadOnlySpan<Tag>>();
         _bounds = name.Type == MetricName.Histogram ? HistogramBounds.Of(instrument) : [];
         _isObserved = instrument.IsObservable;
@@ -63,11 +63,14 @@ internal sealed class MetricFamily
                 return;
             }
 
-            text.Append("# HELP ").Append(_name.Name).Append(' ').Append(_name.Help).Append('\n');
-            text.Append("# TYPE ").Append(_name.Name).Append(' ').Append(_name.Type).Append('\n');
-            foreach (var series in _byLabels.Values)
+            foreach (var (name, type, help) in _names)
             {
-                series.Write(_name.Name, text);
+                text.Append("# HELP ").Append(name).Append(' ').Append(help).Append('\n');
+                text.Append("# TYPE ").Append(name).Append(' ').Append(type).Append('\n');
+                foreach (var series in _byLabels.Values)
+                {
+                    series.Write(name, text);
+                }
             }
         }
     }

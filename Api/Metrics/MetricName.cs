@@ -24,10 +24,13 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
             "Histogram" => Histogram,
             _ => "gauge",
         };
-        var name = Named($"{instrument.Meter.Name}_{instrument.Name}".ToLowerInvariant(), type);
+        var name = Named(PlainNameOf(instrument), type);
         var help = string.IsNullOrEmpty(instrument.Description) ? name.Replace('_', ' ') : instrument.Description;
         return new MetricName(name, type, Escape(help));
     }
+
+    public static string PlainNameOf(Instrument instrument) =>
+        NotInName().Replace($"{instrument.Meter.Name}_{instrument.Name}".ToLowerInvariant(), "_");
 
     /// <summary>Returns tags as labels, ordered by name.</summary>
     public static string LabelsOf(ReadOnlySpan<Tag> tags)
@@ -46,8 +49,7 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
     // Only histogram names may end in _count, and only counter names in _total.
     private static string Named(string name, string type)
     {
-        var bare = NotInName().Replace(name, "_");
-        bare = type != Histogram && bare.EndsWith(Count, StringComparison.Ordinal) ? bare[..^Count.Length] : bare;
+        var bare = type != Histogram && name.EndsWith(Count, StringComparison.Ordinal) ? name[..^Count.Length] : name;
         return type == Counter && !bare.EndsWith(Total, StringComparison.Ordinal) ? bare + Total : bare;
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using TimeMachine.Api.Metrics;
 
 namespace TimeMachine.Api.Tls;
 
@@ -20,8 +21,10 @@ public sealed partial class CertificateWatch : BackgroundService
         (_all, _clock, _log) = ([.. files.Select(file => new Watched(file))], clock, log);
         if (_all.Count > 0)
         {
-            meters.Create(ApiMeter.Name).CreateObservableGauge(
+            var meter = meters.Create(ApiMeter.Name);
+            meter.CreateObservableGauge(
                 "certificate_remaining_seconds", Measure, "s", "The time until the certificate expires.");
+            DeprecatedMetrics.AddCertificateDays(meter, Measure);
         }
     }
 

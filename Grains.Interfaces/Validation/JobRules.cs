@@ -3,13 +3,19 @@ using System.Globalization;
 namespace TimeMachine.Grains.Interfaces.Validation;
 
 /// <summary>Validates jobs and queries for jobs. The current time is passed in ms since 1970.</summary>
-public static class JobRules
+public static partial class JobRules
 {
     private static readonly string Horizon =
         string.Create(CultureInfo.InvariantCulture, $"{Limits.HorizonMs} ms (100 years)");
 
-    /// <summary>A lower time is assumed to be in seconds: in milliseconds it would be before March 1973.</summary>
-    private const long TimeMsMin = 100_000_000_000;
+    /// <summary>Times from here to <see cref="SecondsEnd"/> are assumed to be seconds: as such they are after 2001, in
+    /// ms they are before March 1973. Programs use lower numbers, such as 1, to mean "long ago".</summary>
+    private const long SecondsMin = 1_000_000_000;
+
+    private const long SecondsEnd = 100_000_000_000;
+
+    /// <summary>The largest exact integer of JavaScript. Like the largest long, it means "no end" in a list.</summary>
+    private const long SafeIntegerMax = (1L << 53) - 1;
 
     /// <summary>Times from here on are assumed to be microseconds: in ms they are after the year 33,000.</summary>
     private const long MicrosecondsMin = 1_000_000_000_000_000;
@@ -47,7 +53,8 @@ public static class JobRules
             InvalidField.Because("state", "must be one that jobs have"),
         { FromMs: < 0 } => InvalidField.Because("from", "must not be negative", "0"),
         { ToMs: < 0 } => InvalidField.Because("to", "must not be negative", "0"),
-        _ when (CheckUnit("from", query.FromMs) ?? CheckUnit("to", query.ToMs)) is { } error => error,
+        _ when CheckUnit("from", query.FromMs) is { } error => error,
+        { ToMs: not (SafeIntegerMax or long.MaxValue) } when CheckUnit("to", query.ToMs) is { } error => error,
         { Route: { } route } => NameRules.Check("route", route),
         _ => null,
     };
@@ -91,7 +98,7 @@ public static class JobRules
     /// <summary>A time in the wrong unit would silently pass as a time long ago or far ahead.</summary>
     internal static ErrorReply? CheckUnit(string field, long? ms) => ms switch
     {
-        > 0 and < TimeMsMin => InvalidField.Because(
+        >= SecondsMin and < SecondsEnd => InvalidField.Because(
             field, "must be in milliseconds since 1970, after March 1973: this number looks like seconds"),
         >= MicrosecondsMin => InvalidField.Because(
             field, "must be in milliseconds since 1970: so large a number looks like microseconds"),

@@ -38,7 +38,7 @@ public sealed record NodeServiceOptions
     public string CallToken { get; init; } = "";
 
     /// <summary>The log category of audit lines.</summary>
-    public string AuditCategory { get; init; } = "";
+    public string AuditCategory { get; init; } = "TimeMachine.Audit";
 
     /// <summary>The keys for the credentials of routes, 32 bytes each. The first one encrypts; each can decrypt.
     /// </summary>

@@ -10,9 +10,12 @@ internal static partial class Vocabulary
     private const string Glossary = "docs/glossary.md";
 
     /// <summary>Decisions and formats are for developers, the comparison uses the words of other products, and the
-    /// changelog has old names.</summary>
+    /// changelog and the list of deprecated names have old names.</summary>
     private static readonly string[] Exempt =
-        ["docs/adr/", "docs/formats/", "docs/comparison.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"];
+    [
+        "docs/adr/", "docs/formats/", "docs/comparison.md", "docs/deprecated.md", "ARCHITECTURE.md", "CONTRIBUTING.md",
+        "CHANGELOG.md",
+    ];
 
     /// <summary>Reads the last column of the glossary's tables.</summary>
     public static IReadOnlyList<string> AvoidedIn(string glossary) =>

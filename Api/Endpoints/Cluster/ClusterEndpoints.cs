@@ -2,7 +2,7 @@ namespace TimeMachine.Api.Endpoints.Cluster;
 
 /// <summary>The operations on the cluster. A valid example would change the cluster, so these examples are refused.
 /// </summary>
-internal sealed class ClusterEndpoints(IGrainFactory grains)
+internal sealed partial class ClusterEndpoints(IGrainFactory grains)
 {
     public void Map(RouteGroupBuilder api)
     {
@@ -12,6 +12,7 @@ internal sealed class ClusterEndpoints(IGrainFactory grains)
             .RequireScope(ApiScope.ClusterAdmin);
         api.MapPost("/cluster/join", JoinAsync).WithName("joinCluster").RequireScope(ApiScope.ClusterAdmin);
         api.MapPost("/cluster/remove", RemoveAsync).WithName("removeFromCluster").RequireScope(ApiScope.ClusterAdmin);
+        MapDeprecated(api);
     }
 
     /// <summary>Show the cluster</summary>
@@ -36,9 +37,9 @@ internal sealed class ClusterEndpoints(IGrainFactory grains)
     [Body("""{"vnodes":1,"replicas":3}""")]
     [Errors(ErrorCodes.PlanConflict)]
     private async Task<ApiResult<DoneResponse>> ConfigureAsync(ClusterConfigurationRequest body) =>
-        body is { Vnodes: { } vnodes, Replicas: { } replicas }
-            ? Done(await grains.Cluster().ConfigureAsync((int)vnodes, (int)replicas))
-            : InvalidField.Because(body.Vnodes is null ? "vnodes" : "replicas", "is required");
+        body.ReadVNodes(out var vnodes) ?? (body.Replicas is { } replicas
+            ? Done(await grains.Cluster().ConfigureAsync(vnodes, (int)replicas))
+            : InvalidField.Because("replicas", "is required"));
 
     /// <summary>Add a node to the cluster</summary>
     /// <remarks>The node must be running. It gets its share of the replicas and leaders, without an interruption.

@@ -41,10 +41,11 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     }
 
     /// <summary>List the routes of a database</summary>
-    /// <remarks>Returns the routes ordered by id, page by page. Credentials are never shown.</remarks>
+    /// <remarks>Returns the routes ordered by id. Without <c>limit</c> and <c>cursor</c>, one response has all of them.
+    /// Credentials are never shown.</remarks>
     private async Task<ApiResult<RoutePageResponse>> ListAsync(
         string db,
-        [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
+        [FromQuery, Range(1, Limits.PageItemsMax), Description("The number of routes per page.")] int? limit,
         [FromQuery, Description(Paging.Cursor)] string? cursor)
     {
         var query = Paging.QueryOf(limit, cursor);
@@ -53,7 +54,8 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
             return invalid;
         }
 
-        var page = await grains.Routes(db).ListAsync(query);
+        var grain = grains.Routes(db);
+        var page = await (limit is null && cursor is null ? grain.ListAllAsync() : grain.ListAsync(query));
         var routes = page.Routes.Select(route => new RouteResponse(route));
         return new(new RoutePageResponse(routes, page.Cursor), page.Error);
     }

@@ -141,7 +141,7 @@ public sealed class OddRequestTests : IAsyncLifetime
 
     [Theory]
     [InlineData("1797524624", "seconds")]
-    [InlineData("1", "seconds")]
+    [InlineData("1000000000", "seconds")]
     [InlineData("99999999999", "seconds")]
     [InlineData("1797524624000000", "microseconds")]
     [InlineData("\"2030-01-01T00:00:00\"", "time zone")]

@@ -31,7 +31,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "createRoute type", "putRoute type", "patchRoute type",
-        "joinCluster raft_address", "restoreBackup offset_verified",
+        "joinCluster raft_address", "restoreBackup offset_verified", "configureCluster shards",
+        "listServers is never sent",
     ];
 
     /// <summary>The script creates too few items for a second page of these lists.</summary>

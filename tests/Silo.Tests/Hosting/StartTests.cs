@@ -54,7 +54,7 @@ public sealed class StartTests
     [Fact]
     public void Every_problem_has_a_status_of_its_own()
     {
-        var statuses = Enum.GetValues<NodeStartProblem>().Select(SiloProcess.StatusOf)
+        var statuses = Enum.GetValues<NodeStartProblem>().Distinct().Select(SiloProcess.StatusOf)
             .Concat([SiloProcess.Stopped, SiloProcess.BadConfiguration]).Order();
 
         Assert.Equal([0, 1, 2, 3, 4, 5], statuses);

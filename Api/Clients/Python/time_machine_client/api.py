@@ -149,8 +149,10 @@ class Cluster(TypedDict):
 
 class ClusterConfiguration(TypedDict):
     """The configuration of the cluster."""
-    vnodes: 'int'
-    """The number of vnodes. It never changes."""
+    shards: NotRequired['int | None']
+    """The deprecated name of `vnodes`."""
+    vnodes: NotRequired['int | None']
+    """The number of vnodes. It never changes. Required, unless its deprecated name is used."""
     replicas: 'int'
     """The number of replicas of each vnode."""
 
@@ -1302,6 +1304,12 @@ class ScheduleTimes(TypedDict):
     """The version of the time-zone data that the node used."""
 
 
+class Servers(TypedDict):
+    """The nodes."""
+    servers: 'list[Node]'
+    """Ordered by number."""
+
+
 class StateCounts(TypedDict):
     """The number of jobs in each state. Finished jobs count until their retention ends."""
     scheduled: 'int'
@@ -2251,6 +2259,17 @@ class Api:
             {},
             body))
 
+    def list_servers(
+        self,
+    ) -> Servers:
+        """Show the nodes (deprecated)"""
+        return cast("Servers", self._send(
+            "GET", "/cluster/servers",
+            {},
+            {},
+            {},
+            None))
+
     def read_backup(
         self,
         *,
@@ -2365,6 +2384,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /cluster/configure": ["status"],
     "POST /cluster/join": ["status"],
     "POST /cluster/remove": ["status"],
+    "GET /cluster/servers": ["servers"],
     "GET /backup": ["active_routes", "count", "cursor", "data", "due", "kind", "offset"],
     "POST /restore": ["paused_routes", "restored", "skipped"],
     "GET /health": ["reason"],

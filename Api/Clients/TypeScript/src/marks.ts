@@ -55,6 +55,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /cluster/configure": ["status"],
   "POST /cluster/join": ["status"],
   "POST /cluster/remove": ["status"],
+  "GET /cluster/servers": ["servers"],
   "GET /backup": ["active_routes","count","cursor","data","due","kind","offset"],
   "POST /restore": ["paused_routes","restored","skipped"],
   "GET /health": ["reason"],

@@ -497,7 +497,7 @@ export interface paths {
         };
         /**
          * List the routes of a database
-         * @description Returns the routes ordered by id, page by page. Credentials are never shown.
+         * @description Returns the routes ordered by id. Without `limit` and `cursor`, one response has all of them. Credentials are never shown.
          */
         get: operations["listRoutes"];
         put?: never;
@@ -858,6 +858,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/cluster/servers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show the nodes (deprecated)
+         * @deprecated
+         * @description Use `GET /cluster/nodes`.
+         */
+        get: operations["listServers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/backup": {
         parameters: {
             query?: never;
@@ -1211,10 +1232,16 @@ export interface components {
         ClusterConfiguration: {
             /**
              * Format: int64
-             * @description The number of vnodes. It never changes.
+             * @deprecated
+             * @description The deprecated name of `vnodes`.
+             */
+            shards?: number | null;
+            /**
+             * Format: int64
+             * @description The number of vnodes. It never changes. Required, unless its deprecated name is used.
              * @example 64
              */
-            vnodes: number;
+            vnodes?: number | null;
             /**
              * Format: int64
              * @description The number of replicas of each vnode.
@@ -3186,6 +3213,11 @@ export interface components {
              * @example 2026a
              */
             time_zone_data: string;
+        };
+        /** @description The nodes. */
+        Servers: {
+            /** @description Ordered by number. */
+            servers: components["schemas"]["Node"][];
         };
         /** @description The number of jobs in each state. Finished jobs count until their retention ends. */
         StateCounts: {
@@ -5634,7 +5666,7 @@ export interface operations {
     listRoutes: {
         parameters: {
             query?: {
-                /** @description The number of entries per page. Default: 100. */
+                /** @description The number of routes per page. */
                 limit?: number;
                 /** @description The `cursor` of the previous page. */
                 cursor?: string;
@@ -7112,6 +7144,45 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listServers: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Servers"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
