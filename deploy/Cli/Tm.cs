@@ -24,19 +24,7 @@ internal static class Tm
     public static async Task<int> RunAsync(IReadOnlyList<string> args, Terminal terminal, CancellationToken token)
     {
         var session = new Session(terminal);
-        var root = new RootCommand(Description) { HelpName = "tm" };
-        var help = root.Options.OfType<HelpOption>().Single();
-        help.Aliases.Where(static alias => alias != "-h").ToList().ForEach(alias => help.Aliases.Remove(alias));
-        session.Options.ToList().ForEach(root.Add);
-        Command[] commands =
-        [
-            JobCommands.Create(session), ScheduleCommands.Create(session), RouteCommands.Create(session),
-            OperationCommands.Create(session), .. ActivityCommands.Create(session),
-            DatabaseCommands.Create(session), KeyCommands.Create(session), BackupCommands.Create(session),
-            ClusterCommands.Create(session), .. LocalCommands.Create(session), NodeCommands.Create(session),
-            ProfileCommands.Create(session), CompletionCommand.Create(session),
-        ];
-        Array.ForEach(commands, root.Add);
+        var root = CreateRoot(session);
 
         // An argument such as @file belongs to its option, and is not a file of further arguments.
         var parser = new ParserConfiguration { EnablePosixBundling = false, ResponseFileTokenReplacer = null };
@@ -55,6 +43,24 @@ internal static class Tm
         }
 
         return await InvokeAsync(parsed, session, token);
+    }
+
+    public static RootCommand CreateRoot(Session session)
+    {
+        var root = new RootCommand(Description) { HelpName = "tm" };
+        var help = root.Options.OfType<HelpOption>().Single();
+        help.Aliases.Where(static alias => alias != "-h").ToList().ForEach(alias => help.Aliases.Remove(alias));
+        session.Options.ToList().ForEach(root.Add);
+        Command[] commands =
+        [
+            JobCommands.Create(session), ScheduleCommands.Create(session), RouteCommands.Create(session),
+            OperationCommands.Create(session), .. ActivityCommands.Create(session),
+            DatabaseCommands.Create(session), KeyCommands.Create(session), BackupCommands.Create(session),
+            ClusterCommands.Create(session), .. LocalCommands.Create(session), NodeCommands.Create(session),
+            ProfileCommands.Create(session), CompletionCommand.Create(session),
+        ];
+        Array.ForEach(commands, root.Add);
+        return root;
     }
 
     private static async Task<int> InvokeAsync(ParseResult parsed, Session session, CancellationToken token)
