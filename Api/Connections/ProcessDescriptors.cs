@@ -4,7 +4,7 @@ using System.Globalization;
 namespace TimeMachine.Api.Connections;
 
 /// <summary>The file descriptors of this process, which files and connections share.</summary>
-internal static class ProcessDescriptors
+public static class ProcessDescriptors
 {
     private const string LimitsFile = "/proc/self/limits";
     private const string Line = "Max open files";
@@ -12,9 +12,12 @@ internal static class ProcessDescriptors
     /// <summary>A common limit, assumed on systems that do not report theirs.</summary>
     private const int MaxElsewhere = 4_096;
 
-    public static int Max { get; } = File.Exists(LimitsFile) ? MaxIn(File.ReadLines(LimitsFile)) : MaxElsewhere;
+    /// <summary>The limit that the system reports; null if it reports none.</summary>
+    public static int? Limit { get; } = File.Exists(LimitsFile) ? MaxIn(File.ReadLines(LimitsFile)) : null;
 
-    public static int CountOpen()
+    internal static int Max => Limit ?? MaxElsewhere;
+
+    internal static int CountOpen()
     {
         using var self = Process.GetCurrentProcess();
         return self.HandleCount;

@@ -39,4 +39,7 @@ internal sealed partial class SiloProcess
     [LoggerMessage(11, LogLevel.Error,
         "The settings have no API key, and none could be written to the data directory: {Reason}")]
     private partial void LogNoFirstKey(string reason);
+
+    [LoggerMessage(20, LogLevel.Error, "The node's directories cannot be read. Nothing was changed: {Reason}")]
+    private partial void LogUnreadable(string reason);
 }

@@ -1,11 +1,13 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
+using TimeMachine.Api.Connections;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Links;
 using TimeMachine.Silo.Sql;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Silo.Hosting;
 
@@ -41,12 +43,33 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Ask);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Ask);
         PrivateFiles.Begin();
-        return TryAddFirstKey() ? await RunAsync(stop) : Failed;
+        return CheckDescriptors() ?? (TryAddFirstKey() ? await RunAsync(stop) : Failed);
 
         void Ask(PosixSignalContext context)
         {
             context.Cancel = true;
             stop.Cancel();
+        }
+    }
+
+    /// <returns>The exit status if the node must not start.</returns>
+    private int? CheckDescriptors()
+    {
+        try
+        {
+            if (ProcessDescriptors.Limit is { } limit
+                && DescriptorNeed.Of(settings, RealFileSystem.EndingTheProcess()).Refuse(limit) is { } refusal)
+            {
+                LogBadSettings(refusal);
+                return BadConfiguration;
+            }
+
+            return null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            LogUnreadable(error.Message);
+            return Failed;
         }
     }
 
