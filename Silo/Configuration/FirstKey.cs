@@ -1,4 +1,5 @@
 using TimeMachine.Api;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Silo.Configuration;
 
@@ -13,9 +14,9 @@ internal static class FirstKey
     private const string Header = "Authorization: Bearer ";
 
     /// <summary>Adds the key to the settings if they have none and do not allow anonymous requests. Generates the key
-    /// if the file has none.</summary>
+    /// if the file is missing or empty.</summary>
     /// <returns>The file's path; null if no key was added.</returns>
-    /// <exception cref="IOException">The file cannot be read or written.</exception>
+    /// <exception cref="IOException">The file cannot be read or written, or has other content.</exception>
     /// <exception cref="UnauthorizedAccessException">Access to the file is denied.</exception>
     public static string? AddTo(SiloSettings settings)
     {
@@ -37,11 +38,16 @@ internal static class FirstKey
 
     private static string ReadOrMake(string file)
     {
-        // After a power loss the file may be empty.
-        var text = File.Exists(file) ? File.ReadAllText(file).Trim() : "";
+        // After a power loss the file may be empty, or hold zeros.
+        var text = RealFileSystem.EndingTheProcess().FileExists(file) ? File.ReadAllText(file).Trim('\0').Trim() : "";
         if (text.StartsWith(Header, StringComparison.Ordinal) && text.Length > Header.Length)
         {
             return text[Header.Length..];
+        }
+
+        if (text.Length > 0 && text != Header.TrimEnd())
+        {
+            throw new IOException($"'{file}' does not begin with '{Header}'. Correct it, or remove it for a new key.");
         }
 
         var key = NewKey.Draw();

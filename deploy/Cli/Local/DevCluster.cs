@@ -33,8 +33,11 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
             : Directory.CreateDirectory(data).FullName;
 
         // The encryption key follows the API key, so that a backup of one run can be restored in the next.
-        using (var file = new PrivateFile(Path.Combine(directory, EncryptionKeyFile)))
+        // A directory that was used before keeps its key: the secrets of its routes are encrypted with it.
+        var keyFile = Path.Combine(directory, EncryptionKeyFile);
+        if (!Storage.Files.RealFileSystem.EndingTheProcess().FileExists(keyFile))
         {
+            using var file = new PrivateFile(keyFile);
             var bytes = SHA256.HashData(Encoding.UTF8.GetBytes("encryption " + key));
             await file.Stream.WriteAsync(Encoding.ASCII.GetBytes(Convert.ToBase64String(bytes)), session.Token);
             file.Commit();

@@ -39,6 +39,17 @@ public sealed class FirstKeyTests : IDisposable
     }
 
     [Fact]
+    public void It_does_not_overwrite_a_file_with_other_content()
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(File)!);
+        System.IO.File.WriteAllText(File, "a-key-without-its-header");
+
+        Assert.Throws<IOException>(() => FirstKey.AddTo(Settings()));
+
+        Assert.Equal("a-key-without-its-header", System.IO.File.ReadAllText(File));
+    }
+
+    [Fact]
     public void It_makes_none_if_requests_need_none()
     {
         var settings = Settings("--Api:AllowAnonymous=true");
