@@ -59,6 +59,9 @@ internal sealed record ChaosOptions
     /// <summary>The path of <c>TimeMachine.Silo.dll</c>; null for the one that is built with this program.</summary>
     public string? Silo { get; init; }
 
+    /// <summary>More settings of each node, as arguments.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+
     /// <summary>Whether the cluster begins with nodes of an older version.</summary>
     public bool StartsOlder { get; init; }
 
@@ -105,6 +108,7 @@ internal sealed record ChaosOptions
             "--postgres" when value.Length > 0 => this with { Postgres = value },
             "--sql-stop" when value.Length > 0 => this with { SqlStop = value },
             "--sql-start" when value.Length > 0 => this with { SqlStart = value },
+            "--silo" when File.Exists(value) => this with { Silo = Path.GetFullPath(value) },
             "--older-silo" when File.Exists(value) => this with { OlderSilo = Path.GetFullPath(value) },
             "--directory" when value.Length > 0 => this with { Directory = value },
             _ => null,

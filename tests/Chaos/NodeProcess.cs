@@ -8,6 +8,9 @@ internal sealed class NodeProcess : IDisposable
 {
     private const int SigTerm = 15;
     private const string EvictionLine = "I have been told I am dead";
+    private const string WithFewDescriptors =
+        "ulimit -n \"$1\" && for ((i = 0; i < $2; i++)); do exec {fd}< /dev/null; done && exec dotnet \"${@:3}\"";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(60);
     private readonly NodeBuilds _builds;
@@ -48,6 +51,10 @@ internal sealed class NodeProcess : IDisposable
 
     /// <summary>Whether the next process is of the older version.</summary>
     public bool IsOlder { get; set; }
+
+    /// <summary>The descriptor limit of the next process, and how many of them are in use before it begins; null for
+    /// the limit of this program.</summary>
+    public (int Limit, int Inherited)? Descriptors { get; set; }
 
     /// <summary>The node's own directory, with <c>data</c> and <c>raft</c>.</summary>
     public string Directory { get; }
@@ -116,6 +123,18 @@ internal sealed class NodeProcess : IDisposable
         }
 
         await _isLeftAlone.WaitAsync();
+    }
+
+    /// <summary>Kills the process, if it still runs. The supervisor does not restart it.</summary>
+    public Task KillAndStopAsync()
+    {
+        lock (_gate)
+        {
+            _isToRun = false;
+            _process.Kill();
+        }
+
+        return _isLeftAlone.WaitAsync();
     }
 
     /// <summary>Starts it again after <see cref="StopAsync"/>.</summary>
@@ -191,11 +210,11 @@ internal sealed class NodeProcess : IDisposable
 
     private Process Start()
     {
-        var start = new ProcessStartInfo("dotnet", IsOlder ? _builds.Older! : _builds.Newer)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var arguments = IsOlder ? _builds.Older! : _builds.Newer;
+        var start = Descriptors is var (limit, inherited)
+            ? new ProcessStartInfo("bash", ["-c", WithFewDescriptors, "bash", $"{limit}", $"{inherited}", .. arguments])
+            : new ProcessStartInfo("dotnet", arguments);
+        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
         foreach (var (name, value) in _machine?.Environment ?? new Dictionary<string, string>())
         {
             start.Environment[name] = value;

@@ -4,7 +4,7 @@ const string Usage = """
     dotnet run -c Release --project tests/Chaos -- [RUN]...
         [--nodes N] [--triggers N] [--creates N] [--seconds N] [--sql-seconds N] [--away-seconds N] [--jobs N]
         [--gap-ms N] [--late-ms N] [--rate-min N] [--first-port P] [--directory D]
-        [--older-silo PATH/TimeMachine.Silo.dll]
+        [--silo PATH/TimeMachine.Silo.dll] [--older-silo PATH/TimeMachine.Silo.dll]
         [--postgres CONNECTION --sql-stop COMMAND --sql-start COMMAND]
     Starts a cluster of processes on this machine, puts it under load (1,000 triggers and 500 creates a second), and
       none     does nothing to it
@@ -28,6 +28,7 @@ const string Usage = """
       schedules  kills leaders while 1,000 schedules (--jobs) run every second
       clocks   when all clocks step an hour forward, and back (needs a C compiler)
       logs     after all nodes were started without their logs, and the logs are back
+      descriptors  reads 1,000 jobs after all nodes have run out of file descriptors again and again (needs prlimit)
       backup   after 1,000,000 jobs were backed up under load and restored into a larger cluster
       busy     of 300 jobs whose recipient accepts one request a second
     All but none if none is named.

@@ -27,6 +27,10 @@ internal static class Runs
                     options, cluster => new ClocksRun(options, cluster, output).RunAsync(), hasMachines: true),
             [LogsRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new LogsRun(options, cluster, output).RunAsync()),
+            [DescriptorsRun.Name] = static (options, output) =>
+                AloneAsync(
+                    options with { Settings = DescriptorsRun.Settings },
+                    cluster => new DescriptorsRun(options, cluster, output).RunAsync()),
             [BackupRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new BackupRun(
                     options, cluster, options.FirstPort + PortsOfCluster, output).RunAsync()),
