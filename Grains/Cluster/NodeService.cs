@@ -139,6 +139,7 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
         [
             Task.Run(WatchAsync), Task.Run(RefreshAllAsync), Task.Run(() => keeper.RunAsync(_stopping.Token)),
             Task.Run(WatchLostLogAsync), Task.Run(NoteDiskAlwaysAsync), Task.Run(EncryptAgainAsync),
+            Task.Run(WatchKeptRowsAsync),
         ];
         await foreach (var ended in Task.WhenEach(loops))
         {
@@ -358,6 +359,7 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
                 },
             },
             JobStore = _options.JobStore,
+            Observer = new DamageLog(_log, _time),
             Forms = forms,
             Known = plan.Find(Name) is { } known && !_options.Node.AcceptsOlderCopy
                 ? new DiskMark(known.Disk, known.Batch)

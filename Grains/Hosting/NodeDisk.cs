@@ -26,7 +26,16 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
         (_options, _files) = (options, files);
         _isNewLog = !files.DirectoryExists(options.LogDirectory);
         _lock = DirectoryLock.Take(options.DataDirectory, options.LogDirectory);
-        _log = LogDirectory.Open(files, options.LogDirectory, options.Log.SegmentBytes);
+        try
+        {
+            _log = LogDirectory.Open(files, options.LogDirectory, options.Log.SegmentBytes);
+        }
+        catch (Exception)
+        {
+            _lock.Dispose();
+            throw;
+        }
+
         _writer = new LogWriter(_log, observer);
         Rows = new RowDisk(files, Path.Combine(options.DataDirectory, StoreDirectory), options.JobStore);
     }
@@ -60,10 +69,9 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
     /// so that an operator can move the real one back.</summary>
     public void Dispose()
     {
-        var isUnused = _isNewLog && !LogDirectory.HasSlots(_files, _options.LogDirectory);
         _log.Dispose();
         _lock.Dispose();
-        if (isUnused)
+        if (_isNewLog && !LogDirectory.HasSlots(_files, _options.LogDirectory))
         {
             _files.DeleteDirectory(_options.LogDirectory);
         }

@@ -67,7 +67,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         };
         try
         {
-            Loop = new NodeLoop(OptionsOf(options), ports);
+            Loop = new NodeLoop(
+                OptionsOf(options), options.Observer is { } observer ? ports with { Observer = observer } : ports);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {

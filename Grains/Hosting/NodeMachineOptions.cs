@@ -1,4 +1,5 @@
 using TimeMachine.Core.Log;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Storage.JobStore;
 
@@ -26,8 +27,11 @@ public sealed record NodeMachineOptions
     /// assigns replicas to it.</summary>
     public bool Forms { get; init; }
 
-    /// <inheritdoc cref="Core.Loop.NodeLoopOptions.Known"/>
+    /// <inheritdoc cref="NodeLoopOptions.Known"/>
     public DiskMark Known { get; init; }
+
+    /// <summary>Receives lost replicas and disk errors, on the node's thread; null for none.</summary>
+    public INodeObserver? Observer { get; init; }
 
     /// <summary>A random seed that no earlier start of the process used.</summary>
     public required ulong Seed { get; init; }

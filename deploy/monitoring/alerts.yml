@@ -76,7 +76,7 @@ groups:
         expr: timemachine_damaged_vnodes > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} damaged vnodes without another copy"
+          summary: "{{ $labels.instance }} has {{ $value }} damaged vnodes that are not repaired yet"
       - alert: TimeMachineJobMissed
         expr: increase(timemachine_wheel_missed_total[1h]) > 0
         labels: { severity: critical }

@@ -10,7 +10,7 @@ using TimeMachine.Storage.Files;
 namespace TimeMachine.StorageFaults;
 
 /// <summary>
-/// The product's node on a real disk, alone in its cluster: groups of one voter. The test's own thread is the node's.
+/// The product's node on a real disk, usually alone in its cluster. The test's own thread is the node's.
 /// </summary>
 public sealed class DiskNode : ILoopOutlets, IDisposable
 {
@@ -19,6 +19,7 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
 
     private const int WaitMsMax = 50;
     private readonly NodeMachine _machine;
+    private readonly Func<NodeId, DiskNode?> _findPeer;
 
     /// <summary>Opens what is on the disk, or begins anew on an empty one.</summary>
     /// <param name="path">The node's data directory.</param>
@@ -28,13 +29,17 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
     /// <exception cref="IOException">Another process has the directory.</exception>
     public DiskNode(string path, int life, IFileSystem? files = null, DiskNodeOptions? options = null)
     {
-        var machineOptions = OptionsOf(path, life, options ?? new DiskNodeOptions());
-        _machine = new NodeMachine(
-            machineOptions, files ?? RealFileSystem.EndingTheProcess(), this, Fail, new LifeTime(life));
+        options ??= new DiskNodeOptions();
+        files ??= RealFileSystem.EndingTheProcess();
+        _findPeer = options.FindPeer ?? (static _ => throw new InvariantViolationException("it is alone"));
+        _machine = new NodeMachine(OptionsOf(path, life, options), files, this, options.Fail, new LifeTime(life));
     }
 
     /// <summary>The core.</summary>
     public NodeCore Core => _machine.Loop.Core;
+
+    /// <summary>The identity of its disk.</summary>
+    public NodeIdentity Identity => _machine.Loop.Identity;
 
     /// <summary>Monotonic time since the start of this life.</summary>
     public MonoMs Now => _machine.Loop.Now;
@@ -73,13 +78,22 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
         raft is { Role: RaftRole.Leader, HasCommittedInTerm: true } && raft.AppliedIndex == raft.Log.LastIndex);
 
     /// <summary>One turn of the node.</summary>
-    public void Turn() => _machine.Turn(WaitMsMax);
+    /// <param name="waitMsMax">How long an idle node waits for work.</param>
+    public void Turn(int waitMsMax = WaitMsMax) => _machine.Turn(waitMsMax);
 
     /// <inheritdoc/>
-    public void SendBatch(in PeerBatch batch) => throw new InvariantViolationException("it is alone");
+    public void SendBatch(in PeerBatch batch)
+    {
+        var (peer, bytes) = (_findPeer(batch.Peer)?._machine, batch.Bytes.ToArray());
+        peer?.Post(() => peer.Loop.TakeBatch(bytes));
+    }
 
     /// <inheritdoc/>
-    public void SendMessage(in NodeEnvelope message) => throw new InvariantViolationException("it is alone");
+    public void SendMessage(in NodeEnvelope message)
+    {
+        var (peer, bytes) = (_findPeer(message.To)?._machine, message.Bytes);
+        peer?.Post(() => peer.Loop.TakeMessage(bytes));
+    }
 
     /// <inheritdoc/>
     public void BeginAttempt(in SendRequest attempt) => throw new InvariantViolationException("nothing is due");
@@ -89,8 +103,6 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _machine.Dispose();
-
-    private static void Fail(Exception error) => Environment.FailFast("The node failed.", error);
 
     private static NodeMachineOptions OptionsOf(string path, int life, DiskNodeOptions options)
     {
@@ -105,7 +117,7 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
         };
         return new NodeMachineOptions
         {
-            Self = new NodeId(1),
+            Self = new NodeId(options.Number),
             DataDirectory = path,
             LogDirectory = Path.Combine(path, "raft"),
             Log = log,
@@ -125,8 +137,9 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
                     FreshBytesMax = options.FreshBytesMax,
                 },
             },
-            Forms = true,
-            Seed = (ulong)life + 1,
+            Observer = options.Observer,
+            Forms = options.Number == 1,
+            Seed = ((ulong)(options.Number - 1) << 32) + (ulong)life + 1,
         };
     }
 

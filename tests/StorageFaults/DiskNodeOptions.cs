@@ -1,3 +1,5 @@
+using TimeMachine.Core.Loop;
+
 namespace TimeMachine.StorageFaults;
 
 /// <summary>Limits of a node on a real disk: small, so that they are met soon.</summary>
@@ -8,4 +10,16 @@ public sealed record DiskNodeOptions
 
     /// <summary>Below so many free bytes of the log new work is refused.</summary>
     public long LogReserveBytes { get; init; } = 2L << 20;
+
+    /// <summary>The node's number. Node 1 forms the cluster.</summary>
+    public int Number { get; init; } = 1;
+
+    /// <summary>Finds a running node of the same cluster; null for a node that is alone.</summary>
+    public Func<NodeId, DiskNode?>? FindPeer { get; init; }
+
+    /// <summary>Called on any thread for a fatal error.</summary>
+    public Action<Exception> Fail { get; init; } = static error => Environment.FailFast("The node failed.", error);
+
+    /// <summary>Receives lost replicas; null for none.</summary>
+    public INodeObserver? Observer { get; init; }
 }

@@ -73,8 +73,11 @@ public sealed class JobClient(DiskNode node, int life, Action<Acknowledged> told
         };
         node.Core.CallSystem(_token, command, node.Now, node.Output);
         node.RunUntil(() => isPut);
-        node.Answered = OnAnswer;
+        Resume();
     }
+
+    /// <summary>Takes the answers of a node whose cluster has the route.</summary>
+    public void Resume() => node.Answered = OnAnswer;
 
     /// <summary>
     /// Every other time what was told to come again; else four creates, then a cancel of the oldest job without one.

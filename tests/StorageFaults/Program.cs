@@ -2,14 +2,16 @@ using System.Globalization;
 using TimeMachine.StorageFaults;
 
 const string Usage = """
-    dotnet run -c Release --project tests/StorageFaults -- [kills|errors|full]... [--rounds N | --minutes M]
-        [--full-minutes F] [--seed S] [--directory D]
+    dotnet run -c Release --project tests/StorageFaults -- [kills|errors|passing|full]...
+        [--rounds N | --minutes M] [--full-minutes F] [--seed S] [--directory D]
       kills   ends a writer process by kill -9 again and again, and looks after each time whether all that it
               acknowledged is there
       errors  as kills, but each life ends with a failed sync that loses what it should have made durable
+      passing lets the same file operation fail on three nodes at once, as a lack of descriptors does: none of
+              them may give up a replica
       full    a disk that is full for F minutes under load: creates are refused, the rest goes on, and all is well
               when there is room again
-      All three if none is named. A loop has 200 rounds if nothing is said; the disk is full for 10 minutes.
+      All if none is named. A loop has 200 rounds if nothing is said; the disk is full for 10 minutes.
       The directory is emptied first, and removed if all is well.
     """;
 
@@ -25,7 +27,7 @@ if (args is ["sync", var file])
     return SyncOnce.Run(file, Console.Out);
 }
 
-string[] loops = ["kills", "errors", "full"];
+string[] loops = ["kills", "errors", "passing", "full"];
 var wanted = args.TakeWhile(loops.Contains).Distinct().ToList();
 if (FaultLoopOptions.Parse(args[args.TakeWhile(loops.Contains).Count()..]) is not { } options)
 {
@@ -41,6 +43,7 @@ foreach (var loop in loops.Where(loop => wanted.Count == 0 || wanted.Contains(lo
     {
         "kills" => new FaultLoop(options, WriterFault.Kill, Console.WriteLine).Run(),
         "errors" => new FaultLoop(options, WriterFault.SyncError, Console.WriteLine).Run(),
+        "passing" => new PassingErrorLoop(options, Console.WriteLine).Run(),
         _ => new FullDiskRun(options, Console.WriteLine).Run(),
     };
 }

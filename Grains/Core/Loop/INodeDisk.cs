@@ -35,7 +35,8 @@ public interface INodeDisk
     public void Write(LogBatch batch);
 
     /// <summary>Reads bytes of the log.</summary>
-    /// <returns>False if they cannot be read. The caller verifies the bytes.</returns>
+    /// <returns>False if the log does not have them. The caller verifies the bytes.</returns>
+    /// <exception cref="System.IO.IOException">The read failed, which says nothing about the bytes.</exception>
     public bool TryRead(in LogLocation location, Span<byte> into);
 }
 

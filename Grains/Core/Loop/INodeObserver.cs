@@ -41,8 +41,19 @@ public interface INodeObserver
     {
     }
 
-    /// <summary>Called when a replica is found damaged. Its peers, if any, rebuild it under another id.</summary>
-    public void OnLost(GroupId group, ReplicaId replica)
+    /// <summary>Called when a replica is found damaged or lost.</summary>
+    public void OnLost(ReplicaLoss loss)
+    {
+    }
+
+    /// <summary>Called when a group's lost replica has a complete replacement, so that its old rows are deleted.
+    /// </summary>
+    public void OnReplaced(GroupId group)
+    {
+    }
+
+    /// <summary>Called when a file operation for a group has failed and the node continues without it.</summary>
+    public void OnDiskError(GroupId group, Exception failure)
     {
     }
 

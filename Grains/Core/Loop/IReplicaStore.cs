@@ -9,6 +9,9 @@ public interface IReplicaStore : IDisposable
     /// <summary>The current rows, including those that no checkpoint covers yet.</summary>
     public IRowStore Rows { get; }
 
+    /// <summary>Describes the damage that the store has found, for the log; empty if there is none.</summary>
+    public string Damage => "";
+
     /// <summary>Begins a checkpoint of the current rows, or continues one that a full disk interrupted.</summary>
     /// <param name="index">The applied index of the rows.</param>
     /// <param name="filter">Which rows are dropped.</param>
@@ -19,7 +22,8 @@ public interface IReplicaStore : IDisposable
 
     /// <summary>Makes the checkpoint durable.</summary>
     /// <exception cref="DiskFullException">There is no room; the checkpoint remains in progress.</exception>
-    /// <exception cref="RowsDamagedException">The rows cannot be merged.</exception>
+    /// <exception cref="DiskUnavailableException">A file operation failed; it remains in progress too.</exception>
+    /// <exception cref="RowsDamagedException">The rows are damaged.</exception>
     public void RunCheckpoint();
 
     /// <summary>Ends the checkpoint that <see cref="RunCheckpoint"/> made durable.</summary>

@@ -3,18 +3,29 @@ using TimeMachine.Core.Replication;
 namespace TimeMachine.Core.Loop;
 
 /// <summary>The rows of a node's replicas on disk.</summary>
+/// <remarks>Only <see cref="RowsDamagedException"/> means damage. Any other exception leaves the rows intact.</remarks>
 public interface IRowDisk
 {
     /// <summary>Lists the replicas that have rows here, in no particular order.</summary>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List();
 
     /// <summary>Opens a replica's rows as of its last checkpoint; without one they are empty.</summary>
-    /// <exception cref="RowsDamagedException">The rows are damaged and should be deleted.</exception>
+    /// <exception cref="RowsDamagedException">The rows are damaged.</exception>
     /// <exception cref="DiskFullException">There is no room to open them.</exception>
     public IReplicaStore Open(GroupId group, ReplicaId replica);
 
     /// <summary>Deletes a replica's rows. Its store must be closed.</summary>
     public void Delete(GroupId group, ReplicaId replica);
+
+    /// <summary>Moves a replica's damaged rows to a place where nothing opens them, atomically and durably. Its store
+    /// must be closed. A group keeps its first such rows and its latest ones.</summary>
+    public void SetAside(GroupId group, ReplicaId replica);
+
+    /// <summary>Lists the groups that have rows set aside.</summary>
+    public IReadOnlyList<GroupId> ListSetAside();
+
+    /// <summary>Deletes the rows of a group that were set aside.</summary>
+    public void DeleteSetAside(GroupId group);
 
     /// <summary>Begins to receive a snapshot while the current rows stay in use. Called in the background.</summary>
     /// <exception cref="RowsDamagedException">The current rows are damaged.</exception>

@@ -3,8 +3,8 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
 
-/// <content>Runs checkpoints, releases cached blocks and closes stores. Checkpoints that find the disk full are
-/// retried.</content>
+/// <content>Runs checkpoints, releases cached blocks and closes stores. Checkpoints that find the disk full or
+/// unavailable are retried.</content>
 public sealed partial class NodeLoop
 {
     private const int MaintainEveryMs = 1_000;
@@ -37,6 +37,10 @@ public sealed partial class NodeLoop
         {
             _background.Post(() => DelayCheckpoint(group, store));
         }
+        catch (DiskUnavailableException failure)
+        {
+            _background.Post(() => RepeatCheckpoint(group, store, failure));
+        }
         catch (RowsDamagedException)
         {
             _background.Post(() => FailCheckpoint(group, store));
@@ -49,7 +53,6 @@ public sealed partial class NodeLoop
         {
             _checkpoints[group] = store.EndCheckpoint();
             Core.OnCheckpointEnded(group, _checkpoints[group], Now);
-            DeleteRowsBefore(group);
         }
     }
 
@@ -58,6 +61,15 @@ public sealed partial class NodeLoop
         if (EndRunning(group, store))
         {
             FindNoRoom(group);
+        }
+    }
+
+    private void RepeatCheckpoint(GroupId group, IReplicaStore store, Exception failure)
+    {
+        if (EndRunning(group, store))
+        {
+            _observer.OnDiskError(group, failure);
+            CheckpointLater(group);
         }
     }
 
@@ -111,6 +123,7 @@ public sealed partial class NodeLoop
 
         _maintainAt = Now + MaintainEveryMs;
         RevertAgain();
+        DeleteReplaced();
         foreach (var store in _stores.Values)
         {
             BlocksReleased += store.ReleaseBlocks();
@@ -120,8 +133,10 @@ public sealed partial class NodeLoop
     private void FindNoRoom(GroupId group)
     {
         CheckpointsWithoutRoom++;
-        Core.OnCheckpointEnded(group, CheckpointOf(group), Now);
+        CheckpointLater(group);
     }
+
+    private void CheckpointLater(GroupId group) => Core.OnCheckpointEnded(group, CheckpointOf(group), Now);
 
     /// <summary>Records that a store's checkpoint is no longer running.</summary>
     /// <returns>False if the group no longer uses this store.</returns>

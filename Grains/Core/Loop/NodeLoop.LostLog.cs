@@ -14,7 +14,6 @@ namespace TimeMachine.Core.Loop;
 public sealed partial class NodeLoop
 {
     private readonly List<int> _heldSlots = [];
-    private readonly List<(GroupId Group, ReplicaId Replica)> _rowsBefore = [];
 
     /// <summary>
     /// Whether the node runs without replicas because its log is lost. Nothing on its disks is changed until the leader
@@ -90,22 +89,10 @@ public sealed partial class NodeLoop
         }
 
         IsLogLost = false;
-        _rowsBefore.AddRange(_rows.List());
-        _rowsBefore.ForEach(found => _observer.OnLost(found.Group, found.Replica));
+        _orphans.ForEach(found => NoteLoss(found.Group, found.Replica, ReplicaRepair.FromPeers, "the log is lost"));
         _heldSlots.ForEach(_disk.Prepare);
         _heldSlots.Clear();
         return true;
-    }
-
-    /// <summary>Deletes a group's rows from before the log was lost, once the new replica has a checkpoint.</summary>
-    private void DeleteRowsBefore(GroupId group)
-    {
-        foreach (var found in _rowsBefore.Where(found => found.Group == group))
-        {
-            _background.Run(BackgroundLane.Snapshots, () => _rows.Delete(found.Group, found.Replica));
-        }
-
-        _rowsBefore.RemoveAll(found => found.Group == group);
     }
 
     /// <summary>Records the log's progress in the identity, so that the next start can detect a lost log.</summary>
@@ -135,9 +122,13 @@ public sealed partial class NodeLoop
                 NoteLog(Core.Engine.Log.SyncedBatch);
             });
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            _background.Post(() => _isNoting = false);
+            _background.Post(() =>
+            {
+                _isNoting = false;
+                _observer.OnDiskError(GroupId.System, failure);
+            });
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.IO;
 using System.Runtime.InteropServices;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Log;
@@ -19,7 +20,7 @@ public sealed partial class NodeLoop
             foreach (var location in request.Locations)
             {
                 var bytes = new byte[location.Length];
-                if (!_disk.TryRead(location, bytes) || !LogRecordReader.TryRead(bytes, location, out var entry))
+                if (!TryReadForPeer(location, bytes) || !LogRecordReader.TryRead(bytes, location, out var entry))
                 {
                     break;
                 }
@@ -29,6 +30,20 @@ public sealed partial class NodeLoop
 
             Core.Engine.OnEntriesRead(
                 request.Group, request.Peer, request.First, CollectionsMarshal.AsSpan(entries));
+        }
+    }
+
+    /// <returns>False if the entry is unavailable. The peer then gets a snapshot.</returns>
+    private bool TryReadForPeer(in LogLocation location, Span<byte> into)
+    {
+        try
+        {
+            return _disk.TryRead(location, into);
+        }
+        catch (IOException failure)
+        {
+            _observer.OnDiskError(location.Group, failure);
+            return false;
         }
     }
 
@@ -46,12 +61,14 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Discards a damaged replica. A leader wants a new one here, so it is not the only copy.</summary>
+    /// <summary>Ends a stopped replica. A leader wants a new one here, so it is not the only copy.</summary>
     private void GiveUpStopped(GroupId group)
     {
         if (_stopped.Remove(group, out var replica))
         {
             Core.Engine.Retire(group, replica);
+            _unreplaced.Add(group.Value);
+            _toSetAside.Add(replica);
             if (_stores.Remove(group, out var store))
             {
                 Close(group, replica, store);
@@ -78,15 +95,24 @@ public sealed partial class NodeLoop
 
     /// <summary>Ends a damaged replica; its peers rebuild it. Without peers, its vnode stops and its data stays
     /// unchanged.</summary>
-    private void LoseReplica(GroupId group)
+    private void LoseReplica(GroupId group, string? reason = null)
     {
         if (Core.Engine.Find(group) is not { } raft)
         {
             return;
         }
 
-        _observer.OnLost(group, raft.Self);
-        if (raft.Configuration.IsOnlyVoter(raft.Self))
+        var isAlone = raft.Configuration.IsOnlyVoter(raft.Self);
+        reason ??= _stores.GetValueOrDefault(group)?.Damage is { Length: > 0 } damage
+            ? damage
+            : "its rows or its entries in the log are damaged";
+        NoteLoss(group, raft.Self, isAlone ? ReplicaRepair.None : ReplicaRepair.FromPeers, reason);
+        if (!isAlone)
+        {
+            _toSetAside.Add(raft.Self);
+        }
+
+        if (isAlone)
         {
             _stopped.Add(group, raft.Self);
             Core.Stop(group, Now, _output);
@@ -100,7 +126,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Schedules the deletion of an ended replica's rows for when its end is durable in the log.</summary>
+    /// <summary>Schedules the removal of an ended replica's rows for when its end is durable in the log.</summary>
     /// <remarks>
     /// Deleting the rows immediately looks safe, but is not. First, the replica ends, and its end record is appended
     /// but not yet synced. Then the rows are deleted, and the node crashes. Recovery finds no end record and tries to
@@ -124,12 +150,12 @@ public sealed partial class NodeLoop
             else if (endedBy <= synced)
             {
                 _toDelete.RemoveAt(i);
-                _background.Run(BackgroundLane.Snapshots, () => _rows.Delete(group, replica));
+                DeleteOrSetAside(group, replica);
             }
         }
     }
 
-    /// <summary>Ends a replica permanently. Its rows are deleted once nothing uses them.</summary>
+    /// <summary>Ends a replica permanently. Its rows are deleted or set aside once nothing uses them.</summary>
     private void EndReplica(GroupId group)
     {
         if (Core.Engine.Find(group) is not { } raft)

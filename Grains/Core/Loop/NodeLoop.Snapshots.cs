@@ -120,18 +120,24 @@ public sealed partial class NodeLoop
         {
             _background.Post(() => EndPart(snapshot, arrival, isGood: false));
         }
-        catch (RowsDamagedException)
+        catch (RowsDamagedException damage) when (snapshot.Install is null)
         {
             // The generation of the current rows is unreadable, so a snapshot could not be distinguished from them.
-            _background.Post(() => LoseIfPresent(snapshot));
+            _background.Post(() => LoseIfPresent(snapshot, damage.Message));
+        }
+        catch (Exception failure) when (failure is DiskUnavailableException or RowsDamagedException)
+        {
+            // Only the snapshot's own files are affected.
+            _background.Post(() => _observer.OnDiskError(snapshot.Group, failure));
+            _background.Post(() => EndPart(snapshot, arrival, isGood: false));
         }
     }
 
-    private void LoseIfPresent(IncomingSnapshot snapshot)
+    private void LoseIfPresent(IncomingSnapshot snapshot, string reason)
     {
         if (_incoming.GetValueOrDefault(snapshot.Group) == snapshot)
         {
-            LoseReplica(snapshot.Group);
+            LoseReplica(snapshot.Group, reason);
         }
     }
 
@@ -181,8 +187,13 @@ public sealed partial class NodeLoop
             var store = snapshot.Install!.Finish();
             _background.Post(() => EndInstall(snapshot, store));
         }
-        catch (Exception error) when (error is DiskFullException or RowsDamagedException)
+        catch (DiskFullException)
         {
+            _background.Post(() => EndInstall(snapshot, store: null));
+        }
+        catch (Exception failure) when (failure is DiskUnavailableException or RowsDamagedException)
+        {
+            _background.Post(() => _observer.OnDiskError(snapshot.Group, failure));
             _background.Post(() => EndInstall(snapshot, store: null));
         }
     });

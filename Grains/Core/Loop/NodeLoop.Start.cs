@@ -77,19 +77,14 @@ public sealed partial class NodeLoop
             CheckHome(group.Replica, NewestConfigurationOf(group) ?? Configuration.Empty);
         }
 
+        FindKept(recovered.Groups.Select(static group => (group.Group, group.Replica)));
         if (IsLogLost)
         {
             return core;
         }
 
-        DeleteOrphans(recovered.Groups);
-        foreach (var group in recovered.Groups)
-        {
-            if (TryOpenStore(group) is { } store)
-            {
-                _stores.Add(group.Group, store);
-            }
-        }
+        // Nothing is given up before all stores are open, so an error here leaves every replica as it is.
+        var damages = recovered.Groups.Select(OpenStore).ToList();
 
         // The stores are opened first: they need little room, and the log takes all the room that it finds.
         while (engine.Log.TryTakePrepare(Now, out var prepare))
@@ -97,9 +92,9 @@ public sealed partial class NodeLoop
             engine.OnPrepared(prepare.Slot, _disk.TryPrepareNow(prepare.Slot), Now);
         }
 
-        foreach (var group in recovered.Groups)
+        foreach (var (group, damage) in recovered.Groups.Zip(damages))
         {
-            Open(core, group);
+            Open(core, group, damage);
         }
 
         return core;
@@ -107,60 +102,93 @@ public sealed partial class NodeLoop
 
     private LogOptions LogOptionsOf() => _options.Log with { LogId = Identity.Tag };
 
-    private void Open(NodeCore core, RecoveredGroup group)
+    private void Open(NodeCore core, RecoveredGroup group, string? damage)
     {
-        _stores.Remove(group.Group, out var store);
+        var store = _stores.GetValueOrDefault(group.Group);
         var hasPoint = store is not null && AppliedPoint.TryRead(store.Rows, out _);
         var judged = ReplicaRecovery.Judge(group, hasPoint ? store!.Rows : null, core.Engine.Arena);
-        if (judged.Verdict != ReplicaVerdict.Open && IsAlone(group))
-        {
-            store?.Dispose();
-            _stopped.Add(group.Group, group.Replica);
-            _observer.OnLost(group.Group, group.Replica);
-            return;
-        }
-
         if (judged.Verdict != ReplicaVerdict.Open)
         {
-            store?.Dispose();
-            core.Engine.Retire(group.Group, group.Replica);
-            _rows.Delete(group.Group, group.Replica);
-            _lostAtStart.Add((group.Group, group.Replica));
-            _observer.OnLost(group.Group, group.Replica);
+            var mismatch = group.Status == GroupStatus.Ok ? "its rows do not match its log" : "its log is damaged";
+            LoseAtStart(core, group, damage ?? mismatch);
             return;
         }
 
         if (store is null)
         {
-            _rows.Delete(group.Group, group.Replica);
-            store = _rows.Open(group.Group, group.Replica);
+            // The rows are a cache of the log, and this log is complete.
+            NoteLoss(group.Group, group.Replica, ReplicaRepair.FromLog, damage!);
+            _rows.SetAside(group.Group, group.Replica);
+            _stores[group.Group] = store = _rows.Open(group.Group, group.Replica);
         }
 
-        _stores[group.Group] = store;
+        try
+        {
+            Resume(core, judged, store);
+        }
+        catch (RowsDamagedException found)
+        {
+            // The state machine reads some rows when it is loaded.
+            core.Engine.Close(group.Group);
+            LoseAtStart(core, group, found.Message);
+            return;
+        }
+
         _checkpoints[group.Group] = judged.Point.Index;
+        _observer.OnOpened(core, group.Group, group.Entries);
+    }
+
+    private void Resume(NodeCore core, in RecoveredReplica judged, IReplicaStore store)
+    {
         while (!core.Open(judged, store.Rows, Now))
         {
             if (!core.Engine.Log.TryTakeSpare(out var slot))
             {
-                throw new DiskFullException($"no room for the log of group {group.Group} in '{_options.LogDirectory}'");
+                throw new DiskFullException(
+                    $"no room for the log of group {judged.Start.Group} in '{_options.LogDirectory}'");
             }
 
             core.Engine.OnPrepared(slot, _disk.TryPrepareNow(slot), Now);
         }
-
-        _observer.OnOpened(core, group.Group, group.Entries);
     }
 
-    private IReplicaStore? TryOpenStore(RecoveredGroup group)
+    private void LoseAtStart(NodeCore core, RecoveredGroup group, string reason)
+    {
+        _stores.Remove(group.Group, out var store);
+        store?.Dispose();
+        if (IsAlone(group))
+        {
+            _stopped.Add(group.Group, group.Replica);
+            NoteLoss(group.Group, group.Replica, ReplicaRepair.None, reason);
+            return;
+        }
+
+        core.Engine.Retire(group.Group, group.Replica);
+        _lostAtStart.Add((group.Group, group.Replica));
+        _toSetAside.Add(group.Replica);
+        NoteLoss(group.Group, group.Replica, ReplicaRepair.FromPeers, reason);
+    }
+
+    /// <returns>Null, or the damage that keeps the store from opening.</returns>
+    private string? OpenStore(RecoveredGroup group)
     {
         try
         {
-            return _rows.Open(group.Group, group.Replica);
-        }
-        catch (RowsDamagedException)
-        {
-            // The rows are a cache of the log. Without them, the replica is intact only if its log is complete.
+            var rows = (_stores[group.Group] = _rows.Open(group.Group, group.Replica)).Rows;
+            if (AppliedPoint.IsIn(rows) && !AppliedPoint.TryRead(rows, out _))
+            {
+                throw new InvalidDataException(
+                    $"The rows of group {group.Group} in '{_options.DataDirectory}' have a format that this version "
+                    + "cannot read. No job was changed. Start the version that wrote them.");
+            }
+
             return null;
+        }
+        catch (RowsDamagedException damage)
+        {
+            _stores.Remove(group.Group, out var store);
+            store?.Dispose();
+            return damage.Message;
         }
     }
 
@@ -197,24 +225,6 @@ public sealed partial class NodeLoop
         return Configuration.TryDecode(bytes.Span, out var configuration) ? configuration : null;
     }
 
-    /// <summary>Deletes rows of replicas that have ended. Rows from before a lost log stay until the group's new
-    /// replica has a checkpoint.</summary>
-    private void DeleteOrphans(IReadOnlyList<RecoveredGroup> groups)
-    {
-        var known = groups.Select(group => (group.Group, group.Replica)).ToHashSet();
-        foreach (var found in _rows.List().Where(found => !known.Contains(found)))
-        {
-            if (Identity.Owns(found.Replica))
-            {
-                _rows.Delete(found.Group, found.Replica);
-            }
-            else
-            {
-                _rowsBefore.Add(found);
-            }
-        }
-    }
-
     /// <summary>Creates the first replicas of a new disk. Replicas left by an earlier start that crashed have never
     /// sent a message.</summary>
     private void FormIfNew()
@@ -237,6 +247,8 @@ public sealed partial class NodeLoop
 
     private bool Create(GroupId group, ReplicaId replica, Configuration configuration)
     {
+        // The log has no record of this id, so its rows are those of a creation that a crash interrupted.
+        _orphans.Remove((group, replica));
         _rows.Delete(group, replica);
         var store = _rows.Open(group, replica);
         if (!Core.Create(group, replica, configuration, store.Rows, Now))

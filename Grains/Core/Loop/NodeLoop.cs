@@ -29,6 +29,7 @@ public sealed partial class NodeLoop : IDisposable
     /// <exception cref="VersionTooOldException">This version is too old for the disk's feature level. Nothing was
     /// changed.</exception>
     /// <exception cref="DiskFullException">The disk has too little free space to start.</exception>
+    /// <exception cref="System.IO.IOException">A file operation failed. No replica is lost.</exception>
     public NodeLoop(NodeLoopOptions options, LoopPorts ports)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -40,6 +41,7 @@ public sealed partial class NodeLoop : IDisposable
         {
             Identity = ReadIdentity();
             Core = Recover();
+            _lostAtStart.ForEach(lost => DeleteOnceEnded(lost.Group, lost.Replica));
             FormIfNew();
             isOpen = true;
         }
@@ -206,10 +208,10 @@ public sealed partial class NodeLoop : IDisposable
             var bytes = new byte[location.Length];
             _disk.TryRead(location, bytes);
 
-            // A failed read is reported too, because recycling waits for every read. Its bytes fail verification.
+            // Missing bytes fail verification too. A failed read ends the process: the entry may be intact.
             if (!Core.Engine.OnRewriteRead(location, bytes))
             {
-                LoseReplica(location.Group);
+                LoseReplica(location.Group, $"an entry in slot {location.Slot} of the log has a wrong checksum");
             }
         }
 

@@ -29,8 +29,11 @@ public readonly record struct AppliedPoint(LogIndex Index, Term Term, Configurat
         store.Put(Key, writer.Written);
     }
 
+    /// <summary>Returns whether a store has a point, in any format version.</summary>
+    public static bool IsIn(IRowStore store) => store.TryGet(Key, out _);
+
     /// <summary>Reads the point of a store.</summary>
-    /// <returns>False if the store has none (it is new) or the row is malformed (it is damaged).</returns>
+    /// <returns>False if the store has none (it is new) or the row has another format version.</returns>
     public static bool TryRead(IRowStore store, out AppliedPoint point)
     {
         point = default;

@@ -27,7 +27,7 @@ public sealed class DirectoryLock : IDisposable
                 taken._files.Add(Lock(directory));
             }
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             taken.Dispose();
             throw;

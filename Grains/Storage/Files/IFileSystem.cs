@@ -16,7 +16,8 @@ public enum FileOpening
 /// <summary>The file operations that storage uses. Tests replace them with a simulated or faulty disk.</summary>
 /// <remarks>Only synced data survives a power loss: file content after <see cref="IStorageFile.Sync"/>, file names
 /// after <see cref="SyncDirectory"/>. A full disk throws <see cref="StorageFullException"/>; any other disk error
-/// throws <see cref="IOException"/>.</remarks>
+/// throws <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>. No method reports an error as a
+/// missing file or an empty directory, because callers delete by these results.</remarks>
 public interface IFileSystem
 {
     public bool FileExists(string path);
@@ -36,7 +37,8 @@ public interface IFileSystem
     /// <summary>Deletes a directory and its content. Does nothing if it does not exist.</summary>
     public void DeleteDirectory(string path);
 
-    /// <summary>Renames a file atomically, and replaces an existing file of the new name.</summary>
+    /// <summary>Renames a file or a directory atomically. A file replaces an existing file of the new name; the new
+    /// name of a directory must be unused.</summary>
     public void Rename(string from, string to);
 
     /// <summary>Syncs a directory, which makes created, renamed and deleted names durable.</summary>

@@ -9,8 +9,9 @@ public static class IdentityFile
     private const string Unfinished = ".new";
     private const int BytesMax = 64;
 
-    /// <summary>Returns the identity; null if the file is missing, damaged or unreadable. <paramref name="exists"/> is
-    /// true for a damaged or unreadable file too.</summary>
+    /// <summary>Returns the identity; null if the file is missing or damaged. <paramref name="exists"/> is true for a
+    /// damaged file too.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
     public static NodeIdentity? Read(IFileSystem files, string directory, out bool exists)
     {
         ArgumentNullException.ThrowIfNull(files);
@@ -22,15 +23,8 @@ public static class IdentityFile
         }
 
         Span<byte> bytes = stackalloc byte[BytesMax];
-        try
-        {
-            using var file = files.Open(path, FileOpening.Read);
-            return NodeIdentity.Decode(bytes[..file.Read(0, bytes)]);
-        }
-        catch (IOException)
-        {
-            return null;
-        }
+        using var file = files.Open(path, FileOpening.Read);
+        return NodeIdentity.Decode(bytes[..file.Read(0, bytes)]);
     }
 
     /// <summary>Writes the identity atomically and durably.</summary>

@@ -50,7 +50,8 @@ internal static unsafe class NativeSync
 
         if (descriptor < 0)
         {
-            throw new SyncFailedException($"directory '{path}' cannot be opened: {errno}");
+            throw new SyncFailedException(
+                $"directory '{path}' cannot be opened: {errno}, {Marshal.GetPInvokeErrorMessage(errno)}");
         }
 
         try
@@ -80,7 +81,8 @@ internal static unsafe class NativeSync
             var errno = Marshal.GetLastSystemError();
             if (errno != InterruptedErrno)
             {
-                throw new SyncFailedException($"sync of '{path}' failed: error {errno}");
+                throw new SyncFailedException(
+                    $"sync of '{path}' failed: error {errno}, {Marshal.GetPInvokeErrorMessage(errno)}");
             }
         }
     }

@@ -12,9 +12,14 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
     public static RealFileSystem EndingTheProcess() =>
         new(static error => Environment.FailFast("A sync failed, so the disk's state is unknown.", error));
 
-    public bool FileExists(string path) => File.Exists(path);
+    public bool FileExists(string path) => AttributesOf(path) is { } found && !found.HasFlag(FileAttributes.Directory);
 
-    public bool DirectoryExists(string path) => Directory.Exists(path);
+    public bool DirectoryExists(string path) => AttributesOf(path) switch
+    {
+        null => false,
+        { } found when found.HasFlag(FileAttributes.Directory) => true,
+        _ => throw new IOException($"'{path}' is not a directory, or is a link whose target cannot be reached."),
+    };
 
     public void CreateDirectory(string path) => Run(path, () => Directory.CreateDirectory(path));
 
@@ -37,13 +42,23 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
 
     public void DeleteDirectory(string path)
     {
-        if (Directory.Exists(path))
+        if (DirectoryExists(path))
         {
             Directory.Delete(path, recursive: true);
         }
     }
 
-    public void Rename(string from, string to) => Run(to, () => File.Move(from, to, overwrite: true));
+    public void Rename(string from, string to) => Run(to, () =>
+    {
+        if (FileExists(from))
+        {
+            File.Move(from, to, overwrite: true);
+        }
+        else
+        {
+            Directory.Move(from, to);
+        }
+    });
 
     public void SyncDirectory(string path)
     {
@@ -59,10 +74,10 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
     }
 
     public IReadOnlyList<string> Files(string directory) =>
-        Directory.Exists(directory) ? Sorted(Directory.GetFiles(directory)) : [];
+        DirectoryExists(directory) ? Sorted(Directory.GetFiles(directory)) : [];
 
     public IReadOnlyList<string> Directories(string directory) =>
-        Directory.Exists(directory) ? Sorted(Directory.GetDirectories(directory)) : [];
+        DirectoryExists(directory) ? Sorted(Directory.GetDirectories(directory)) : [];
 
     internal static void Run(string path, Action action) =>
         Run(path, () =>
@@ -97,6 +112,13 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
             throw;
         }
     }
+
+    /// <returns>Null only if the system reports that the name does not exist.</returns>
+    /// <remarks>File.Exists and Directory.Exists return false for any error. This property throws instead.</remarks>
+    private static FileAttributes? AttributesOf(string path) =>
+        new FileInfo(Path.TrimEndingDirectorySeparator(path)).Attributes is var found && (int)found != -1
+            ? found
+            : null;
 
     private static string[] Sorted(string[] paths)
     {

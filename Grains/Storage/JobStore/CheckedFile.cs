@@ -12,27 +12,27 @@ internal static class CheckedFile
 
     private const byte Version = 1;
 
-    /// <summary>Returns the content; null if the file is missing, unreadable or damaged.</summary>
+    /// <summary>Returns the content; null if the file does not exist or its checksum is wrong.</summary>
     /// <exception cref="InvalidDataException">The file is intact, but has a different format version.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
     public static byte[]? Read(IFileSystem files, string path)
     {
-        try
-        {
-            using var file = files.Open(path, FileOpening.Read);
-            var bytes = new byte[file.Length];
-            var isValid = file.Read(0, bytes) == bytes.Length && bytes.Length > sizeof(uint)
-                && BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(^4)) == Crc32C.Of(bytes.AsSpan(..^4));
-            if (isValid && bytes[0] != Version)
-            {
-                throw OtherFormat(path);
-            }
-
-            return isValid ? bytes[1..^4] : null;
-        }
-        catch (IOException)
+        // FileNotFoundException proves nothing: .NET also throws it for an assembly that it cannot open.
+        if (!files.FileExists(path))
         {
             return null;
         }
+
+        using var file = files.Open(path, FileOpening.Read);
+        var bytes = new byte[file.Length];
+        var isValid = file.Read(0, bytes) == bytes.Length && bytes.Length > sizeof(uint)
+            && BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(^4)) == Crc32C.Of(bytes.AsSpan(..^4));
+        if (isValid && bytes[0] != Version)
+        {
+            throw OtherFormat(path);
+        }
+
+        return isValid ? bytes[1..^4] : null;
     }
 
     /// <summary>An unknown format must not count as damage, or all nodes would delete their replicas.</summary>

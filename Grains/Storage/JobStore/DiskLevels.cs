@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Replication;
 using TimeMachine.Storage.Files;
 using ZoneTree;
 using ZoneTree.Options;
@@ -54,6 +55,8 @@ internal sealed class DiskLevels
     /// segments that it replaces are dropped.</summary>
     public Segment[] Segments => _segments;
 
+    public bool HasManifest => _files.HasManifest;
+
     private int TopCount => _tree.DiskSegment.SegmentId == 0 ? 0 : 1;
 
     private IEnumerable<DiskRows> StoredSegments =>
@@ -64,7 +67,8 @@ internal sealed class DiskLevels
     /// <summary>Makes the frozen memtables durable, then compacts if necessary. Calls must not overlap.
     /// <paramref name="jobBytes"/> is the size of the jobs above the floors; rows below them are dropped.</summary>
     /// <exception cref="StorageFullException">The disk has no room; the call can be repeated.</exception>
-    /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
+    /// <exception cref="DiskUnavailableException">A file operation failed; the call can be repeated.</exception>
+    /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void Merge(PurgeFilter floors, long jobBytes)
     {
         // The first manifest precedes the first segment, so a segment without a manifest indicates damage. A commit
@@ -160,10 +164,10 @@ internal sealed class DiskLevels
         (_onCreated, _treeOptions.MergeFilterFactory) = (null, null);
 
         // An error after the new segment is in place concerns an old file, which the next commit deletes.
-        var error = _log.TakeError();
+        var error = _log.TakeError() is { } logged ? TreeErrors.CauseOf(logged) : null;
         if (_segments == before || error is SyncFailedException)
         {
-            ExceptionDispatchInfo.Throw(error ?? new StoreDamagedException("a merge wrote no segment"));
+            ExceptionDispatchInfo.Throw(error ?? new InvalidOperationException("a merge wrote no segment"));
         }
 
         Invariant.Require(StoredSegments.SequenceEqual(_segments.Select(static segment => segment.Rows)));
@@ -193,17 +197,33 @@ internal sealed class DiskLevels
             }
             catch (Exception error) when (error is not (SyncFailedException or InvariantViolationException))
             {
-                _files.DeleteAbove(Ids.DefaultIfEmpty().Max());
-                if (error is StorageFullException)
+                var cause = TreeErrors.CauseOf(error);
+                DeleteUnfinished();
+                if (cause is StorageFullException)
                 {
-                    throw;
+                    ExceptionDispatchInfo.Throw(cause);
                 }
 
                 if (tries >= _options.MergeRetries)
                 {
-                    throw new StoreDamagedException("the rows cannot be merged", error);
+                    throw TreeErrors.MayPass(cause)
+                        ? new DiskUnavailableException(cause.Message, cause)
+                        : TreeErrors.RequireDamage(cause);
                 }
             }
+        }
+    }
+
+    private void DeleteUnfinished()
+    {
+        try
+        {
+            _files.DeleteAbove(Ids.DefaultIfEmpty().Max());
+        }
+        catch (Exception error) when (TreeErrors.MayPass(error))
+        {
+            // No later merge of this process uses these names, and the next commit deletes the files.
+            throw new DiskUnavailableException(error.Message, error);
         }
     }
 }

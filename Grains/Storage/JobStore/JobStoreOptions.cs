@@ -29,8 +29,8 @@ public sealed class JobStoreOptions
     [Range(1, 262_144)]
     public int FilterKibMax { get; set; } = 4_096;
 
-    /// <summary>The number of retries of a failed merge before the replica counts as damaged: 0 to 10. A merge that
-    /// finds the disk full is retried until there is room, and does not count.</summary>
+    /// <summary>The number of immediate retries of a failed merge: 0 to 10. After them, the checkpoint is repeated
+    /// later, unless the merge has found damage.</summary>
     [Range(0, 10)]
     public int MergeRetries { get; set; } = 3;
 

@@ -15,6 +15,9 @@ public sealed class ReplicaInstall : IReplicaInstall
     private readonly SnapshotReader _reader;
     private bool _isFinished;
 
+    /// <summary>Whether the switch has begun. If it fails, either generation may be the current one.</summary>
+    private bool _mayBeCurrent;
+
     private ReplicaInstall(StorePaths before, StorePaths paths, RowTree rows, JobStoreOptions options)
     {
         _before = before;
@@ -25,7 +28,7 @@ public sealed class ReplicaInstall : IReplicaInstall
     }
 
     /// <summary>Begins an installation in a replica's directory, and removes the files of an unfinished one.</summary>
-    /// <exception cref="StoreDamagedException">The current rows are damaged; delete them first.</exception>
+    /// <exception cref="StoreDamagedException">The file that names the current rows is damaged.</exception>
     public static ReplicaInstall Begin(IFileSystem files, string directory, JobStoreOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -63,7 +66,17 @@ public sealed class ReplicaInstall : IReplicaInstall
         }
 
         Merge();
-        _paths.MakeCurrent();
+        try
+        {
+            _mayBeCurrent = true;
+            _paths.MakeCurrent();
+        }
+        catch (StorageFullException)
+        {
+            _mayBeCurrent = false;
+            throw;
+        }
+
         _isFinished = true;
         return new ReplicaStore(_rows);
     }
@@ -92,6 +105,10 @@ public sealed class ReplicaInstall : IReplicaInstall
         if (!_isFinished)
         {
             _rows.Dispose();
+        }
+
+        if (!_mayBeCurrent)
+        {
             _paths.Delete();
         }
     }

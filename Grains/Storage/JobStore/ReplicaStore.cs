@@ -21,18 +21,33 @@ public sealed class ReplicaStore : IReplicaStore
 
     IRowStore IReplicaStore.Rows => Rows;
 
+    string IReplicaStore.Damage => Rows.Damage;
+
     /// <summary>The applied index of the running checkpoint; null if none is running.</summary>
     public LogIndex? CheckpointIndex { get; private set; }
 
     /// <summary>Opens the rows in a replica's directory as of its last checkpoint; empty if there is none.</summary>
-    /// <exception cref="StoreDamagedException">The caller must delete the store and rebuild the replica.</exception>
+    /// <exception cref="StoreDamagedException">A file is damaged or does not exist.</exception>
+    /// <exception cref="IOException">A file cannot be read. The rows are unchanged.</exception>
     public static ReplicaStore Open(IFileSystem files, string directory, JobStoreOptions options)
     {
         var paths = StorePaths.Open(files, directory);
         var store = new ReplicaStore(RowTree.Open(files, paths.Rows, options));
+        try
+        {
+            // Only a valid manifest proves that this generation is the replica's. If the file "current" is lost, the
+            // rows are in another one.
+            if (store.Rows.IsStored)
+            {
+                paths.DeleteOthers();
+            }
+        }
+        catch (Exception)
+        {
+            store.Dispose();
+            throw;
+        }
 
-        // Files are deleted only after the format check, because another version may need them.
-        paths.DeleteOthers();
         return store;
     }
 
@@ -61,7 +76,8 @@ public sealed class ReplicaStore : IReplicaStore
 
     /// <summary>Makes the checkpoint durable. Runs on a checkpoint thread.</summary>
     /// <exception cref="StorageFullException">The disk has no room; the checkpoint can be run again.</exception>
-    /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
+    /// <exception cref="DiskUnavailableException">A file operation failed; the checkpoint can be run again.</exception>
+    /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void RunCheckpoint()
     {
         Invariant.Require(CheckpointIndex is not null);

@@ -8,13 +8,19 @@ namespace TimeMachine.Storage.JobStore;
 /// may be stored in <paramref name="directory"/>.</summary>
 public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions options) : IRowDisk
 {
+    /// <summary>The suffix of a group's first rows that were set aside. They are the most complete ones.</summary>
+    private const string FirstAside = ".damaged";
+
+    /// <summary>The suffix of the latest replacement that was damaged before it was complete.</summary>
+    private const string LaterAside = ".damaged-again";
+
     /// <summary>Whether this disk has ever held replicas.</summary>
     public bool Exists => files.DirectoryExists(directory);
 
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List()
     {
         var found = new List<(GroupId, ReplicaId)>();
-        foreach (var path in Exists ? files.Directories(directory) : [])
+        foreach (var path in files.Directories(directory))
         {
             if (TryParse(Path.GetFileName(path), out var replica))
             {
@@ -33,8 +39,51 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
 
     public void Delete(GroupId group, ReplicaId replica) => ReplicaStore.Delete(files, PathOf(group, replica));
 
+    public void SetAside(GroupId group, ReplicaId replica)
+    {
+        var earlier = ListAside().FindAll(aside => aside.Group == group).ConvertAll(static aside => aside.Path);
+        var isFirst = !earlier.Exists(static path => Path.GetExtension(path) == FirstAside);
+        if (!isFirst)
+        {
+            earlier.FindAll(static path => Path.GetExtension(path) == LaterAside).ForEach(files.DeleteDirectory);
+        }
+
+        // If the rows are missing, an empty directory records the loss.
+        var rows = PathOf(group, replica);
+        files.CreateDirectory(rows);
+        files.Rename(rows, rows + (isFirst ? FirstAside : LaterAside));
+        files.SyncDirectory(directory);
+    }
+
+    public IReadOnlyList<GroupId> ListSetAside() => [.. ListAside().Select(static aside => aside.Group).Distinct()];
+
+    // The first rows go last, so that a crash does not make room for a third directory.
+    public void DeleteSetAside(GroupId group)
+    {
+        var asides = ListAside().Where(aside => aside.Group == group).Select(static aside => aside.Path);
+        foreach (var path in asides.OrderBy(static path => Path.GetExtension(path) == FirstAside))
+        {
+            files.DeleteDirectory(path);
+        }
+    }
+
     public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica) =>
         ReplicaInstall.Begin(files, PathOf(group, replica), options);
+
+    private List<(GroupId Group, string Path)> ListAside()
+    {
+        var found = new List<(GroupId, string)>();
+        foreach (var path in files.Directories(directory))
+        {
+            if (Path.GetExtension(path) is FirstAside or LaterAside
+                && TryParse(Path.GetFileNameWithoutExtension(path), out var replica))
+            {
+                found.Add((replica.Group, path));
+            }
+        }
+
+        return found;
+    }
 
     private string PathOf(GroupId group, ReplicaId replica) =>
         Path.Combine(directory, $"{group.Value}-{replica.Value:x16}");

@@ -9,11 +9,17 @@ public sealed class RowSnapshot : IRowSnapshot
 {
     private readonly IEnumerator<RawRow> _rows;
     private readonly IDisposable _files;
+    private readonly Func<Exception, StoreDamagedException> _requireDamage;
 
-    internal RowSnapshot(IEnumerable<RawRow> rows, IDisposable files) =>
-        (_rows, _files) = (rows.Where(static row => !row.Stored.IsEmpty).GetEnumerator(), files);
+    internal RowSnapshot(
+        IEnumerable<RawRow> rows, IDisposable files, Func<Exception, StoreDamagedException> requireDamage)
+    {
+        _rows = rows.Where(static row => !row.Stored.IsEmpty).GetEnumerator();
+        (_files, _requireDamage) = (files, requireDamage);
+    }
 
-    /// <exception cref="StoreDamagedException">A row cannot be read, or its checksum does not match.</exception>
+    /// <exception cref="StoreDamagedException">A checksum does not match.</exception>
+    /// <exception cref="IOException">A file cannot be read.</exception>
     public bool TryRead(out StoredRow row)
     {
         row = default;
@@ -27,9 +33,9 @@ public sealed class RowSnapshot : IRowSnapshot
             row = new StoredRow(_rows.Current.Key, RowTree.Checked(_rows.Current.Key.Span, _rows.Current.Stored));
             return true;
         }
-        catch (Exception error) when (RowTree.IsDamage(error))
+        catch (Exception error)
         {
-            throw RowTree.Damaged(error);
+            throw _requireDamage(error);
         }
     }
 

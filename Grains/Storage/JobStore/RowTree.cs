@@ -51,9 +51,16 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <summary>The number of segments on disk.</summary>
     public int SegmentCount => _levels.Segments.Length;
 
+    /// <summary>Whether a merge has ever finished.</summary>
+    public bool IsStored => _levels.HasManifest;
+
+    /// <summary>The damage that a read or a merge has found last; empty if there is none.</summary>
+    public string Damage { get; private set; } = "";
+
     /// <summary>Opens the rows as of the last finished merge, or an empty tree. Removes the files of an interrupted
     /// merge. Options for the file layout affect only new segments.</summary>
-    /// <exception cref="StoreDamagedException">The tree cannot be opened.</exception>
+    /// <exception cref="StoreDamagedException">A file is damaged or does not exist.</exception>
+    /// <exception cref="IOException">A file cannot be read. The rows are unchanged.</exception>
     /// <exception cref="InvalidDataException">The files have a different format. Nothing was changed.</exception>
     public static RowTree Open(IFileSystem files, string directory, JobStoreOptions options)
     {
@@ -65,7 +72,7 @@ public sealed class RowTree : IRowStore, IDisposable
         {
             var factory = new ZoneTreeFactory<Memory<byte>, Memory<byte>>(treeFiles)
                 .SetDataDirectory(directory)
-                .SetWriteAheadLogDirectory(Path.Combine(directory, "wal"))
+                .SetWriteAheadLogDirectory(treeFiles.WalDirectory)
                 .SetLogger(log)
                 .SetComparer(new ByteArrayLexicographicComparerAscending())
                 .SetKeySerializer(new ByteArraySerializer())
@@ -75,12 +82,10 @@ public sealed class RowTree : IRowStore, IDisposable
             var levels = new DiskLevels(opened.Maintenance, factory.Options, treeFiles, log, options);
             return new RowTree(opened, levels, options);
         }
-        catch (Exception error) when (
-            error is not (SyncFailedException or StorageFullException or OutOfMemoryException))
+        catch (Exception error)
         {
-            // ZoneTree has no specific exception for damage. After any exception here, the rows are unusable.
             treeFiles.CloseAll();
-            throw new StoreDamagedException($"the rows in '{directory}' do not open", error);
+            throw TreeErrors.RequireDamage(error);
         }
     }
 
@@ -92,7 +97,7 @@ public sealed class RowTree : IRowStore, IDisposable
             value = stored.IsEmpty ? default : Checked(key, stored);
             return !stored.IsEmpty;
         }
-        catch (Exception error) when (IsDamage(error))
+        catch (Exception error)
         {
             throw Damaged(error);
         }
@@ -127,7 +132,7 @@ public sealed class RowTree : IRowStore, IDisposable
                     : new StoredRow(key, Checked(key.Span, stored)));
             }
         }
-        catch (Exception error) when (IsDamage(error))
+        catch (Exception error)
         {
             throw Damaged(error);
         }
@@ -147,7 +152,8 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <param name="jobBytes">The size of the jobs above the floors. A tree that is several times larger is compacted
     /// as a whole.</param>
     /// <exception cref="StorageFullException">The disk has no room; the merge can be repeated.</exception>
-    /// <exception cref="StoreDamagedException">Every attempt failed.</exception>
+    /// <exception cref="DiskUnavailableException">A file operation failed; the merge can be repeated.</exception>
+    /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void Merge(PurgeFilter floors = default, long jobBytes = long.MaxValue)
     {
         for (var frozen = _frozen; _passedCount < frozen.Length; _passedCount++)
@@ -159,7 +165,16 @@ public sealed class RowTree : IRowStore, IDisposable
         }
 
         _tree.Maintenance.MoveMutableSegmentForward();
-        _levels.Merge(floors, jobBytes);
+        try
+        {
+            _levels.Merge(floors, jobBytes);
+        }
+        catch (StoreDamagedException damage)
+        {
+            Damage = damage.Message;
+            throw;
+        }
+
         ImmutableInterlocked.Update(ref _frozen, frozen => frozen[_passedCount..]);
         _passedCount = 0;
     }
@@ -171,7 +186,7 @@ public sealed class RowTree : IRowStore, IDisposable
         FreezeActive();
         var memtables = _frozen;
         var tree = OpenTree(fillsCache: false);
-        return new RowSnapshot(Read(tree, memtables, KeyRange.All), tree);
+        return new RowSnapshot(Read(tree, memtables, KeyRange.All), tree, Damaged);
     }
 
     /// <summary>Frees blocks idle for <see cref="JobStoreOptions.BlockIdleSeconds"/>; returns the count.</summary>
@@ -244,7 +259,7 @@ public sealed class RowTree : IRowStore, IDisposable
 
             return default;
         }
-        catch (Exception error) when (IsDamage(error) && segments != _levels.Segments)
+        catch (Exception) when (segments != _levels.Segments)
         {
             // A concurrent merge has dropped the segment. ZoneTree's exception type for this is not public.
             return FindOnDisk(key);
@@ -276,11 +291,13 @@ public sealed class RowTree : IRowStore, IDisposable
             : throw new StoreDamagedException("a row's checksum does not match");
     }
 
-    /// <summary>ZoneTree has no specific exception for damaged bytes, so almost any exception means damage.</summary>
-    internal static bool IsDamage(Exception error) => error is not (
-        StoreDamagedException or OutOfMemoryException or ObjectDisposedException or InvariantViolationException);
-
-    internal static StoreDamagedException Damaged(Exception error) => new("the rows cannot be read", error);
+    /// <inheritdoc cref="TreeErrors.RequireDamage"/>
+    private StoreDamagedException Damaged(Exception error)
+    {
+        var damage = TreeErrors.RequireDamage(error);
+        Damage = damage.Message;
+        return damage;
+    }
 
     private static uint CrcOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         Crc32C.Of(value, Crc32C.Of(key));

@@ -75,7 +75,7 @@ internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes
         WriteOut();
         var read = file.Read(_position, buffer.AsSpan(offset, count));
         _position += read;
-        return read == count ? count : throw new EndOfStreamException($"'{file.Path}' ends within a block");
+        return read == count ? count : throw new StoreDamagedException($"'{file.Path}' ends within a block");
     }
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));

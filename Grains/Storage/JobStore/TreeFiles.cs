@@ -26,6 +26,8 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
 
     public bool HasManifest { get; private set; }
 
+    public string WalDirectory { get; } = Path.Combine(directory, "wal");
+
     /// <summary>Reads the manifest. Call it before ZoneTree opens the tree.</summary>
     /// <exception cref="StoreDamagedException">The manifest is damaged, or missing although segments exist.</exception>
     public void Load()
@@ -81,7 +83,7 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         CloseAbove(segment);
         foreach (var path in files.Files(directory).Where(path => SegmentOf(path) > segment))
         {
-            files.DeleteFile(path);
+            DeleteFile(path);
         }
     }
 
@@ -111,15 +113,17 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         };
         if (mode == FileMode.Open && !FileExists(path))
         {
-            throw new FileNotFoundException($"no file '{path}'", path);
+            throw new StoreDamagedException($"'{path}' does not exist");
         }
 
         var file = IsCatalogue(path) ? OpenInMemory(path, opening) : (IStorageFile)OpenOnDisk(path, opening);
         return new TreeFile(file, access != FileAccess.Read, bufferSize, closed => _open.TryRemove(closed, out _));
     }
 
-    public bool FileExists(string path) =>
-        IsCatalogue(path) ? _inMemory.ContainsKey(Path.GetFileName(path)) : files.FileExists(path);
+    // ZoneTree looks for a write-ahead log, which it never writes here, in places where it cannot recover from errors.
+    public bool FileExists(string path) => IsCatalogue(path)
+        ? _inMemory.ContainsKey(Path.GetFileName(path))
+        : !path.StartsWith(WalDirectory, StringComparison.Ordinal) && files.FileExists(path);
 
     public bool DirectoryExists(string path) => files.DirectoryExists(path);
 
@@ -185,6 +189,19 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     private PageFile OpenOnDisk(string path, FileOpening opening)
     {
         var file = new PageFile(files.Open(path, opening));
+        try
+        {
+            if (opening == FileOpening.Read)
+            {
+                SegmentEnd.Check(file);
+            }
+        }
+        catch (Exception)
+        {
+            file.Dispose();
+            throw;
+        }
+
         _open[file] = SegmentOf(path);
         return file;
     }

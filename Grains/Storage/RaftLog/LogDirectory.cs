@@ -35,23 +35,16 @@ public sealed class LogDirectory : IDisposable
         ArgumentNullException.ThrowIfNull(files);
         files.CreateDirectory(path);
         var directory = new LogDirectory(files, path, segmentBytes);
-        foreach (var file in files.Files(path))
+        try
         {
-            if (file.EndsWith(Unfinished, StringComparison.Ordinal))
-            {
-                files.DeleteFile(file);
-            }
-            else if (SlotOf(file) is { } slot)
-            {
-                directory._open.Add(slot, files.Open(file, FileOpening.ReadWrite));
-            }
+            directory.OpenSlots();
+            return directory;
         }
-
-        files.SyncDirectory(path);
-
-        // Syncs the parent too: otherwise a power loss could remove the whole directory.
-        files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        return directory;
+        catch (Exception)
+        {
+            directory.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Whether a directory contains slots, damaged ones included.</summary>
@@ -63,16 +56,25 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>Syncs and reads every slot, so that recovery sees only durable data.</summary>
     /// <returns>The content of the slots. The caller must dispose of it.</returns>
+    /// <exception cref="IOException">A slot cannot be read.</exception>
     public SegmentImages ReadImages()
     {
         var images = new SegmentImages();
-        foreach (var (slot, file) in _open.OrderBy(static pair => pair.Key))
+        try
         {
-            file.Sync();
-            images.Add(slot, file);
-        }
+            foreach (var (slot, file) in _open.OrderBy(static pair => pair.Key))
+            {
+                file.Sync();
+                images.Add(slot, file);
+            }
 
-        return images;
+            return images;
+        }
+        catch (Exception)
+        {
+            images.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Moves all slots into a new subdirectory, where they are never overwritten.</summary>
@@ -147,7 +149,8 @@ public sealed class LogDirectory : IDisposable
     public void Sync(int slot) => FileOf(slot).Sync();
 
     /// <summary>Reads a record's bytes. The caller must verify them.</summary>
-    /// <returns>False if the slot no longer holds these bytes, or a sector cannot be read.</returns>
+    /// <returns>False if the slot no longer holds these bytes.</returns>
+    /// <exception cref="IOException">The read failed, which says nothing about the bytes.</exception>
     public bool TryRead(in LogLocation location, Span<byte> into)
     {
         IStorageFile? file;
@@ -156,14 +159,7 @@ public sealed class LogDirectory : IDisposable
             _open.TryGetValue(location.Slot, out file);
         }
 
-        try
-        {
-            return file is not null && file.Read(location.Offset, into[..location.Length]) == location.Length;
-        }
-        catch (IOException)
-        {
-            return false;
-        }
+        return file is not null && file.Read(location.Offset, into[..location.Length]) == location.Length;
     }
 
     public void Dispose()
@@ -174,6 +170,26 @@ public sealed class LogDirectory : IDisposable
         }
 
         _open.Clear();
+    }
+
+    private void OpenSlots()
+    {
+        foreach (var file in _files.Files(_path))
+        {
+            if (file.EndsWith(Unfinished, StringComparison.Ordinal))
+            {
+                _files.DeleteFile(file);
+            }
+            else if (SlotOf(file) is { } slot)
+            {
+                _open.Add(slot, _files.Open(file, FileOpening.ReadWrite));
+            }
+        }
+
+        _files.SyncDirectory(_path);
+
+        // Syncs the parent too: otherwise a power loss could remove the whole directory.
+        _files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(_path))!);
     }
 
     private IStorageFile FileOf(int slot)

@@ -33,15 +33,21 @@ public sealed class SegmentImages : ILogImages
         _all.Clear();
     }
 
-    internal void Add(int slot, IStorageFile file)
+    /// <exception cref="IOException">A part of the slot cannot be read. Recovery would take zeros in its place for a
+    /// torn tail or for damage, and drop intact entries.</exception>
+    internal void Add(int slot, IStorageFile file) => Add(slot, file, static (file, into) => file.Read(0, into));
+
+    /// <summary>Adds a slot with zeros in place of unreadable sectors. Only for reports that change nothing.</summary>
+    internal void AddReadable(int slot, IStorageFile file) => Add(slot, file, ReadReadable);
+
+    private void Add(int slot, IStorageFile file, Func<IStorageFile, Span<byte>, int> read)
     {
         var buffer = new NativeBytes(checked((int)file.Length));
         _buffers.Add(buffer);
-        var read = Read(file, buffer.GetSpan());
-        _all.Add(new SegmentImage(slot, buffer.Memory[..read]));
+        _all.Add(new SegmentImage(slot, buffer.Memory[..read(file, buffer.GetSpan())]));
     }
 
-    private static int Read(IStorageFile file, Span<byte> into)
+    private static int ReadReadable(IStorageFile file, Span<byte> into)
     {
         try
         {
@@ -54,7 +60,7 @@ public sealed class SegmentImages : ILogImages
         }
     }
 
-    /// <summary>Reads a file in steps. Unreadable parts become zeros, which recovery treats as damage.</summary>
+    /// <summary>Reads a file in steps. Unreadable parts become zeros.</summary>
     private static void ReadAround(IStorageFile file, long offset, Span<byte> into, int stepBytes)
     {
         for (var at = 0; at < into.Length; at += stepBytes)

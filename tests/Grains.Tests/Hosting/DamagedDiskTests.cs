@@ -1,4 +1,6 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Storage.Files;
+using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Grains.Tests.Hosting;
 
@@ -43,13 +45,18 @@ public sealed class DamagedDiskTests : IDisposable
         _cluster.RunUntil(() => _cluster[harmed].Core.Engine.IsDead(lost));
         Assert.Null(_cluster[harmed].Core.Find(Group));
         Assert.Empty(_cluster[harmed].Loop.Stopped);
-        _cluster.RunUntil(() => StoresOf(harmed).Length == 0);
+        _cluster.RunUntil(() => StoresOf(harmed).Any(IsSetAside));
+        Assert.NotEmpty(FilesOf(harmed));
+        _cluster.Stop(harmed);
+        Assert.Equal(1, _cluster.Start(harmed).Loop.DamagedCount);
         _cluster.Remove(harmed, Group, lost);
         _cluster.Grow(harmed, Group);
         _cluster.ShouldAgree();
         var machine = (JobStateMachine)_cluster[harmed].Core.Find(Group)!.Machine;
         Assert.Equal(machine.ContentHash, machine.RecomputeContentHash());
         Assert.Equal(Jobs / 2, machine.LiveCount);
+        _cluster.RunUntil(() => !StoresOf(harmed).Any(IsSetAside));
+        Assert.Equal(0, _cluster[harmed].Loop.DamagedCount);
     }
 
     [Fact]
@@ -66,6 +73,25 @@ public sealed class DamagedDiskTests : IDisposable
         Assert.Equal(Group, Assert.Single(_cluster[1].Loop.Stopped.Keys));
         Assert.Equal(ErrorCode.None, _cluster.Create(1, "other", delayMs: 3_600_000).Code);
         Assert.Equal(ErrorCode.VNodeDamaged, _cluster.Get(0, "2").Code);
+        Assert.Equal(files, FilesOf(1));
+    }
+
+    [Fact]
+    public void Rows_of_a_newer_format_are_no_damage()
+    {
+        StartAndFill();
+        AwaitCheckpoint(1);
+        _cluster.Stop(1);
+        using (var store = ReplicaStore.Open(RealFileSystem.EndingTheProcess(), StoresOf(1)[0], new JobStoreOptions()))
+        {
+            store.Rows.Put("\0@"u8, [byte.MaxValue]);
+            store.Rows.Freeze();
+            store.Rows.Merge();
+        }
+
+        var files = FilesOf(1);
+
+        Assert.Throws<InvalidDataException>(() => _cluster.Start(1));
         Assert.Equal(files, FilesOf(1));
     }
 
@@ -123,6 +149,8 @@ public sealed class DamagedDiskTests : IDisposable
             }
         }
     }
+
+    private static bool IsSetAside(string store) => Path.GetExtension(store) == ".damaged";
 
     private string[] StoresOf(int node) =>
         Directory.GetDirectories(Path.Combine(_cluster.DataOf(node), "store"), $"{Group.Value}-*");

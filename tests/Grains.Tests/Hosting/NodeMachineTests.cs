@@ -126,9 +126,13 @@ public sealed class NodeMachineTests : IDisposable
 
         _cluster.Start(1, forms: true);
 
+        var stores = Path.Combine(_cluster.DataOf(1), "store");
+        Assert.Single(Directory.GetDirectories(stores, "*.damaged"));
+        Assert.Equal(1, _cluster[1].Loop.DamagedCount);
         Assert.Equal(JobState.Scheduled, _cluster.Get(0, "30").State);
         Assert.Empty(_cluster[1].Loop.LostAtStart);
         Assert.Empty(_cluster[1].Loop.Stopped);
+        _cluster.RunUntil(() => Directory.GetDirectories(stores, "*.damaged").Length == 0);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using TimeMachine.StorageFaults.Files;
 
 namespace TimeMachine.Grains.Tests.Hosting;
 
-/// <summary>A sector that cannot be read any more costs at most the replica whose data it held.</summary>
+/// <summary>A sector that cannot be read costs no replica: the next read may succeed.</summary>
 public sealed class UnreadableSectorTests : IDisposable
 {
     private static readonly GroupId Group = GroupId.Of(new VNodeId(0));
@@ -17,18 +17,21 @@ public sealed class UnreadableSectorTests : IDisposable
     public UnreadableSectorTests() => _cluster.Disks[1] = _disk;
 
     [Fact]
-    public void In_a_free_slot_of_the_log_it_does_not_keep_a_node_from_starting()
+    public void In_the_log_it_ends_the_start_and_a_later_start_finds_all_jobs()
     {
-        _cluster.Start(1, forms: true);
-        _cluster.RunUntil(_cluster.AreAllLed);
+        var node = _cluster.Start(1, forms: true);
+        _cluster.PutRoute();
+        var version = _cluster.Create(0, "a", delayMs: 3_600_000, metaBytes: 400).Version;
+        Assert.True(node.Core.Engine.Log.TryLocate(Group, version.Index, out var place));
         _cluster.Stop(1);
-        var free = Directory.GetFiles(_cluster.LogOf(1), "*.log").Order().Last();
-        _disk.BreakSector(Path.GetFileName(free), 100_000);
+        _disk.BreakSector($"{place.Slot:D5}.log", place.Offset + 60);
 
+        var error = Assert.Throws<IOException>(() => _cluster.Start(1));
+
+        Assert.Contains($"{place.Slot:D5}.log", error.Message, StringComparison.Ordinal);
+        _cluster.Disks.Remove(1);
         _cluster.Start(1);
-
-        _cluster.RunUntil(_cluster.AreAllLed);
-        Assert.True(_disk.UnreadableReads > 0);
+        Assert.Equal(version, _cluster.Get(0, "a").Version);
     }
 
     [Fact]

@@ -16,19 +16,22 @@ internal sealed class LogFiles
     private readonly int _segmentBytes;
     private readonly int _slotsMax;
     private readonly HashSet<int> _dirty = [];
-    private SimFileSystem _files = new();
+    private readonly PassingErrors _errors;
+    private SimFileSystem _files;
     private LogDirectory? _directory;
     private SplitMix64 _draws;
 
-    private LogFiles(ulong seed, int segmentBytes, int slotsMax)
+    private LogFiles(ulong seed, int segmentBytes, int slotsMax, PassingErrors errors)
     {
+        _errors = errors;
+        _files = new SimFileSystem { BeforeAny = errors.MeetFile };
         _draws = new SplitMix64(seed);
         _segmentBytes = segmentBytes;
         _slotsMax = slotsMax;
     }
 
-    public static LogFiles Of(ulong seed, in LogDiskOptions options) =>
-        new(seed, options.SegmentBytes, options.SlotsLimit);
+    public static LogFiles Of(ulong seed, in LogDiskOptions options, PassingErrors errors) =>
+        new(seed, options.SegmentBytes, options.SlotsLimit, errors);
 
     /// <summary>How many unsynced writes the last crash lost, and how many it kept.</summary>
     public (int Lost, int Kept) LastCrash { get; private set; }
@@ -41,9 +44,14 @@ internal sealed class LogFiles
     public bool TryPrepare(int slot, bool isFull)
     {
         _files.CapacityBytes = isFull ? _files.UsedBytes : long.MaxValue;
-        var isPrepared = slot < _slotsMax && Directory.TryPrepare(slot);
-        _files.CapacityBytes = long.MaxValue;
-        return isPrepared;
+        try
+        {
+            return slot < _slotsMax && Directory.TryPrepare(slot);
+        }
+        finally
+        {
+            _files.CapacityBytes = long.MaxValue;
+        }
     }
 
     public void Write(int slot, int offset, ReadOnlySpan<byte> bytes)
@@ -96,7 +104,7 @@ internal sealed class LogFiles
         _directory?.Dispose();
         _directory = null;
         _dirty.Clear();
-        _files = new SimFileSystem();
+        _files = new SimFileSystem { BeforeAny = _errors.MeetFile };
     }
 
     /// <summary>Creates a slot with these bytes, durable at once.</summary>

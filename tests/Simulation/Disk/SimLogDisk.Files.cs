@@ -12,7 +12,7 @@ public sealed partial class SimLogDisk
 
     /// <summary>Keeps the slots in the product's own files from now on; before the first use.</summary>
     /// <param name="seed">Draws what crashes leave of them.</param>
-    internal void UseFiles(ulong seed) => _files = LogFiles.Of(seed, _options);
+    internal void UseFiles(ulong seed) => _files = LogFiles.Of(seed, _options, _host.DiskErrors);
 
     /// <summary>Returns all slots as a starting process reads them.</summary>
     internal List<SegmentImage> ReadAll()

@@ -126,7 +126,7 @@ public enum FaultKind
     /// <summary>A node's rows and identity are restored from an older copy; its log is unchanged.</summary>
     RowsOlder = 41,
 
-    /// <summary>A sector of a node's log cannot be read until it is written again.</summary>
+    /// <summary>A sector of a node's log loses its content until it is written again.</summary>
     BadSector = 42,
 
     /// <summary>Syncs of a node's log, of its checkpoints, or of both do not return for a while.</summary>
@@ -139,4 +139,7 @@ public enum FaultKind
     /// <summary>The request to take over a leadership arrives late, when the leader still has its quorum and continues
     /// to lead.</summary>
     LeaseElection = 46,
+
+    /// <summary>File operations of a node, or of all nodes, fail for a while. All stored bytes stay intact.</summary>
+    PassingErrors = 47,
 }

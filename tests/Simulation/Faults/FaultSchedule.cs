@@ -77,6 +77,7 @@ public static class FaultSchedule
         FaultKind.FlappingLink or FaultKind.SlowLink => (2_000, 60_000),
         FaultKind.SlowSync or FaultKind.DiskFull => (1_000, 40_000),
         FaultKind.FailedSync or FaultKind.CrashAtPoint => (10_000, 60_000),
+        FaultKind.PassingErrors => (2_000, 40_000),
         FaultKind.RestartStorm => (5_000, 40_000),
         FaultKind.Freeze => (50, 20_000),
         FaultKind.FrozenLeader => (swarm.ElectionMinMs, 10L * swarm.ElectionMaxMs),

@@ -96,6 +96,7 @@ public sealed partial class Nemesis : IEventTarget
             FaultKind.FlappingLink => BeginFlapping(active, number),
             FaultKind.SlowSync or FaultKind.FailedSync or FaultKind.DiskFull => BeginDiskFault(active),
             FaultKind.HungDisk => BeginDiskFault(active),
+            FaultKind.PassingErrors => BeginErrors(active),
             FaultKind.LogAway or FaultKind.LogSwapped or FaultKind.LogCut => ReplaceLogs(active),
             FaultKind.RowsAway => TakeRowsAway(active),
             FaultKind.LogOlder or FaultKind.RowsOlder => CopyDisk(active, number),
@@ -155,6 +156,9 @@ public sealed partial class Nemesis : IEventTarget
                 break;
             case FaultKind.LogAway or FaultKind.LogSwapped or FaultKind.LogCut or FaultKind.LogOlder:
                 BringLogsBack(active);
+                break;
+            case FaultKind.PassingErrors:
+                EndErrors(active);
                 break;
             case FaultKind.RowsAway:
                 BringRowsBack(active);

@@ -21,6 +21,9 @@ public sealed class SimFileSystem : IFileSystem
     /// <summary>Told of each operation before it takes effect; what it throws, the caller gets.</summary>
     public Action<SimFileOperation, string>? Before { get; set; }
 
+    /// <summary>Like <see cref="Before"/>, but also called before a name is looked up, listed or opened.</summary>
+    public Action? BeforeAny { get; init; }
+
     /// <summary>Operations so far, reads excepted.</summary>
     public long OperationCount { get; private set; }
 
@@ -107,6 +110,7 @@ public sealed class SimFileSystem : IFileSystem
     {
         lock (_gate)
         {
+            BeforeAny?.Invoke();
             return _files.ContainsKey(path);
         }
     }
@@ -116,6 +120,7 @@ public sealed class SimFileSystem : IFileSystem
     {
         lock (_gate)
         {
+            BeforeAny?.Invoke();
             return _directories.Contains(path);
         }
     }
@@ -134,6 +139,7 @@ public sealed class SimFileSystem : IFileSystem
     {
         lock (_gate)
         {
+            BeforeAny?.Invoke();
             if (opening != FileOpening.Read && !_files.ContainsKey(path))
             {
                 Do(SimFileOperation.Create, path, () => Name(path, new SimInode()));
@@ -177,8 +183,14 @@ public sealed class SimFileSystem : IFileSystem
     /// <inheritdoc/>
     public void Rename(string from, string to) => Do(SimFileOperation.Rename, to, () =>
     {
-        var inode = _files[from];
-        Name(to, inode, from);
+        if (_directories.Contains(from))
+        {
+            RenameDirectory(from, to);
+        }
+        else
+        {
+            Name(to, _files[from], from);
+        }
     });
 
     /// <inheritdoc/>
@@ -197,6 +209,7 @@ public sealed class SimFileSystem : IFileSystem
     {
         lock (_gate)
         {
+            BeforeAny?.Invoke();
             var found = _files.Keys.Where(file => Path.GetDirectoryName(file) == directory);
             return [.. found.Order(StringComparer.Ordinal)];
         }
@@ -207,6 +220,7 @@ public sealed class SimFileSystem : IFileSystem
     {
         lock (_gate)
         {
+            BeforeAny?.Invoke();
             var found = _directories.Where(path => path != "/" && Path.GetDirectoryName(path) == directory);
             return [.. found.Order(StringComparer.Ordinal)];
         }
@@ -222,6 +236,7 @@ public sealed class SimFileSystem : IFileSystem
                 throw new IOException($"the process that asked for {operation} of '{path}' is gone");
             }
 
+            BeforeAny?.Invoke();
             Before?.Invoke(operation, path);
             OperationCount += operation == SimFileOperation.Read ? 0 : 1;
             action();
@@ -235,6 +250,33 @@ public sealed class SimFileSystem : IFileSystem
         {
             throw new StorageFullException($"no room for {moreBytes} bytes in '{path}'");
         }
+    }
+
+    // The names of directories are durable at once, as in CreateDirectory.
+    private void RenameDirectory(string from, string to)
+    {
+        Invariant.Require(!_directories.Contains(to));
+        foreach (var directory in _directories.Where(path => Moved(path) != path).ToList())
+        {
+            _directories.Remove(directory);
+            _directories.Add(Moved(directory));
+        }
+
+        foreach (var files in new[] { _files, _durableFiles })
+        {
+            foreach (var (path, inode) in files.Where(file => IsBelow(file.Key, from)).ToList())
+            {
+                Take(files, Moved(path), inode, path);
+            }
+        }
+
+        for (var i = 0; i < _unsynced.Count; i++)
+        {
+            var (path, inode, formerly) = _unsynced[i];
+            _unsynced[i] = new NameChange(Moved(path), inode, formerly is null ? null : Moved(formerly));
+        }
+
+        string Moved(string path) => path == from || IsBelow(path, from) ? to + path[from.Length..] : path;
     }
 
     private void KeepSomeNames(CrashKind kind, ref SplitMix64 draw)

@@ -15,6 +15,9 @@ public sealed partial class SimHost
     private CrashKind _armedKind;
     private int _keptMessages;
 
+    /// <summary>The errors that its file operations meet.</summary>
+    public PassingErrors DiskErrors { get; } = new();
+
     /// <summary>Gives the host its disks.</summary>
     public void AddDisks(in LogDiskOptions logOptions, in CheckpointDiskOptions checkpointOptions)
     {

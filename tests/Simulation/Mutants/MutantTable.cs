@@ -9,6 +9,7 @@ public static class MutantTable
         .. RaftMutants.All,
         .. LogMutants.All,
         .. DiskMutants.All,
+        .. DeletionMutants.All,
         .. JobMutants.All,
         .. TriggerMutants.All,
         .. ClockMutants.All,

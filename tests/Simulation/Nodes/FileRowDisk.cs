@@ -23,7 +23,7 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
     };
 
     private readonly List<IDisposable> _open = [];
-    private SimFileSystem _files = new();
+    private SimFileSystem _files = new() { BeforeAny = stored.Errors.MeetFile };
     private SplitMix64 _draws = new(seed);
 
     /// <inheritdoc/>
@@ -70,6 +70,19 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
     }
 
     /// <inheritdoc/>
+    public void SetAside(GroupId group, ReplicaId replica)
+    {
+        Disk.SetAside(group, replica);
+        stored.Delete(group, replica);
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<GroupId> ListSetAside() => Disk.ListSetAside();
+
+    /// <inheritdoc/>
+    public void DeleteSetAside(GroupId group) => Disk.DeleteSetAside(group);
+
+    /// <inheritdoc/>
     public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica)
     {
         SetFull(stored.IsFull);
@@ -109,7 +122,7 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
     }
 
     /// <inheritdoc/>
-    public void Wipe() => _files = new SimFileSystem();
+    public void Wipe() => _files = new SimFileSystem { BeforeAny = stored.Errors.MeetFile };
 
     /// <summary>Runs work that may fail because its process was killed.</summary>
     private static void Try(Action work)

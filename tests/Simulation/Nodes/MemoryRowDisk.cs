@@ -11,6 +11,8 @@ namespace TimeMachine.Simulation.Nodes;
 /// <summary>Keeps rows in memory. Faster than the product's job stores, with the same states and errors.</summary>
 internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : ISimRowDisk
 {
+    private readonly List<GroupId> _setAside = [];
+
     /// <inheritdoc/>
     public bool IsCheckedWhenOpened => false;
 
@@ -32,6 +34,19 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
 
     /// <inheritdoc/>
     public void Delete(GroupId group, ReplicaId replica) => stored.Delete(group, replica);
+
+    /// <inheritdoc/>
+    public void SetAside(GroupId group, ReplicaId replica)
+    {
+        stored.Delete(group, replica);
+        _setAside.Add(group);
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<GroupId> ListSetAside() => [.. _setAside.Distinct()];
+
+    /// <inheritdoc/>
+    public void DeleteSetAside(GroupId group) => _setAside.RemoveAll(other => other == group);
 
     /// <inheritdoc/>
     public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica) =>
@@ -66,6 +81,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
     public void Wipe()
     {
         // The snapshots were wiped with the checkpoint disk.
+        _setAside.Clear();
     }
 
     private static void RequireRoom(StoredReplicas stored)

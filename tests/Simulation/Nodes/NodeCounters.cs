@@ -20,6 +20,9 @@ internal static class NodeCounters
     public static readonly Counter[] DuplicatesBoundByCause = ByCause(", bound");
     public static readonly Counter DiskReads = Counter.Reach("entries read from disk");
     public static readonly Counter ReplicasLost = Counter.Reach("replicas lost");
+    public static readonly Counter ReplicasReplaced = Counter.Reach("lost replicas replaced");
+    public static readonly Counter ErrorsSurvived = Counter.Reach("disk errors that a node survived");
+    public static readonly Counter ErrorsFatal = Counter.Reach("disk errors that ended a process");
     public static readonly Counter VersionChanges = Counter.Reach("versions changed");
     public static readonly Counter LevelsRaised = Counter.Reach("nodes upgraded with their cluster");
     public static readonly Counter TooOld = Counter.Reach("nodes too old for the cluster");

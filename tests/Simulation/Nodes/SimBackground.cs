@@ -20,6 +20,9 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     private readonly Lane _notes = new();
     private readonly List<Action> _posted = [];
 
+    /// <summary>Whether background work is running.</summary>
+    public bool IsWorking { get; private set; }
+
     /// <inheritdoc/>
     public void Run(BackgroundLane lane, Action work)
     {
@@ -40,9 +43,11 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     public void Post(Action input) => _posted.Add(input);
 
     /// <summary>Completes the oldest work of a lane.</summary>
-    public void End(BackgroundLane lane)
+    public void End(BackgroundLane lane) => node.TryRun(() => Complete(lane));
+
+    private void Complete(BackgroundLane lane)
     {
-        Of(lane).Work.Dequeue()();
+        Do(Of(lane).Work.Dequeue());
         if (lane == BackgroundLane.Snapshots)
         {
             node.CrashIf(CrashPoint.WithinSnapshotInstall);
@@ -61,6 +66,14 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
         _posted.Clear();
     }
 
+    /// <summary>Drops all open work, because a fatal error ends the process at once.</summary>
+    public void Abandon()
+    {
+        _snapshots.Work.Clear();
+        _checkpoints.Work.Clear();
+        _notes.Work.Clear();
+    }
+
     /// <summary>Simulates a crash: some of the open work is done, but its results are lost.</summary>
     public void Crash(ISimRowDisk rows)
     {
@@ -70,7 +83,7 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
             var done = lane.Work.Count == 0 ? 0 : run.World.Draws.Disk.Index(lane.Work.Count + 1);
             for (; done > 0; done--)
             {
-                lane.Work.Dequeue()();
+                Do(lane.Work.Dequeue());
             }
         }
 
@@ -92,6 +105,19 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
         }
 
         _posted.Clear();
+    }
+
+    private void Do(Action work)
+    {
+        IsWorking = true;
+        try
+        {
+            work();
+        }
+        finally
+        {
+            IsWorking = false;
+        }
     }
 
     private Lane Of(BackgroundLane lane) => lane switch

@@ -55,7 +55,7 @@ public sealed partial class SimNode
     internal void Attach(SimHost host, ISimRowDisk rows)
     {
         Host = host;
-        _rows = rows;
+        _rows = Watch(rows);
         _background = new SimBackground(_run, this);
         _disk = new SimNodeDisk(_run, this);
     }
@@ -138,6 +138,7 @@ public sealed partial class SimNode
         ArgumentNullException.ThrowIfNull(entries);
         var raft = core.Engine.Find(group)!;
         Lost.Remove((group, raft.Self));
+        _deletions.OnOpened(raft.Self);
         var facts = new List<EntryFact>();
         for (var index = raft.Log.FirstIndex; index <= raft.Log.LastIndex; index += 1)
         {
@@ -162,32 +163,13 @@ public sealed partial class SimNode
             Applied = raft.AppliedIndex,
             ContentHash = core.Find(group)!.Machine.ContentHash,
         });
-        CheckStore(core, group);
-    }
-
-    /// <inheritdoc/>
-    public void OnLost(GroupId group, ReplicaId replica)
-    {
-        if (!IsDiskTouched)
-        {
-            _run.World.Violate("lost-without-cause", $"no fault touched the disks of node {Id}, which gives up replica "
-                + $"{replica} of group {group}");
-        }
-
-        Lost.Add((group, replica));
-        if (!Identity.Owns(replica))
-        {
-            // The others are dead once the record of their end is synced. A crash before that may bring them back.
-            _observer.Raft.ReplicaDied(group, replica);
-        }
-
-        _run.World.Count(NodeCounters.ReplicasLost);
-        _run.World.Trace($"node {Id} lost replica {replica} of group {group}");
+        Inspect(() => CheckStore(core, group));
     }
 
     /// <inheritdoc/>
     public void OnEnded(GroupId group, ReplicaId replica)
     {
+        _deletions.OnEnded(replica);
         if (_watches.Remove(group, out var watch))
         {
             _endedWatches[watch.Replica] = watch;
@@ -213,7 +195,8 @@ public sealed partial class SimNode
     internal void CheckEpochNoted()
     {
         var isHanging = Math.Max(Host.CheckpointDisk.StalledUntilUs, Host.LogDisk.StalledUntilUs) > _run.World.NowUs;
-        var isHeldUp = Core is null || _loop!.IsLogLost || isHanging || Host.CheckpointDisk.IsFull;
+        var isHeldUp = Core is null || _loop!.IsLogLost || isHanging || Host.CheckpointDisk.IsFull
+            || Host.DiskErrors.IsOn;
         if (isHeldUp || LogEpochNoted >= _epochToNote.Epoch)
         {
             _epochToNote = (isHeldUp ? 0 : Core!.Engine.Log.SyncedEpoch, _run.World.NowUs);
@@ -260,7 +243,13 @@ public sealed partial class SimNode
     private void Boot()
     {
         _observer.Raft.NodeStarted(Id, Host.LogDisk.IsReplaced);
-        if (!TryOpenLoop(out var loop))
+        NodeLoop? loop = null;
+        if (!TryRun(() => TryOpenLoop(out loop)))
+        {
+            _hasUnopened = IsDiskTouched;
+        }
+
+        if (loop is null)
         {
             return;
         }
@@ -273,7 +262,7 @@ public sealed partial class SimNode
         _ending.AddRange(_loop.LostAtStart.Select(lost => (lost.Group, lost.Replica, -_core.Engine.Log.SealedBatch)));
         _core.Engine.ReadyObserver = OnReady;
         _core.HandoverObserver = OnHandover;
-        _core.AppliedObserver = OnApplied;
+        _core.AppliedObserver = (replica, entry, output) => Inspect(() => OnApplied(replica, entry, output));
     }
 
     private void Refuse(InvalidDataException refused)

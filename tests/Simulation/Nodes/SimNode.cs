@@ -50,7 +50,8 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     /// <summary>Whether no fault strikes its process, clock or disks.</summary>
     public bool IsHealthy => Core is not null && !Host.Clock.IsBad && !IsDueClockBad
         && Host.LogDisk is { IsFull: false, IsSlow: false } && Host.LogDisk.StalledUntilUs <= _run.World.NowUs
-        && !Host.CheckpointDisk.IsFull && Host.CheckpointDisk.StalledUntilUs <= _run.World.NowUs;
+        && !Host.CheckpointDisk.IsFull && Host.CheckpointDisk.StalledUntilUs <= _run.World.NowUs
+        && !Host.DiskErrors.IsOn;
 
     /// <summary>The machine.</summary>
     public SimHost Host { get; set; } = null!;
@@ -150,7 +151,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
 
         try
         {
-            TurnAll(_loop);
+            TryRun(() => TurnAll(_loop));
         }
         catch (SimulatedCrashException)
         {

@@ -26,6 +26,8 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
 
     private SimLogDisk Log => node.Host.LogDisk;
 
+    private PassingErrors Errors => node.Host.DiskErrors;
+
     /// <summary>Starts a process: syncs what its predecessor wrote before it is read.</summary>
     public void Start()
     {
@@ -42,6 +44,7 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     /// <inheritdoc/>
     public NodeIdentity? ReadIdentity(out bool exists)
     {
+        Errors.Meet(DiskUses.Identity);
         exists = node.Host.CheckpointDisk.Read(IdentityKey, out var snapshot) != SnapshotStatus.Missing;
         Identity = snapshot as NodeIdentity ?? Identity;
         return snapshot as NodeIdentity;
@@ -50,26 +53,37 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     /// <inheritdoc/>
     public void WriteIdentity(NodeIdentity identity)
     {
+        Errors.Meet(DiskUses.Identity);
         node.Host.CheckpointDisk.PutNow(IdentityKey, identity);
         Identity = identity;
     }
 
     /// <inheritdoc/>
-    public ILogImages ReadLog() => new LogImages(Log.ReadAll());
+    public ILogImages ReadLog()
+    {
+        Errors.Meet(DiskUses.Recovery);
+        return new LogImages(Log.ReadAll());
+    }
 
     /// <inheritdoc/>
     public void SetLogAside()
     {
+        Errors.Meet(DiskUses.Removal);
         node.NoteNewLog();
         Log.SetAside();
     }
 
     /// <inheritdoc/>
-    public bool TryPrepareNow(int slot) => Log.TryPrepare(slot);
+    public bool TryPrepareNow(int slot)
+    {
+        Errors.Meet(DiskUses.LogWrite);
+        return Log.TryPrepare(slot);
+    }
 
     /// <inheritdoc/>
     public void Prepare(int slot)
     {
+        Errors.Meet(DiskUses.LogWrite);
         var options = run.Swarm.LogDisk;
         var tookUs = options.SyncUs + run.World.Draws.Disk.LongTail(options.SyncJitterUs);
         var stalledUs = Math.Max(0, Log.StalledUntilUs - run.World.NowUs);
@@ -79,6 +93,7 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     /// <inheritdoc/>
     public void Write(LogBatch batch)
     {
+        Errors.Meet(DiskUses.LogWrite);
         foreach (var operation in batch.Operations)
         {
             Log.Write(operation.Slot, operation.Offset, operation.Bytes.Span);
@@ -101,6 +116,7 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     /// <inheritdoc/>
     public bool TryRead(in LogLocation location, Span<byte> into)
     {
+        Errors.Meet(DiskUses.LogRead);
         run.World.Count(NodeCounters.DiskReads);
         return Log.TryRead(location.Slot, location.Offset, into[..location.Length]);
     }

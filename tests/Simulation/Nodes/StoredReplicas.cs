@@ -10,6 +10,9 @@ internal sealed class StoredReplicas(SimHost host, long firstKey)
     private readonly Dictionary<GroupId, ReplicaId> _owners = [];
     private readonly Dictionary<GroupId, ReplicaId> _openedLast = [];
 
+    /// <summary>The errors that the disk's files meet.</summary>
+    public PassingErrors Errors => host.DiskErrors;
+
     /// <summary>Whether the disk has no room.</summary>
     public bool IsFull => host.CheckpointDisk.IsFull;
 

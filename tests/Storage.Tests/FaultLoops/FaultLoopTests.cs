@@ -33,6 +33,18 @@ public sealed class FaultLoopTests : IDisposable
     }
 
     [Fact]
+    public void Errors_that_hit_all_nodes_at_once_cost_no_replica()
+    {
+        var lines = new List<string>();
+        var options = new FaultLoopOptions { Rounds = 4, Seed = 2, Directory = Path.Combine(_directory, "passing") };
+
+        var isGood = new PassingErrorLoop(options, lines.Add).Run();
+
+        Assert.True(isGood, string.Join('\n', lines));
+        Assert.StartsWith("OK: 4 rounds", lines[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_disk_that_is_full_for_a_while_under_load_costs_new_work_only()
     {
         var lines = new List<string>();

@@ -16,6 +16,33 @@ public sealed class RealFileSystemTests : IDisposable
     private RealFileSystem Files => new(_ended.Add);
 
     [Fact]
+    public void A_name_that_cannot_be_looked_up_is_not_reported_as_missing()
+    {
+        var loop = Path.Combine(_directory, "loop");
+        File.CreateSymbolicLink(loop, loop);
+        var below = Path.Combine(loop, "store");
+
+        Assert.Throws<IOException>(() => Files.FileExists(below));
+        Assert.Throws<IOException>(() => Files.DirectoryExists(below));
+        Assert.Throws<IOException>(() => Files.Files(below));
+        Assert.Throws<IOException>(() => Files.Directories(below));
+        Assert.False(Files.FileExists(Path.Combine(_directory, "none", "none")));
+        Assert.Empty(Files.Files(Path.Combine(_directory, "none")));
+    }
+
+    [Fact]
+    public void A_link_to_a_volume_that_is_not_mounted_is_not_an_empty_directory()
+    {
+        var (link, volume) = (Path.Combine(_directory, "store"), Path.Combine(_directory, "volume"));
+        File.CreateSymbolicLink(link, volume);
+
+        Assert.Throws<IOException>(() => Files.Directories(link));
+
+        Directory.CreateDirectory(volume);
+        Assert.True(Files.DirectoryExists(link));
+    }
+
+    [Fact]
     public void A_file_is_read_as_it_was_written_and_synced()
     {
         var path = Path.Combine(_directory, "a");

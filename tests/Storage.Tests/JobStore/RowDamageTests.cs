@@ -66,6 +66,45 @@ public sealed class RowDamageTests
         }
     }
 
+    [Fact]
+    public void A_segment_that_was_cut_between_two_pages_is_damaged()
+    {
+        var (disk, _) = ALargeTree();
+        foreach (var (path, bytes) in disk.Files.Where(static file => IsPaged(file.Key)))
+        {
+            for (var length = 0; length < bytes.Length; length += 8 * PageFile.PageBytes)
+            {
+                var harmed = disk.With(path, bytes[..length]);
+
+                Assert.Throws<StoreDamagedException>(() => ReplicaStore.Open(harmed, ReplicaRun.Directory, Options));
+            }
+        }
+    }
+
+    [Fact]
+    public void An_intact_segment_may_end_between_two_pages()
+    {
+        var (disk, _) = ASmallStore();
+        foreach (var (path, _) in disk.Files.Where(static file => IsPaged(file.Key)))
+        {
+            using var file = new PageFile(disk.Copy().Open(path, Storage.Files.FileOpening.Read));
+
+            Assert.True(SegmentEnd.EndsWithTable(file, file.Length), path);
+        }
+    }
+
+    [Theory]
+    [InlineData(".head.z")]
+    [InlineData(".data.z")]
+    public void A_segment_without_one_of_its_files_is_damaged(string suffix)
+    {
+        var (disk, _) = ASmallStore();
+        var harmed = disk.Copy();
+        harmed.DeleteFile(disk.Files.Keys.First(path => path.EndsWith(suffix, StringComparison.Ordinal)));
+
+        Assert.Throws<StoreDamagedException>(() => ReplicaStore.Open(harmed, ReplicaRun.Directory, Options));
+    }
+
     /// <summary>Reads all rows in each way there is.</summary>
     /// <returns>Whether a read said that the store is damaged; if none did, all rows were right.</returns>
     private static bool IsFound(SimFileSystem harmed, List<StoredRow> truth, string where)

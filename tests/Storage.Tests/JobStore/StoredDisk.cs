@@ -16,6 +16,9 @@ internal sealed class StoredDisk
 
     public IReadOnlyDictionary<string, byte[]> Files => _files;
 
+    /// <summary>A disk with the files.</summary>
+    public SimFileSystem Copy() => With(path: "", []);
+
     /// <summary>A disk with the files, one of them in other bytes.</summary>
     public SimFileSystem With(string path, byte[] bytes)
     {

@@ -7,7 +7,7 @@ using TimeMachine.StorageFaults.Files;
 
 namespace TimeMachine.Storage.Tests.RaftLog;
 
-/// <summary>A sector that cannot be read is damage of what it held, and no reason to end the node.</summary>
+/// <summary>A sector that cannot be read proves no damage: the next read may succeed.</summary>
 public sealed class UnreadableSectorTests
 {
     private const string LogPath = "/data/raft";
@@ -20,12 +20,15 @@ public sealed class UnreadableSectorTests
     [InlineData(0)]
     [InlineData(100_000)]
     [InlineData(SegmentBytes - 1)]
-    public void Only_the_sector_itself_is_missing_from_the_image_of_a_slot(int offset)
+    public void Recovery_gets_the_error_and_only_a_report_reads_around_the_sector(int offset)
     {
         using var directory = ASlotOfOnes();
         _disk.BreakSector(Slot, offset);
+        using var file = _disk.Open($"{LogPath}/{Slot}", FileOpening.Read);
+        using var images = new SegmentImages();
 
-        using var images = directory.ReadImages();
+        Assert.Throws<IOException>(directory.ReadImages);
+        images.AddReadable(0, file);
 
         var image = Assert.Single(images.All).Bytes;
         var sector = offset / SectorBytes * SectorBytes;
@@ -36,28 +39,26 @@ public sealed class UnreadableSectorTests
     }
 
     [Fact]
-    public void A_record_in_the_sector_is_reported_as_not_read()
+    public void A_record_in_the_sector_fails_with_the_error()
     {
         using var directory = ASlotOfOnes();
         _disk.BreakSector(Slot, 8_192);
 
-        Assert.False(directory.TryRead(LocationOf(8_000), new byte[400]));
+        Assert.Throws<IOException>(() => directory.TryRead(LocationOf(8_000), new byte[400]));
         Assert.True(directory.TryRead(LocationOf(4_000), new byte[400]));
     }
 
     [Fact]
-    public void An_identity_in_the_sector_exists_and_cannot_be_read()
+    public void An_identity_in_the_sector_is_not_called_damaged()
     {
         IdentityFile.Write(_disk, "/data/node", new(5, IsFormed: true));
         _disk.BreakSector("identity", 0);
 
-        Assert.Null(IdentityFile.Read(_disk, "/data/node", out var exists));
-
-        Assert.True(exists);
+        Assert.Throws<IOException>(() => IdentityFile.Read(_disk, "/data/node", out _));
     }
 
     [Fact]
-    public void Rows_whose_generation_is_in_the_sector_are_damaged()
+    public void Rows_whose_generation_is_in_the_sector_are_not_called_damaged()
     {
         using (ReplicaStore.Open(_disk, "/data/store/1-5", new JobStoreOptions()))
         {
@@ -70,8 +71,7 @@ public sealed class UnreadableSectorTests
 
         _disk.BreakSector("current", 0);
 
-        Assert.Throws<StoreDamagedException>(() =>
-            ReplicaStore.Open(_disk, "/data/store/1-5", new JobStoreOptions()));
+        Assert.Throws<IOException>(() => ReplicaStore.Open(_disk, "/data/store/1-5", new JobStoreOptions()));
     }
 
     private LogDirectory ASlotOfOnes()

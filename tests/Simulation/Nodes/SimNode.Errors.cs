@@ -1,0 +1,89 @@
+using TimeMachine.Core.Loop;
+using TimeMachine.Simulation.Disk;
+
+namespace TimeMachine.Simulation.Nodes;
+
+/// <content>Passing errors of the disks, and the replicas that the node gives up.</content>
+public sealed partial class SimNode
+{
+    private DeletionChecker _deletions = null!;
+
+    /// <inheritdoc/>
+    public void OnLost(ReplicaLoss loss)
+    {
+        ArgumentNullException.ThrowIfNull(loss);
+        var (group, replica) = (loss.Group, loss.Replica);
+        if (!IsDiskTouched)
+        {
+            _run.World.Violate("lost-without-cause", $"no fault touched the disks of node {Id}, which gives up replica "
+                + $"{replica} of group {group}");
+        }
+
+        _deletions.OnLost(replica);
+        _run.World.Trace($"node {Id} lost replica {replica} of group {group}: {loss.Repair}");
+        if (loss.Repair == ReplicaRepair.FromLog)
+        {
+            return;
+        }
+
+        Lost.Add((group, replica));
+        if (!Identity.Owns(replica))
+        {
+            // The others are dead once the record of their end is synced. A crash before that may bring them back.
+            _observer.Raft.ReplicaDied(group, replica);
+        }
+
+        _run.World.Count(NodeCounters.ReplicasLost);
+    }
+
+    /// <inheritdoc/>
+    public void OnReplaced(GroupId group) => _run.World.Count(NodeCounters.ReplicasReplaced);
+
+    /// <inheritdoc/>
+    public void OnDiskError(GroupId group, Exception failure) => _run.World.Count(NodeCounters.ErrorsSurvived);
+
+    private FailingRowDisk Watch(ISimRowDisk rows)
+    {
+        _deletions = new DeletionChecker((rule, text) => _run.World.Violate(rule, $"node {Id}: {text}"));
+        return new(rows, Host.DiskErrors, _deletions, () => _loop is not null && !_background.IsWorking);
+    }
+
+    /// <summary>Runs the product's code. An error that it does not handle ends the process, as on a machine.</summary>
+    /// <returns>False if that happened.</returns>
+    internal bool TryRun(Action product)
+    {
+        Host.DiskErrors.IsArmed = true;
+        try
+        {
+            product();
+            return true;
+        }
+        catch (IOException error) when (PassingErrorException.Caused(error))
+        {
+            _run.World.Trace($"node {Id} ends: {error.Message}");
+            _run.World.Count(NodeCounters.ErrorsFatal);
+            _background.Abandon();
+            Host.Die();
+            return false;
+        }
+        finally
+        {
+            Host.DiskErrors.IsArmed = false;
+        }
+    }
+
+    /// <summary>Runs a check that reads rows, while the product's code is running.</summary>
+    private void Inspect(Action check)
+    {
+        var wasArmed = Host.DiskErrors.IsArmed;
+        Host.DiskErrors.IsArmed = false;
+        try
+        {
+            check();
+        }
+        finally
+        {
+            Host.DiskErrors.IsArmed = wasArmed;
+        }
+    }
+}
