@@ -45,7 +45,7 @@ public sealed record ClientFact
     /// <summary>Create, upsert: how long after its trigger time the job is still of use; 0: for ever.</summary>
     public long ExpireAfterMs { get; init; }
 
-    /// <summary>Whether a bulk operation made the change, so that no client's history has it.</summary>
+    /// <summary>Whether a command for many jobs made the change, so that no client's history has it.</summary>
     public bool IsOfOperation { get; init; }
 
     /// <summary>Whether it changed the job, so that its answer must be remembered.</summary>

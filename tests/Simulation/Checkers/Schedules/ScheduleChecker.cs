@@ -32,8 +32,8 @@ public sealed partial class ScheduleChecker(
             return;
         }
 
-        var applied =
-            new Applied(number, command.Time, output.ScheduleEvents.FindAll(e => e.Command == number), output);
+        var events = output.ScheduleEvents.FindAll(happened => happened.Command == number);
+        var applied = new Applied(command.Kind, number, command.Time, events, output);
         var schedule = command is KeyedCommand keyed ? _schedules.GetValueOrDefault(keyed.Key) : null;
         schedule?.ChangedUs = violations.NowUs;
         applied.Events.ForEach(happened => Removed(schedule, happened, command.Time));
@@ -216,6 +216,7 @@ public sealed partial class ScheduleChecker(
             Request = RequestId.None,
             Key = name,
             Kind = JobActionKind.Create,
+            IsOfOperation = applied.Kind == JobCommandKind.BackfillRun,
             Answer = new AnswerFact { IsNew = true, Version = applied.Number, Status = JobStatus.Scheduled },
             TimeMs = applied.Time.Value,
             TriggerMs = due.Value,
@@ -226,6 +227,7 @@ public sealed partial class ScheduleChecker(
         return due;
     }
 
-    /// <summary>A command's number, its time, its events, and the output of its whole entry.</summary>
-    private sealed record Applied(CommandNumber Number, UnixMs Time, List<ScheduleEvent> Events, ApplyOutput Output);
+    /// <summary>A command's kind, number, time and events, and the output of its whole entry.</summary>
+    private sealed record Applied(
+        JobCommandKind Kind, CommandNumber Number, UnixMs Time, List<ScheduleEvent> Events, ApplyOutput Output);
 }
