@@ -42,4 +42,9 @@ public sealed record RestoreSpec
     /// such a route has sent an at-most-once job, the job is sent twice. At most 1,000; null for none.</summary>
     [Id(7)]
     public IReadOnlyList<RouteName>? StayedPaused { get; init; }
+
+    /// <summary>Whether the limits of databases apply, as in a cluster that is in use. Otherwise, even the backup of a
+    /// full database is restored. It has no effect until all nodes run version 0.2 or later.</summary>
+    [Id(8)]
+    public bool ChecksLimits { get; init; }
 }

@@ -83,6 +83,7 @@ internal sealed class BackupGrain(
             VNodeCount = router.VNodeCount,
             Routes = routes,
             Level = vnodes.Level,
+            ChecksLimits = page.ChecksLimits && vnodes.Level >= FeatureLevel.GrowthLimits,
             StayedPaused = (page.StayedPaused ?? []).Select(static name => RouteKey.Of(name.Database, name.Id))
                 .ToHashSet(),
         };
@@ -291,6 +292,7 @@ internal sealed class BackupGrain(
         RequestId = RequestIds.RequestIdOf(null, 0, 0),
         Route = route,
         NumbersFrom = restore.NumbersFrom,
+        ChecksLimits = restore.ChecksLimits,
     };
 
     private static SystemCommand CommandOf(ApiKey key, long? expireAtMs)

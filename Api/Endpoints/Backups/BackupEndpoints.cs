@@ -29,6 +29,7 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
     /// paused. Existing jobs, schedules, keys and limits are not changed, so repeating the request is safe.</remarks>
     [Body("""{"offset":0}""", BytesMax = Limits.RestoreBytesMax)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.RouteDeleted)]
+    [Errors(ErrorCodes.DatabaseRoutesFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
     private async Task<ApiResult<RestoreResultResponse>> RestoreAsync(RestorePageRequest body, ApiCall call)
     {
         if (body.Offset is not { } offset)
@@ -44,6 +45,7 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
             StayedPaused = body.StayedPaused?.ConvertAll(static route => new RouteName(route?.Db!, route?.Id!)),
             ExpireBeforeMs = body.ExpireBefore,
             RestoresCancelled = body.RestoreCancelled ?? false,
+            ChecksLimits = body.CheckLimits ?? false,
             Database = body.Db,
             KeysExpireAtMs = call.Caller.ExpiresAtMs,
         };

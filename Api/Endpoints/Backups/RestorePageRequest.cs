@@ -28,6 +28,10 @@ internal sealed record RestorePageRequest : IJsonBody<RestorePageRequest>
     /// <summary>True to restore jobs that were cancelled in this cluster after the backup.</summary>
     public bool? RestoreCancelled { get; set; }
 
+    /// <summary>True to refuse routes, jobs and schedules for which the limits of their database leave no room.
+    /// </summary>
+    public bool? CheckLimits { get; set; }
+
     /// <summary>Restore only this database.</summary>
     public string? Db { get; set; }
 

@@ -38,6 +38,9 @@ public sealed record JobRestore
     /// <summary>Whether the restore overwrites jobs that were cancelled in this cluster.</summary>
     public bool ReplacesCancelled { get; init; }
 
+    /// <summary>Whether the limits of databases apply. It needs <see cref="FeatureLevel.GrowthLimits"/>.</summary>
+    public bool ChecksLimits { get; init; }
+
     /// <summary>Routes that have sent nothing since the backup began.</summary>
     public IReadOnlySet<RouteKey> StayedPaused { get; init; } = new HashSet<RouteKey>();
 
@@ -101,7 +104,8 @@ public sealed record JobRestore
         {
             if (Database is null || Database == key.Database)
             {
-                requests.Add(new RestoreSchedule { Key = key, Row = row, NumbersFrom = NumbersFrom }.ToRequest());
+                var request = new RestoreSchedule { Key = key, Row = row, NumbersFrom = NumbersFrom }.ToRequest();
+                requests.Add(request with { ChecksLimits = ChecksLimits });
             }
         }
 
@@ -131,6 +135,7 @@ public sealed record JobRestore
     {
         Kind = JobRequestKind.Restore,
         Key = key,
+        ChecksLimits = ChecksLimits && jobs.Count > 0,
         Content = new JobContent
         {
             Meta = new RestoreBlock { NumbersFrom = NumbersFrom, ReplacesCancelled = ReplacesCancelled, Jobs = jobs }

@@ -16,6 +16,9 @@ internal sealed record RestoreOptions(string Path, string? Database)
     /// <summary>Whether the operator knows that the backup's paused routes have sent nothing since it began.</summary>
     public bool HaveStayedPaused { get; init; }
 
+    /// <summary>Whether a cluster that is in use takes more than the limits of its databases allow.</summary>
+    public bool IgnoresLimits { get; init; }
+
     public bool IsDryRun { get; init; }
 
     public string ResumeCommand => $"tm backup resume {Path}" + (Database is null ? "" : $" --db {Database}");

@@ -66,6 +66,11 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             common["offset_verified"] = true;
         }
 
+        if (isInUse && !options.IgnoresLimits)
+        {
+            common["check_limits"] = true;
+        }
+
         await RestoreAsync(new Restore(client, file, common), withKeys: !isInUse && options.Database is null);
         session.Note("Routes with secrets or headers need the encryption key of the old cluster: see docs/backup.md.");
         session.Note($"The restored routes are paused. To resume those that were active:\n  {options.ResumeCommand}");
@@ -232,6 +237,13 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
                 && callCount < CallsMax && TimeProvider.System.GetElapsedTime(begun) < session.Patience)
             {
                 session.Note($"{failure.Message} The page is sent again.");
+            }
+            catch (TimeMachineException refusal) when (refusal.Code is "E050" or "E051" or "E052")
+            {
+                throw new InvalidDataException(
+                    $"{refusal.Message}\nThe restore is incomplete. Raise the limit or add --ignore-limits, and "
+                        + "repeat it.",
+                    refusal);
             }
         }
     }

@@ -27,6 +27,10 @@ internal static class BackupCommands
             Description = "States that the backup's paused routes have sent nothing since it began. "
                 + "Their overdue jobs then do not count as attempted",
         };
+        var ignoreLimits = new Option<bool>("--ignore-limits")
+        {
+            Description = "Restores everything, even beyond the limits of a database. An empty cluster always does",
+        };
         var dryRun = new Symbols(session).DryRun;
         return Symbols.Group(
             "backup",
@@ -41,7 +45,7 @@ internal static class BackupCommands
             session.Command(
                 "restore",
                 "Restore a backup. The restored routes are paused until 'tm backup resume'",
-                [source, database, overdue, merge, cancelled, stayedPaused, dryRun],
+                [source, database, overdue, merge, cancelled, stayedPaused, ignoreLimits, dryRun],
                 () => new RestoreRun(session, Options()).RunAsync()),
             session.Command(
                 "resume",
@@ -55,6 +59,7 @@ internal static class BackupCommands
             MayMerge = session.Get(merge),
             RestoresCancelled = session.Get(cancelled),
             HaveStayedPaused = session.Get(stayedPaused),
+            IgnoresLimits = session.Get(ignoreLimits),
             IsDryRun = session.Get(dryRun),
         };
     }

@@ -42,6 +42,30 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
     }
 
     [Theory]
+    [InlineData("jobs", "E051")]
+    [InlineData("routes", "E050")]
+    public async Task A_restore_stops_at_a_limit_unless_it_is_told_to_ignore_limits(string kind, string code)
+    {
+        var db = "full-" + kind;
+        await _tm.OutputAsync($"route set {db} hook {Nowhere}");
+        await _tm.OutputAsync($"route set {db} lost {Nowhere}");
+        await _tm.OutputAsync($"job create {db} orders --id lost --route lost --in 1h");
+        await _tm.OutputAsync($"backup create ~/backup --db {db}");
+        await _tm.OutputAsync($"job delete {db} orders --all --yes");
+        await _tm.OutputAsync($"job create {db} orders --id new --route hook --in 1h");
+        await _tm.OutputAsync(kind == "routes" ? $"route delete {db} lost" : $"route get {db} lost");
+        await _tm.OutputAsync($"database set {db} --{kind}-max 1");
+
+        var refused = await _tm.RunAsync($"backup restore ~/backup --db {db}");
+        var missing = await _tm.RunAsync($"job get {db} orders lost");
+        await _tm.OutputAsync($"backup restore ~/backup --db {db} --ignore-limits");
+
+        Assert.Equal((1, 1), (refused.Status, missing.Status));
+        Assert.All([code, "--ignore-limits"], part => Assert.Contains(part, refused.Errors, StringComparison.Ordinal));
+        Assert.Equal("scheduled", (string?)(await ReadAsync($"job get {db} orders lost"))["state"]);
+    }
+
+    [Theory]
     [InlineData("unsure", "", "unknown", 1)]
     [InlineData("sure", "--stayed-paused", "scheduled", 0)]
     public async Task The_operator_decides_whether_the_jobs_of_a_paused_route_count_as_attempted(

@@ -794,6 +794,8 @@ class RestorePage(TypedDict):
     overdue jobs are sent when their routes are resumed."""
     restore_cancelled: NotRequired['bool | None']
     """True to restore jobs that were cancelled in this cluster after the backup."""
+    check_limits: NotRequired['bool | None']
+    """True to refuse routes, jobs and schedules for which the limits of their database leave no room."""
     db: NotRequired['str | None']
     """Restore only this database."""
     stayed_paused: NotRequired['list[PausedRoute] | None']

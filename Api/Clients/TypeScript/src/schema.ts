@@ -2331,6 +2331,8 @@ export interface components {
             expire_before?: string | null;
             /** @description True to restore jobs that were cancelled in this cluster after the backup. */
             restore_cancelled?: boolean | null;
+            /** @description True to refuse routes, jobs and schedules for which the limits of their database leave no room. */
+            check_limits?: boolean | null;
             /** @description Restore only this database. */
             db?: string | null;
             /** @description Routes that have sent nothing since the backup began. Their overdue jobs do not count as attempted. */

@@ -66,6 +66,11 @@ public sealed record RestoreJobs : KeyedCommand
                 return refused with { RestoredCount = count };
             }
 
+            if (vnode.CheckGrowth(addsJob: row.IsUnfinished, addsBytes: true) is { } full)
+            {
+                return full with { RestoredCount = count };
+            }
+
             if (vnode.Jobs.IsFull(key, row.Content, old))
             {
                 return new JobAnswer(ErrorCode.VNodeFull) { RestoredCount = count };
