@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Console;
+using Orleans.Serialization;
 using TimeMachine.Api;
 using TimeMachine.Api.Connections;
 using TimeMachine.Api.Hosting;
@@ -57,6 +58,7 @@ internal static class SiloHost
                 CannotStart = cannotStart,
             });
         });
+        builder.Services.Configure<ExceptionSerializationOptions>(AllowExceptions);
         builder.Services.AddHostedService<HandoverFirst>();
         AddEndpointServices(builder.Services, settings);
         var app = builder.Build();
@@ -100,6 +102,11 @@ internal static class SiloHost
             logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
         }
     }
+
+    // Orleans sends only exceptions of known namespaces to a caller, and replaces others by an error of its serializer.
+    // An outage of PostgreSQL would then look like a defect, and a defect would lose its cause.
+    private static void AllowExceptions(ExceptionSerializationOptions options) =>
+        options.SupportedNamespacePrefixes.UnionWith(["Npgsql", "TimeMachine"]);
 
     private static void Stamp(ConsoleFormatterOptions console, string format)
     {
