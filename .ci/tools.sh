@@ -77,7 +77,8 @@ install_linters() {
 fetch_promtool() {
     local directory
     directory=$(mktemp -d)
-    apt_install && (cd "$directory" && apt-get download prometheus && dpkg-deb -x prometheus_*.deb .) &&
+    apt_install || echo 'The lists of packages could not be updated.'
+    (cd "$directory" && apt-get download prometheus && dpkg-deb -x prometheus_*.deb .) &&
         export PATH="$PATH:$directory/usr/bin"
 }
 
