@@ -269,16 +269,21 @@ start_node() {
 
 # wait_for_status NUMBER PATH: waits until the node answers a GET with 200.
 wait_for_status() {
-    local i=$1 path=$2 start=$SECONDS printed=$SECONDS end=$((SECONDS + ready_seconds_max))
+    local i=$1 path=$2 start=$SECONDS printed=$SECONDS end=$((SECONDS + ready_seconds_max)) doing
     until [[ $(http_status "$(rest_port "$i")" "$path") == 200 ]]; do
         if [[ -z $(supervisor_of "$i") ]]; then
             tail -n 20 "$data/node$i/node.log" >&2
             fail "node$i has ended; its log is $data/node$i/node.log"
         fi
+        # The conversion of old data takes as long as the data needs.
+        doing='is starting'
+        if [[ -d $data/node$i/data/migration ]]; then
+            doing="converts its data (progress: $(rest_url "$i")/readyz)" end=$((SECONDS + ready_seconds_max))
+        fi
         ((SECONDS < end)) || fail "node$i: $path is not 200 after $ready_seconds_max s; its log is $data/node$i/node.log"
         if ((SECONDS - printed >= 3)); then
             printed=$SECONDS
-            echo "  node$i is starting: $((SECONDS - start)) s"
+            echo "  node$i $doing: $((SECONDS - start)) s"
         fi
         sleep 0.2
     done

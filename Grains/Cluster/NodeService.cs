@@ -209,13 +209,10 @@ internal sealed partial class NodeService : ILifecycleParticipant<ISiloLifecycle
 
         var self = plan.Find(Name)!;
         _notReady = "the node reads its disk";
+        var (options, files) = (OptionsOf(plan, new NodeId(self.Id), forms), RealFileSystem.EndingTheProcess());
+        Migrate(options, files, token);
         var host = new NodeHost(
-            OptionsOf(plan, new NodeId(self.Id), forms),
-            RealFileSystem.EndingTheProcess(),
-            Peers,
-            new MeasuredSender(_senders, _metrics, _recent, _time),
-            _time,
-            Fail);
+            options, files, Peers, new MeasuredSender(_senders, _metrics, _recent, _time), _time, Fail);
         try
         {
             plan = forms ? await ConfirmFormedAsync(host, token) : plan;

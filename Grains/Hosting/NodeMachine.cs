@@ -7,6 +7,7 @@ using TimeMachine.Core.Replication;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Storage;
 using TimeMachine.Storage.Files;
+using TimeMachine.Storage.Legacy;
 using TimeMachine.Storage.RaftLog;
 
 namespace TimeMachine.Grains.Hosting;
@@ -178,7 +179,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         DataDirectory = options.DataDirectory,
         LogDirectory = options.LogDirectory,
         Log = options.Log,
-        Node = options.Node,
+        Node = Migration.WithOldRules(options.Node),
         Formation = options.Forms ? identity => AloneIn(options, identity) : null,
         NewTag = BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))) | 1,
         Known = options.Known,

@@ -1,5 +1,6 @@
 using System.Net;
 using Orleans.Configuration;
+using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Links;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Links;
@@ -44,6 +45,7 @@ internal static class OrleansSetup
         });
         silo.AddAdoNetGrainStorage(ControlStorage, options =>
         {
+            options.GrainStorageSerializer = new PlanSerializer();
             options.Invariant = sql.Invariant;
             options.ConnectionString = sql.ConnectionString;
         });

@@ -25,7 +25,11 @@ internal static class SiloHost
     /// </summary>
     /// <exception cref="BadSettingsException">A file that the settings name is invalid.</exception>
     public static WebApplication Build(
-        SiloSettings settings, SqlDatabase sql, ClusterSecret secret, Action<NodeStartProblem, string> cannotStart)
+        SiloSettings settings,
+        SqlDatabase sql,
+        ClusterSecret secret,
+        Action<NodeStartProblem, string> cannotStart,
+        TimeProvider time)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = "TimeMachine" });
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopMax);
@@ -59,6 +63,7 @@ internal static class SiloHost
             });
         });
         builder.Services.Configure<ExceptionSerializationOptions>(AllowExceptions);
+        builder.Services.AddSingleton(time);
         builder.Services.AddHostedService<HandoverFirst>();
         AddEndpointServices(builder.Services, settings);
         var app = builder.Build();

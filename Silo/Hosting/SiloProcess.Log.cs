@@ -42,4 +42,7 @@ internal sealed partial class SiloProcess
 
     [LoggerMessage(20, LogLevel.Error, "The node's directories cannot be read. Nothing was changed: {Reason}")]
     private partial void LogUnreadable(string reason);
+
+    [LoggerMessage(21, LogLevel.Critical, "The node was not started: {Reason}")]
+    private partial void LogMixedCluster(string reason);
 }

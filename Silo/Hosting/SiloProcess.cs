@@ -148,6 +148,11 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             LogBadSettings(found.Message);
             return BadConfiguration;
         }
+        catch (MixedClusterException mixed)
+        {
+            LogMixedCluster(mixed.Message);
+            return NeedsDecision;
+        }
         catch (Exception error) when (SqlDatabase.IsMisconfigured(error))
         {
             LogMisconfigured(SqlSettings.Section + ":" + nameof(SqlSettings.ConnectionString), error.Message);
@@ -181,8 +186,9 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         SqlDatabase sql, Action<NodeStartProblem, string> cannotStart, CancellationToken cancellation)
     {
         await sql.EnsureSchemaAsync(cancellation);
+        await new OldNodes(sql, settings.Cluster.Id, time).CheckStoppedAsync(cancellation);
         var secret = await ReadSecretsAsync(new SqlSecrets(sql), cancellation);
-        var app = SiloHost.Build(settings, sql, secret, cannotStart);
+        var app = SiloHost.Build(settings, sql, secret, cannotStart, time);
         try
         {
             await app.StartAsync(cancellation);

@@ -10,7 +10,8 @@ namespace TimeMachine.Silo.Links;
 internal sealed class PortGuard(NodeHandshake nodes, IPEndPoint self, ClientGate clients, RefusedLinks refused)
 {
     private const string NoNode =
-        "it does not know the secret of the cluster. Nodes read it from the database in TimeMachine:Sql";
+        "it does not know the secret of the cluster. Nodes read it from the database in TimeMachine:Sql. "
+        + "A node of format 1 cannot join: see docs/upgrade.md";
 
     private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(10);
 

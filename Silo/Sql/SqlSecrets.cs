@@ -29,6 +29,16 @@ internal sealed class SqlSecrets(SqlDatabase database)
         return await read.ExecuteScalarAsync(cancellation) is string found ? Convert.FromBase64String(found) : null;
     }
 
+    /// <summary>Creates the table of secrets if it does not exist.</summary>
+    public async Task EnsureTableAsync(CancellationToken cancellation)
+    {
+        await using var connection = database.CreateConnection();
+        await SqlDatabase.OpenAsync(connection, cancellation);
+        await using var transaction = await SqlDatabase.BeginExclusiveAsync(connection, cancellation);
+        await SqlSchema.ExecuteAsync(connection, transaction, Create, cancellation);
+        await transaction.CommitAsync(cancellation);
+    }
+
     /// <summary>Returns a secret, and creates it if it does not exist.</summary>
     /// <exception cref="DbException">The database refuses a statement or does not respond.</exception>
     public async Task<byte[]> ReadOrMakeAsync(string cluster, string name, CancellationToken cancellation)
@@ -52,7 +62,7 @@ internal sealed class SqlSecrets(SqlDatabase database)
         return made;
     }
 
-    private static DbCommand Command(
+    public static DbCommand Command(
         DbConnection connection, DbTransaction? transaction, string text, params (string Name, string Value)[] values)
     {
         var command = connection.CreateCommand();

@@ -60,6 +60,9 @@ public sealed record JobOptions
     /// and the jobs in a step of a bulk operation, are proportional to it.</summary>
     public int SearchRowsMax { get; init; } = 256;
 
+    /// <summary>Applies an <see cref="Replication.OldEntry"/>; null if the log cannot have one.</summary>
+    internal Action<ApplyContext, ReadOnlyMemory<byte>>? ApplyOldEntry { get; init; }
+
     /// <summary>Describes the first option that is out of range; null if all are valid.</summary>
     public string? Check() => this switch
     {

@@ -46,6 +46,8 @@ public sealed partial class JobStateMachine : IStateMachine
     /// <inheritdoc cref="RouteFences.Floor"/>
     public CommandNumber RouteFloor => Fences.Floor;
 
+    internal ApplyContext VNode => _vnode;
+
     internal RouteFences Fences => _vnode.Fences;
 
     private JobTable Jobs => _vnode.Jobs;
@@ -72,6 +74,12 @@ public sealed partial class JobStateMachine : IStateMachine
         (_vnode.Applied, _vnode.Output) = (index, output);
         if (kind != EntryKind.Commands)
         {
+            return;
+        }
+
+        if (payload.Span is [OldEntry.Mark, ..] && _vnode.Options.ApplyOldEntry is { } applyOld)
+        {
+            applyOld(_vnode, payload);
             return;
         }
 

@@ -25,9 +25,12 @@ internal sealed class RequestMemory
     public static RequestMemory Empty { get; } = new([], []);
 
     /// <summary>The requests, oldest first.</summary>
-    private RememberedRequest[] Requests { get; }
+    public RememberedRequest[] Requests { get; }
 
     private ForgottenRequests[] Forgotten { get; }
+
+    /// <summary>Returns a memory of these requests, oldest first, that has forgotten none.</summary>
+    public static RequestMemory Of(RememberedRequest[] requests) => requests.Length == 0 ? Empty : new(requests, []);
 
     /// <summary>Returns the first answer to a request, or null if the request is new. Returns a refusal if its key came
     /// with other content, or if it may have been answered and forgotten.</summary>

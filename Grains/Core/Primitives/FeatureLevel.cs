@@ -65,6 +65,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>One command backfills many times. Below this level each time needs its own command.</summary>
     public static readonly FeatureLevel BackfillRuns = new(2);
 
+    /// <summary>Logs may hold entries of format 1. A migration from that format begins at this level.</summary>
+    public static readonly FeatureLevel OldEntries = new(2);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(2);
 

@@ -26,4 +26,7 @@ public sealed record SystemOptions
 
     /// <summary>The maximum number of request ids kept; further changes are refused with TooManyRequests.</summary>
     public int RequestsMax { get; init; } = 65_536;
+
+    /// <summary>Applies an <see cref="Replication.OldEntry"/>; null if the log cannot have one.</summary>
+    internal Action<SystemStateMachine, ReadOnlyMemory<byte>>? ApplyOldEntry { get; init; }
 }

@@ -126,7 +126,7 @@ internal sealed class SystemRows(IRowStore store)
         }
     }
 
-    private static UInt128 HashOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public static UInt128 HashOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var hash = new XxHash128();
         hash.Append([(byte)key.Length, (byte)(key.Length >> 8)]);

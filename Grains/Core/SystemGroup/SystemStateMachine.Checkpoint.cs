@@ -27,8 +27,8 @@ public sealed partial class SystemStateMachine
         value.U8(MetaVersion);
         value.VarI64(Applied.Value);
         value.VarI64(_numbersAhead);
-        value.VarI64(_clock.Now.Value);
-        value.VarI64(_clock.Last.Value);
+        value.VarI64(Clock.Now.Value);
+        value.VarI64(Clock.Last.Value);
         value.VarI64(Routes.Revision.Value);
         value.VarI64(Leases.LastGrant);
         value.VarInt(Level.Value);
@@ -47,7 +47,7 @@ public sealed partial class SystemStateMachine
             var isKnown = reader.U8() == MetaVersion;
             Applied = new LogIndex(reader.VarI64());
             _numbersAhead = reader.VarI64();
-            _clock = new LogClock(new MonoMs(reader.VarI64()), new UnixMs(reader.VarI64()));
+            Clock = new LogClock(new MonoMs(reader.VarI64()), new UnixMs(reader.VarI64()));
             revision = new CommandNumber(reader.VarI64());
             lastGrant = reader.VarI64();
             Level = new FeatureLevel((ushort)reader.VarInt(ushort.MaxValue));

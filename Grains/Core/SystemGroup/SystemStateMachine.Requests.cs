@@ -13,7 +13,7 @@ public sealed partial class SystemStateMachine
         _requests.TryGetValue(number, out var known) ? known.Id : RequestId.None;
 
     /// <summary>Returns whether this request, or another one with the same key, was applied before.</summary>
-    private bool TryRepeat(RequestId id, out JobAnswer answer)
+    internal bool TryRepeat(RequestId id, out JobAnswer answer)
     {
         answer = default;
         if (id == RequestId.None || !_numberByKey.TryGetValue(id.Key, out var number))
@@ -26,13 +26,13 @@ public sealed partial class SystemStateMachine
         return true;
     }
 
-    private bool IsRequestsFull(SystemCommand command)
+    internal bool IsRequestsFull(SystemCommand command)
     {
         Prune();
         return command.RequestId != RequestId.None && _requests.Count >= _options.RequestsMax;
     }
 
-    private void Remember(RequestId id, CommandNumber number, JobAnswer answer)
+    internal void Remember(RequestId id, CommandNumber number, JobAnswer answer)
     {
         if (id == RequestId.None)
         {
@@ -44,7 +44,7 @@ public sealed partial class SystemStateMachine
             Forget(earlier);
         }
 
-        var known = new KnownRequest(id, _clock.Now, answer);
+        var known = new KnownRequest(id, Clock.Now, answer);
         _numberByKey[id.Key] = number;
         _requests[number] = known;
         _rows.Value.Clear();
@@ -63,7 +63,7 @@ public sealed partial class SystemStateMachine
         while (_requests.Count > _options.RequestsNewerMin)
         {
             var (number, oldest) = First();
-            if (_clock.Now - oldest.At <= _options.RequestAgeMs)
+            if (Clock.Now - oldest.At <= _options.RequestAgeMs)
             {
                 return;
             }

@@ -229,7 +229,7 @@ public sealed partial class SystemStateMachine
             : Refused(ErrorCode.Unavailable, present);
     }
 
-    private void Write(Route route)
+    internal void Write(Route route)
     {
         Routes.Put(route);
         NoteChange(route);

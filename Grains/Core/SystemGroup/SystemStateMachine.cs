@@ -12,7 +12,6 @@ public sealed partial class SystemStateMachine : IStateMachine
 {
     private readonly SystemOptions _options;
     private readonly SystemRows _rows;
-    private LogClock _clock;
 
     /// <summary>Added to an entry's log index to form new revisions; 0 unless routes were restored.</summary>
     private long _numbersAhead;
@@ -36,14 +35,16 @@ public sealed partial class SystemStateMachine : IStateMachine
     /// <summary>The applied lease records of limited routes.</summary>
     public LeaseBook Leases { get; } = new();
 
+    internal LogClock Clock { get; set; }
+
     public UInt128 ContentHash
     {
         get
         {
             var meta = new ByteWriter();
             meta.I64(_numbersAhead);
-            meta.I64(_clock.Now.Value);
-            meta.I64(_clock.Last.Value);
+            meta.I64(Clock.Now.Value);
+            meta.I64(Clock.Last.Value);
             meta.I64(Routes.Revision.Value);
             meta.I64(Leases.LastGrant);
             meta.U16(Level.Value);
@@ -61,6 +62,12 @@ public sealed partial class SystemStateMachine : IStateMachine
             return;
         }
 
+        if (payload.Span is [OldEntry.Mark, ..] && _options.ApplyOldEntry is { } applyOld)
+        {
+            applyOld(this, payload);
+            return;
+        }
+
         var code = SystemCommandCodec.TryDecode(payload.Span, out var commands);
         Invariant.Require(code == ErrorCode.None);
         for (var position = 0; position < commands.Count; position++)
@@ -73,7 +80,7 @@ public sealed partial class SystemStateMachine : IStateMachine
 
     private JobAnswer Execute(SystemCommand command, CommandNumber number)
     {
-        _clock = _clock.After(command.Time);
+        Clock = Clock.After(command.Time);
         var settlesDelete = command.Kind is SystemCommandKind.FinishRouteDelete or SystemCommandKind.UndoRouteDelete;
         if (!settlesDelete && TryRepeat(command.RequestId, out var earlier) && !IsReplacedMark(command, earlier))
         {
@@ -92,7 +99,7 @@ public sealed partial class SystemStateMachine : IStateMachine
         return answer;
     }
 
-    private JobAnswer Dispatch(SystemCommand command, CommandNumber number)
+    internal JobAnswer Dispatch(SystemCommand command, CommandNumber number)
     {
         switch (command.Kind)
         {

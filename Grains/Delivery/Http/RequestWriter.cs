@@ -47,8 +47,13 @@ internal sealed class RequestWriter(string cluster, TimeProvider time)
     }
 
     /// <summary>Returns the idempotency key, which all attempts of a job's version share. Versions are log positions,
-    /// which start over in a new cluster and after a restore. The salt keeps the key unique even then.</summary>
-    private string IdOf(in SendRequest attempt) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{cluster}_{attempt.Group.VNode.Value}_{attempt.Version.Value}_{attempt.Salt:x16}");
+    /// which start over in a new cluster and after a restore. The salt keeps the key unique even then. A job of
+    /// format 1 has no salt, and keeps the key that its recipient may already know.</summary>
+    private string IdOf(in SendRequest attempt)
+    {
+        var (vnode, version) = (attempt.Group.VNode.Value, attempt.Version.Value);
+        return attempt.Salt == 0
+            ? string.Create(CultureInfo.InvariantCulture, $"{cluster}_{vnode}_{version}")
+            : string.Create(CultureInfo.InvariantCulture, $"{cluster}_{vnode}_{version}_{attempt.Salt:x16}");
+    }
 }

@@ -37,8 +37,8 @@ internal static class CheckedFile
 
     /// <summary>An unknown format must not count as damage, or all nodes would delete their replicas.</summary>
     public static InvalidDataException OtherFormat(string path) => new(
-        $"'{path}' has a format that this version cannot read. No job was changed. Start the version that wrote it. "
-        + "To change the version, make a backup and restore it into a new cluster.");
+        $"'{path}' has a format that this version cannot read. No job was changed. Start the version that wrote it, "
+        + "or a later one. See docs/upgrade.md.");
 
     /// <summary>Writes and syncs a file, but not its directory.</summary>
     public static void Write(IFileSystem files, string path, ReadOnlySpan<byte> content)

@@ -45,7 +45,7 @@ public sealed class RequestTests : IDisposable
         Assert.Contains("Authorization: Bearer abc", lines);
         Assert.Contains("Content-Type: application/cloudevents+json", lines);
         Assert.Contains($"Host: 127.0.0.1:{_recipient.Port}", lines);
-        Assert.Contains("webhook-id: test_3_655360_0000000000000000", lines);
+        Assert.Contains("webhook-id: test_3_655360", lines);
         Assert.Single(lines, static line => line.StartsWith("content-", StringComparison.OrdinalIgnoreCase)
             && line.Contains("length", StringComparison.OrdinalIgnoreCase));
         Assert.DoesNotContain("application/json", request, StringComparison.Ordinal);

@@ -11,13 +11,20 @@ internal sealed class RunningNode : IAsyncDisposable
     private readonly Task<int> _run;
 
     public RunningNode(NodePlace place, params string[] more)
+        : this(place, TimeProvider.System, more)
+    {
+    }
+
+    public RunningNode(NodePlace place, TimeProvider time, params string[] more)
     {
         var settings = SettingsReader.Read(place.Args(more), new Dictionary<string, string>());
-        Probe = new NodeProbe(place.Url);
-        _run = Task.Run(() => new SiloProcess(settings, Log, TimeProvider.System).RunAsync(_stop));
+        (Url, Probe) = (place.Url, new NodeProbe(place.Url));
+        _run = Task.Run(() => new SiloProcess(settings, Log, time).RunAsync(_stop));
     }
 
     public LoggedLines Log { get; } = new();
+
+    public string Url { get; }
 
     public NodeProbe Probe { get; }
 

@@ -1,0 +1,83 @@
+using TimeMachine.Core.Log;
+using TimeMachine.Storage.Files;
+using TimeMachine.Storage.RaftLog;
+
+namespace TimeMachine.Storage.Legacy;
+
+/// <summary>Writes a new node log into an empty directory, on the calling thread.</summary>
+internal sealed class NewLog : IDisposable
+{
+    private readonly string _path;
+    private readonly LogDirectory _directory;
+    private readonly NodeLog _log;
+
+    public NewLog(IFileSystem files, string path, LogOptions options, FeatureLevel level)
+    {
+        // Every record is needed, so these options prevent recycling.
+        var endless = options with { SlotsMax = 65_536, RetainBytes = long.MaxValue, RetainMs = long.MaxValue };
+        _log = LogRecovery.Recover(endless, [], default).Log!;
+        _log.RaiseLevel(level);
+        (_path, _directory) = (path, LogDirectory.Open(files, path, options.SegmentBytes));
+    }
+
+    /// <summary>Adds a record. It writes the open batch or allocates a slot first, if the record needs that.</summary>
+    /// <exception cref="StorageFullException">The disk has no room.</exception>
+    public void Add(Func<NodeLog, LogAppendStatus> append)
+    {
+        for (var status = append(_log); status != LogAppendStatus.Appended; status = append(_log))
+        {
+            if (status == LogAppendStatus.TooLarge)
+            {
+                throw new InvalidDataException("an entry is larger than the setting Log:BatchMib allows");
+            }
+
+            if (status == LogAppendStatus.BatchFull)
+            {
+                Write(_log.Seal(default));
+            }
+            else
+            {
+                Allocate();
+            }
+        }
+    }
+
+    /// <summary>Makes all records durable, and returns the epoch of the last segment; 0 without records.</summary>
+    public uint Finish()
+    {
+        Write(_log.Seal(default));
+
+        // Without the marker, later damage in the last batch would look like a torn write.
+        _log.TrySealIdleMarker(new MonoMs(_log.Options.IdleMarkerMs), out var marker);
+        Write(marker);
+        return _log.SyncedEpoch;
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    private void Allocate()
+    {
+        if (!_log.TryTakeSpare(out var slot) || !_directory.TryPrepare(slot))
+        {
+            throw new StorageFullException($"no room for the converted log in '{_path}'");
+        }
+
+        _log.OnPrepared(slot, succeeded: true, default);
+    }
+
+    private void Write(LogBatch? batch)
+    {
+        if (batch is null)
+        {
+            return;
+        }
+
+        foreach (var operation in batch.Operations)
+        {
+            _directory.Write(operation);
+        }
+
+        _directory.Sync(batch.Slot);
+        _log.OnSynced(batch.Number, default);
+    }
+}

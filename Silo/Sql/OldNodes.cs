@@ -1,0 +1,62 @@
+using TimeMachine.Silo.Links;
+
+namespace TimeMachine.Silo.Sql;
+
+/// <summary>Finds running nodes of format 1, which can neither connect to today's nodes nor read their entries.
+/// </summary>
+/// <remarks>Every later node creates the cluster's secret before it joins. So while there is no secret, each active
+/// member is an old one. A killed member stays active in the table, but its heartbeat there stops.</remarks>
+internal sealed class OldNodes(SqlDatabase database, string cluster, TimeProvider time)
+{
+    /// <summary>A member writes a heartbeat every 5 s, and Orleans ignores one that has missed three.</summary>
+    private const int WaitSecondsMax = 15;
+
+    private const string ReadActive = """
+        SELECT SiloName, CAST(IAmAliveTime AS text) FROM OrleansMembershipTable
+        WHERE DeploymentId = @cluster AND Status = 3
+        """;
+
+    /// <summary>Returns when no old node can be running. After old nodes were killed, that takes 15 s.</summary>
+    /// <exception cref="MixedClusterException">An old node is running.</exception>
+    public async Task CheckStoppedAsync(CancellationToken cancellation)
+    {
+        var secrets = new SqlSecrets(database);
+        await secrets.EnsureTableAsync(cancellation);
+        List<(string Name, string Heartbeat)>? first = null;
+        for (var second = 0; second <= WaitSecondsMax; second++)
+        {
+            // The members are read first: a node that has joined since then has created the secret too.
+            var active = await ReadActiveAsync(cancellation);
+            if (active.Count == 0 || await secrets.ReadAsync(cluster, ClusterSecret.Name, cancellation) is not null)
+            {
+                return;
+            }
+
+            if (active.Except(first ??= active).Any())
+            {
+                var names = string.Join(", ", active.Select(static member => member.Name).Distinct().Order());
+                throw new MixedClusterException(
+                    $"The cluster has running nodes of a release with format 1 ({names}), which cannot work together "
+                    + "with this release. Stop all nodes, then start them with this release. This node's directories "
+                    + "are unchanged. See docs/upgrade.md.");
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), time, cancellation);
+        }
+    }
+
+    private async Task<List<(string Name, string Heartbeat)>> ReadActiveAsync(CancellationToken cancellation)
+    {
+        await using var connection = database.CreateConnection();
+        await SqlDatabase.OpenAsync(connection, cancellation);
+        await using var command = SqlSecrets.Command(connection, transaction: null, ReadActive, ("cluster", cluster));
+        await using var rows = await command.ExecuteReaderAsync(cancellation);
+        var active = new List<(string, string)>();
+        while (await rows.ReadAsync(cancellation))
+        {
+            active.Add((rows.GetString(0), rows.GetString(1)));
+        }
+
+        return active;
+    }
+}

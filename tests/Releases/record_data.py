@@ -1,0 +1,287 @@
+"""Records what a released commit stores, into tests/Releases/COMMIT/data.
+
+usage: python3 tests/Releases/record_data.py COMMIT [CHECKOUT]
+
+It builds the commit, or uses a CHECKOUT of it that is built. Three nodes get routes and jobs in every state, once with
+SQLite and once with PostgreSQL, whose programs must be on the PATH. Each archive holds the nodes' directories, the SQL
+database, and expected.json with the responses of that release. Ports from TIME_MACHINE_REST_PORT (8001) on are used.
+
+The nodes differ on purpose: node1 makes checkpoints, node2 has everything in its log, and node3 lags.
+"""
+
+import base64
+import gzip
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+import threading
+import time
+import urllib.error
+import urllib.request
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any
+
+HERE = Path(__file__).resolve().parent
+FORMAT_1 = "0b0856d"
+PORT = int(os.environ.get("TIME_MACHINE_REST_PORT", "8001"))
+RECIPIENT_PORT, POSTGRES_PORT = PORT + 9, PORT + 10
+SECRET_BYTES = (b"the-secret-of-a-release!", b"and-the-one-before-it-!!")
+SECRETS = ["whsec_" + base64.b64encode(secret).decode() for secret in SECRET_BYTES]
+HOUR_MS = 3_600_000
+YEAR_2100_MS = 4_102_444_800_000
+WEBHOOK_IDS: dict[str, str] = {}
+
+
+class Recipient(BaseHTTPRequestHandler):
+    """Responds with the status in the path, or never."""
+
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers["Content-Length"]))
+        WEBHOOK_IDS[self.headers["Time-Machine-Job"]] = self.headers["webhook-id"]
+        if self.path == "/silent":
+            time.sleep(600)
+        self.send_response(int(self.path[1:]))
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+    def log_message(self, *_: object) -> None:
+        """Prints nothing."""
+
+
+def call(method: str, path: str, body: object = None, headers: dict[str, str] | None = None, node: int = 1) -> Any:
+    request = urllib.request.Request(
+        f"http://127.0.0.1:{PORT + node - 1}{path}",
+        data=None if body is None else json.dumps(body).encode(),
+        headers={"Content-Type": "application/json", **(headers or {})},
+        method=method,
+    )
+    for _ in range(600):
+        try:
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
+                return json.load(response)
+        except urllib.error.HTTPError as error:
+            if error.code != 503:
+                raise RuntimeError(f"{method} {path}: {error.code} {error.read()!r}") from error
+        except urllib.error.URLError as error:
+            if not isinstance(error.reason, ConnectionRefusedError):
+                raise
+        time.sleep(0.2)
+    raise TimeoutError(f"{method} {path}")
+
+
+def wait_until(condition: Callable[[], bool]) -> None:
+    end = time.monotonic() + 180
+    while not condition():
+        if time.monotonic() > end:
+            raise TimeoutError("the cluster did not reach the expected state")
+        time.sleep(0.2)
+
+
+def put_route(name: str, path: str, **fields: object) -> None:
+    url = f"http://127.0.0.1:{RECIPIENT_PORT}/{path}"
+    call("PUT", f"/route/shop/{name}", {"webhook_url": url, "secrets": SECRETS, **fields})
+
+
+def put_job(name: str, route: str, state: str = "", **fields: object) -> None:
+    due = {} if "trigger_time" in fields else {"delay_ms": 0}
+    call("PUT", f"/job/shop/orders/{name}", {"route": route, "meta": {"job": name}, **due, **fields})
+    wait_until(lambda: state in ("", call("GET", f"/job/shop/orders/{name}")["state"]))
+
+
+def write_jobs(suffix: str) -> None:
+    """Leaves a job in each state that does not change by itself."""
+    put_job(f"delivered{suffix}", "accepts", "delivered")
+    put_job(f"dead{suffix}", "refuses", "dead")
+    put_job(f"unknown{suffix}", "once", "unknown")
+    put_job(f"expired{suffix}", "accepts", "expired", trigger_time=1_000_000_000_000, expire_after_ms=1)
+    put_job(f"overdue{suffix}", "paused", mode="at_most_once")
+    put_job(f"later{suffix}", "later", delay_ms=HOUR_MS)
+    put_job(f"a%2Fb%20%C3%A4{suffix}", "paused", trigger_time=YEAR_2100_MS, meta=["ä", 9007199254740993, "x" * 70_000])
+    for name in ("replaced", "cancelled", "run"):
+        put_job(name + suffix, "paused", trigger_time=YEAR_2100_MS)
+    put_job(f"replaced{suffix}", "paused", trigger_time=YEAR_2100_MS + 1, meta=2)
+    call("DELETE", f"/job/shop/orders/cancelled{suffix}")
+    call("POST", f"/job/shop/orders/run{suffix}/run")
+    put_route(f"busy{suffix}", "500", backoff_initial_ms=24 * HOUR_MS, backoff_max_ms=24 * HOUR_MS)
+    put_job(f"retrying{suffix}", f"busy{suffix}", "retrying")
+    call("POST", f"/route/shop/busy{suffix}/pause")
+    jobs = [{"id": f"{n}{suffix}", "trigger_time": YEAR_2100_MS + n, "route": "hook", "meta": n} for n in range(100)]
+    call("POST", "/job/games/timers/batch", jobs)
+
+
+def write_format_2(expected: dict[str, Any]) -> list[str]:
+    """Writes what format 1 does not have, and returns the paths that read it."""
+    call("PUT", "/database/games", {"jobs_max": 777_777, "dead_retention_ms": 720 * HOUR_MS})
+    call("PATCH", "/route/shop/later", {"headers": [{"name": "X-Token", "value": "a token"}]})
+    for name in ("yearly", "paused"):
+        schedule = {"cron": "0 9 29 2 *", "time_zone": "Europe/Berlin", "route": "paused", "meta": name}
+        call("PUT", f"/schedule/shop/reports/{name}", schedule)
+    call("POST", "/schedule/shop/reports/paused/pause")
+    put_job("tagged", "paused", trigger_time=YEAR_2100_MS, tags={"customer": "7"})
+    expected["key"] = call("POST", "/key", {"name": "till", "scopes": ["read:shop"]})["key"]
+    return ["/key", "/schedule/shop/reports/yearly", "/schedule/shop/reports/paused", "/job/shop/orders/tagged"]
+
+
+def write_repeats() -> list[dict[str, Any]]:
+    """Sends requests with idempotency keys, whose repeats must get the same versions after an upgrade."""
+    job = {"id": "keyed", "trigger_time": YEAR_2100_MS, "route": "paused", "meta": 1}
+    repeats = []
+    for method, path, body in (("POST", "/job/shop/orders", job), ("DELETE", "/job/shop/orders/keyed", None)):
+        version = call(method, path, body, {"Idempotency-Key": "the-key"})["version"]
+        repeats.append({"method": method, "path": path, "body": body, "version": version})
+    return repeats
+
+
+def read_all(more: list[str]) -> dict[str, Any]:
+    paths = list(more)
+    for database, collection in (("shop", "orders"), ("games", "timers")):
+        paths += [f"/route/{database}/{route['id']}" for route in call("GET", f"/route/{database}")["routes"]]
+        jobs = call("GET", f"/job/{database}/{collection}?limit=1000")["jobs"]
+        ids = [urllib.request.pathname2url(job["id"]).replace("/", "%2F") for job in jobs if job["state"] != "claimed"]
+        paths += [f"/job/{database}/{collection}/{name}" for name in ids]
+    return {path: call("GET", path) for path in paths}
+
+
+def is_whole() -> bool:
+    vnodes = call("GET", "/cluster")["vnodes"]
+    return all(sum(replica["voter"] for replica in vnode["replicas"]) == 3 for vnode in vnodes)
+
+
+@contextmanager
+def running(command: list[str], directory: Path) -> Iterator[subprocess.Popen[bytes]]:
+    with subprocess.Popen(command, cwd=directory) as process:
+        try:
+            yield process
+        finally:
+            process.terminate()
+
+
+def node_command(programs: Path, number: int, sql: list[str]) -> list[str]:
+    return [
+        *("dotnet", str(programs / "TimeMachine.Silo.dll"), f"--Node:Name=node{number}", "--Node:VNodes=4", *sql),
+        *(f"--Node:DataDirectory=node{number}/data", f"--Node:LogDirectory=node{number}/raft"),
+        *(f"--Listen:RestPort={PORT + number - 1}", f"--Listen:SiloPort={PORT + number + 2}"),
+        *(f"--Listen:GatewayPort={PORT + number + 5}", "--Log:SegmentMib=1", "--Log:ReserveMib=4", "--Log:BatchMib=1"),
+        *("--Log:RetainMib=8", f"--Checkpoints:AgeSecondsMax={3600 if number == 2 else 5}"),
+        *("--Api:AllowAnonymous=true", "--Webhooks:AllowLoopback=true", "--Console:Level=error"),
+    ]
+
+
+def record_cluster(commit: str, programs: Path, directory: Path, sql: list[str]) -> None:
+    expected: dict[str, Any] = {"secrets": SECRETS}
+    with ExitStack() as stack:
+        nodes = []
+        for number in (1, 2, 3):
+            nodes.append(stack.enter_context(running(node_command(programs, number, sql), directory)))
+            call("GET", "/readyz", node=number)
+        wait_until(is_whole)
+        time.sleep(5)
+        put_route("accepts", "200")
+        put_route("refuses", "400", attempts_max=1)
+        put_route("once", "silent", mode="at_most_once", timeout_ms=300)
+        put_route("paused", "200", paused=True, attempts_max=1_000)
+        put_route("later", "200", concurrency=4, rate_per_s=100)
+        put_route("deleted", "200")
+        call("PUT", "/route/games/hook", {"webhook_url": f"http://127.0.0.1:{RECIPIENT_PORT}/200"})
+        write_jobs("")
+        time.sleep(8)
+        nodes[2].terminate()
+        nodes[2].wait()
+        call("DELETE", "/route/shop/deleted")
+        more = [] if commit == FORMAT_1 else write_format_2(expected)
+        write_jobs("-2")
+        expected["repeats"] = write_repeats()
+        if commit != FORMAT_1:
+            back_up(programs, directory, sql)
+        put_route("silent", "silent", timeout_ms=60_000)
+        put_job("open", "silent", "claimed")
+        wait_until(lambda: "open" in WEBHOOK_IDS)
+        call("POST", "/route/shop/silent/pause")
+        expected["open_webhook_id"] = WEBHOOK_IDS.pop("open")
+        expected["reads"] = read_all(more)
+        for node in nodes[:2]:
+            node.terminate()
+    expected["stopped_at"] = int(time.time() * 1_000)
+    (directory / "expected.json").write_text(json.dumps(expected, indent=1))
+
+
+def back_up(programs: Path, directory: Path, sql: list[str]) -> None:
+    tm = ["dotnet", str(programs / "TimeMachine.Cli.dll")]
+    subprocess.run([*tm, "backup", "create", "backup", "--url", f"http://127.0.0.1:{PORT}"], cwd=directory, check=True)
+    config = directory.parent / "sql.json"
+    config.write_text(json.dumps({"TimeMachine": dict(setting[2:].split("=", 1) for setting in sql)}))
+    key = subprocess.check_output([*tm, "node", "encryption-key", "--config", config], cwd=directory)
+    (directory / "backup.key").write_bytes(key)
+
+
+def record_with_postgres(commit: str, programs: Path, directory: Path) -> None:
+    as_user = ["runuser", "-u", "postgres", "--"] if os.geteuid() == 0 else []
+    with tempfile.TemporaryDirectory() as home:
+        Path(home).chmod(0o777)
+        control = [*as_user, "pg_ctl", "-s", "-w", "-D", f"{home}/data"]
+        subprocess.run([*control, "init", "-o", "-A trust -U tm"], cwd=home, check=True)
+        subprocess.run([*control, "start", "-o", f"-p {POSTGRES_PORT} -k {home}"], cwd=home, check=True)
+        try:
+            connection = f"Host=127.0.0.1;Port={POSTGRES_PORT};Username=tm;Database=postgres"
+            sql = ["--Sql:Provider=postgresql", f"--Sql:ConnectionString={connection}"]
+            record_cluster(commit, programs, directory, sql)
+            dump = ["pg_dump", "-h", home, "-p", str(POSTGRES_PORT), "-U", "tm", "--inserts", "--no-owner", "postgres"]
+            lines = subprocess.check_output(dump, text=True).splitlines(keepends=True)
+            (directory / "cluster.sql").write_text("".join(line for line in lines if not line.startswith("\\")))
+        finally:
+            subprocess.run([*control, "stop"], cwd=home, check=True)
+
+
+def record_entries(checkout: Path, directory: Path, target: Path) -> None:
+    shutil.copy(HERE / FORMAT_1 / "RecordEntries.cs", directory)
+    (directory / "Record.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk">
+        <PropertyGroup>
+          <OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
+        </PropertyGroup>
+        <ItemGroup>
+          <Reference Include="{checkout}/artifacts/bin/TimeMachine.Silo/release/TimeMachine.Core.dll" />
+          <Reference Include="{checkout}/artifacts/bin/TimeMachine.Silo/release/System.IO.Hashing.dll" />
+        </ItemGroup>
+        </Project>""")
+    subprocess.run(["dotnet", "run", "--", str(target)], cwd=directory, check=True)
+
+
+def pack(directory: Path, target: Path) -> None:
+    with gzip.open(target, "wb") as packed, tarfile.open(fileobj=packed, mode="w") as archive:
+        for path in sorted(directory.iterdir()):
+            archive.add(path, path.name)
+
+
+def main(commit: str, built: str = "") -> None:
+    target = HERE / commit / "data"
+    target.mkdir(parents=True, exist_ok=True)
+    project, name = ("Silo", "Silo") if commit == FORMAT_1 else ("deploy/Cli", "Cli")
+    recipient = ThreadingHTTPServer(("127.0.0.1", RECIPIENT_PORT), Recipient)
+    threading.Thread(target=recipient.serve_forever, daemon=True).start()
+    with tempfile.TemporaryDirectory() as scratch:
+        checkout = Path(built or f"{scratch}/checkout").resolve()
+        if not built:
+            subprocess.run(["git", "clone", "-q", "--no-checkout", HERE.parent.parent, checkout], check=True)
+            subprocess.run(["git", "checkout", "-q", commit], cwd=checkout, check=True)
+            subprocess.run(["dotnet", "build", "-c", "Release", project], cwd=checkout, check=True)
+        programs = checkout / f"artifacts/bin/TimeMachine.{name}/release"
+        sqlite, postgres, entries = (Path(tempfile.mkdtemp(dir=scratch)) for _ in range(3))
+        if commit == FORMAT_1:
+            record_entries(checkout, entries, target / "entries.gz")
+        record_cluster(commit, programs, sqlite, ["--Sql:ConnectionString=Data Source=cluster.db"])
+        pack(sqlite, target / "sqlite.tar.gz")
+        record_with_postgres(commit, programs, postgres)
+        pack(postgres, target / "postgresql.tar.gz")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) not in (2, 3):
+        sys.exit(__doc__)
+    main(*sys.argv[1:])

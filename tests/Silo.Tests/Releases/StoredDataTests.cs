@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using TimeMachine.Cli.Local;
+using TimeMachine.Client;
+using TimeMachine.Silo.Tests.Cli;
+using TimeMachine.Silo.Tests.Hosting;
+using TimeMachine.Silo.Tests.Sql;
+
+namespace TimeMachine.Silo.Tests.Releases;
+
+/// <summary>What each release has stored opens, whole.</summary>
+[Collection(nameof(SharedPostgres))]
+public sealed class StoredDataTests(PostgresServer postgres)
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private readonly ConcurrentDictionary<string, TaskCompletionSource<Webhook>> _webhooks = new();
+
+    public static TheoryData<string> Releases =>
+        [.. Directory.GetDirectories(Path.Combine(Repository.Root, "tests", "Releases"))
+            .Where(static path => Directory.Exists(Path.Combine(path, "data")))
+            .Select(static path => Path.GetFileName(path)).Order()];
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task The_jobs_of_a_release_read_the_same_and_are_sent_with_their_old_secrets(string release)
+    {
+        await using var recipient = await Recipient.StartAsync(port: 0, ReceiveAsync);
+        await using var cluster = new RecordedCluster(release, "sqlite");
+
+        await cluster.StartAsync(Minute);
+
+        await AssertReadsAsync(cluster, cluster.Nodes[2]);
+        await AssertRepeatsAsync(cluster);
+
+        // The job "open" had a request open when the old cluster stopped. Its recipient must recognize the repeat.
+        await RedirectAsync(cluster.Nodes[0], recipient.Url, "later", "silent");
+        Assert.Equal((string)cluster.Expected["open_webhook_id"]!, (await WebhookOfAsync("open")).Id);
+        Assert.False(_webhooks.ContainsKey("later"));
+        await cluster.StopAsync();
+        await cluster.StartAsync(TimeSpan.FromHours(2));
+        AssertSigned(cluster, await WebhookOfAsync("later"));
+        AssertSigned(cluster, await WebhookOfAsync("later-2"));
+        var plan = await new SqlClient(cluster.Sqlite)
+            .ReadAsync("SELECT CAST(PayloadBinary AS text) FROM OrleansStorage");
+        Assert.DoesNotContain("TimeMachine", Assert.Single(plan), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task The_PostgreSQL_database_of_a_release_opens(string release)
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        await using var cluster = new RecordedCluster(release, "postgresql");
+        var dump = await File.ReadAllTextAsync(cluster.PathOf("cluster.sql"), TestContext.Current.CancellationToken);
+        await new SqlClient(database).ReadAsync(dump + "RESET ALL;");
+        cluster.Sql = ["--Sql:Provider=postgresql", $"--Sql:ConnectionString={database.ConnectionString}"];
+
+        await cluster.StartAsync(Minute);
+
+        await AssertReadsAsync(cluster, cluster.Nodes[0]);
+    }
+
+    [Fact]
+    public async Task The_backup_of_a_release_is_restored()
+    {
+        await using var recipient = await Recipient.StartAsync(port: 0, ReceiveAsync);
+        await using var cluster = new RecordedCluster("d12d3968", "sqlite");
+        using var place = new NodePlace();
+        await using var node = new RunningNode(
+            place,
+            cluster.TimeAfter(Minute),
+            "--Webhooks:AllowLoopback=true",
+            $"--Encryption:KeyFile={cluster.PathOf("backup.key")}");
+        await node.WaitForNewestLevelAsync();
+        using var tm = new TmShell(new Uri(place.Url));
+
+        await tm.OutputAsync($"backup restore '{cluster.PathOf("backup")}' --overdue send");
+
+        // A restore gives routes and schedules new versions and pauses the routes. It also decides about overdue jobs.
+        string[] left = ["/route/", "/schedule/", "/key", "/overdue", "/run", "/retrying", "/later"];
+        await AssertReadsAsync(cluster, node, path => !left.Any(part => path.Contains(part, StringComparison.Ordinal)));
+        await node.Probe.WaitForAsync("/schedule/shop/reports/yearly", static () => false, "Europe/Berlin");
+        await RedirectAsync(node, recipient.Url, "paused");
+        await SendAsync(node, HttpMethod.Post, "/job/shop/orders/tagged/run", null);
+        AssertSigned(cluster, await WebhookOfAsync("tagged"));
+    }
+
+    private static async Task AssertReadsAsync(
+        RecordedCluster cluster, RunningNode node, Func<string, bool>? isKept = null)
+    {
+        var reads = cluster.Expected["reads"]!.AsObject().Where(read => isKept?.Invoke(read.Key) != false).ToList();
+        Assert.True(reads.Count > 200, $"Only {reads.Count} reads were recorded.");
+        foreach (var (path, expected) in reads)
+        {
+            AssertHas(expected, await SendAsync(node, HttpMethod.Get, path, null), path);
+        }
+    }
+
+    /// <summary>A response may have gained fields, but has every old one with its value.</summary>
+    private static void AssertHas(JsonNode? expected, JsonNode? actual, string place)
+    {
+        if (expected is JsonObject fields && actual is JsonObject)
+        {
+            fields.ToList().ForEach(field => AssertHas(field.Value, actual[field.Key], $"{place} {field.Key}"));
+        }
+        else if (expected is JsonArray items && (actual as JsonArray)?.Count == items.Count)
+        {
+            items.Index().ToList().ForEach(item => AssertHas(item.Item, actual![item.Index], $"{place} {item.Index}"));
+        }
+        else
+        {
+            Assert.True(JsonNode.DeepEquals(expected, actual), $"{place} was {expected}, and is {actual}.");
+        }
+    }
+
+    private static async Task AssertRepeatsAsync(RecordedCluster cluster)
+    {
+        foreach (var repeat in cluster.Expected["repeats"]!.AsArray())
+        {
+            var method = new HttpMethod((string)repeat!["method"]!);
+            var response = await SendAsync(
+                cluster.Nodes[0], method, (string)repeat["path"]!, repeat["body"]?.ToJsonString(), "the-key");
+            Assert.Equal((long)repeat["version"]!, (long)response["version"]!);
+        }
+    }
+
+    private static void AssertSigned(RecordedCluster cluster, Webhook webhook)
+    {
+        var signed = Encoding.UTF8.GetBytes($"{webhook.Id}.{webhook.Timestamp}.{webhook.Body}");
+        var signatures = cluster.Expected["secrets"]!.AsArray()
+            .Select(static secret => Convert.FromBase64String(((string)secret!)["whsec_".Length..]))
+            .Select(key => "v1," + Convert.ToBase64String(HMACSHA256.HashData(key, signed)));
+        Assert.Equal(string.Join(' ', signatures), webhook.Signature);
+    }
+
+    private static async Task RedirectAsync(RunningNode node, string url, params string[] routes)
+    {
+        foreach (var route in routes)
+        {
+            var change = $$"""{"webhook_url":"{{url}}","paused":false}""";
+            await SendAsync(node, HttpMethod.Patch, $"/route/shop/{route}", change);
+        }
+    }
+
+    /// <summary>Repeats a request while a busy machine makes the node refuse it.</summary>
+    private static async Task<JsonNode> SendAsync(
+        RunningNode node, HttpMethod method, string path, string? body, string? key = null)
+    {
+        using var client = new TimeMachineClient(new() { Urls = { node.Url }, RetryFor = TimeSpan.FromMinutes(5) });
+        var request = new RestRequest(method, path, body) { Options = new() { IdempotencyKey = key } };
+        var response = await client.SendAsync(request);
+        return JsonNode.Parse(response.Body)!;
+    }
+
+    private async Task ReceiveAsync(Microsoft.AspNetCore.Http.HttpContext http)
+    {
+        using var reader = new StreamReader(http.Request.Body);
+        var (headers, body) = (http.Request.Headers, await reader.ReadToEndAsync());
+        SlotOf(headers["Time-Machine-Job"]!).TrySetResult(
+            new Webhook(headers["webhook-id"]!, headers["webhook-timestamp"]!, headers["webhook-signature"]!, body));
+    }
+
+    private Task<Webhook> WebhookOfAsync(string job) => SlotOf(job).Task.WaitAsync(TimeSpan.FromMinutes(5));
+
+    private TaskCompletionSource<Webhook> SlotOf(string job) =>
+        _webhooks.GetOrAdd(job, static _ => new(TaskCreationOptions.RunContinuationsAsynchronously));
+
+    private sealed record Webhook(string Id, string Timestamp, string Signature, string Body);
+}
