@@ -22,7 +22,7 @@ public sealed class VersionMix : IEventTarget
     private readonly long _upgradeUs;
     private readonly FeatureLevel _oldLevel;
 
-    /// <summary>Draws whether the run is mixed, the level of the older version, and when its nodes are upgraded.</summary>
+    /// <summary>Draws whether the run is mixed, the older level, and when the nodes are upgraded.</summary>
     public VersionMix(SimRun run, IReadOnlyList<SimNode> nodes, bool isMixed)
     {
         ArgumentNullException.ThrowIfNull(run);
