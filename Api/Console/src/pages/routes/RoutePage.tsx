@@ -42,7 +42,12 @@ export function RoutePage({ db, params: { id = "" } }: PageProps) {
           {activity.last_error.job && (
             <a href={jobLink(activity.last_error.job)}>Show the job {activity.last_error.job.id}</a>
           )}
-          {activity.held && <p>While the route is held, only probes are sent. Its jobs wait, and lose no attempts.</p>}
+          {activity.held && (
+            <p>
+              While the route is held, only probes are sent. Its jobs wait, and lose no attempts. Only a probe in the
+              mode at most once is given up if it fails after it was sent.
+            </p>
+          )}
         </Note>
       )}
       <Loaded live={counts}>{({ states }) => <StateTiles states={states} route={id} />}</Loaded>
