@@ -79,15 +79,16 @@ internal sealed class ClosedRoute : IDisposable
     public void Dispose() => _recipient.Dispose();
 
     /// <summary>Returns the expected state of a job, from its requests: only the last one may have been answered.
+    /// A job can have more requests than <see cref="AttemptsMax"/>, because failures of a held route do not count.
     /// </summary>
     private string EndOf(IReadOnlyList<SeenRequest> requests)
     {
         var answered = requests.Count(static seen => seen.Manner == Manner.Answer);
-        var most = IsOnce ? 1 : AttemptsMax;
         return (answered, requests.Count) switch
         {
-            (1, >= 1) when requests.Count <= most && requests[^1].Manner == Manner.Answer => "delivered",
-            (0, var count) when count == most => IsOnce ? "unknown" : "dead",
+            (1, >= 1) when requests[^1].Manner == Manner.Answer => "delivered",
+            (0, 1) when IsOnce => "unknown",
+            (0, >= AttemptsMax) when !IsOnce => "dead",
             _ => "no end that may be",
         };
     }

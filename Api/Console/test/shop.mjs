@@ -1,8 +1,8 @@
 // The data of the tests: a shop whose provider of text messages has changed its address.
 const [minute, hour] = [60_000, 3_600_000];
 
-/** With more failures, the route would be held for so long that the jobs need minutes to become dead. */
-export const deadCount = 24;
+/** With ten failing jobs, the route would be held, and its jobs would wait instead of becoming dead. */
+export const deadCount = 9;
 export const longName = "a/very%long&name=<b>with</b> ü?#".repeat(6);
 export const exactMeta = '{"amount":12345678901234567890.10, "html":"<img src=x onerror=alert(1)>","2":[],"1":{}}';
 

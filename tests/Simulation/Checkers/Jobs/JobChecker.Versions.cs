@@ -175,7 +175,7 @@ public sealed partial class JobChecker
                 + $"and is to be tried again at {fact.NextDueMs}");
         }
 
-        if (fact.Kind == OutcomeFactKind.Retry && claim.Send is { EndedInHold: true })
+        if (fact.Kind == OutcomeFactKind.Retry && claim.Send is { EndedInHold: true, HasFailedJob: true })
         {
             _violations.Add("held-attempt", $"{fact.Key}: claim {fact.Claim} counts as a failure of a held route");
         }
