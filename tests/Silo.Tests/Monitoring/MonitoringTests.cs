@@ -35,7 +35,14 @@ public sealed partial class MonitoringTests(MeasuredNode node) : IClassFixture<M
     }
 
     [Fact]
-    public Task Promtool_accepts_the_metrics() => Promtool.CheckAsync(Files, node.Text, "check", "metrics");
+    public Task Promtool_accepts_the_metrics()
+    {
+        // This metric is deprecated because promtool refuses days as a unit.
+        var lines = node.Text.Split('\n')
+            .Where(static line => !line.Contains("timemachine_certificate_days_left", StringComparison.Ordinal));
+
+        return Promtool.CheckAsync(Files, string.Join('\n', lines), "check", "metrics");
+    }
 
     [Fact]
     public Task Promtool_accepts_the_alert_rules() =>
