@@ -121,8 +121,9 @@ public sealed partial class ScheduleChecker(
 
             jobs.OccurrenceCancelled(job, happened.Command, happened.Cancel);
         }
-        else if (happened.Kind == ScheduleEventKind.Erased)
+        else if (happened.Kind == ScheduleEventKind.Erased && jobs.Keys[job].RemovedAt != happened.Command)
         {
+            // A bulk delete first cancels a job, and the schedule erases an old one at once. That removal is known.
             jobs.OccurrenceErased(job);
         }
     }
