@@ -1,5 +1,5 @@
 using TimeMachine.Api;
-using TimeMachine.Storage.Files;
+using TimeMachine.Grains.Offline;
 
 namespace TimeMachine.Silo.Configuration;
 
@@ -39,7 +39,7 @@ internal static class FirstKey
     private static string ReadOrMake(string file)
     {
         // After a power loss the file may be empty, or hold zeros.
-        var text = RealFileSystem.EndingTheProcess().FileExists(file) ? File.ReadAllText(file).Trim('\0').Trim() : "";
+        var text = DiskNames.FileExists(file) ? File.ReadAllText(file).Trim('\0').Trim() : "";
         if (text.StartsWith(Header, StringComparison.Ordinal) && text.Length > Header.Length)
         {
             return text[Header.Length..];

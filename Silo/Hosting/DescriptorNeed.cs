@@ -1,5 +1,5 @@
+using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
-using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Silo.Hosting;
 
@@ -22,18 +22,18 @@ internal sealed record DescriptorNeed(int Stores, int Log)
 
     /// <summary>Counts the files that the node will open. It only lists directories.</summary>
     /// <exception cref="IOException">A directory cannot be listed.</exception>
-    public static DescriptorNeed Of(SiloSettings settings, IFileSystem files)
+    public static DescriptorNeed Of(SiloSettings settings)
     {
         // The setting counts only for an empty disk: in a large cluster, a node has only a share of the vnodes.
-        var replicas = files.Directories(Path.Combine(settings.Node.DataDirectory, "store"));
+        var replicas = DiskNames.Directories(Path.Combine(settings.Node.DataDirectory, "store"));
         var segments = replicas.Count == 0
             ? settings.Node.VNodes + 1
-            : replicas.Sum(replica => Math.Max(1, files.Directories(replica).SelectMany(files.Files)
+            : replicas.Sum(replica => Math.Max(1, DiskNames.Directories(replica).SelectMany(DiskNames.Files)
                 .Count(static file => file.EndsWith(".data.z", StringComparison.Ordinal))));
         var log = settings.NodeOptions.Log;
         var reserved = (log.ReserveMib / log.SegmentMib) + ActiveLogSegments;
         return new DescriptorNeed(
-            OfSegment * segments, Math.Max(reserved, files.Files(settings.Node.LogDirectory).Count));
+            OfSegment * segments, Math.Max(reserved, DiskNames.Files(settings.Node.LogDirectory).Count));
     }
 
     /// <summary>Returns the message for a limit that is too low; null if the limit is enough.</summary>

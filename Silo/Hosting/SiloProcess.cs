@@ -7,7 +7,6 @@ using TimeMachine.Grains.Cluster;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Links;
 using TimeMachine.Silo.Sql;
-using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Silo.Hosting;
 
@@ -57,8 +56,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     {
         try
         {
-            if (ProcessDescriptors.Limit is { } limit
-                && DescriptorNeed.Of(settings, RealFileSystem.EndingTheProcess()).Refuse(limit) is { } refusal)
+            if (ProcessDescriptors.Limit is { } limit && DescriptorNeed.Of(settings).Refuse(limit) is { } refusal)
             {
                 LogBadSettings(refusal);
                 return BadConfiguration;

@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using TimeMachine.Cli.Commands;
+using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Cli.Local;
@@ -35,7 +36,7 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
         // The encryption key follows the API key, so that a backup of one run can be restored in the next.
         // A directory that was used before keeps its key: the secrets of its routes are encrypted with it.
         var keyFile = Path.Combine(directory, EncryptionKeyFile);
-        if (!Storage.Files.RealFileSystem.EndingTheProcess().FileExists(keyFile))
+        if (!DiskNames.FileExists(keyFile))
         {
             using var file = new PrivateFile(keyFile);
             var bytes = SHA256.HashData(Encoding.UTF8.GetBytes("encryption " + key));

@@ -1,6 +1,5 @@
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Hosting;
-using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Silo.Tests.Hosting;
 
@@ -15,7 +14,7 @@ public sealed class DescriptorNeedTests : IDisposable
         _settings.Node.LogDirectory = Path.Combine(_path, "raft");
     }
 
-    private DescriptorNeed Need => DescriptorNeed.Of(_settings, RealFileSystem.EndingTheProcess());
+    private DescriptorNeed Need => DescriptorNeed.Of(_settings);
 
     [Fact]
     public void A_new_node_with_the_default_settings_starts_with_1024_descriptors() => Assert.Null(Need.Refuse(1_024));

@@ -1,0 +1,18 @@
+using TimeMachine.Storage.Files;
+
+namespace TimeMachine.Grains.Offline;
+
+/// <summary>Looks up names on the disk before a node runs. Unlike <see cref="File.Exists"/>, these methods throw an
+/// error instead of reporting it as a missing file.</summary>
+public static class DiskNames
+{
+    private static readonly RealFileSystem Disk = RealFileSystem.EndingTheProcess();
+
+    public static bool FileExists(string path) => Disk.FileExists(path);
+
+    /// <inheritdoc cref="IFileSystem.Files"/>
+    public static IReadOnlyList<string> Files(string directory) => Disk.Files(directory);
+
+    /// <inheritdoc cref="IFileSystem.Directories"/>
+    public static IReadOnlyList<string> Directories(string directory) => Disk.Directories(directory);
+}
