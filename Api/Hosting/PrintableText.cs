@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 
 namespace TimeMachine.Api.Hosting;
@@ -20,7 +19,8 @@ internal static class PrintableText
             if (NeedsEscape(text[i]))
             {
                 escaped ??= new StringBuilder();
-                escaped.Append(text, copied, i - copied).Append(CultureInfo.InvariantCulture, $@"\u{(int)text[i]:X4}");
+                escaped.Append(text, copied, i - copied)
+                    .Append(System.Globalization.CultureInfo.InvariantCulture, $@"\u{(int)text[i]:X4}");
                 copied = i + 1;
             }
         }

@@ -131,7 +131,7 @@ public sealed record JobRestore
 
     private VNodeId VNodeOf(JobKey key) => ShardMap.VNodeOf(key, VNodeCount);
 
-    private JobRequest RequestOf(JobKey key, IReadOnlyList<(JobKey Key, JobRow Row)> jobs) => new()
+    private JobRequest RequestOf(JobKey key, List<(JobKey Key, JobRow Row)> jobs) => new()
     {
         Kind = JobRequestKind.Restore,
         Key = key,

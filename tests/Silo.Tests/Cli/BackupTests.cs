@@ -144,7 +144,7 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
             {
                 var output = await _tm.OutputAsync($"{command} --output {format}");
 
-                Assert.Equal(-1, output.AsSpan().IndexOfAny("\u009B\u009D\u007F\u202E\u2028\u2029\u2066\u061C"));
+                Assert.Empty(output.Intersect("\u009B\u009D\u007F\u202E\u2028\u2029\u2066\u061C"));
                 Assert.Contains(@"a\u202Eb\u2028c\u2066", output, StringComparison.Ordinal);
             }
         }

@@ -40,7 +40,7 @@ public sealed partial class SimNode
     private (long Epoch, long SinceUs) _epochToNote;
     private SimBackground _background = null!;
     private SimNodeDisk? _disk;
-    private ISimRowDisk? _rows;
+    private FailingRowDisk? _rows;
 
     /// <summary>Whether the last start was refused, because a group might have no other copy than a damaged one here.
     /// </summary>
