@@ -48,6 +48,9 @@ public sealed record NodeServiceOptions
     /// must end the process. If null, the process ends at once.</summary>
     public Action<NodeStartProblem, string>? CannotStart { get; init; }
 
+    /// <summary>Returns the number of segment files that the log allocates ahead.</summary>
+    public int CountReservedSegments() => Log.ReserveMib / Log.SegmentMib;
+
     /// <summary>It is read once, so that the grains and the node's thread use the same data.</summary>
     internal TimeZoneData TimeZones => field ??= TimeZoneData.Load(Node.TimeZoneFile);
 }

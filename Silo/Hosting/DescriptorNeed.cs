@@ -30,8 +30,7 @@ internal sealed record DescriptorNeed(int Stores, int Log)
             ? settings.Node.VNodes + 1
             : replicas.Sum(replica => Math.Max(1, DiskNames.Directories(replica).SelectMany(DiskNames.Files)
                 .Count(static file => file.EndsWith(".data.z", StringComparison.Ordinal))));
-        var log = settings.NodeOptions.Log;
-        var reserved = (log.ReserveMib / log.SegmentMib) + ActiveLogSegments;
+        var reserved = settings.NodeOptions.CountReservedSegments() + ActiveLogSegments;
         return new DescriptorNeed(
             OfSegment * segments, Math.Max(reserved, DiskNames.Files(settings.Node.LogDirectory).Count));
     }
