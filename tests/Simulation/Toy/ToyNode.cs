@@ -93,13 +93,9 @@ internal sealed class ToyNode(SimRun run, bool acksBeforeSync) : ISimProcess
     private void Recover()
     {
         _slot = Host.LogDisk.Slots.Count - 1;
-        if (_slot < 0)
-        {
-            Invariant.Require(Host.LogDisk.TryPrepare(0));
-            _slot = 0;
-        }
 
-        _offset = Numbers(Host.LogDisk.Image(_slot)).Count() * RecordBytes;
+        // An empty disk may be full. Its first slot is allocated like any other, by the first append that finds room.
+        _offset = _slot < 0 ? Host.LogDisk.SegmentBytes : Numbers(Host.LogDisk.Image(_slot)).Count() * RecordBytes;
         run.World.Count(TornTails, Host.Life > 1 ? 1 : 0);
     }
 
