@@ -20,6 +20,9 @@ internal sealed class ChaosCluster : IDisposable
     // Only prevents waiting forever: a slow machine must not reach it.
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    // Each view costs a report of every node.
+    private static readonly TimeSpan ViewPause = TimeSpan.FromMilliseconds(250);
     private readonly ChaosOptions _options;
     private readonly List<NodeProcess> _nodes = [];
     private readonly List<TimeMachineClient> _clients = [];
@@ -257,7 +260,7 @@ internal sealed class ChaosCluster : IDisposable
                 throw new TimeoutException($"waited in vain for {what}: {Describe(last)}");
             }
 
-            await Task.Delay(Pause);
+            await Task.Delay(ViewPause);
             last = await ViewAsync();
         }
         while (!isThere(last));

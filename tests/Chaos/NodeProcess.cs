@@ -18,8 +18,8 @@ internal sealed class NodeProcess : IDisposable
     private readonly StreamWriter _log;
     private readonly TimeMachineClient _client;
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _isLeftAlone = new(0);
     private Process _process;
+    private Task _supervision;
     private bool _isToRun = true;
     private volatile bool _isEvicted;
 
@@ -37,7 +37,7 @@ internal sealed class NodeProcess : IDisposable
         IsOlder = builds.Older is not null;
         _log = new StreamWriter(Path.Combine(directory, "node.log"), append: true) { AutoFlush = true };
         _process = Start();
-        _ = SuperviseAsync();
+        _supervision = SuperviseAsync();
     }
 
     /// <summary>The node's name.</summary>
@@ -125,7 +125,7 @@ internal sealed class NodeProcess : IDisposable
             throw new TimeoutException($"{Name} did not stop within {StopMax.TotalSeconds:N0} s");
         }
 
-        await _isLeftAlone.WaitAsync();
+        await WaitLeftAloneAsync();
     }
 
     /// <summary>Kills the process, if it still runs. The supervisor does not restart it.</summary>
@@ -137,7 +137,7 @@ internal sealed class NodeProcess : IDisposable
             _process.Kill();
         }
 
-        return _isLeftAlone.WaitAsync();
+        return WaitLeftAloneAsync();
     }
 
     /// <summary>Starts it again after <see cref="StopAsync"/>.</summary>
@@ -146,7 +146,7 @@ internal sealed class NodeProcess : IDisposable
         _isToRun = true;
         _process.Dispose();
         _process = Start();
-        _ = SuperviseAsync();
+        _supervision = SuperviseAsync();
     }
 
     /// <summary>Moves one of the node's directories over another one. Only while the node is stopped.</summary>
@@ -198,6 +198,8 @@ internal sealed class NodeProcess : IDisposable
         _log.Dispose();
         _machine?.Dispose();
     }
+
+    private Task WaitLeftAloneAsync() => _supervision.WaitAsync(StopMax);
 
     private static void Signal(int process, int signal)
     {
@@ -257,7 +259,6 @@ internal sealed class NodeProcess : IDisposable
             {
                 if (!_isToRun)
                 {
-                    _isLeftAlone.Release();
                     return;
                 }
 

@@ -9,6 +9,12 @@ internal sealed class RunJobs(ChaosCluster cluster, string collection, string da
     private const int BatchJobs = 1_000;
     private const int TriesMax = 6;
 
+    /// <summary>Further creates wait, as in an application with a connection pool. Otherwise the retries of an outage
+    /// would take the cores from the nodes and from the recipient.</summary>
+    private const int OpenCreatesMax = 256;
+
+    private static readonly SemaphoreSlim OpenCreates = new(OpenCreatesMax);
+
     public JobsClient Jobs => cluster.Client.Jobs(collection, database);
 
     public RoutesClient Routes => cluster.Client.Routes(database);
@@ -29,6 +35,19 @@ internal sealed class RunJobs(ChaosCluster cluster, string collection, string da
     /// <summary>Creates one job, also through an outage that is longer than the client's own retries.</summary>
     /// <returns>Null, or why the job was not created.</returns>
     public async Task<RequestError?> CreateAsync(string route, string id, long triggerMs)
+    {
+        await OpenCreates.WaitAsync();
+        try
+        {
+            return await CreateWithRetriesAsync(route, id, triggerMs);
+        }
+        finally
+        {
+            OpenCreates.Release();
+        }
+    }
+
+    private async Task<RequestError?> CreateWithRetriesAsync(string route, string id, long triggerMs)
     {
         for (var tries = 1; ; tries++)
         {

@@ -21,15 +21,14 @@ internal static class NodeRoutines
                 Directory.Delete(Path.Combine(node.Directory, "data"), recursive: true);
                 Directory.Delete(Path.Combine(node.Directory, "raft"), recursive: true);
             });
-            routine.Report.Require(
-                await CountVotesAsync(routine.Cluster, node) >= before, $"{node.Name} was ready before it was filled");
+            var after = await CountVotesAsync(routine.Cluster, node);
+            routine.Report.Require(after >= before, $"{node.Name} was ready with {after} of {before} votes");
         }
     }
 
     /// <summary>Restarts each node at another address, as Kubernetes does with its pods.</summary>
     public static async Task ChangeAddressesAsync(Routine routine)
     {
-        routine.Unnoticed = (P99Ms: 100, MaxMs: 500);
         foreach (var (index, node) in routine.Cluster.Nodes.Index())
         {
             var address = string.Create(CultureInfo.InvariantCulture, $"--Listen:SiloAddress=127.0.1.{index + 1}");

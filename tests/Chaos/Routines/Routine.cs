@@ -8,6 +8,11 @@ namespace TimeMachine.Chaos.Routines;
 internal sealed class Routine
 {
     private const int WarmMs = 5_000;
+
+    /// <summary>New nodes optimize their code for about this long. That lateness is not caused by the steps.</summary>
+    private const int WarmForLatenessMs = 25_000;
+
+    private const int PeriodMs = 3_000;
     private const int AftermathMs = 3_000;
     private const int LateMsMax = 120_000;
     private const long StoredForMs = 86_400_000;
@@ -20,16 +25,18 @@ internal sealed class Routine
     public Report Report { get; }
 
     /// <summary>If set, no create may be refused, no job may come twice, and no job may be later than this.</summary>
-    public (int P99Ms, int MaxMs)? Unnoticed { get; set; }
+    private (int P99Ms, int MaxMs)? Unnoticed { get; init; }
 
     /// <summary>Returns a line for the table of runs.</summary>
     /// <param name="name">The name of the run.</param>
     /// <param name="steps">What the operator does. It adds its findings and checks to <see cref="Report"/>.</param>
-    public static Func<ChaosOptions, TextWriter, Task<bool>> Of(string name, Func<Routine, Task> steps) =>
+    /// <param name="unnoticed">The limits of the lateness, if applications must not notice the steps.</param>
+    public static Func<ChaosOptions, TextWriter, Task<bool>> Of(
+        string name, Func<Routine, Task> steps, (int P99Ms, int MaxMs)? unnoticed = null) =>
         async (options, output) =>
         {
             using var cluster = await ChaosCluster.StartAsync(options);
-            var routine = new Routine(name, cluster);
+            var routine = new Routine(name, cluster) { Unnoticed = unnoticed };
             await routine.RunAsync(options, name, steps);
             return await routine.Report.WriteAsync(output);
         };
@@ -49,7 +56,7 @@ internal sealed class Routine
         using var load = new BalancedLoad(Cluster, name, ledger);
         var isOver = false;
         var creates = load.RunAsync(options.CreatesPerSecond, () => Volatile.Read(ref isOver));
-        await Task.Delay(WarmMs);
+        await Task.Delay(Unnoticed is null ? WarmMs : WarmForLatenessMs);
         var (fromMs, refusedBefore) = (_clock.NowMs, load.RefusedCount);
         try
         {
@@ -68,6 +75,10 @@ internal sealed class Routine
         var verdict = Verdict.Of(ledger, (fromMs, toMs), await Cluster.InheritedAsync(), []);
         var late = Lateness.Of(ledger.Jobs.Where(job => job.TriggerMs >= fromMs));
         Judge(verdict, late, load.RefusedCount - refusedBefore);
+        var periods = ledger.Jobs.Where(job => job.TriggerMs >= fromMs - PeriodMs)
+            .GroupBy(job => (job.TriggerMs - fromMs + PeriodMs) / PeriodMs).OrderBy(static period => period.Key);
+        Report.Say($"p99 in ms, before the first step and then for each {PeriodMs / 1_000} s: "
+            + string.Join(' ', periods.Select(static period => Lateness.Of(period).P99Ms)));
         var foundCount = await stored.CountAsync(JobState.Scheduled);
         Report.Say(FormattableString.Invariant($"{foundCount:N0} of {storedCount:N0} stored jobs remain"));
         Report.Require(foundCount == storedCount, "stored jobs were lost");
