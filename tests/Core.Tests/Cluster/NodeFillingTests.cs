@@ -153,6 +153,33 @@ public sealed class NodeFillingTests
     }
 
     [Fact]
+    public void A_busy_node_is_complete_once_it_has_what_was_committed_one_round_ago()
+    {
+        var rounds = new (int Own, int Others)[] { (100, 200), (199, 300), (300, 400) };
+
+        var waits = rounds.Select(round => ObserveWith(report => report with
+        {
+            Replicas =
+            [
+                .. report.Replicas.Select(replica => replica with
+                {
+                    CommitIndex = new LogIndex(report.Node.Value == 3 && !replica.IsLeader ? round.Own : round.Others),
+                }),
+            ],
+        }));
+
+        Assert.Equal([false, false, true], waits.Select(static wait => wait.Length == 0).ToList());
+    }
+
+    [Fact]
+    public void A_node_waits_until_it_has_applied_its_entries()
+    {
+        var wait = ObserveWith(static report => report with { UnappliedEntries = 1_001 });
+
+        Assert.Equal(("the node catches up: it has 1001 entries to apply", ""), (wait, Observe()));
+    }
+
+    [Fact]
     public void A_filled_disk_waits_for_a_missing_replica_but_not_for_one_that_moves()
     {
         _cluster = new(5);
@@ -190,9 +217,11 @@ public sealed class NodeFillingTests
         return Observe();
     }
 
-    private string Observe(int node = 3)
+    private string Observe(int node = 3) => ObserveWith(static report => report, node);
+
+    private string ObserveWith(Func<NodeReport, NodeReport> change, int node = 3)
     {
-        var reports = _cluster.Reports;
+        var reports = new ClusterReports(_cluster.Reports.All.Select(change));
         return _filling.Observe(_cluster.Plan, reports, reports.Of(new NodeId(node))!, _cluster.VotingOn(node), _now);
     }
 }

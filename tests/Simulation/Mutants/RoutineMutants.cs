@@ -29,6 +29,7 @@ internal static class RoutineMutants
         new("new-disk-ready-as-a-learner", "NodeFilling.cs",
             "where member.IsVoter || mayBeLearner", "where member.IsVoter || !member.IsVoter || mayBeLearner")
         {
+            Also = ("NodeFilling.cs", "!group.IsSystem && !voting.Contains(group));", "!isNew);"),
             Rule = "unsafe-step",
         },
         new("stop-allowed-with-half-of-the-voters", "StopCheck.cs", "<= voters.Count / 2", "< voters.Count / 2"),

@@ -9,7 +9,9 @@ internal sealed class Copies(KeeperPlan plan, ClusterReports reports)
     /// <summary>A majority of fewer voters than this is all of them.</summary>
     public const int TolerantVotersMin = 3;
 
-    private static readonly ReconcilerOptions Limits = new();
+    /// <summary>A member that lags by more entries is not a copy.</summary>
+    public static readonly long LagEntriesMax = new ReconcilerOptions().CaughtUpLagMax;
+
     private readonly int _nodeCount = plan.Nodes.Count(static node => node.IsIn);
 
     private readonly HashSet<ReplicaId> _open =
@@ -34,7 +36,7 @@ internal sealed class Copies(KeeperPlan plan, ClusterReports reports)
     /// <summary>A leader still hears a member for a moment after its process has ended, so its node must agree.
     /// </summary>
     public bool IsCaughtUp(ReplicaStatus member) =>
-        member.IsHeard && member.LagEntries <= Limits.CaughtUpLagMax && _open.Contains(member.Replica);
+        member.IsHeard && member.LagEntries <= LagEntriesMax && _open.Contains(member.Replica);
 
     /// <summary>Returns whether a group has committed all the voters that it should have, and none of them is known to
     /// be lost. A voter whose node does not respond counts, because its disk may be intact.</summary>

@@ -19,6 +19,7 @@ public sealed class NodeFilling(uint filledTag)
     public const int LeaderlessMsMax = 5_000;
 
     private readonly HashSet<ReplicaId> _caughtUp = [];
+    private readonly Dictionary<GroupId, LogIndex> _committedBefore = [];
     private readonly Dictionary<GroupId, MonoMs> _leaderlessSince = [];
 
     /// <summary>Whether the node has had all its planned replicas at some time since the process started.</summary>
@@ -60,6 +61,11 @@ public sealed class NodeFilling(uint filledTag)
                     : awaited.Exists(share.Contains) ? ""
                     : awaited[0].IsSystem ? ", and waits for the system group"
                     : $", and waits until {awaited.Count} vnodes of other nodes have their replicas");
+        }
+
+        if (own.UnappliedEntries > Copies.LagEntriesMax)
+        {
+            return $"the node catches up: it has {own.UnappliedEntries} entries to apply";
         }
 
         (IsComplete, FilledTag) = (true, own.Tag);
@@ -104,6 +110,11 @@ public sealed class NodeFilling(uint filledTag)
             }
 
             _leaderlessSince.Remove(group);
+            if (!HasReached(own, leader))
+            {
+                continue;
+            }
+
             var mayBeLearner = group.IsSystem && copies.HasAllVoters(leader);
             _caughtUp.UnionWith(
                 from member in leader.Members
@@ -111,5 +122,14 @@ public sealed class NodeFilling(uint filledTag)
                 where member.IsVoter || mayBeLearner
                 select member.Replica);
         }
+    }
+
+    /// <summary>Returns whether the node has what the leader had committed in the previous round. A limit in entries
+    /// is not enough: after a restart each group lags only a little, but together they lag by seconds.</summary>
+    private bool HasReached(NodeReport own, ReplicaReport leader)
+    {
+        var wanted = _committedBefore.GetValueOrDefault(leader.Group, leader.CommitIndex);
+        _committedBefore[leader.Group] = leader.CommitIndex;
+        return own.Replicas.Any(replica => replica.Group == leader.Group && replica.CommitIndex >= wanted);
     }
 }
