@@ -126,15 +126,12 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
         byte[] prefix = [RowSpace.Counters, kind, .. RowKeys.Part(Filter.Database)];
         var from = query.AfterName.Length == 0 ? prefix : RowKeys.After([.. prefix, .. RowKeys.Part(query.AfterName)]);
         var scan = new CounterScan(vnode.Store, vnode.Jobs, from, RowKeys.After(prefix));
-        var groups = new List<(string Name, long[] Counts)>();
+        var groups = new List<(byte[] Name, long[] Counts)>();
         for (var step = 1; ; step++)
         {
             AddToGroups(groups, scan.Read(), prefix.Length);
-            scan.ForEachClaimRead(claim =>
-            {
-                var name = kind == JobCounters.ByRoute ? claim.Route.Id : claim.Key.Collection;
-                MoveToClaimed(groups.FindLast(group => group.Name == name).Counts, claim);
-            });
+            scan.ForEachClaimRead(claim => MoveToClaimed(
+                CountsOf(groups, kind == JobCounters.ByRoute ? claim.Route.IdBytes : claim.Key.PartBytes(1)), claim));
 
             // The last group may have further rows.
             if (scan.IsAtEnd || groups.Count > query.Limit || (step >= CountStepsMax && groups.Count > 1))
@@ -148,24 +145,35 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
     }
 
     /// <summary>Deleted counters form empty groups. They are not returned, but a page may end at one.</summary>
-    private static QueryResult ResultOf(List<(string Name, long[] Counts)> groups, int count) => new()
+    private static QueryResult ResultOf(List<(byte[] Name, long[] Counts)> groups, int count) => new()
     {
         Groups = groups.GetRange(0, count).FindAll(static group => Array.Exists(group.Counts, static jobs => jobs != 0))
-            .ConvertAll(static group => new CountedGroup(group.Name, group.Counts)),
-        GroupsReached = count < groups.Count ? groups[count - 1].Name : "",
+            .ConvertAll(static group => new CountedGroup(TextOf(group.Name), group.Counts)),
+        GroupsReached = count < groups.Count ? TextOf(groups[count - 1].Name) : "",
     };
 
-    private static void AddToGroups(List<(string Name, long[] Counts)> groups, List<StoredRow> rows, int prefixBytes)
+    private static string TextOf(byte[] name) => System.Text.Encoding.UTF8.GetString(name);
+
+    private static long[] CountsOf(List<(byte[] Name, long[] Counts)> groups, ReadOnlySpan<byte> name)
     {
-        ReadOnlySpan<byte> previous = groups.Count > 0 ? System.Text.Encoding.UTF8.GetBytes(groups[^1].Name) : [];
+        var index = groups.Count - 1;
+        while (!name.SequenceEqual(groups[index].Name))
+        {
+            index--;
+        }
+
+        return groups[index].Counts;
+    }
+
+    private static void AddToGroups(List<(byte[] Name, long[] Counts)> groups, List<StoredRow> rows, int prefixBytes)
+    {
         foreach (var row in rows)
         {
             var rest = row.Key.Span[prefixBytes..];
             var name = rest[..rest.IndexOf((byte)0)];
-            if (!name.SequenceEqual(previous))
+            if (groups.Count == 0 || !name.SequenceEqual(groups[^1].Name))
             {
-                groups.Add((System.Text.Encoding.UTF8.GetString(name), new long[StateSet.StateCount]));
-                previous = name;
+                groups.Add((name.ToArray(), new long[StateSet.StateCount]));
             }
 
             groups[^1].Counts[(int)CounterScan.StateOf(row) - 1] += JobCounters.CountOf(row);
