@@ -13,10 +13,12 @@ internal sealed partial class JoinGate(IMembershipTable table, PortProbe probe, 
 
     /// <summary>Waits until each active member accepts connections or is dead. Reports each wait to
     /// <paramref name="onWait"/>.</summary>
-    /// <returns>Whether another node is running.</returns>
+    /// <returns>Whether a node is running that was active before this one started.</returns>
     public async Task<bool> WaitAsync(JoiningNode self, Action<string> onWait, CancellationToken cancellation)
     {
         await table.InitializeMembershipTableAsync(tryInitTableVersion: true, cancellation);
+        var earlier = (await table.ReadAllAsync(cancellation)).Members
+            .Where(static row => row.Item1.Status == SiloStatus.Active).Select(static row => row.Item1.SiloAddress);
         while (true)
         {
             var awaited = new List<MembershipEntry>();
@@ -32,7 +34,7 @@ internal sealed partial class JoinGate(IMembershipTable table, PortProbe probe, 
 
             if (awaited.Count == 0)
             {
-                return _running.Count > 0;
+                return _running.Overlaps(earlier);
             }
 
             var names = awaited.Select(static member => $"'{member.SiloName}' at {member.SiloAddress.Endpoint}");

@@ -66,6 +66,14 @@ public sealed class JoinGateTests : IDisposable
         Assert.Equal(SiloStatus.Active, (await _members.ReadAsync(running)).Status);
     }
 
+    [Fact]
+    public async Task A_node_that_starts_at_the_same_time_does_not_count_as_running()
+    {
+        await _members.AddAsync("node2", PortState.Open, SiloStatus.Joining);
+
+        Assert.False(await JoinAsync(Self));
+    }
+
     public void Dispose() => _members.Dispose();
 
     /// <summary>Each wait takes a second.</summary>
