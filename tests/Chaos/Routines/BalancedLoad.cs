@@ -17,6 +17,9 @@ internal sealed class BalancedLoad(ChaosCluster cluster, string collection, Ledg
     /// closed does not count: nothing was sent, and a load balancer takes the next node.</summary>
     public int RefusedCount => Volatile.Read(ref _refusedCount);
 
+    /// <summary>Why a ready node last refused a create; null if none has.</summary>
+    public RequestError? LastRefusal { get; private set; }
+
     /// <summary>Creates jobs at an even rate, and then waits for the last response.</summary>
     public async Task RunAsync(int perSecond, Func<bool> isOver)
     {
@@ -68,6 +71,7 @@ internal sealed class BalancedLoad(ChaosCluster cluster, string collection, Ledg
             {
                 if (failure.Error is not { Status: null, MayHaveTakenEffect: false })
                 {
+                    LastRefusal = failure.Error;
                     return false;
                 }
             }

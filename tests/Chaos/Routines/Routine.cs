@@ -75,6 +75,11 @@ internal sealed class Routine
         var verdict = Verdict.Of(ledger, (fromMs, toMs), await Cluster.InheritedAsync(), []);
         var late = Lateness.Of(ledger.Jobs.Where(job => job.TriggerMs >= fromMs));
         Judge(verdict, late, load.RefusedCount - refusedBefore);
+        if (load.LastRefusal is { } refusal)
+        {
+            Report.Say($"the last refusal: {refusal}");
+        }
+
         var periods = ledger.Jobs.Where(job => job.TriggerMs >= fromMs - PeriodMs)
             .GroupBy(job => (job.TriggerMs - fromMs + PeriodMs) / PeriodMs).OrderBy(static period => period.Key);
         Report.Say($"p99 in ms, before the first step and then for each {PeriodMs / 1_000} s: "
