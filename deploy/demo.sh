@@ -15,8 +15,7 @@ need_dotnet
 mapfile -t numbers < <(node_numbers)
 first=${numbers[0]:-1}
 if [[ $(http_status "$(rest_port "$first")" /readyz) != 200 ]]; then
-    # Profiling makes a node faster after a minute. Until then, it takes CPU time from the demo's jobs.
-    DOTNET_TieredPGO=0 "$root/deploy/create-cluster.sh" "$((${#numbers[@]} > 0 ? ${#numbers[@]} : 3))"
+    "$root/deploy/create-cluster.sh" "$((${#numbers[@]} > 0 ? ${#numbers[@]} : 3))"
 fi
 status=0
 tm demo --url "$(rest_url "$first")" "$@" || status=$?

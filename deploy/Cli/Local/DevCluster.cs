@@ -163,7 +163,6 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
                 Path.GetFullPath(Path.Combine(runtime, "..", "..", "..", "dotnet" + suffix)),
                 [Path.Combine(home, "TimeMachine.Silo.dll"), .. arguments]);
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
-        start.Environment["DOTNET_TieredPGO"] = "0";
 
         // A developer's variables may name the SQL database of a real cluster.
         start.Environment.Keys.Where(static name => name.StartsWith("TIMEMACHINE_", StringComparison.OrdinalIgnoreCase))
