@@ -30,7 +30,7 @@ internal sealed class Routine
     /// <summary>Returns a line for the table of runs.</summary>
     /// <param name="name">The name of the run.</param>
     /// <param name="steps">What the operator does. It adds its findings and checks to <see cref="Report"/>.</param>
-    /// <param name="unnoticed">The limits of the lateness, if applications must not notice the steps.</param>
+    /// <param name="unnoticed">The lateness limits, if applications must not notice the steps.</param>
     public static Func<ChaosOptions, TextWriter, Task<bool>> Of(
         string name, Func<Routine, Task> steps, (int P99Ms, int MaxMs)? unnoticed = null) =>
         async (options, output) =>

@@ -180,6 +180,16 @@ public sealed class NodeFillingTests
     }
 
     [Fact]
+    public void A_node_that_cannot_catch_up_names_its_full_storage()
+    {
+        _cluster.Add(Last, 3, lagEntries: 5_000);
+
+        var wait = ObserveWith(static report => report with { IsStorageFull = true });
+
+        Assert.EndsWith("9 of its 10 vnodes; its storage is full", wait, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_filled_disk_waits_for_a_missing_replica_but_not_for_one_that_moves()
     {
         _cluster = new(5);

@@ -51,6 +51,7 @@ public sealed class NodeFilling(uint filledTag)
         // A leader tolerates some lag. Only the promotion in the own log proves that all earlier entries are here.
         done.RemoveWhere(group => isNew && !group.IsSystem && !voting.Contains(group));
         var awaited = copies.Groups.Where(group => !done.Contains(group) && !IsExcused(group)).ToList();
+        var cause = own.IsStorageFull ? "; its storage is full" : "";
         if (awaited.Count > 0)
         {
             var share = copies.Groups.Where(group => !group.IsSystem && copies.IsPlanned(group, own.Node)).ToList();
@@ -60,12 +61,13 @@ public sealed class NodeFilling(uint filledTag)
                 + (leaderlessCount > 0 ? $", and {leaderlessCount} vnodes have no leader"
                     : awaited.Exists(share.Contains) ? ""
                     : awaited[0].IsSystem ? ", and waits for the system group"
-                    : $", and waits until {awaited.Count} vnodes of other nodes have their replicas");
+                    : $", and waits until {awaited.Count} vnodes of other nodes have their replicas")
+                + cause;
         }
 
         if (own.UnappliedEntries > Copies.LagEntriesMax)
         {
-            return $"the node catches up: it has {own.UnappliedEntries} entries to apply";
+            return $"the node catches up: it has {own.UnappliedEntries} entries to apply{cause}";
         }
 
         (IsComplete, FilledTag) = (true, own.Tag);
@@ -124,8 +126,8 @@ public sealed class NodeFilling(uint filledTag)
         }
     }
 
-    /// <summary>Returns whether the node has what the leader had committed in the previous round. A limit in entries
-    /// is not enough: after a restart each group lags only a little, but together they lag by seconds.</summary>
+    /// <summary>Returns whether the node has the entries that the leader had committed in the previous round. A
+    /// limit for each group is not enough: after a restart, many small lags add up to seconds.</summary>
     private bool HasReached(NodeReport own, ReplicaReport leader)
     {
         var wanted = _committedBefore.GetValueOrDefault(leader.Group, leader.CommitIndex);
