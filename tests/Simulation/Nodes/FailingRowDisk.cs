@@ -16,6 +16,10 @@ namespace TimeMachine.Simulation.Nodes;
 internal sealed class FailingRowDisk(
     ISimRowDisk inner, PassingErrors errors, DeletionChecker deletions, Func<bool> isCreating) : ISimRowDisk
 {
+    /// <summary>Whether the next snapshot meets a passing error. A fault of the nemesis rarely coincides with one.
+    /// </summary>
+    public bool FailsNextSnapshot { get; set; }
+
     public bool IsCheckedWhenOpened => inner.IsCheckedWhenOpened;
 
     public LogIndex? DurableIndexOf(GroupId group, ReplicaId replica) => inner.DurableIndexOf(group, replica);
@@ -175,6 +179,13 @@ internal sealed class FailingRowDisk(
         public ErrorCode Take(ReadOnlySpan<byte> part)
         {
             disk.MeetMerge(DiskUses.Snapshot);
+            if (disk.FailsNextSnapshot)
+            {
+                disk.FailsNextSnapshot = false;
+                var error = new PassingErrorException(DiskUses.Snapshot);
+                throw new DiskUnavailableException(error.Message, error);
+            }
+
             return install.Take(part);
         }
 

@@ -18,6 +18,7 @@ public sealed class GroupHealth : IEventTarget
 
     private readonly SimRun _run;
     private readonly IReadOnlyList<SimNode> _nodes;
+    private readonly HungLeaders _hungLeaders;
     private readonly Dictionary<GroupId, Majority> _majorities = [];
     private readonly Dictionary<GroupId, (long SinceUs, long LastUs)> _unanswered = [];
 
@@ -27,7 +28,7 @@ public sealed class GroupHealth : IEventTarget
     public GroupHealth(SimRun run, IReadOnlyList<SimNode> nodes)
     {
         ArgumentNullException.ThrowIfNull(run);
-        (_run, _nodes) = (run, nodes);
+        (_run, _nodes, _hungLeaders) = (run, nodes, new HungLeaders(run));
         run.World.Schedule(EveryUs, this, 0);
     }
 
@@ -41,6 +42,11 @@ public sealed class GroupHealth : IEventTarget
     /// <inheritdoc/>
     public void OnEvent(in SimEvent simEvent)
     {
+        foreach (var node in _nodes)
+        {
+            _hungLeaders.Check(node);
+        }
+
         Look(GroupId.System);
         for (var vnode = 0; vnode < _run.Swarm.VNodeCount; vnode++)
         {

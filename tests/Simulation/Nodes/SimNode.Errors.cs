@@ -6,6 +6,9 @@ namespace TimeMachine.Simulation.Nodes;
 /// <content>Passing errors of the disks, and the replicas that the node gives up.</content>
 public sealed partial class SimNode
 {
+    /// <summary>On one node in this many, the first snapshot fails.</summary>
+    private const ulong FailedSnapshotEvery = 4;
+
     private DeletionChecker _deletions = null!;
 
     /// <inheritdoc/>
@@ -45,7 +48,10 @@ public sealed partial class SimNode
     private FailingRowDisk Watch(ISimRowDisk rows)
     {
         _deletions = new DeletionChecker((rule, text) => _run.World.Violate(rule, $"node {Id}: {text}"));
-        return new(rows, Host.DiskErrors, _deletions, () => _loop is not null && !_background.IsWorking);
+        return new(rows, Host.DiskErrors, _deletions, () => _loop is not null && !_background.IsWorking)
+        {
+            FailsNextSnapshot = (_run.World.Seed + (ulong)Host.Address) % FailedSnapshotEvery == 0,
+        };
     }
 
     /// <summary>Runs the product's code. An error that it does not handle ends the process, as on a machine.</summary>
