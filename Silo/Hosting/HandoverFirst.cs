@@ -4,9 +4,13 @@ namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Orders the shutdown: leaders are handed over while requests are still served, then the REST interface
 /// stops, then the silo leaves. If REST stopped first, a slow request could use up the shutdown timeout.</summary>
-internal sealed class HandoverFirst(INode node) : IHostedLifecycleService
+internal sealed class HandoverFirst(INode node, RestTraffic traffic) : IHostedLifecycleService
 {
-    public Task StoppingAsync(CancellationToken cancellationToken) => node.HandOverAsync(cancellationToken);
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        await node.HandOverAsync(cancellationToken);
+        await traffic.WaitUntilQuietAsync(cancellationToken);
+    }
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -55,6 +55,7 @@ internal static class SiloHost
         builder.Services.Configure<ExceptionSerializationOptions>(AllowExceptions);
         builder.Services.AddSingleton(time);
         SqlRepairLoop.AddTo(builder.Services, settings, sql, secret);
+        builder.Services.AddSingleton(new RestTraffic(TimeProvider.System));
         builder.Services.AddHostedService<HandoverFirst>();
         builder.Services.AddSingleton<NodeClosing>();
         builder.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
@@ -152,6 +153,12 @@ internal static class SiloHost
 
     private static void MapEndpoints(WebApplication app, SiloSettings settings)
     {
+        var traffic = app.Services.GetRequiredService<RestTraffic>();
+        app.Use((HttpContext http, RequestDelegate next) =>
+        {
+            traffic.Note(http.Request.Path);
+            return next(http);
+        });
         app.Services.GetRequiredService<MetricsEndpoint>().Map(app);
         if (settings.Api.Enabled)
         {
