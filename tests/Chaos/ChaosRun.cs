@@ -27,7 +27,8 @@ internal sealed class ChaosRun(ChaosOptions asked, TextWriter output)
         var ledger = new Ledger(clock);
         using var cluster = await ChaosCluster.StartAsync(options, hasMachines: name == Faults.Disk);
         await using var recipient = await Recipient.StartAsync((_, job) => ledger.NoteArrival(job));
-        var load = new Load(options, new RunJobs(cluster, name), ledger);
+        var isOutage = name is "all" or "crash" or "starve";
+        var load = new Load(options, new RunJobs(cluster, name), ledger) { IsQueued = isOutage };
         await load.RouteToAsync(recipient.Url);
         var startMs = clock.NowMs + StoreMsMin + load.AheadCount;
         await load.StoreAheadAsync(startMs);
@@ -55,7 +56,7 @@ internal sealed class ChaosRun(ChaosOptions asked, TextWriter output)
         // With all nodes down, a gap is unavoidable: it is reported, but not judged.
         report.Require(verdict.Broken(name switch
         {
-            "all" or "crash" or "starve" => int.MaxValue,
+            _ when isOutage => int.MaxValue,
             Faults.Disk => Math.Max(options.GapMsMax, Faults.TakeOverMsMax),
             _ => options.GapMsMax,
         }));

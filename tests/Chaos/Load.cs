@@ -9,8 +9,13 @@ internal sealed class Load(ChaosOptions options, RunJobs jobs, Ledger ledger)
     /// <summary>The route of all jobs.</summary>
     public const string Route = "recipient";
 
-    private const int LeadMs = 2_000;
+    /// <summary>A job that is created during the run is due this much later.</summary>
+    public const int LeadMs = 2_000;
+
     private readonly List<Task> _creates = [];
+
+    /// <summary>Whether the number of open creates is limited, for a run in which all nodes are down.</summary>
+    public bool IsQueued { get; init; }
 
     /// <summary>How many jobs are stored before the run.</summary>
     public int AheadCount => AheadPerSecond * options.Seconds;
@@ -51,7 +56,8 @@ internal sealed class Load(ChaosOptions options, RunJobs jobs, Ledger ledger)
     {
         var triggerMs = ledger.NowMs + LeadMs;
         ledger.NoteAsked(id, triggerMs);
-        if (await jobs.CreateAsync(Route, id, triggerMs) is { } error)
+        var create = IsQueued ? jobs.CreateQueuedAsync(Route, id, triggerMs) : jobs.CreateAsync(Route, id, triggerMs);
+        if (await create is { } error)
         {
             ledger.Failed.Enqueue($"{id}: {error}");
         }

@@ -8,11 +8,7 @@ internal sealed class RunJobs(ChaosCluster cluster, string collection, string da
     public const string Database = "chaos";
     private const int BatchJobs = 1_000;
     private const int TriesMax = 6;
-
-    /// <summary>Further creates wait, as in an application with a connection pool. Otherwise the retries of an outage
-    /// would take the cores from the nodes and from the recipient.</summary>
     private const int OpenCreatesMax = 256;
-
     private static readonly SemaphoreSlim OpenCreates = new(OpenCreatesMax);
 
     public JobsClient Jobs => cluster.Client.Jobs(collection, database);
@@ -32,14 +28,14 @@ internal sealed class RunJobs(ChaosCluster cluster, string collection, string da
         }
     }
 
-    /// <summary>Creates one job, also through an outage that is longer than the client's own retries.</summary>
-    /// <returns>Null, or why the job was not created.</returns>
-    public async Task<RequestError?> CreateAsync(string route, string id, long triggerMs)
+    /// <summary>Like <see cref="CreateAsync"/>, but waits for one of 256 places, as in a connection pool. Otherwise the
+    /// retries of an outage would take the cores from the nodes and from the recipient.</summary>
+    public async Task<RequestError?> CreateQueuedAsync(string route, string id, long triggerMs)
     {
         await OpenCreates.WaitAsync();
         try
         {
-            return await CreateWithRetriesAsync(route, id, triggerMs);
+            return await CreateAsync(route, id, triggerMs);
         }
         finally
         {
@@ -47,7 +43,9 @@ internal sealed class RunJobs(ChaosCluster cluster, string collection, string da
         }
     }
 
-    private async Task<RequestError?> CreateWithRetriesAsync(string route, string id, long triggerMs)
+    /// <summary>Creates one job, also through an outage that is longer than the client's own retries.</summary>
+    /// <returns>Null, or why the job was not created.</returns>
+    public async Task<RequestError?> CreateAsync(string route, string id, long triggerMs)
     {
         for (var tries = 1; ; tries++)
         {

@@ -46,7 +46,7 @@ internal sealed class BalancedLoad(ChaosCluster cluster, string collection, Ledg
         if (!await TryOnceAsync(number, RunJobs.JobOf(id, triggerMs, Load.Route)))
         {
             Interlocked.Increment(ref _refusedCount);
-            if (await _patient.CreateAsync(Load.Route, id, triggerMs) is { } error)
+            if (await _patient.CreateQueuedAsync(Load.Route, id, triggerMs) is { } error)
             {
                 ledger.Failed.Enqueue($"{id}: {error}");
                 return;

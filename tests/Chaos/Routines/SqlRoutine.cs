@@ -60,7 +60,7 @@ internal sealed class SqlRoutine(ChaosOptions options, ChaosCluster cluster, Tex
             Load.Route, Enumerable.Range(0, LastJobs).Select(i => (RunJobs.NameOf('l', i), _clock.NowMs)), ledger);
         await _clock.WaitAsync(() => ledger.Arrived >= ledger.Jobs.Count - ledger.Failed.Count, LateMsMax);
 
-        var window = (startMs, startMs + (options.Seconds * 1_000L));
+        var window = (startMs + Load.LeadMs, startMs + (options.Seconds * 1_000L));
         var verdict = Verdict.Of(ledger, window, await cluster.InheritedAsync(), outages: []);
         var ends = cluster.Nodes.Sum(static node => node.Ends) - endsBefore;
         report.Say(string.Create(
