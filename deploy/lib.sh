@@ -56,7 +56,7 @@ need_node_name() {
 build() {
     if [[ $configuration == release ]]; then
         # Both are compiled to machine code, so that they start sooner and the first jobs are not late.
-        # The extra arguments of an installation would add minutes to this build.
+        # This build skips the generics that an installation compiles, because they take minutes.
         try_build 'the node and tm' dotnet publish -c Release "$root/deploy/Cli" --use-current-runtime \
             --no-self-contained -p:PublishReadyToRun=true -p:PublishReadyToRunCrossgen2ExtraArgs= \
             -o "$compiled" --nologo

@@ -12,7 +12,7 @@ internal sealed class RestTraffic(TimeProvider time)
 
     private long _lastRequestAt;
 
-    /// <summary>Notes a request. Probes do not count, because they never end.</summary>
+    /// <summary>Records the time of a request. Probes are ignored, because they continue during a stop.</summary>
     public void Note(PathString path)
     {
         if (path.Value is not ("/readyz" or "/livez" or "/health" or "/metrics"))

@@ -21,7 +21,7 @@ internal sealed class ChaosCluster : IDisposable
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    // Each view costs a report of every node.
+    // For each view, every node has to build a report.
     private static readonly TimeSpan ViewPause = TimeSpan.FromMilliseconds(250);
     private readonly ChaosOptions _options;
     private readonly List<NodeProcess> _nodes = [];

@@ -28,7 +28,7 @@ internal sealed class RunJobs(ChaosCluster cluster, string collection, string da
         }
     }
 
-    /// <summary>Like <see cref="CreateAsync"/>, but waits for one of 256 places, as in a connection pool. Otherwise the
+    /// <summary>Like <see cref="CreateAsync"/>, but allows 256 open creates, as a connection pool would. Otherwise the
     /// retries of an outage would take the cores from the nodes and from the recipient.</summary>
     public async Task<RequestError?> CreateQueuedAsync(string route, string id, long triggerMs)
     {

@@ -51,7 +51,7 @@ internal sealed class LostMajorityRun(ChaosOptions options, ChaosCluster cluster
         var kept = await ListAsync();
         JudgeReport(report, ledger, kept);
 
-        // Both at once would cost the recovered vnodes their majority again.
+        // If both disks returned at once, the recovered vnodes would lose their majority again.
         foreach (var node in cluster.Nodes.Skip(1))
         {
             await SwapDisksAsync([node], to: "-new", from: "-old");

@@ -9,7 +9,7 @@ internal sealed class Routine
 {
     private const int WarmMs = 5_000;
 
-    /// <summary>New nodes optimize their code for about this long. That lateness is not caused by the steps.</summary>
+    /// <summary>Jobs are late for about this long while new nodes optimize their code, so the steps wait.</summary>
     private const int WarmForLatenessMs = 25_000;
 
     private const int PeriodMs = 3_000;

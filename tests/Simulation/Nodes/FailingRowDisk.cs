@@ -16,7 +16,7 @@ namespace TimeMachine.Simulation.Nodes;
 internal sealed class FailingRowDisk(
     ISimRowDisk inner, PassingErrors errors, DeletionChecker deletions, Func<bool> isCreating) : ISimRowDisk
 {
-    /// <summary>Whether the next snapshot meets a passing error. A fault of the nemesis rarely coincides with one.
+    /// <summary>Whether the next snapshot fails with a transient error. Random faults rarely hit a snapshot.
     /// </summary>
     public bool FailsNextSnapshot { get; set; }
 

@@ -7,7 +7,7 @@ namespace TimeMachine.Simulation.Nodes;
 /// </summary>
 internal sealed class HungLeaders(SimRun run)
 {
-    /// <summary>A node that was frozen needs a moment to notice.</summary>
+    /// <summary>A node may fail this many checks in a row, because it steps down late after a freeze.</summary>
     private const int ChecksMax = 3;
 
     private const int ElectionsMax = 3;

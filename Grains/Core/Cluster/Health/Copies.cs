@@ -9,7 +9,7 @@ internal sealed class Copies(KeeperPlan plan, ClusterReports reports)
     /// <summary>A majority of fewer voters than this is all of them.</summary>
     public const int TolerantVotersMin = 3;
 
-    /// <summary>A member that lags by more entries is not a copy.</summary>
+    /// <summary>A member counts as a copy only if it lags by at most this many entries.</summary>
     public static readonly long LagEntriesMax = new ReconcilerOptions().CaughtUpLagMax;
 
     private readonly int _nodeCount = plan.Nodes.Count(static node => node.IsIn);

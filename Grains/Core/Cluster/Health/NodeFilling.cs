@@ -48,7 +48,7 @@ public sealed class NodeFilling(uint filledTag)
         var done = own.Replicas.Where(replica => _caughtUp.Contains(replica.Replica))
             .Select(static replica => replica.Group).ToHashSet();
 
-        // A leader tolerates some lag. Only the promotion in the own log proves that all earlier entries are here.
+        // A leader may promote a lagging learner. Once this node's log has the promotion, it has all earlier entries.
         done.RemoveWhere(group => isNew && !group.IsSystem && !voting.Contains(group));
         var awaited = copies.Groups.Where(group => !done.Contains(group) && !IsExcused(group)).ToList();
         var cause = own.IsStorageFull ? "; its storage is full" : "";
