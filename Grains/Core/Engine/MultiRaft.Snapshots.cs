@@ -57,7 +57,7 @@ public sealed partial class MultiRaft
             ConfigurationBytes = configuration.Encode(),
         };
         transfer.Tries = 0;
-        transfer.RetryAt = default(MonoMs);
+        SendPart(slot, transfer, _sealNow);
     }
 
     /// <summary>Called when a received part is staged. Asks the leader for the next one.</summary>
@@ -136,7 +136,7 @@ public sealed partial class MultiRaft
             IsLast = isLast,
         });
 
-    private void StartSnapshots(GroupSlot slot, EngineOutput output)
+    private void StartSnapshots(GroupSlot slot)
     {
         foreach (var need in _ready.SnapshotNeeds)
         {
@@ -160,8 +160,6 @@ public sealed partial class MultiRaft
                 _chunkReads.Add(ReadOf(slot, transfer));
             }
         }
-
-        _chunkReads.MoveTo(output.ChunkReads);
     }
 
     private ChunkRead ReadOf(GroupSlot slot, SnapshotTransfer transfer) =>
@@ -191,12 +189,17 @@ public sealed partial class MultiRaft
             return;
         }
 
-        if (transfer.RetryAt is { } retryAt && now >= retryAt && TryFindNode(slot, transfer.Peer, out var node))
+        if (transfer.RetryAt is { } retryAt && now >= retryAt)
         {
-            transfer.Tries++;
-            transfer.RetryAt = now + _options.ChunkRetryMs;
-            RaftMessageCodec.Write(Link(node).Data, transfer.Part, slot.Core.Log);
+            SendPart(slot, transfer, now);
         }
+    }
+
+    private void SendPart(GroupSlot slot, SnapshotTransfer transfer, MonoMs now)
+    {
+        transfer.Tries++;
+        transfer.RetryAt = now + _options.ChunkRetryMs;
+        RaftMessageCodec.Write(Link(transfer.Node).Data, transfer.Part, slot.Core.Log);
     }
 
     /// <summary>Does the engine's part of handling a message, after the group's RaftCore has processed it.</summary>
@@ -275,7 +278,6 @@ public sealed partial class MultiRaft
             transfer.RetryAt = null;
             transfer.Tries = 0;
             _chunkReads.Add(ReadOf(slot, transfer));
-            Touch(slot);
         }
         else if (message.Offset == transfer.Offset)
         {

@@ -40,7 +40,7 @@ public sealed partial class MultiRaft
         get
         {
             var hasInput = _blocked is null && _touched.Count > 0;
-            if (hasInput || _mayReadAgain || _arrivals.Count > 0 || _wanted.Count > 0)
+            if (hasInput || _mayReadAgain || _arrivals.Count > 0 || _wanted.Count > 0 || _chunkReads.Count > 0)
             {
                 return true;
             }
@@ -70,6 +70,7 @@ public sealed partial class MultiRaft
         EndRetired();
         RequestWaitingReads(output);
         CollectAll(output);
+        _chunkReads.MoveTo(output.ChunkReads);
         SealAll(turn.Now, output);
         MaintainLog(turn.Now, output);
         FlushLinks(turn, output);
@@ -205,7 +206,7 @@ public sealed partial class MultiRaft
         }
 
         RequestReads(slot, output);
-        StartSnapshots(slot, output);
+        StartSnapshots(slot);
         ReportRole(slot, output);
     }
 

@@ -56,6 +56,23 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public void Parts_follow_each_other_without_waiting_for_a_heartbeat()
+    {
+        Run(milliseconds: 1_000);
+        var id = _nodes[0].ChunkReads[0].SnapshotId;
+
+        for (var part = 0; part < 20; part++)
+        {
+            Give(_nodes[0].ChunkReads.Last(read => read.SnapshotId == id));
+            Run(milliseconds: 2);
+            Follower.OnChunkStaged(_nodes[1].Arrivals.Last(arrival => arrival.SnapshotId == id));
+            Run(milliseconds: 2);
+        }
+
+        Assert.Equal(20 * 100, _nodes[0].ChunkReads.Last(read => read.SnapshotId == id).Offset);
+    }
+
+    [Fact]
     public void What_came_during_a_long_transfer_is_still_in_the_log_afterwards()
     {
         Run(milliseconds: 1_000);

@@ -35,6 +35,7 @@ public sealed class FixedBugTests
         (1142, "jobs do not wait for a whole clock step if their group follows it late"),
         (4647, "a disk does not count as healthy while its slow syncs are queued"),
         (9198, "a leader's refusals do not count as silence after tries to a dead node"),
+        (500677, "the parts of a snapshot do not wait for heartbeats"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>

@@ -33,5 +33,7 @@ internal static class RoutineMutants
             Rule = "unsafe-step",
         },
         new("stop-allowed-with-half-of-the-voters", "StopCheck.cs", "<= voters.Count / 2", "< voters.Count / 2"),
+        new("stop-allowed-although-a-voter-is-down", "StopCheck.cs",
+            "!leaving.Contains(member.Node) && copies.IsCopy(member);", "!leaving.Contains(member.Node);"),
     ];
 }

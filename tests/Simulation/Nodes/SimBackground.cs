@@ -9,12 +9,13 @@ namespace TimeMachine.Simulation.Nodes;
 /// may leave it done, half done or not begun.</summary>
 internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
 {
-    /// <summary>In one seed of so many, checkpoints are slow, as those of large stores are. Otherwise a snapshot would
-    /// almost never arrive during one.</summary>
-    private const ulong SlowCheckpointsEvery = 16;
+    /// <summary>In one seed of so many, checkpoints are slow, as those of large stores are. In another, snapshots are
+    /// slow. Otherwise the two would almost never overlap.</summary>
+    private const ulong SlowLaneEvery = 16;
 
     private const ulong SlowCheckpointsAt = 13;
-    private const int SlowCheckpointUs = 500_000;
+    private const ulong SlowSnapshotsAt = 11;
+    private const int SlowWorkUs = 500_000;
     private readonly Lane _snapshots = new();
     private readonly Lane _checkpoints = new();
     private readonly Lane _notes = new();
@@ -30,9 +31,9 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
         var queue = Of(lane);
         var beginUs = Math.Max(Math.Max(queue.EndUs, node.Host.CheckpointDisk.StalledUntilUs), world.NowUs);
         queue.EndUs = beginUs + options.WriteUs + world.Draws.Disk.LongTail(options.WriteJitterUs);
-        if (lane == BackgroundLane.Checkpoints && world.Seed % SlowCheckpointsEvery == SlowCheckpointsAt)
+        if (IsSlow(lane, world))
         {
-            queue.EndUs += world.Draws.Disk.LongTail(SlowCheckpointUs);
+            queue.EndUs += world.Draws.Disk.LongTail(SlowWorkUs);
         }
 
         queue.Work.Enqueue(work);
@@ -119,6 +120,14 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
             IsWorking = false;
         }
     }
+
+    /// <summary>Snapshots are slow only until the faults end, because one may have hundreds of parts.</summary>
+    private bool IsSlow(BackgroundLane lane, World world) => (lane, world.Seed % SlowLaneEvery) switch
+    {
+        (BackgroundLane.Checkpoints, SlowCheckpointsAt) => true,
+        (BackgroundLane.Snapshots, SlowSnapshotsAt) => world.NowUs < run.Swarm.FaultsEndUs,
+        _ => false,
+    };
 
     private Lane Of(BackgroundLane lane) => lane switch
     {
