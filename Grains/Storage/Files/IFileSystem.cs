@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace TimeMachine.Storage.Files;
 
 /// <summary>How a file is opened.</summary>
@@ -62,6 +64,11 @@ public interface IStorageFile : IDisposable
     /// <summary>Reads until the buffer is full or the file ends.</summary>
     /// <returns>The number of bytes read; less than the buffer's length only at the end of the file.</returns>
     public int Read(long offset, Span<byte> into);
+
+    /// <summary>Returns the whole file without copying it. The caller must not write to the memory, or to the file
+    /// before it has disposed of the result.</summary>
+    /// <returns>Null if that is not possible; the caller then uses <see cref="Read"/>.</returns>
+    public IMemoryOwner<byte>? TryMap() => null;
 
     /// <summary>Writes all bytes. They are durable after the next <see cref="Sync"/>.</summary>
     /// <exception cref="StorageFullException">The disk has no room.</exception>

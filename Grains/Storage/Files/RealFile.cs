@@ -1,3 +1,4 @@
+using System.Buffers;
 using Microsoft.Win32.SafeHandles;
 
 namespace TimeMachine.Storage.Files;
@@ -24,6 +25,8 @@ internal sealed class RealFile(string path, SafeFileHandle handle, RealFileSyste
 
         return read;
     }
+
+    public IMemoryOwner<byte>? TryMap() => MappedBytes.TryMap(handle, checked((int)Length));
 
     public void Write(long offset, ReadOnlySpan<byte> bytes)
     {

@@ -15,7 +15,7 @@ public sealed class LogDirectory : IDisposable
     private const string Suffix = ".log";
     private const string Unfinished = ".new";
     private const string Aside = "set-aside-";
-    private const int ZeroBytes = 1 << 20;
+    private const int ZeroBytes = 2 << 20;
     private readonly IFileSystem _files;
     private readonly string _path;
     private readonly int _segmentBytes;
@@ -111,7 +111,6 @@ public sealed class LogDirectory : IDisposable
             using (var file = _files.Open(unfinished, FileOpening.Create))
             {
                 WriteZeros(file);
-                file.Sync();
             }
 
             _files.Rename(unfinished, path);
@@ -202,12 +201,14 @@ public sealed class LogDirectory : IDisposable
         }
     }
 
+    /// <summary>Syncs after each step. One large sync would delay the log's own syncs, and with them all jobs.</summary>
     private void WriteZeros(IStorageFile file)
     {
         var zeros = new byte[Math.Min(ZeroBytes, _segmentBytes)];
         for (var offset = 0; offset < _segmentBytes; offset += zeros.Length)
         {
             file.Write(offset, zeros.AsSpan(0, Math.Min(zeros.Length, _segmentBytes - offset)));
+            file.Sync();
         }
     }
 

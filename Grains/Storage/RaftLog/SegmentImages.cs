@@ -7,12 +7,12 @@ using TimeMachine.Storage.Files;
 namespace TimeMachine.Storage.RaftLog;
 
 /// <summary>The content of a log's slots when a node starts. It takes hundreds of megabytes and is needed only once, so
-/// it is kept outside the garbage-collected heap and freed as soon as the groups are opened.</summary>
+/// it is mapped, or else kept outside the garbage-collected heap, and freed once the groups are opened.</summary>
 public sealed class SegmentImages : ILogImages
 {
     private const int StretchBytes = 64 * 1024;
     private const int SectorBytes = 4 * 1024;
-    private readonly List<NativeBytes> _buffers = [];
+    private readonly List<IMemoryOwner<byte>> _buffers = [];
     private readonly List<SegmentImage> _all = [];
 
     internal SegmentImages()
@@ -24,7 +24,7 @@ public sealed class SegmentImages : ILogImages
 
     public void Dispose()
     {
-        foreach (IDisposable buffer in _buffers)
+        foreach (var buffer in _buffers)
         {
             buffer.Dispose();
         }
@@ -35,7 +35,17 @@ public sealed class SegmentImages : ILogImages
 
     /// <exception cref="IOException">A part of the slot cannot be read. Recovery would take zeros in its place for a
     /// torn tail or for damage, and drop intact entries.</exception>
-    internal void Add(int slot, IStorageFile file) => Add(slot, file, static (file, into) => file.Read(0, into));
+    internal void Add(int slot, IStorageFile file)
+    {
+        if (file.TryMap() is not { } mapped)
+        {
+            Add(slot, file, static (file, into) => file.Read(0, into));
+            return;
+        }
+
+        _buffers.Add(mapped);
+        _all.Add(new SegmentImage(slot, mapped.Memory));
+    }
 
     /// <summary>Adds a slot with zeros in place of unreadable sectors. Only for reports that change nothing.</summary>
     internal void AddReadable(int slot, IStorageFile file) => Add(slot, file, ReadReadable);

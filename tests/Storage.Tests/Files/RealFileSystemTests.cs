@@ -43,6 +43,20 @@ public sealed class RealFileSystemTests : IDisposable
     }
 
     [Fact]
+    public void A_mapping_has_the_bytes_of_its_file_and_outlasts_the_handle()
+    {
+        var file = Files.Open(Path.Combine(_directory, "a"), FileOpening.Create);
+        Assert.Null(file.TryMap());
+        file.Write(10_000, "end"u8);
+
+        using var mapped = file.TryMap();
+        file.Dispose();
+
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux maps files.");
+        Assert.Equal([.. new byte[10_000], .. "end"u8], mapped!.Memory.ToArray());
+    }
+
+    [Fact]
     public void A_file_is_read_as_it_was_written_and_synced()
     {
         var path = Path.Combine(_directory, "a");

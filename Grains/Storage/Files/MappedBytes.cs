@@ -1,0 +1,78 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace TimeMachine.Storage.Files;
+
+/// <summary>A read-only mapping of a whole file, on Linux.</summary>
+/// <remarks>An unreadable page of a mapping ends the process with SIGBUS. So all pages are read first, by a call that
+/// reports errors.</remarks>
+internal sealed unsafe class MappedBytes : MemoryManager<byte>
+{
+    private const int ProtectionRead = 1;
+    private const int MapShared = 1;
+    private const int AdvicePopulateRead = 22;
+    private const nint MapFailed = -1;
+    private readonly int _length;
+    private nint _address;
+
+    private MappedBytes(nint address, int length) => (_address, _length) = (address, length);
+
+    /// <returns>Null if the system cannot map the file or read all of it. An ordinary read reports the cause.</returns>
+    public static IMemoryOwner<byte>? TryMap(SafeFileHandle file, int length)
+    {
+        var address = OperatingSystem.IsLinux() && Environment.Is64BitProcess
+            ? Map(0, (nuint)length, ProtectionRead, MapShared, file, 0)
+            : MapFailed;
+        if (address == MapFailed)
+        {
+            return null;
+        }
+
+        IMemoryOwner<byte> mapped = new MappedBytes(address, length);
+        if (Advise(address, (nuint)length, AdvicePopulateRead) == 0)
+        {
+            return mapped;
+        }
+
+        mapped.Dispose();
+        return null;
+    }
+
+    public override Span<byte> GetSpan()
+    {
+        ObjectDisposedException.ThrowIf(_address == 0, this);
+        return new Span<byte>((byte*)_address, _length);
+    }
+
+    public override MemoryHandle Pin(int elementIndex = 0)
+    {
+        ObjectDisposedException.ThrowIf(_address == 0, this);
+        return new MemoryHandle((byte*)_address + elementIndex);
+    }
+
+    public override void Unpin()
+    {
+        // A mapping is never moved, so there is nothing to unpin.
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        var isUnmapped = _address == 0 || Unmap(_address, (nuint)_length) == 0;
+        _address = 0;
+        Invariant.Require(isUnmapped);
+    }
+
+    [DllImport("libc", EntryPoint = "mmap")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint Map(
+        nint address, nuint length, int protection, int flags, SafeFileHandle file, long offset);
+
+    [DllImport("libc", EntryPoint = "madvise")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Advise(nint address, nuint length, int advice);
+
+    [DllImport("libc", EntryPoint = "munmap")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Unmap(nint address, nuint length);
+}
