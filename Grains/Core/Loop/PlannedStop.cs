@@ -6,13 +6,21 @@ namespace TimeMachine.Core.Loop;
 /// <summary>Hands over the groups of a node whose process is about to end.</summary>
 public static class PlannedStop
 {
+    /// <summary>A node is preferred to another if it leads more than this many times as many groups.</summary>
+    public const int WarmFactor = 3;
+
+    /// <summary>A preferred node may have this many entries fewer than the other. One round trip sends them.</summary>
+    public const int WarmLagEntriesMax = 64;
+
     /// <summary>Begins a handover for each group that the node leads. The caller repeats this until
     /// <see cref="CountLeft"/> is 0, because a handover may fail.</summary>
     public static void BeginHandovers(NodeLoop loop)
     {
+        var leaderCounts = CountLeaders(loop);
         foreach (var raft in loop.Core.Engine.Groups.Where(MayHandOver).ToList())
         {
-            if (!loop.Core.IsHandingOver(raft.Group) && TakerOf(loop, raft) is { } taker)
+            if (!loop.Core.IsHandingOver(raft.Group)
+                && TakerOf(raft, CandidatesOf(loop, raft, leaderCounts)) is { } taker)
             {
                 loop.Core.BeginHandover(raft.Group, taker, loop.Now);
             }
@@ -25,28 +33,56 @@ public static class PlannedStop
 
     private static bool MayHandOver(RaftCore raft) => raft.Role == RaftRole.Leader && raft.Configuration.VoterCount > 1;
 
-    /// <summary>Returns the voter with the highest match index among those that respond and have a good clock. Ties are
-    /// broken by the group's number, which spreads the leaders.</summary>
-    private static ReplicaId? TakerOf(NodeLoop loop, RaftCore raft)
+    /// <summary>Returns the candidate with the highest match index. Ties are broken by the group's number, which
+    /// spreads the leaders.</summary>
+    private static ReplicaId? TakerOf(RaftCore raft, List<Candidate> candidates)
     {
         ReplicaId? taker = null;
         var best = new LogIndex(-1);
-        foreach (var member in raft.Configuration.Members)
+        foreach (var (replica, match, _) in candidates)
         {
-            var isOther = member.Kind == MemberKind.Voter && member.Replica != raft.Self;
-            var isFit = raft.IsHeard(member.Replica, loop.Now) && loop.Core.Clock.MayLead(member.Node, loop.Now);
-            if (!isOther || !isFit || !raft.TryGetProgress(member.Replica, out var match, out _))
-            {
-                continue;
-            }
-
             var isTurn = match == best && (raft.Group.Value & 1) == 1;
             if (match > best || isTurn)
             {
-                (taker, best) = (member.Replica, match);
+                (taker, best) = (replica, match);
             }
         }
 
         return taker;
     }
+
+    /// <summary>Returns the other voters that respond and have a good clock. A node that leads far fewer groups than
+    /// another is left out: it has probably just started, and would be slow with so many leaders at once.</summary>
+    private static List<Candidate> CandidatesOf(NodeLoop loop, RaftCore raft, Dictionary<NodeId, int> leaderCounts)
+    {
+        var fit = new List<Candidate>();
+        foreach (var member in raft.Configuration.Members)
+        {
+            var isOther = member.Kind == MemberKind.Voter && member.Replica != raft.Self;
+            var isFit = raft.IsHeard(member.Replica, loop.Now) && loop.Core.Clock.MayLead(member.Node, loop.Now);
+            if (isOther && isFit && raft.TryGetProgress(member.Replica, out var match, out _))
+            {
+                fit.Add(new Candidate(member.Replica, match, leaderCounts.GetValueOrDefault(member.Node)));
+            }
+        }
+
+        return fit.FindAll(one => !fit.Exists(other =>
+            other.LeaderCount > one.LeaderCount * WarmFactor && one.Match - other.Match <= WarmLagEntriesMax));
+    }
+
+    private static Dictionary<NodeId, int> CountLeaders(NodeLoop loop)
+    {
+        var counts = new Dictionary<NodeId, int>();
+        foreach (var raft in loop.Core.Engine.Groups)
+        {
+            if (raft.Configuration.TryGet(raft.Leader, out var leader))
+            {
+                counts[leader.Node] = counts.GetValueOrDefault(leader.Node) + 1;
+            }
+        }
+
+        return counts;
+    }
+
+    private readonly record struct Candidate(ReplicaId Replica, LogIndex Match, int LeaderCount);
 }

@@ -108,9 +108,9 @@ public sealed record TriggerOptions
 
     /// <summary>How many times an outcome is forwarded to the group's new leader, unless it is applied earlier. For the
     /// response to an at-most-once job, the count starts again while no leader is known.</summary>
-    public int ForwardTries { get; init; } = 16;
+    public int ForwardTries { get; init; } = 20;
 
-    /// <summary>The interval between the forwards of an outcome, in ms.</summary>
+    /// <summary>The longest interval between the forwards of an outcome, in ms.</summary>
     public int ForwardEveryMs { get; init; } = 300;
 
     /// <summary>The interval between a group's sweeps, in ms. A sweep recovers jobs whose timers were lost.</summary>

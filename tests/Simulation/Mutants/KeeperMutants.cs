@@ -46,5 +46,7 @@ internal static class KeeperMutants
         new("node-with-a-bad-clock-or-disk-may-lead", Reports, MayLead, "!isStopping,") { Rule = "unfit-leader" },
         new("handover-to-the-first-voter", "PlannedStop.cs",
             "if (match > best || isTurn)", "if (taker is null || isTurn)") { Rule = "handover-target" },
+        new("handover-to-a-node-that-just-started", "PlannedStop.cs",
+            "one.LeaderCount * WarmFactor &&", "int.MaxValue - 1 &&") { Rule = "handover-target" },
     ];
 }

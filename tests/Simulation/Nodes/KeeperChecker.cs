@@ -1,4 +1,5 @@
 using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Raft;
 using TimeMachine.Simulation.Kernel;
 
@@ -86,12 +87,14 @@ internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, C
         }
     }
 
-    /// <summary>Checks that a stopping leader has chosen the responsive voter that can take over soonest.</summary>
+    /// <summary>Checks that a stopping leader has chosen a responsive voter. A voter with more entries may be passed
+    /// over only if its node leads far fewer groups than another's.</summary>
     public void CheckTaker(SimNode node, RaftCore raft)
     {
         var fit = VotersOf(raft).Where(voter => voter.Replica != raft.Self && raft.IsHeard(voter.Replica, node.Now)
             && node.Core!.Clock.MayLead(voter.Node, node.Now)).Select(static voter => voter.Replica).ToList();
-        var isBest = fit.Contains(raft.TransferTarget) && MatchOf(raft.TransferTarget) == fit.Max(MatchOf);
+        var isBest = fit.Contains(raft.TransferTarget) && !IsCold(raft.TransferTarget)
+            && fit.All(voter => MatchOf(voter) <= MatchOf(raft.TransferTarget) || IsCold(voter));
         if (!isBest && (fit.Count > 0 || raft.TransferTarget != ReplicaId.None))
         {
             world.Violate("handover-target", $"node {node.Host.Address} stops, and hands group {raft.Group} to "
@@ -99,6 +102,13 @@ internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, C
         }
 
         long MatchOf(ReplicaId replica) => raft.TryGetProgress(replica, out var match, out _) ? match.Value : -1;
+
+        bool IsCold(ReplicaId replica) => fit.Exists(other => LedBy(other) > PlannedStop.WarmFactor * LedBy(replica)
+            && MatchOf(replica) - MatchOf(other) <= PlannedStop.WarmLagEntriesMax);
+
+        int LedBy(ReplicaId replica) => node.Core!.Engine.Groups.Count(group =>
+            group.Configuration.TryGet(group.Leader, out var leader)
+            && leader.Node == VotersOf(raft).First(voter => voter.Replica == replica).Node);
     }
 
     /// <summary>Checks, some time after the faults, that no replica and no node stays behind after it has left.

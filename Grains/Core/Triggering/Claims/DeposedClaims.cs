@@ -10,6 +10,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 /// </remarks>
 internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
 {
+    private const int ForwardSoonMs = 10;
     private const int TellSoonMs = 50;
     private const int TellEveryMs = 250;
 
@@ -160,7 +161,8 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
         }
     }
 
-    /// <summary>Sends each outcome several times, because a message may be lost.</summary>
+    /// <summary>Sends each outcome several times, because a message may be lost. The first pauses are short: the
+    /// next leader is usually elected within milliseconds, and a released job waits for its outcome.</summary>
     private void SendForwards(TriggerOutput output)
     {
         for (var i = 0; i < _forwards.Count; i++)
@@ -172,9 +174,10 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
             }
 
             output.Forwards.Add(new ForwardedOutcome(forward.Group, outbox.Encode(forward.Outcome)));
+            var pauseMs = Math.Min(Options.ForwardEveryMs, ForwardSoonMs << Math.Min(forward.TryCount, 16));
             _forwards[i] = forward with
             {
-                NextAt = context.Now + Options.ForwardEveryMs,
+                NextAt = context.Now + pauseMs,
                 TriesLeft = forward.TriesLeft - 1,
                 TryCount = forward.TryCount + 1,
             };
