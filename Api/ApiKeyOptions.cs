@@ -17,8 +17,8 @@ public sealed class ApiKeyOptions
     /// <summary>The SHA-256 of the key's UTF-8 bytes, in hexadecimal. The key itself is not stored.</summary>
     public string Sha256 { get; set; } = "";
 
-    /// <summary>The scopes of the key: each read:DB, write:DB or admin:DB, with a database's name or * for all of them,
-    /// cluster:read or cluster:admin. None includes another.</summary>
+    /// <summary>The scopes of the key: each read:DB, write:DB, work:DB or admin:DB, with a database's name or * for
+    /// all of them, cluster:read or cluster:admin. None includes another, except that admin includes work.</summary>
     public IList<string> Scopes { get; } = [];
 
     /// <summary>Returns the name, never the hash.</summary>
@@ -37,8 +37,8 @@ public sealed class ApiKeyOptions
         }
 
         return Scopes.Count == 0 || Scopes.Any(scope => !KeyScope.TryParse(scope, out _))
-            ? "Scopes must be one or more of read:DB, write:DB and admin:DB, with a database's name or *, and of "
-                + "cluster:read and cluster:admin."
+            ? "Scopes must be one or more of read:DB, write:DB, work:DB and admin:DB, with a database's name or *, "
+                + "and of cluster:read and cluster:admin."
             : null;
     }
 }

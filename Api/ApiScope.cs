@@ -23,4 +23,7 @@ public enum ApiScope
 
     /// <summary>Any valid key, whatever its scopes are.</summary>
     AnyKey = 6,
+
+    /// <summary>To pull, extend and settle the jobs of pull routes. <see cref="Admin"/> includes it.</summary>
+    Work = 7,
 }

@@ -17,6 +17,7 @@ using TimeMachine.Api.Endpoints.Recovery;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
 using TimeMachine.Api.Endpoints.Search;
+using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Api.Http;
 
@@ -104,6 +105,7 @@ public static partial class TimeMachineApi
         Create<BulkEndpoints>().Map(api.MapGroup("").WithTags("Bulk operations"));
         Create<ScheduleEndpoints>().Map(api.MapGroup("").WithTags("Schedules"));
         Create<RouteEndpoints>().Map(api.MapGroup("").WithTags("Routes"));
+        Create<WorkerEndpoints>().Map(api.MapGroup("").WithTags("Workers"));
         Create<ActivityEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
         Create<EventEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
         Create<DatabaseEndpoints>().Map(api.MapGroup("").WithTags("Databases"));

@@ -78,6 +78,36 @@ public static partial class Limits
     /// <summary>The maximum timeout of an attempt, in ms; the minimum is 1.</summary>
     public const int TimeoutMsMax = 60_000;
 
+    /// <summary>The longest timeout of an attempt on a pull route, in ms: a day.</summary>
+    public const int PullTimeoutMsMax = 86_400_000;
+
+    /// <summary>The default timeout of an attempt on a pull route, in ms: an hour.</summary>
+    public const int PullTimeoutMsDefault = 3_600_000;
+
+    /// <summary>The shortest lease, in ms.</summary>
+    public const int LeaseMsMin = 1_000;
+
+    /// <summary>The longest lease, in ms: an hour.</summary>
+    public const int LeaseMsMax = 3_600_000;
+
+    /// <summary>The default of a job's first lease, in ms.</summary>
+    public const int LeaseMsDefault = 5_000;
+
+    /// <summary>The most jobs of one pull, extend or settle.</summary>
+    public const int LeasesMax = 1_000;
+
+    /// <summary>The longest wait of a pull, in ms.</summary>
+    public const int PullWaitMsMax = 20_000;
+
+    /// <summary>The default wait of a pull, in ms.</summary>
+    public const int PullWaitMsDefault = 5_000;
+
+    /// <summary>The longest delay before a retry that a worker can ask for, in ms: a day.</summary>
+    public const int RetryDelayMsMax = 86_400_000;
+
+    /// <summary>The largest body of an extend or a settle, in bytes.</summary>
+    public const int LeasesBytesMax = 4 * 1024 * 1024;
+
     /// <summary>The maximum and default number of failed attempts before a job is dead; the minimum is 1.</summary>
     public const int AttemptsMax = 1_000;
 

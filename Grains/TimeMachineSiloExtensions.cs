@@ -56,6 +56,8 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<RouteTests>();
         services.AddSingleton<INodes, ClusterNodes>();
         services.AddSingleton<IVNodes, RoutedVNodes>();
+        services.AddSingleton<IPolls, LocalPolls>();
+        services.AddSingleton(static provider => provider.GetRequiredService<NodeMetrics>().Routes.Workers);
         services.AddSingleton<NodeJobs>();
         services.AddSingleton<Searches>();
         services.AddSingleton<IJobCalls>(provider => provider.GetRequiredService<NodeJobs>());

@@ -7,8 +7,10 @@ internal readonly record struct KeyScope(ApiScope Scope, string Database)
     public static KeyScope Of(ApiScope scope, string? database) => new(
         scope, scope is ApiScope.ClusterRead or ApiScope.ClusterAdmin ? "" : database ?? KeyRules.EveryDatabase);
 
+    /// <summary>A key that may change routes can send their jobs anywhere, so it may also work.</summary>
     public bool Includes(KeyScope other) =>
-        Scope == other.Scope && (Database == KeyRules.EveryDatabase || Database == other.Database);
+        (Scope == other.Scope || (Scope, other.Scope) is (ApiScope.Admin, ApiScope.Work))
+        && (Database == KeyRules.EveryDatabase || Database == other.Database);
 
     /// <summary>Parses a scope such as <c>write:shop</c> or <c>cluster:read</c>.</summary>
     public static bool TryParse(string? text, out KeyScope parsed)
@@ -19,6 +21,7 @@ internal readonly record struct KeyScope(ApiScope Scope, string Database)
             ["cluster", "admin"] => new KeyScope(ApiScope.ClusterAdmin, ""),
             ["read", { Length: > 0 } database] => new KeyScope(ApiScope.Read, database),
             ["write", { Length: > 0 } database] => new KeyScope(ApiScope.Write, database),
+            ["work", { Length: > 0 } database] => new KeyScope(ApiScope.Work, database),
             ["admin", { Length: > 0 } database] => new KeyScope(ApiScope.Admin, database),
             _ => default,
         };
@@ -31,6 +34,7 @@ internal readonly record struct KeyScope(ApiScope Scope, string Database)
         ApiScope.ClusterAdmin => "cluster:admin",
         ApiScope.Read => "read:" + Database,
         ApiScope.Write => "write:" + Database,
+        ApiScope.Work => "work:" + Database,
         ApiScope.Admin => "admin:" + Database,
         _ => "",
     };

@@ -57,8 +57,8 @@ internal static class ErrorResponses
             (ErrorCodes.TooManyWrongKeys, needsKey), (ErrorCodes.KeyReused, takesKey),
             (ErrorCodes.UnsupportedMediaType, hasBody), (ErrorCodes.BodyTooSlow, hasBody),
             (ErrorCodes.UnsupportedTransferCoding, hasBody), (ErrorCodes.Overloaded, needsKey),
-            (ErrorCodes.OutcomeUnknown, rules.IsChange), (ErrorCodes.Unavailable, true),
-            (ErrorCodes.VNodeDamaged, needsKey), (ErrorCodes.InternalError, !rules.IsChange),
+            (ErrorCodes.OutcomeUnknown, rules.HasEffect), (ErrorCodes.Unavailable, true),
+            (ErrorCodes.VNodeDamaged, needsKey), (ErrorCodes.InternalError, !rules.HasEffect),
         ];
         return codes.Where(code => code.Applies).Select(code => code.Code);
     }

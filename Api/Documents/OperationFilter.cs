@@ -72,6 +72,7 @@ internal sealed class OperationFilter : IOperationFilter
                 ("id", "Jobs") => ("The job.", id),
                 ("id", "Schedules") => ("The schedule. Its id has no braces, and at most 200 code points.", id),
                 ("id", "Routes") => ("The route.", rules.IsChange ? id : "hook"),
+                ("id", "Workers") => ("The route. Create it first, with the type `pull`.", "swagger-work"),
                 ("id", "Bulk operations") => ("The id of the operation.", "5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f"),
                 ("id", "Cluster") => ("The node. Replace `NAME` by its name.", "NAME"),
                 ("id", "Keys") => ("The id of the key.", "settings:first"),

@@ -65,7 +65,9 @@ internal sealed partial class SchemaFilter : ISchemaFilter
                 continue;
             }
 
+            // Null would reset a field of a patch, and the URL has no default.
             var isSet = member.IsDefined(typeof(RequiredAttribute))
+                || (type == typeof(RoutePatchRequest) && member.Name == nameof(RouteRequest.WebhookUrl))
                 || !(property.IsGetNullable || member.PropertyType == typeof(RawJson));
             DescribeField((OpenApiSchema)schema.Properties![property.Name], member, isNullable: !isSet);
             if (type != typeof(RoutePatchRequest) && (isSet || member.IsDefined(typeof(JsonIgnoreAttribute))))

@@ -14,6 +14,10 @@ internal sealed class BodyAttribute([StringSyntax(StringSyntaxAttribute.Json)] s
 
     public bool IsOptional { get; set; }
 
+    /// <summary>Whether the body's memory budget is returned before the handler runs, because the handler waits.
+    /// </summary>
+    public bool IsFreedEarly { get; set; }
+
     /// <summary>The type that the OpenAPI document shows, if it differs from the handler's parameter.</summary>
     public Type? DocumentedAs { get; set; }
 }

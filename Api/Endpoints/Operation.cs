@@ -53,6 +53,9 @@ internal sealed class Operation
     public bool IsChange =>
         Method != HttpMethods.Get && Scope is ApiScope.Write or ApiScope.Admin or ApiScope.ClusterAdmin;
 
+    /// <summary>The calls of workers have effects too, but need no idempotency key and no precondition.</summary>
+    public bool HasEffect => IsChange || Scope == ApiScope.Work;
+
     public bool IsAudited => IsChange && Scope != ApiScope.Write;
 
     public bool IsOfCluster => Scope is ApiScope.ClusterRead or ApiScope.ClusterAdmin;

@@ -76,11 +76,11 @@ internal sealed partial class OperationPipeline(
         if (Outages.IsOutage(error) || !life.ApplicationStarted.IsCancellationRequested)
         {
             LogFailed(error, operation.Id);
-            return operation.IsChange ? Refusals.OutcomeUnknown : Refusals.Unavailable;
+            return operation.HasEffect ? Refusals.OutcomeUnknown : Refusals.Unavailable;
         }
 
         LogDefect(error, operation.Id);
-        return operation.IsChange ? Refusals.ChangeFailed : Refusals.Of(ErrorCodes.InternalError);
+        return operation.HasEffect ? Refusals.ChangeFailed : Refusals.Of(ErrorCodes.InternalError);
     }
 
     private static async ValueTask<ErrorReply?> ReadBodyAsync(
@@ -94,6 +94,11 @@ internal sealed partial class OperationPipeline(
         var refusal = await body.ReadAsync(request, operation.BodyBytesMax);
         call.Body = refusal is null ? operation.ReadBody(body.Span, request.ContentType, out refusal) : null;
         body.DropBytes();
+        if (operation.Body.IsFreedEarly)
+        {
+            body.Dispose();
+        }
+
         return refusal;
     }
 

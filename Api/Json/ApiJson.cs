@@ -13,6 +13,7 @@ using TimeMachine.Api.Endpoints.Recovery;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
 using TimeMachine.Api.Endpoints.Search;
+using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Json;
@@ -38,6 +39,7 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(DrainRequest))]
 [JsonSerializable(typeof(GroupPageResponse))]
 [JsonSerializable(typeof(EventPageResponse))]
+[JsonSerializable(typeof(ExtendRequest))]
 [JsonSerializable(typeof(HealthResponse))]
 [JsonSerializable(typeof(HistogramResponse))]
 [JsonSerializable(typeof(JobChangeResponse))]
@@ -51,12 +53,15 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(KeyResponse))]
 [JsonSerializable(typeof(KeySpecRequest))]
 [JsonSerializable(typeof(KeysResponse))]
+[JsonSerializable(typeof(LeaseResultsResponse))]
 [JsonSerializable(typeof(NodesResponse))]
 [JsonSerializable(typeof(ServersResponse))]
 [JsonSerializable(typeof(OperationResponse))]
 [JsonSerializable(typeof(OperationSpecRequest))]
 [JsonSerializable(typeof(OperationsResponse))]
 [JsonSerializable(typeof(ProblemResponse))]
+[JsonSerializable(typeof(PulledJobsResponse))]
+[JsonSerializable(typeof(PullRequest))]
 [JsonSerializable(typeof(RecoveryRequest))]
 [JsonSerializable(typeof(RecoveryReportResponse))]
 [JsonSerializable(typeof(RemovedNodeRequest))]
@@ -74,6 +79,7 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(SchedulePreviewRequest))]
 [JsonSerializable(typeof(ScheduleResponse))]
 [JsonSerializable(typeof(ScheduleSpecRequest))]
+[JsonSerializable(typeof(SettleRequest))]
 [JsonSerializable(typeof(StopCheckResponse))]
 [JsonSerializable(typeof(ScheduleTimesResponse))]
 internal sealed partial class ApiJson : JsonSerializerContext

@@ -4,6 +4,7 @@ using System.Text.Unicode;
 using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Routes;
+using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Json;
@@ -19,7 +20,7 @@ internal static class StrictJson
     public const string HalfPair = "must be valid Unicode, without half a surrogate pair";
 
     /// <summary>More JSON tokens than the longest valid list has.</summary>
-    private const int ListTokensMax = 8_192;
+    private const int ListTokensMax = 12_288;
 
     public static ErrorReply NotUtf8 { get; } = InvalidField.Because("body", "must be valid UTF-8");
 
@@ -156,6 +157,7 @@ internal static class StrictJson
         : type == typeof(byte[]) ? "must be a string in base64"
         : type == typeof(List<string>) ? "must be an array of strings"
         : type == typeof(List<RouteHeaderRequest>) ? RouteHeaderRequest.Expected
+        : type == typeof(List<SettlementRequest>) ? SettlementRequest.Expected
         : "has a value of the wrong type";
 
     private static ErrorReply NoObject(Type type) =>

@@ -35,6 +35,10 @@ public sealed record RouteActivity
     /// <summary>The route's present jobs by state; null if they could not be counted.</summary>
     [Id(6)]
     public ImmutableDictionary<JobStatus, long>? States { get; init; }
+
+    /// <summary>The first 100 workers that have called in the last 30 s, by name; null for a webhook route.</summary>
+    [Id(7)]
+    public ImmutableArray<string>? Workers { get; init; }
 }
 
 /// <summary>A failed attempt and its job.</summary>

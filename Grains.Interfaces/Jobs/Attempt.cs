@@ -14,4 +14,10 @@ public sealed record Attempt(
     [property: Id(1)] long AtMs,
     [property: Id(2)] int Status,
     [property: Id(3)] string? Error,
-    [property: Id(4)] int DurationMs);
+    [property: Id(4)] int DurationMs)
+{
+    /// <summary>A worker's description of the failure; null for none. It is the worker's text: show it as text.
+    /// </summary>
+    [Id(5)]
+    public string? Message { get; init; }
+}

@@ -43,6 +43,13 @@ public static class JobsExtensions
         return grains.GetGrain<IRoutesGrain>(database);
     }
 
+    /// <summary>Returns the grain from which workers pull the jobs of a database.</summary>
+    public static IWorkersGrain Workers(this IGrainFactory grains, string database)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return grains.GetGrain<IWorkersGrain>(database);
+    }
+
     /// <summary>Returns the grain for the recent activity of a database.</summary>
     public static IActivityGrain Activity(this IGrainFactory grains, string database)
     {

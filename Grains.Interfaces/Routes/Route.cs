@@ -16,7 +16,7 @@ public sealed record Route
     [Id(1)]
     public required string Id { get; init; }
 
-    /// <summary>The URL of the recipient.</summary>
+    /// <summary>The URL of the recipient; empty for a pull route.</summary>
     [Id(2)]
     public required string WebhookUrl { get; init; }
 
@@ -91,4 +91,12 @@ public sealed record Route
     /// <summary>The id of the route that is notified of dead and unknown jobs; null for none.</summary>
     [Id(20)]
     public string? OnDead { get; init; }
+
+    /// <summary>How the jobs are delivered.</summary>
+    [Id(21)]
+    public RouteType Type { get; init; }
+
+    /// <summary>The first lease of a job, in ms; null for a webhook route.</summary>
+    [Id(22)]
+    public int? LeaseMs { get; init; }
 }

@@ -60,6 +60,9 @@ public enum RouteFields
     /// <summary><see cref="RouteSpec.OnDead"/>.</summary>
     OnDead = 1 << 16,
 
-    /// <summary>All fields.</summary>
+    /// <summary>All fields of a webhook route.</summary>
     All = (1 << 17) - 1,
+
+    /// <summary><see cref="RouteSpec.LeaseMs"/>.</summary>
+    LeaseMs = 1 << 17,
 }

@@ -16,7 +16,8 @@ public sealed record RouteSpec
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>The URL of the recipient: absolute, http or https, at most 2,048 bytes.</summary>
+    /// <summary>The URL of the recipient: absolute, http or https, at most 2,048 bytes. Empty for a pull route.
+    /// </summary>
     [Id(1)]
     public required string WebhookUrl { get; init; }
 
@@ -24,7 +25,8 @@ public sealed record RouteSpec
     [Id(2)]
     public Delivery? Mode { get; init; }
 
-    /// <summary>The timeout of an attempt, in ms: 1 to 60,000. Default 10,000.</summary>
+    /// <summary>The timeout of an attempt, in ms: 1 to 60,000, default 10,000. For a pull route: up to a day,
+    /// default an hour.</summary>
     [Id(3)]
     public int? TimeoutMs { get; init; }
 
@@ -89,6 +91,17 @@ public sealed record RouteSpec
     /// unknown. Default: none.</summary>
     [Id(17)]
     public string? OnDead { get; init; }
+
+    /// <summary>How the jobs are delivered. It cannot be changed. Default: by webhook; a patch needs no type.</summary>
+    [Id(18)]
+    public RouteType? Type { get; init; }
+
+    /// <summary>For a pull route, the first lease of a job, in ms: 1,000 to 3,600,000. Default 5,000.</summary>
+    [Id(19)]
+    public int? LeaseMs { get; init; }
+
+    /// <summary>Returns a route whose jobs workers pull; see <see cref="IWorkersGrain"/>.</summary>
+    public static RouteSpec ForWorkers(string id) => new() { Id = id, WebhookUrl = "", Type = RouteType.Pull };
 
     /// <summary>Returns only the id, without URL or secrets, so it is safe to log.</summary>
     public override string ToString() => $"route {Id}";

@@ -9,8 +9,8 @@ public static class KeyRules
     /// <summary>In a scope, this name stands for all databases.</summary>
     public const string EveryDatabase = "*";
 
-    private const string Form = "must be read:DB, write:DB or admin:DB, with a database's name or *, or cluster:read "
-        + "or cluster:admin";
+    private const string Form = "must be read:DB, write:DB, work:DB or admin:DB, with a database's name or *, or "
+        + "cluster:read or cluster:admin";
 
     /// <summary>Returns the error if a key is invalid; otherwise null.</summary>
     public static ErrorReply? Check(ApiKeySpec? key) => key is null
@@ -33,7 +33,7 @@ public static class KeyRules
     private static bool IsScope(string? scope) => scope?.Split(':', 2) switch
     {
         ["cluster", "read" or "admin"] => true,
-        ["read" or "write" or "admin", var name] => NameRules.Check("scopes", name) is null,
+        ["read" or "write" or "work" or "admin", var name] => NameRules.Check("scopes", name) is null,
         _ => false,
     };
 }

@@ -13,12 +13,16 @@ public static partial class RouteRules
     public static ErrorReply? Check(RouteSpec? route, bool isNew) => route is null
         ? InvalidField.Because("route", "is required")
         : NameRules.Check("id", route.Id)
-            ?? WebhookUrlRules.Check(route.WebhookUrl, out _)
+            ?? (route.Type == RouteType.Pull || route.LeaseMs is not null
+                ? null
+                : WebhookUrlRules.Check(route.WebhookUrl, out _))
+            ?? CheckType(route with { Type = route.Type ?? RouteType.Webhook })
             ?? CheckPolicy(route)
             ?? CheckBackoff(route)
             ?? CheckRequest(route, isNew);
 
-    /// <summary>Returns the error if a patch is invalid; otherwise null. The error never shows a credential.</summary>
+    /// <summary>Returns the error if a patch is invalid; otherwise null. The error never shows a credential. The
+    /// rules that depend on the route's type are checked only if the patch has it.</summary>
     public static ErrorReply? CheckPatch(RouteSpec? route, RouteFields fields)
     {
         const RouteFields backoffs = RouteFields.BackoffInitialMs | RouteFields.BackoffMaxMs;
@@ -27,22 +31,43 @@ public static partial class RouteRules
             return InvalidField.Because("route", "is required");
         }
 
-        if (fields is RouteFields.None or < 0 or > RouteFields.All)
+        if (fields is RouteFields.None or < 0 or > (RouteFields.All | RouteFields.LeaseMs))
         {
             return InvalidField.Because("body", "must have at least one field to change");
         }
 
-        var isUrlSet = (fields & RouteFields.WebhookUrl) != 0;
+        var isUrlSet = (fields & RouteFields.WebhookUrl) != 0 && route.Type != RouteType.Pull;
         return NameRules.Check("id", route.Id)
             ?? (isUrlSet ? WebhookUrlRules.Check(route.WebhookUrl, out _) : null)
+            ?? CheckType(route)
             ?? CheckPolicy(route)
             ?? ((fields & backoffs) == backoffs ? CheckBackoff(route) : null)
             ?? CheckRequest(route, isNew: false);
     }
 
+    private static ErrorReply? CheckType(RouteSpec route) => route.Type switch
+    {
+        RouteType.Webhook when route.LeaseMs is not null => InvalidField.Because("lease_ms", "needs the type pull"),
+        RouteType.Webhook => CheckRange("timeout_ms", route.TimeoutMs, Limits.TimeoutMsMax),
+        RouteType.Pull when WebhookFieldOf(route) is { } field => InvalidField.Because(field, "is not for pull routes"),
+        RouteType.Pull when route.Concurrency is not null => InvalidField.Because(
+            "concurrency", "is not for pull routes: the slots of the workers limit the running jobs"),
+        RouteType.Pull or null => CheckRange("timeout_ms", route.TimeoutMs, Limits.PullTimeoutMsMax)
+            ?? WorkerRules.CheckLeaseMs(route.LeaseMs),
+        _ => InvalidField.Because("type", "must be REST or pull", "REST, pull"),
+    };
+
+    private static string? WebhookFieldOf(RouteSpec route) =>
+        !string.IsNullOrEmpty(route.WebhookUrl) ? "webhook_url"
+        : route.Method is not (null or "POST") ? "method"
+        : route.Headers is { IsDefaultOrEmpty: false } ? "headers"
+        : route.Secrets is { IsDefaultOrEmpty: false } ? "secrets"
+        : !string.IsNullOrEmpty(route.Authorities) ? "authorities"
+        : !string.IsNullOrEmpty(route.ClientCertificate) ? "client_certificate"
+        : null;
+
     private static ErrorReply? CheckPolicy(RouteSpec route) =>
         CheckMode(route.Mode)
-            ?? CheckRange("timeout_ms", route.TimeoutMs, Limits.TimeoutMsMax)
             ?? CheckRange("attempts_max", route.AttemptsMax, Limits.AttemptsMax)
             ?? CheckRange("retry_for_ms", route.RetryForMs, Limits.RetryForMsMax)
             ?? CheckRange("backoff_initial_ms", route.BackoffInitialMs, Limits.BackoffMsMax)

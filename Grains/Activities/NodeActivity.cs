@@ -28,4 +28,8 @@ internal sealed record NodeActivity
     /// </summary>
     [Id(5)]
     public bool HasLosses { get; init; }
+
+    /// <summary>The workers that have called this node, by the id of their route. Older versions send null.</summary>
+    [Id(6)]
+    public Dictionary<string, List<string>>? Workers { get; init; }
 }

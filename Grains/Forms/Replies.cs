@@ -114,7 +114,8 @@ internal static class Replies
         attempt.At.Value,
         attempt.HttpStatus,
         attempt.Error == AttemptError.None ? null : AttemptErrorText.Of(attempt.Error),
-        attempt.DurationMs);
+        attempt.DurationMs)
+    { Message = attempt.Message };
 
     private static string NameOf(JobState state) => state switch
     {

@@ -24,6 +24,15 @@ internal static class RouteForms
     public static CoreRoute ValuesOf(RouteKey key, RouteSpec spec)
     {
         var defaults = new CoreRoute { Key = key, WebhookUrl = spec.WebhookUrl ?? "" };
+        if (spec.Type == RouteType.Pull)
+        {
+            defaults = defaults with
+            {
+                TimeoutMs = Limits.PullTimeoutMsDefault,
+                LeaseMs = spec.LeaseMs ?? Limits.LeaseMsDefault,
+            };
+        }
+
         return defaults with
         {
             Mode = spec.Mode is { } mode ? (DeliveryMode)mode : defaults.Mode,
@@ -51,6 +60,8 @@ internal static class RouteForms
         Database = route.Key.Database,
         Id = route.Key.Id,
         WebhookUrl = route.WebhookUrl,
+        Type = route.IsPull ? RouteType.Pull : RouteType.Webhook,
+        LeaseMs = route.IsPull ? route.LeaseMs : null,
         Mode = (Interfaces.Delivery)route.Mode,
         TimeoutMs = route.TimeoutMs,
         AttemptsMax = route.AttemptsMax,
@@ -83,6 +94,7 @@ internal static class RouteForms
         RouteEditProblem.TooLarge => InvalidField.Because(
             "body", $"must make a route of at most {Limits.RouteBytesMax} bytes", $"{Limits.RouteBytesMax} bytes"),
         RouteEditProblem.OutOfRange => InvalidField.Because("body", "must have all fields within their ranges"),
+        RouteEditProblem.OtherType => InvalidField.Because("type", "cannot be changed: create another route"),
         _ => throw new ArgumentOutOfRangeException(nameof(problem)),
     };
 }

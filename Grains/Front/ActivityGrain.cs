@@ -85,6 +85,10 @@ internal sealed class ActivityGrain(
         };
     }
 
+    private static IEnumerable<string> WorkersOf(string id, List<NodeActivity> parts) =>
+        parts.SelectMany(part => part.Workers?.GetValueOrDefault(id) ?? []).Distinct().Order(StringComparer.Ordinal)
+            .Take(WorkerRoster.NamesMax);
+
     /// <summary>Lists the existing routes that have attempts or jobs, and the first idle ones.</summary>
     private IEnumerable<RouteActivity> RoutesOf(List<NodeActivity> parts, RouteCounts counts, RouteTable routes)
     {
@@ -93,7 +97,13 @@ internal sealed class ActivityGrain(
             .Where(route => route.Key.Database == Database).Select(static route => route.Key.Id);
         return parts.SelectMany(static part => part.Routes.Keys).Union(held).Union(counts.Routes)
             .Where(id => routes.TryGet(RouteKey.Of(Database, id), out _)).Union(first)
-            .Select(id => ActivityOf(id, parts, held.Contains(id)) with { States = counts.Of(id) })
+            .Select(id => ActivityOf(id, parts, held.Contains(id)) with
+            {
+                States = counts.Of(id),
+                Workers = routes.TryGet(RouteKey.Of(Database, id), out var route) && route.IsPull
+                    ? [.. WorkersOf(id, parts)]
+                    : null,
+            })
             .OrderByDescending(static route =>
                 (route.IsHeld, route.FailedCount, route.States?[JobStatus.Dead], route.SucceededCount))
             .ThenBy(static route => route.Id, StringComparer.Ordinal);

@@ -54,9 +54,25 @@ internal sealed class RoutesGrain(
         return WriteAsync(SystemCommandKind.PutRoute, route, fields, options);
     }
 
-    public Task<RouteReply> PatchAsync(
-        RouteSpec route, Interfaces.RouteFields fields, RequestOptions? options = null) =>
-        WriteAsync(SystemCommandKind.PatchRoute, route, (CoreFields)fields, options);
+    public async Task<RouteReply> PatchAsync(
+        RouteSpec route, Interfaces.RouteFields fields, RequestOptions? options = null)
+    {
+        // Limits and defaults depend on the type. If the route is replaced meanwhile, the system group refuses.
+        if (route is { Type: null } && NameErrorOf(route.Id) is null)
+        {
+            if (await systemGroup.RoutesAsync() is not { } routes)
+            {
+                return new RouteReply { Error = Replies.ErrorOf(ErrorCode.Unavailable), Id = route.Id };
+            }
+
+            var isPull = routes.TryGet(RouteKey.Of(Database, route.Id), out var present)
+                ? present.IsPull
+                : route.LeaseMs is not null;
+            route = route with { Type = isPull ? RouteType.Pull : RouteType.Webhook };
+        }
+
+        return await WriteAsync(SystemCommandKind.PatchRoute, route, (CoreFields)fields, options);
+    }
 
     public async Task<RouteReply> GetAsync(string id)
     {
@@ -132,6 +148,11 @@ internal sealed class RoutesGrain(
             return new RouteTestReply { Error = Replies.ErrorOf(ErrorCode.RouteNotFound) };
         }
 
+        if (route.IsPull)
+        {
+            return new RouteTestReply { Error = InvalidField.Because("id", "names a pull route, which has no URL") };
+        }
+
         return tests.TryBegin(key)
             ? await TestAsync(route, meta)
             : new RouteTestReply { Error = Replies.ErrorOf(ErrorCode.TooManyTests) };
@@ -190,7 +211,7 @@ internal sealed class RoutesGrain(
             ?? (kind == SystemCommandKind.PatchRoute
                 ? RouteRules.CheckPatch(spec, (Interfaces.RouteFields)fields)
                 : RouteRules.Check(spec, isNew: options is { IfAbsent: true }));
-        var setsUrl = (fields & CoreFields.WebhookUrl) != 0;
+        var setsUrl = (fields & CoreFields.WebhookUrl) != 0 && spec?.Type != RouteType.Pull;
         var target = error is null && setsUrl
             ? await senders.CheckAsync(spec!.WebhookUrl, Database, CancellationToken.None)
             : new TargetCheck();
@@ -212,7 +233,8 @@ internal sealed class RoutesGrain(
         };
         if (command.LevelNeeded > systemGroup.Level)
         {
-            var needed = $"on_dead can be set when all nodes support feature level {command.LevelNeeded}.";
+            var feature = command.LevelNeeded == FeatureLevel.Pull ? "Pull routes can be used" : "on_dead can be set";
+            var needed = $"{feature} when all nodes support feature level {command.LevelNeeded}.";
             error = Replies.ErrorOf(ErrorCode.Unavailable) with { Message = needed };
             return new RouteReply { Error = error, Id = spec.Id };
         }
@@ -284,7 +306,9 @@ internal sealed class RoutesGrain(
     {
         var writer = new ByteWriter();
         RouteCodec.Write(writer, values);
-        writer.VarInt((int)fields);
+
+        // Nodes of an older version must compute the same hash for a repeat.
+        writer.VarInt((int)(values.IsPull ? fields : fields & ~CoreFields.LeaseMs));
         return XxHash64.HashToUInt64(writer.Written);
     }
 }

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Grains.Hosting;
@@ -9,4 +10,9 @@ public interface IAttemptSender
     /// <param name="attempt">The request and its target.</param>
     /// <param name="link">The sender asks this link before the first byte, and reports the outcome to it.</param>
     public void Send(in SendRequest attempt, IAttemptLink link);
+
+    /// <summary>Counts an attempt that a worker makes instead. It runs on the node's thread.</summary>
+    public void Record(in WorkerAttempt attempt)
+    {
+    }
 }

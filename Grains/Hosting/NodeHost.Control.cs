@@ -28,6 +28,7 @@ public sealed partial class NodeHost
     {
         var isOver = StartTimeLimit(limit, token);
         var retryAt = new MonoMs(long.MinValue);
+        _machine.Post(static loop => loop.Core.StopPolls(loop.Output));
         return AskLoopAsync(HandOver, until: left => left == 0 || isOver());
 
         int HandOver(NodeLoop loop)

@@ -63,12 +63,22 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     /// <returns>The answer, once the call is served or refused.</returns>
     public Task<CallAnswer> CallAsync(GroupId group, GroupCall call)
     {
-        var token = Interlocked.Increment(ref _nextToken);
-        var answer = new TaskCompletionSource<CallAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _calls[token] = answer;
-        CancelIfClosed();
+        var (token, answer) = BeginCall();
         _machine.Post(loop => loop.Call(token, group, call));
-        return answer.Task;
+        return answer;
+    }
+
+    /// <summary>Waits for due jobs of a pull route.</summary>
+    /// <param name="poll">The route and the limits.</param>
+    /// <param name="cancellation">Ends the wait early. The answer may still have jobs.</param>
+    /// <returns>An answer whose body is a <see cref="PulledJobs"/>, or a refusal.</returns>
+    internal async Task<JobAnswer> PullAsync(PollRequest poll, CancellationToken cancellation)
+    {
+        var (token, answer) = BeginCall();
+        _machine.Post(loop => loop.Core.Pull(token, poll, loop.Now, loop.Output));
+        await using var ending = cancellation.Register(
+            () => _machine.Post(loop => loop.Core.EndPoll(token, loop.Output)));
+        return (await answer.ConfigureAwait(false)).Answer;
     }
 
     /// <summary>Runs a function on the node's thread. Only this folder, tests and benchmarks may call it.</summary>
@@ -124,6 +134,8 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
 
     void ILoopOutlets.BeginAttempt(in SendRequest attempt) => _sender.Send(attempt, _machine.LinkOf(attempt));
 
+    void ILoopOutlets.Record(in WorkerAttempt attempt) => _sender.Record(attempt);
+
     void ILoopOutlets.Answer(in CallAnswer answer)
     {
         if (_callbacks.Remove(answer.Token, out var onAnswer))
@@ -151,6 +163,15 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         _machine.Dispose();
         _isClosed = true;
         CancelIfClosed();
+    }
+
+    private (ulong Token, Task<CallAnswer> Answer) BeginCall()
+    {
+        var token = Interlocked.Increment(ref _nextToken);
+        var answer = new TaskCompletionSource<CallAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _calls[token] = answer;
+        CancelIfClosed();
+        return (token, answer.Task);
     }
 
     /// <summary>Cancels all open calls if the node is closed. It runs after each call is registered, so that a call

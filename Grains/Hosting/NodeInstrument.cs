@@ -16,6 +16,8 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
             loop => loop.Core.Clock.AheadOfWallMs / 1_000.0),
         new("armed_jobs", "Jobs in memory that are due soon.", loop => loop.Core.Trigger.PendingCount),
         new("open_claims", "Claims without an outcome.", loop => loop.Core.Trigger.ClaimCount),
+        new("open_leases", "Jobs that workers hold, in the vnodes that the node leads.",
+            loop => loop.Core.Trigger.LeaseCount),
         new("feature_level", "The feature level that the cluster uses.", loop => loop.Core.Engine.Level.Value),
         new("feature_level_max", "The highest feature level that the node reads.",
             loop => loop.Core.Engine.LevelMax.Value),

@@ -22,7 +22,7 @@ internal sealed class LocalAttempts(LocalNode local, Senders senders, NodeMetric
     public NodeActivity Read(string database, int lastMinute)
     {
         NoteDepartures();
-        return _recent.Read(database, lastMinute);
+        return _recent.Read(database, lastMinute) with { Workers = metrics.Routes.Workers.Of(database) };
     }
 
     /// <summary>Notes processes that have left the cluster, because their attempts are missing from the record.

@@ -19,12 +19,18 @@ internal readonly record struct AttemptClass(string Outcome, string Status)
         new("broken", NoStatus),
         new("not_connected", NoStatus),
         new("forbidden", NoStatus),
+        new("delivered", NoStatus),
+        new("refused", NoStatus),
     ];
+
+    /// <summary>Whether only the attempts of workers have this class.</summary>
+    public bool IsOfWorkers => this is { Outcome: "delivered" or "refused", Status: NoStatus };
 
     /// <summary>Returns one of <see cref="All"/>.</summary>
     public static AttemptClass Of(in AttemptResult result) => result.Verdict switch
     {
-        AttemptVerdict.Done => new("delivered", "2xx"),
+        AttemptVerdict.Done => new("delivered", result.HttpStatus == 0 ? NoStatus : "2xx"),
+        _ when result.Error == AttemptError.Worker => new("refused", NoStatus),
         AttemptVerdict.Unknown => new(result.Error == AttemptError.Timeout ? "timed_out" : "broken", NoStatus),
         _ when result.Error == AttemptError.TargetForbidden => new("forbidden", NoStatus),
         _ when result.WroteNothing => new("not_connected", NoStatus),

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Hosting;
@@ -11,6 +12,18 @@ internal sealed class MeasuredSender(
 {
     public void Send(in SendRequest attempt, IAttemptLink link) =>
         sender.Send(attempt, new MeasuredLink(link, attempt.Route.Key, attempt.Key, attempt.Due, this));
+
+    public void Record(in WorkerAttempt attempt)
+    {
+        if (attempt.Result is { } result)
+        {
+            OnEnded(attempt.Route, attempt.Key, result, attempt.LatenessMs);
+        }
+        else
+        {
+            metrics.OnBegun(attempt.LatenessMs);
+        }
+    }
 
     private long OnBegun(UnixMs due)
     {

@@ -124,6 +124,7 @@ internal sealed class NodeMetrics
         LateReason.RoutesUnconfirmed => "routes_unconfirmed",
         LateReason.Clock => "clock",
         LateReason.Log => "log",
+        LateReason.NoWorker => "no_worker",
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "no name"),
     };
 

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Metrics;
@@ -16,7 +17,7 @@ internal sealed class RouteMetrics
 
     public RouteMetrics(Meter meter, int routesMax, TimeProvider time)
     {
-        _tallies = new RouteTallies(routesMax, time);
+        (_tallies, Workers) = (new RouteTallies(routesMax, time), new WorkerRoster(time));
         meter.CreateObservableCounter(
             "attempts_total", MeasureAttempts, description: "Attempts, by route, outcome and class of the status.");
         meter.CreateObservableCounter(
@@ -36,8 +37,14 @@ internal sealed class RouteMetrics
             () => Measure((key, _) => _routes.TryGet(key, out var route) && route.IsPaused ? 1 : 0),
             description: "1 if the route is paused.");
         meter.CreateObservableGauge(
+            "route_workers",
+            MeasureWorkers,
+            description: "Workers of the pull route that have called this node in the last 30 s.");
+        meter.CreateObservableGauge(
             "jobs_pending", MeasurePending, description: "Unfinished jobs of the vnodes that the node leads.");
     }
+
+    public WorkerRoster Workers { get; }
 
     /// <summary>The databases whose unfinished jobs are counted separately.</summary>
     public IReadOnlyList<KeyValuePair<string, byte[]>> Databases => _tallies.Databases;
@@ -66,10 +73,16 @@ internal sealed class RouteMetrics
 
     private IEnumerable<Measurement<long>> MeasureAttempts()
     {
-        foreach (var (_, tally) in _tallies.All)
+        foreach (var (key, tally) in _tallies.All)
         {
+            var isPull = IsPull(key);
             foreach (var (ended, count) in tally.Attempts())
             {
+                if (count == 0 && ended.IsOfWorkers && !isPull)
+                {
+                    continue;
+                }
+
                 yield return new Measurement<long>(
                     count, tally.Database, tally.Route, new("outcome", ended.Outcome), new("status", ended.Status));
             }
@@ -83,6 +96,19 @@ internal sealed class RouteMetrics
             yield return new Measurement<long>(read(key, tally), tally.Database, tally.Route);
         }
     }
+
+    private IEnumerable<Measurement<long>> MeasureWorkers()
+    {
+        foreach (var (key, tally) in _tallies.All)
+        {
+            if (IsPull(key))
+            {
+                yield return new Measurement<long>(Workers.Of(key).Count, tally.Database, tally.Route);
+            }
+        }
+    }
+
+    private bool IsPull(RouteKey key) => _routes.TryGet(key, out var route) && route.IsPull;
 
     private IEnumerable<Measurement<long>> MeasurePending() => _pending.Select(
         static jobs => new Measurement<long>(jobs.Value, new KeyValuePair<string, object?>("db", jobs.Key)));

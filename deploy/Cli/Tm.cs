@@ -54,7 +54,7 @@ internal static class Tm
         Command[] commands =
         [
             JobCommands.Create(session), ScheduleCommands.Create(session), RouteCommands.Create(session),
-            OperationCommands.Create(session), .. ActivityCommands.Create(session),
+            WorkCommand.Create(session), OperationCommands.Create(session), .. ActivityCommands.Create(session),
             DatabaseCommands.Create(session), KeyCommands.Create(session), BackupCommands.Create(session),
             ClusterCommands.Create(session), .. LocalCommands.Create(session), NodeCommands.Create(session),
             ProfileCommands.Create(session), CompletionCommand.Create(session),

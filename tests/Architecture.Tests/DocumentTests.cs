@@ -81,6 +81,7 @@ public sealed partial class DocumentTests
     [InlineData("Api/Clients/Python/README.md")]
     [InlineData("docs/orleans.md")]
     [InlineData("docs/clients.md")]
+    [InlineData("docs/workers.md")]
     public void The_code_of_a_guide_is_from_a_tested_file(string guide)
     {
         string[] folders = ["docs/", "tests/Clients.Tests/", "tests/Sample/", "tests/Shop/"];

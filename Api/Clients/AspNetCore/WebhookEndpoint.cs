@@ -103,7 +103,10 @@ internal sealed partial class WebhookEndpoint(WebhookVerifier verifier, JobTypes
 
     private static void Respond(HttpContext http, JobResult result)
     {
-        http.Response.StatusCode = result.Status;
+        // The usual statuses for a retry, 429 and 503, would hold all jobs of the route.
+        http.Response.StatusCode = result == JobResult.Done ? StatusCodes.Status204NoContent
+            : result.IsNever ? StatusCodes.Status410Gone
+            : StatusCodes.Status409Conflict;
         if (result.Delay is { } delay)
         {
             http.Response.Headers.RetryAfter = Math.Ceiling(delay.TotalSeconds).ToString(CultureInfo.InvariantCulture);

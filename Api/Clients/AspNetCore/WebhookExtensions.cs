@@ -16,8 +16,7 @@ public static class WebhookExtensions
         where THandler : class, IJobHandler<TJob>
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.Services.AddScoped<IJobHandler<TJob>, THandler>();
-        return builder;
+        return builder.AddHandler<TJob, THandler>();
     }
 
     /// <summary>Maps the endpoint for webhooks. It verifies each request with

@@ -35,6 +35,14 @@ public sealed class TimeMachineClient : IDisposable
     /// <summary>Returns the operations on a database's routes.</summary>
     public RoutesClient Routes(string? database = null) => new(this, database ?? Database);
 
+    /// <summary>Returns a worker for a pull route. It needs the scope <c>work</c>. In a host, prefer
+    /// <see cref="TimeMachineBuilder.AddWorker(string, int)"/>.</summary>
+    /// <exception cref="ArgumentException">A setting is invalid.</exception>
+    public JobWorker Worker(string route, WorkerOptions? options = null, string? database = null) => new(
+        new WorkerCalls(this, _connection.Nodes.Staying(), RestPath.Of("route", database ?? Database, route)),
+        options ?? new WorkerOptions(),
+        _connection.Time);
+
     /// <summary>Reads the nodes and vnodes of the cluster. Needs the scope <c>cluster:read</c>.</summary>
     public async Task<ClusterStatus> GetClusterAsync(CancellationToken cancellationToken = default) =>
         (await SendAsync(new RestRequest(HttpMethod.Get, "/cluster"), cancellationToken).ConfigureAwait(false))

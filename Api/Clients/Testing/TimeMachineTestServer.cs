@@ -58,9 +58,11 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
     }
 
     /// <summary>Makes an application use this test server and its clock. Call it after <c>AddTimeMachine</c>. An
-    /// application without a webhook secret gets one.</summary>
+    /// application without a webhook secret gets one. Its workers no longer run by themselves: see
+    /// <see cref="ConnectWorkersAsync"/>.</summary>
     public void AddTo(IServiceCollection services) => services
         .Replace(ServiceDescriptor.Singleton<TimeProvider>(Time))
+        .AddSingleton<SteppedWorkers>()
         .PostConfigure<TimeMachineOptions>(options => Configure(options));
 
     /// <summary>Sends webhooks to an application, and creates the routes of its job types with its secrets.</summary>
@@ -76,12 +78,29 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
             WebhookUrl = new Uri(http.BaseAddress, path).AbsoluteUri,
             Secrets = [.. options.WebhookSecrets],
         };
-        foreach (var id in services.GetRequiredService<JobTypes>().All.Select(static type => type.Route).Distinct())
+        var pulled = services.GetServices<RegisteredWorker>().Select(static worker => worker.Route);
+        foreach (var id in services.GetRequiredService<JobTypes>().All.Select(static type => type.Route).Except(pulled))
         {
             await Client.Routes(options.Database).PutAsync(id, route).ConfigureAwait(false);
         }
 
         DeliverTo(http.SendAsync);
+        await ConnectWorkersAsync(services).ConfigureAwait(false);
+    }
+
+    /// <summary>Creates the pull routes of an application's workers, and runs their handlers during
+    /// <see cref="AdvanceAsync"/>, one job after the other. <see cref="ConnectAsync"/> includes this.</summary>
+    /// <param name="services">The application's services. Its host need not run.</param>
+    public async Task ConnectWorkersAsync(IServiceProvider services)
+    {
+        var database = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Database;
+        foreach (var registered in services.GetServices<RegisteredWorker>())
+        {
+            await Client.Routes(database).PutAsync(registered.Route, RouteSpec.ForWorkers).ConfigureAwait(false);
+            var (worker, handler) = (registered.Create(services), RegisteredWorker.HandlerOf(services));
+            var route = Core.Jobs.RouteKey.Of(database, registered.Route);
+            _cluster.Workers[route] = token => worker.RunOneAsync(handler, token);
+        }
     }
 
     /// <summary>Passes all further webhooks to a function, whatever the address of their route.</summary>

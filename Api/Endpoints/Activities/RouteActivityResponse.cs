@@ -25,6 +25,9 @@ internal sealed class RouteActivityResponse(RouteActivity route)
     /// <summary>True if the recipient accepts nothing at the moment, so that the jobs of the route wait.</summary>
     public bool Held => route.IsHeld;
 
+    /// <summary>The names of up to 100 workers that have called in the last 30 s. Only a pull route has it.</summary>
+    public IEnumerable<string>? Workers => route.Workers;
+
     /// <summary>The newest failed attempt. Absent if none has failed.</summary>
     public FailedAttemptResponse? LastError => route.LastError is { } last
         ? new(last.AtMs, last.Status == 0 ? null : last.Status, last.Error, new(last.Collection, last.JobId))

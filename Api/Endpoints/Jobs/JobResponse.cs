@@ -78,5 +78,10 @@ internal readonly struct JobResponse(Job job) : IVersioned
     private bool IsCompact => job.State is JobStatus.Delivered or JobStatus.Cancelled or JobStatus.Expired;
 
     private static AttemptResponse Describe(Attempt attempt) => new(
-        attempt.Number, attempt.AtMs, attempt.Status == 0 ? null : attempt.Status, attempt.Error, attempt.DurationMs);
+        attempt.Number,
+        attempt.AtMs,
+        attempt.Status == 0 ? null : attempt.Status,
+        attempt.Error,
+        attempt.DurationMs,
+        attempt.Message);
 }

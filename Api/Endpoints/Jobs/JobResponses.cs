@@ -27,7 +27,8 @@ internal sealed record JobDeletionResponse(
 /// <param name="Status">The recipient's HTTP status. Absent if there was no response.</param>
 /// <param name="Error">Why the attempt failed. Absent if it succeeded.</param>
 /// <param name="Ms">The time from sending to the outcome, in milliseconds.</param>
-internal sealed record AttemptResponse(int N, long At, int? Status, string? Error, long Ms);
+/// <param name="Message">The worker's description of the failure. Absent if it gave none.</param>
+internal sealed record AttemptResponse(int N, long At, int? Status, string? Error, long Ms, string? Message);
 
 /// <summary>The results of a batch.</summary>
 /// <param name="Results">In the order of the jobs.</param>

@@ -11,8 +11,9 @@ internal readonly struct CreatedKeyResponse(ApiKey key, string secret)
     /// <example>checkout</example>
     public string Name => key.Name;
 
-    /// <summary>What the key allows: <c>read:DB</c>, <c>write:DB</c> or <c>admin:DB</c>, where <c>DB</c> is a database
-    /// or <c>*</c>, <c>cluster:read</c> and <c>cluster:admin</c>. No scope includes another one.</summary>
+    /// <summary>What the key allows: <c>read:DB</c>, <c>write:DB</c>, <c>work:DB</c> or <c>admin:DB</c>, where
+    /// <c>DB</c> is a database or <c>*</c>, <c>cluster:read</c> and <c>cluster:admin</c>. No scope includes another
+    /// one, except that <c>admin:DB</c> includes <c>work:DB</c>.</summary>
     /// <example>["write:shop"]</example>
     [MaxLength(Limits.KeyScopesMax)]
     public IEnumerable<string> Scopes => key.Scopes;

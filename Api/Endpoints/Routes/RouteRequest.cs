@@ -13,24 +13,30 @@ internal abstract class RouteRequest
     [Name]
     public string? Id { get; set; }
 
-    /// <summary>The kind of route.</summary>
-    [AllowedValues("REST")]
+    /// <summary><c>REST</c>: the nodes send webhooks. <c>pull</c>: workers ask for the jobs. It cannot be changed.
+    /// Default: <c>REST</c>.</summary>
+    [AllowedValues("REST", "pull")]
     public string? Type { get; set; }
 
     /// <summary>The address of the recipient: <c>http</c> or <c>https</c>, at most 2048 bytes, without user, password
-    /// and fragment.</summary>
+    /// and fragment. Required, except for a pull route.</summary>
     /// <example>https://shop.example/hooks/timeout</example>
-    [Required, Url, MaxLength(Limits.WebhookUrlBytesMax)]
+    [Url, MaxLength(Limits.WebhookUrlBytesMax)]
     public string? WebhookUrl { get; set => field = Note(value, RouteFields.WebhookUrl); }
 
     /// <summary>How often a job without its own <c>mode</c> may be sent. Default: <c>at_least_once</c>.</summary>
     [Modes]
     public string? Mode { get; set => field = Note(value, RouteFields.Mode); }
 
-    /// <summary>How long to wait for a response, in milliseconds. Default: 10000.</summary>
+    /// <summary>How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at
+    /// most a day, by default an hour.</summary>
     /// <example>10000</example>
-    [Range(1, Limits.TimeoutMsMax)]
+    [Range(1, Limits.PullTimeoutMsMax)]
     public long? TimeoutMs { get; set => field = Note(value, RouteFields.TimeoutMs); }
+
+    /// <summary>For a pull route: the first lease of a job, in milliseconds. Default: 5000.</summary>
+    [Range(Limits.LeaseMsMin, Limits.LeaseMsMax)]
+    public long? LeaseMs { get; set => field = Note(value, RouteFields.LeaseMs); }
 
     /// <summary>A job is dead after this number of failures that the recipient caused. Default: 1000.</summary>
     /// <example>1000</example>
@@ -108,6 +114,8 @@ internal abstract class RouteRequest
         {
             Id = (Id ?? pathId)!,
             WebhookUrl = WebhookUrl!,
+            Type = Type is null ? null : Type == "pull" ? RouteType.Pull : RouteType.Webhook,
+            LeaseMs = (int?)LeaseMs,
             Mode = ModesAttribute.Parse(Mode),
             TimeoutMs = (int?)TimeoutMs,
             AttemptsMax = (int?)AttemptsMax,

@@ -13,11 +13,11 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersion
     /// <example>demo</example>
     public string Db => route.Database;
 
-    /// <summary>The kind of route.</summary>
-    [AllowedValues("REST")]
-    public string Type { get; } = "REST";
+    /// <summary><c>REST</c>: the nodes send webhooks. <c>pull</c>: workers ask for the jobs.</summary>
+    [AllowedValues("REST", "pull")]
+    public string Type => route.Type == RouteType.Pull ? "pull" : "REST";
 
-    /// <summary>The address of the recipient.</summary>
+    /// <summary>The address of the recipient. Empty for a pull route.</summary>
     /// <example>http://127.0.0.1:9000/hook</example>
     public string WebhookUrl => route.WebhookUrl;
 
@@ -25,8 +25,11 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersion
     [Modes]
     public string Mode => ModesAttribute.WordOf(route.Mode) ?? ModesAttribute.AtLeastOnce;
 
-    /// <summary>How long to wait for a response, in milliseconds.</summary>
+    /// <summary>How long an attempt may take, in milliseconds.</summary>
     public int TimeoutMs => route.TimeoutMs;
+
+    /// <summary>The first lease of a job, in milliseconds. Only a pull route has it.</summary>
+    public int? LeaseMs => route.LeaseMs;
 
     /// <summary>A job is dead after this number of failures that the recipient caused.</summary>
     public int AttemptsMax => route.AttemptsMax;

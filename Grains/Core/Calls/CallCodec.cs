@@ -28,6 +28,8 @@ public static class CallCodec
         Kind(static (_, ref reader) => new SearchVNode(VNodeQuery.Read(ref reader))),
         Kind(static (_, ref reader) => ChangeOperation.Read(ref reader)),
         Kind(SystemCall.Read),
+        Kind(static (_, ref reader) => ExtendLease.Read(ref reader)),
+        Kind(static (_, ref reader) => EndLease.Read(ref reader)),
     ];
 
     private static readonly (Type Type, PartReader<object> Read)[] Bodies =
@@ -39,6 +41,7 @@ public static class CallCodec
         Kind(static (bytes, ref reader) => ListPage<BackupRow>.Read(bytes, ref reader, BackupRow.Read)),
         Kind(QueryResult.Read),
         Kind(static (_, ref reader) => OperationRow.Read(ref reader)),
+        Kind(static (_, ref reader) => LeaseView.Read(ref reader)),
     ];
 
     public static void Write(ByteWriter writer, GroupCall call)

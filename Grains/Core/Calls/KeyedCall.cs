@@ -17,7 +17,7 @@ public abstract record KeyedCall : GroupCall
 
     public override bool IsRead => false;
 
-    public sealed override bool IsRepeatSafe => IsRead || RequestId != RequestId.None;
+    public override bool IsRepeatSafe => IsRead || RequestId != RequestId.None;
 
     public override CallLimits Limits => new(TryMs: 700, TriesMax: 48, TotalMs: 5_000);
 }

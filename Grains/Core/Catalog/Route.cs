@@ -18,12 +18,19 @@ public sealed record Route
     /// earlier belong to a deleted route with the same name.</summary>
     public CommandNumber Created { get; init; }
 
+    /// <summary>Empty for a pull route.</summary>
     public required string WebhookUrl { get; init; }
+
+    /// <summary>The first lease of a job that a worker pulls, in ms; 0 for a webhook route.</summary>
+    public int LeaseMs { get; init; }
+
+    /// <summary>Whether workers pull the route's jobs. An edit never changes this.</summary>
+    public bool IsPull => LeaseMs > 0;
 
     /// <summary>The mode of jobs that do not set one: at least once or at most once.</summary>
     public DeliveryMode Mode { get; init; } = DeliveryMode.AtLeastOnce;
 
-    /// <summary>The time that an attempt may take, in ms: 1 to 60,000.</summary>
+    /// <summary>The time that an attempt may take, in ms: up to a minute, or up to a day for a pull route.</summary>
     public int TimeoutMs { get; init; } = 10_000;
 
     /// <summary>The number of refused or unanswered attempts after which a job is dead: 1 to 1,000. With the defaults,

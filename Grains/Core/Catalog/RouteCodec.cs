@@ -12,9 +12,13 @@ public static class RouteCodec
     /// all nodes read.</summary>
     private const byte OnDeadVersion = 2;
 
+    /// <summary>The version of a pull route. It ends with <see cref="Route.OnDead"/>, even if that is empty, and
+    /// <see cref="Route.LeaseMs"/>.</summary>
+    private const byte PullVersion = 3;
+
     public static void Write(ByteWriter writer, Route route)
     {
-        writer.U8(route.OnDead.IsEmpty ? FormatVersion : OnDeadVersion);
+        writer.U8(route.IsPull ? PullVersion : route.OnDead.IsEmpty ? FormatVersion : OnDeadVersion);
         writer.Bytes(route.Key.Bytes);
         writer.VarI64(route.Revision.Value);
         writer.VarI64(route.Created.Value);
@@ -38,9 +42,14 @@ public static class RouteCodec
             writer.Bytes(secret.Span);
         }
 
-        if (!route.OnDead.IsEmpty)
+        if (route.IsPull || !route.OnDead.IsEmpty)
         {
             writer.Bytes(route.OnDead.Bytes);
+        }
+
+        if (route.IsPull)
+        {
+            writer.VarInt(route.LeaseMs);
         }
     }
 
@@ -61,7 +70,7 @@ public static class RouteCodec
     {
         var version = reader.U8();
         var isKey = RouteKey.TryDecode(reader.Bytes(RouteKey.BytesMax), out var key);
-        if (version is not (FormatVersion or OnDeadVersion) || !isKey)
+        if (version is not (FormatVersion or OnDeadVersion or PullVersion) || !isKey)
         {
             reader.Fail();
             return null;
@@ -74,7 +83,7 @@ public static class RouteCodec
             Created = new CommandNumber(reader.VarI64()),
             WebhookUrl = ReadText(ref reader, RouteLimits.WebhookUrlBytesMax),
             Mode = (DeliveryMode)reader.U8(),
-            TimeoutMs = reader.VarInt(RouteLimits.TimeoutMsMax),
+            TimeoutMs = reader.VarInt(TimeoutMsMaxOf(isPull: version == PullVersion)),
             AttemptsMax = reader.VarInt(RouteLimits.AttemptsMaxMax),
             RetryForMs = reader.VarI64(),
             BackoffInitialMs = reader.VarInt(RouteLimits.BackoffMsMax),
@@ -90,8 +99,14 @@ public static class RouteCodec
             Authorities = ReadText(ref reader, RouteLimits.PemBytesMax),
             ClientCertificate = ReadText(ref reader, RouteLimits.PemBytesMax),
             Secrets = ReadSecrets(ref reader),
-            OnDead = version == OnDeadVersion ? reader.Route() : default,
+            OnDead = version == FormatVersion ? default : reader.Route(mayBeEmpty: version == PullVersion),
+            LeaseMs = version == PullVersion ? reader.VarInt(RouteLimits.LeaseMsMax) : 0,
         };
+        if (version == PullVersion && !route.IsPull)
+        {
+            reader.Fail();
+        }
+
         return reader.Failed ? null : route;
     }
 
@@ -118,8 +133,8 @@ public static class RouteCodec
         !route.Key.IsEmpty
         && (route.OnDead.IsEmpty || route.OnDead.Database == route.Key.Database)
         && route.Mode is DeliveryMode.AtLeastOnce or DeliveryMode.AtMostOnce
-        && IsText(route.WebhookUrl, 1, RouteLimits.WebhookUrlBytesMax)
-        && IsIn(route.TimeoutMs, 1, RouteLimits.TimeoutMsMax)
+        && (route.IsPull ? IsValidPull(route) : IsText(route.WebhookUrl, 1, RouteLimits.WebhookUrlBytesMax))
+        && IsIn(route.TimeoutMs, 1, TimeoutMsMaxOf(route.IsPull))
         && IsIn(route.AttemptsMax, 1, RouteLimits.AttemptsMaxMax)
         && route.RetryForMs is >= 1 and <= RouteLimits.RetryForMsMax
         && IsIn(route.BackoffInitialMs, 0, RouteLimits.BackoffMsMax)
@@ -133,6 +148,15 @@ public static class RouteCodec
         && IsIn(route.Secrets.Count, 0, RouteLimits.SecretsMax)
         && AreSecretsValid(route.Secrets)
         && BytesOf(route) <= RouteLimits.RouteBytesMax;
+
+    /// <summary>A share of <see cref="Route.Concurrency"/> belongs to a process, but a lease outlives the process.
+    /// </summary>
+    private static bool IsValidPull(Route route) =>
+        route is { WebhookUrl: "", Concurrency: 0, Headers.Count: 0, Secrets.Count: 0 }
+        && route is { Authorities: "", ClientCertificate: "" }
+        && IsIn(route.LeaseMs, RouteLimits.LeaseMsMin, RouteLimits.LeaseMsMax);
+
+    private static int TimeoutMsMaxOf(bool isPull) => isPull ? RouteLimits.PullTimeoutMsMax : RouteLimits.TimeoutMsMax;
 
     private static int BytesOf(string text) => System.Text.Encoding.UTF8.GetByteCount(text);
 

@@ -3,7 +3,8 @@ namespace TimeMachine.Core.Catalog;
 /// <summary>A change of some fields of a route. It is applied to the route's current state, so two edits of different
 /// fields never undo each other.</summary>
 /// <param name="Values">The new values. A header with an empty value keeps its current value. Each empty secret is
-/// replaced by the next of the route's current secrets. An initial backoff of 0 selects the default.</param>
+/// replaced by the next of the route's current secrets. An initial backoff of 0 selects the default. They
+/// always have the type of the route, even if the lease is not set.</param>
 /// <param name="Fields">The fields to set.</param>
 public readonly record struct RouteEdit(Route Values, RouteFields Fields)
 {
@@ -12,8 +13,13 @@ public readonly record struct RouteEdit(Route Values, RouteFields Fields)
     /// <param name="edited">The new route, still with the revisions of <paramref name="present"/>.</param>
     public RouteEditProblem TryApply(Route? present, out Route edited)
     {
-        var old = present ?? new Route { Key = Values.Key, WebhookUrl = "" };
+        var old = present ?? new Route { Key = Values.Key, WebhookUrl = "", LeaseMs = Values.LeaseMs };
         edited = WithRequest(WithPolicy(old));
+        if (old.IsPull != Values.IsPull)
+        {
+            return RouteEditProblem.OtherType;
+        }
+
         var headers = old.Headers;
         if (Has(RouteFields.Headers) && !TryMergeHeaders(old, out headers))
         {
@@ -51,6 +57,7 @@ public readonly record struct RouteEdit(Route Values, RouteFields Fields)
             IsPaused = Has(RouteFields.IsPaused) ? Values.IsPaused : old.IsPaused,
             PrefersNew = Has(RouteFields.PrefersNew) ? Values.PrefersNew : old.PrefersNew,
             OnDead = Has(RouteFields.OnDead) ? Values.OnDead : old.OnDead,
+            LeaseMs = Has(RouteFields.LeaseMs) ? Values.LeaseMs : old.LeaseMs,
         };
     }
 

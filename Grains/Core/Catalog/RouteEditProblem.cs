@@ -20,4 +20,7 @@ public enum RouteEditProblem
 
     /// <summary>A field is outside its limits. The API checks each field, so no client sees this.</summary>
     OutOfRange = 5,
+
+    /// <summary>The edit would turn a webhook route into a pull route, or the reverse.</summary>
+    OtherType = 6,
 }

@@ -22,5 +22,6 @@ public enum RouteFields
     ClientCertificate = 1 << 14,
     Secrets = 1 << 15,
     OnDead = 1 << 16,
-    All = (1 << 17) - 1,
+    LeaseMs = 1 << 17,
+    All = (1 << 18) - 1,
 }

@@ -9,6 +9,15 @@ public static class RouteLimits
     /// <summary>The longest timeout of an attempt, in ms; the minimum is 1.</summary>
     public const int TimeoutMsMax = 60_000;
 
+    /// <summary>The longest timeout of an attempt on a pull route, in ms: a day.</summary>
+    public const int PullTimeoutMsMax = 86_400_000;
+
+    /// <summary>The shortest lease, in ms.</summary>
+    public const int LeaseMsMin = 1_000;
+
+    /// <summary>The longest lease, in ms: an hour.</summary>
+    public const int LeaseMsMax = 3_600_000;
+
     /// <summary>The maximum of <see cref="Route.AttemptsMax"/>; the minimum is 1.</summary>
     public const int AttemptsMaxMax = 1_000;
 

@@ -73,4 +73,10 @@ public enum AttemptError : byte
 
     /// <summary>The node does not have the key for the route's credentials.</summary>
     RouteKeyMissing = 23,
+
+    /// <summary>A worker neither extended nor settled its lease in time.</summary>
+    LeaseExpired = 24,
+
+    /// <summary>A worker reported a failure.</summary>
+    Worker = 25,
 }

@@ -34,6 +34,8 @@ public enum JobCommandKind : byte
     AdvanceOperation = 26,
     BackfillRun = 27,
     Restart = 28,
+    ExtendClaim = 29,
+    SettleLease = 30,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -85,7 +87,7 @@ public abstract record JobCommand
             JobCommandKind.RunNow => RescheduleJob.Read<RunJobNow>(head, ref reader),
             JobCommandKind.Redrive => RedriveJob.Read(head, ref reader),
             JobCommandKind.Claim => ClaimJob.Read(head, ref reader),
-            JobCommandKind.Outcome => RecordOutcome.Read(head, ref reader),
+            JobCommandKind.Outcome => RecordOutcome.Read<RecordOutcome>(head, ref reader),
             JobCommandKind.Expire => EndJob.Read<ExpireJob>(head, ref reader),
             JobCommandKind.RouteGone => EndJob.Read<EndJobWithoutRoute>(head, ref reader),
             JobCommandKind.Refile => RefileJob.Read(head, ref reader),
@@ -107,6 +109,8 @@ public abstract record JobCommand
             JobCommandKind.PutOperation => PutOperation.Read(head, ref reader),
             JobCommandKind.AdvanceOperation => AdvanceOperation.Read(head, ref reader),
             JobCommandKind.Restart => RestartVNode.Read(head, ref reader),
+            JobCommandKind.ExtendClaim => ExtendClaim.Read(head, ref reader),
+            JobCommandKind.SettleLease => SettleLease.Read(head, ref reader),
             _ => null,
         };
         return reader.Failed ? null : command;

@@ -6,6 +6,7 @@ namespace TimeMachine.Core.Jobs;
 internal static class JobFields
 {
     private const int AttemptsMax = 1_024;
+    private const int MessageFlag = 0x80;
 
     public static JobKey Key(this ref ByteReader reader, bool mayBeEmpty = false)
     {
@@ -97,15 +98,30 @@ internal static class JobFields
         List<AttemptRecord>? attempts = null;
         for (var count = reader.VarInt(AttemptsMax); count > 0 && !reader.Failed; count--)
         {
-            (attempts ??= []).Add(new AttemptRecord(
-                reader.VarInt(),
-                reader.Time(),
-                reader.U16(),
-                (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
-                reader.VarInt()));
+            (attempts ??= []).Add(reader.Attempt());
         }
 
         return attempts ?? (IReadOnlyList<AttemptRecord>)[];
+    }
+
+    /// <summary>Reads the message of a failure; null if it is empty.</summary>
+    public static string? Message(this ref ByteReader reader)
+    {
+        var bytes = reader.Bytes(AttemptRecord.MessageBytesMax);
+        if (!System.Text.Unicode.Utf8.IsValid(bytes))
+        {
+            reader.Fail();
+        }
+
+        return bytes.IsEmpty ? null : System.Text.Encoding.UTF8.GetString(bytes);
+    }
+
+    /// <summary>Writes the message of a failure. A longer one is cut after its last whole character.</summary>
+    public static void Message(this ByteWriter writer, string? message)
+    {
+        Span<byte> bytes = stackalloc byte[AttemptRecord.MessageBytesMax];
+        System.Text.Unicode.Utf8.FromUtf16(message, bytes, out _, out var length);
+        writer.Bytes(bytes[..length]);
     }
 
     public static void Optional(this ByteWriter writer, CommandNumber? number)
@@ -126,8 +142,28 @@ internal static class JobFields
             writer.VarInt(attempt.Number);
             writer.VarI64(attempt.At.Value);
             writer.U16(attempt.HttpStatus);
-            writer.U8((byte)attempt.Error);
+            writer.U8((byte)((byte)attempt.Error | (attempt.Message is null ? 0 : MessageFlag)));
             writer.VarInt(attempt.DurationMs);
+            if (attempt.Message is not null)
+            {
+                writer.Message(attempt.Message);
+            }
         }
+    }
+
+    private static AttemptRecord Attempt(this ref ByteReader reader)
+    {
+        var (number, at, status, flags) = (reader.VarInt(), reader.Time(), reader.U16(), reader.U8());
+        var (error, hasMessage) = ((AttemptError)(flags & ~MessageFlag), (flags & MessageFlag) != 0);
+        var attempt = new AttemptRecord(number, at, status, error, reader.VarInt())
+        {
+            Message = hasMessage ? reader.Message() : null,
+        };
+        if (error > AttemptErrorText.Last || (hasMessage && attempt.Message is null))
+        {
+            reader.Fail();
+        }
+
+        return attempt;
     }
 }

@@ -85,4 +85,14 @@ public enum OutcomeKind : byte
 /// <summary>An attempt in a job's history. Numbers begin at 1. <c>At</c> is the time of the request, or else of the
 /// claim. The status is 0 if there was no response.</summary>
 public readonly record struct AttemptRecord(
-    int Number, UnixMs At, ushort HttpStatus, AttemptError Error, int DurationMs);
+    int Number, UnixMs At, ushort HttpStatus, AttemptError Error, int DurationMs)
+{
+    /// <summary>The longest <see cref="Message"/>, in UTF-8 bytes.</summary>
+    public const int MessageBytesMax = 1_024;
+
+    /// <summary>The worker's description of the failure; null for none. It is never empty.</summary>
+    public string? Message { get; init; }
+
+    /// <summary>Whether older versions cannot read the record; see <see cref="FeatureLevel.Pull"/>.</summary>
+    public bool IsOfWorker => Message is not null || Error >= AttemptError.LeaseExpired;
+}

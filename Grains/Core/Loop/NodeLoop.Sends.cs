@@ -31,6 +31,11 @@ public sealed partial class NodeLoop
             }
         }
 
+        foreach (var attempt in _output.WorkerAttempts)
+        {
+            _outlets.Record(attempt);
+        }
+
         while (_waitingToWrite.TryPeek(out var request, out var at) && at <= Now.Value)
         {
             _waitingToWrite.Dequeue();

@@ -20,6 +20,7 @@ public sealed partial class NodeCore
     private readonly SystemLeader _systemLeader;
     private readonly Quotas _quotas;
     private readonly Handovers _handovers;
+    private readonly Polls _polls;
     private readonly VNodeCalls _vnodeCalls;
     private readonly SystemCalls _systemCalls;
 
@@ -37,14 +38,19 @@ public sealed partial class NodeCore
         var deletions = new RouteDeletions(_node, _systemLeader);
         var routeWaits = new RouteWaits(_node);
         var limitedWrites = new LimitedWrites(_node);
+        var (leases, post) = (new Leases(_node), new PullPost(_node));
+        _polls = new Polls(_node, post);
         _quotas = new Quotas(_node, limitedWrites);
-        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites);
+        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions);
 
         // The duties get each event in this order.
         _duties.Start(
             new Schedules(_node),
             _triggers,
+            leases,
+            new JobOffers(_node, _triggers, leases, post),
+            _polls,
             new SystemFollower(_node, _systemLeader),
             _systemLeader,
             deletions,
@@ -105,6 +111,16 @@ public sealed partial class NodeCore
             _vnodeCalls.Serve(token, group, call, now, output);
         }
     }
+
+    /// <inheritdoc cref="Polls.Open"/>
+    public void Pull(ulong token, PollRequest poll, MonoMs now, NodeOutput output) =>
+        _polls.Open(token, poll, now, output);
+
+    /// <inheritdoc cref="Polls.End"/>
+    public void EndPoll(ulong token, NodeOutput output) => _polls.End(token, output);
+
+    /// <inheritdoc cref="Polls.Stop"/>
+    public void StopPolls(NodeOutput output) => _polls.Stop(output);
 
     /// <inheritdoc cref="TriggerEngine.BeginSend"/>
     public SendAnswer BeginSend(GroupId group, CommandNumber claim, MonoMs now) =>

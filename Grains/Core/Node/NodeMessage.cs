@@ -28,6 +28,12 @@ public enum NodeMessageKind : byte
 
     /// <summary>A question for the usage of one database, or its answer; see UsageCheck.</summary>
     UsageCheck = 8,
+
+    /// <summary>A node with polls watches a route, or grants free slots; see PullDemand.</summary>
+    PullDemand = 9,
+
+    /// <summary>A node announces the due jobs of a route, or hands them over; see PullSupply.</summary>
+    PullSupply = 10,
 }
 
 /// <summary>A message between nodes outside Raft. It may be lost or duplicated. For permits, <paramref name="Group"/>
@@ -43,8 +49,9 @@ public readonly record struct NodeMessage(
     /// <summary>Returns the lowest feature level at which a kind may be sent.</summary>
     public static FeatureLevel LevelOf(NodeMessageKind kind)
     {
-        Invariant.Require(kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.UsageCheck);
-        return kind == NodeMessageKind.UsageCheck ? FeatureLevel.UsageChecks
+        Invariant.Require(kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.PullSupply);
+        return kind >= NodeMessageKind.PullDemand ? FeatureLevel.Pull
+            : kind == NodeMessageKind.UsageCheck ? FeatureLevel.UsageChecks
             : kind == NodeMessageKind.OpenAttempts ? FeatureLevel.OpenAttempts
             : FeatureLevel.First;
     }
@@ -91,7 +98,7 @@ public readonly record struct NodeMessage(
         }
 
         message = new NodeMessage(kind, from, group, replica, bytes.Slice(start, length)) { Level = level };
-        var isKnown = kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.UsageCheck;
+        var isKnown = kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.PullSupply;
         return isKnown ? ErrorCode.None : ErrorCode.MalformedFormat;
     }
 }

@@ -37,6 +37,10 @@ public sealed record NodeOptions
     /// <summary>The most client calls that may be open on a node; more are refused with Overloaded.</summary>
     public int CallsMax { get; init; } = 65_536;
 
+    /// <summary>The most polls of workers that may wait on a node. A database may have as many as are still free.
+    /// More are refused with Overloaded.</summary>
+    public int PollsMax { get; init; } = 8_192;
+
     /// <summary>The memory for the recent changes of jobs, in bytes. At the limit, the oldest are dropped.</summary>
     public long ChangeBytesMax { get; init; } = 64 << 20;
 

@@ -14,6 +14,9 @@ public readonly record struct CallAnswer(ulong Token, JobAnswer Answer, NodeId L
 /// <summary>A message to another node, outside of Raft.</summary>
 public readonly record struct NodeEnvelope(NodeId To, byte[] Bytes);
 
+/// <summary>A job that has left for a worker, or with a <paramref name="Result"/>, the end of that attempt.</summary>
+public readonly record struct WorkerAttempt(RouteKey Route, JobKey Key, long LatenessMs, AttemptResult? Result = null);
+
 /// <summary>The output of a node's turn or of applying entries, as plain data. The lists are reused.</summary>
 public sealed class NodeOutput
 {
@@ -28,6 +31,9 @@ public sealed class NodeOutput
     /// <summary>Claimed attempts. The sender connects, calls BeginSend, and writes if permitted.</summary>
     public List<ReadySend> Sends { get; } = [];
 
+    /// <summary>The attempts of workers that have begun or ended, for metrics.</summary>
+    public List<WorkerAttempt> WorkerAttempts { get; } = [];
+
     /// <summary>Groups to checkpoint; completed by OnCheckpointEnded.</summary>
     public List<GroupId> Checkpoints { get; } = [];
 
@@ -41,6 +47,7 @@ public sealed class NodeOutput
         Answers.Clear();
         Messages.Clear();
         Sends.Clear();
+        WorkerAttempts.Clear();
         Checkpoints.Clear();
         Damaged.Clear();
     }

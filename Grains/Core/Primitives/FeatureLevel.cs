@@ -66,6 +66,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>Logs may hold entries of format 1. A migration from that format begins at this level.</summary>
     public static readonly FeatureLevel OldEntries = new(2);
 
+    /// <summary>Workers pull the jobs of a route, under leases. Below this level no such route can be created.
+    /// </summary>
+    public static readonly FeatureLevel Pull = new(3);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(3);
 

@@ -71,6 +71,12 @@ internal sealed class ClaimRecord
     /// <summary>The route's send window at the time of the claim; null for inherited claims.</summary>
     public SendWindow? Window { get; init; }
 
+    /// <summary>When a claim for a worker is checked next, once it is committed.</summary>
+    public MonoMs HandOverAt { get; set; }
+
+    /// <summary>The first lease, in ms; 0 for a webhook.</summary>
+    public int LeaseMs => Route is { IsPull: true } ? Math.Min(Route.LeaseMs, Route.TimeoutMs) : 0;
+
     /// <summary>The number of the hold that this claim probes; 0 if it is not a probe.</summary>
     public int Probe { get; init; }
 

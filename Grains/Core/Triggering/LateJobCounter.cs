@@ -32,20 +32,17 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
 
     private LateReason ReasonOf(RouteQueue queue)
     {
-        if (!queue.IsActive)
+        if (!queue.IsActive || !queue.Database.IsFull(queue.Pool))
         {
-            return queue.WaitsFor;
-        }
-
-        if (!queue.Database.IsFull(queue.Pool))
-        {
-            return LateReason.None;
+            // A pull route is active for a moment after each grant. Its backlog is still not this node's fault.
+            var reason = queue.IsActive ? LateReason.None : queue.WaitsFor;
+            return reason == LateReason.None && queue.IsPull ? LateReason.NoWorker : reason;
         }
 
         // If a database has no claims and no room, other databases are using the node's claims.
-        return queues.Shares.IsFull || queue.Database.Claims.Total == 0
-            ? LateReason.NodeFull
-            : LateReason.DatabaseShare;
+        var claims = queue.Database.Claims;
+        var isNodeFull = queue.IsPull ? claims.Leased == 0 : queues.Shares.IsFull || claims.Total == 0;
+        return isNodeFull ? LateReason.NodeFull : LateReason.DatabaseShare;
     }
 
     private void AddQueued(LateJobs late, RouteQueue queue, LateReason reason)

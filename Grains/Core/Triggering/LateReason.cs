@@ -32,4 +32,7 @@ public enum LateReason : byte
 
     /// <summary>Almost all claims of the node are in use.</summary>
     NodeFull = 9,
+
+    /// <summary>No worker of its pull route has a free slot, or none is connected.</summary>
+    NoWorker = 10,
 }

@@ -17,6 +17,7 @@ internal sealed class LedGroups(TriggerContext context)
     {
         var group = new LedGroup(id, term, ViewOf(voterNodes), dueFloor);
         _led.Add(id, group);
+        context.LedCount = _led.Count;
         return group;
     }
 
@@ -24,6 +25,7 @@ internal sealed class LedGroups(TriggerContext context)
     {
         group.IsOver = true;
         _led.Remove(group.Id);
+        context.LedCount = _led.Count;
         DropView(group.Clock);
     }
 

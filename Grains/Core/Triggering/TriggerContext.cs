@@ -24,6 +24,9 @@ internal sealed class TriggerContext(
 
     public MonoMs Now { get; set; }
 
+    /// <summary>The number of groups that the node leads.</summary>
+    public int LedCount { get; set; }
+
     /// <summary>Whether another turn must follow at once.</summary>
     public bool HasNews { get; set; }
 

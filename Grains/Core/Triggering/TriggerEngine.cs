@@ -44,6 +44,7 @@ public sealed class TriggerEngine
         _due = new DueJobs(_context, _groups, _outbox, _queues);
         _claims = new OpenClaims(_context, _outbox, _queues, _due);
         _admission = new Admission(_context, _outbox, _queues, _due, _claims);
+        Pull = new PullRoutes(_context, _queues, _due.Waiting, _claims);
     }
 
     /// <summary>Totals since the start.</summary>
@@ -68,12 +69,18 @@ public sealed class TriggerEngine
     /// <summary>The number of claims that hold a slot of the node.</summary>
     public int ClaimCount => _queues.Shares.ClaimCount;
 
+    /// <inheritdoc cref="PullRoutes.LeaseCount"/>
+    public int LeaseCount => Pull.LeaseCount;
+
     /// <summary>Whether this node has a claim from an earlier term whose outcome is not applied yet. An outcome stops
     /// counting after <see cref="TriggerOptions.ForwardTries"/>.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;
 
     /// <summary>When <see cref="Advance"/> must be called again, unless an input arrives earlier.</summary>
     public MonoMs NextDeadline => _context.HasNews ? _context.Now : _nextDeadline;
+
+    /// <summary>The jobs of pull routes leave through this part instead of the sender.</summary>
+    internal PullRoutes Pull { get; }
 
     /// <summary>The timers of claims in memory, including stale ones.</summary>
     internal int ClaimTimerCount => _claims.TimerCount;
@@ -313,6 +320,9 @@ public sealed class TriggerEngine
 
         return ids;
     }
+
+    /// <summary>Returns the due time of the oldest job that waits for a worker of a route; null if none does.</summary>
+    public UnixMs? OldestDueOf(RouteKey route) => Pull.SupplyOf(route) is { Count: > 0 } jobs ? jobs.OldestDue : null;
 
     /// <summary>Returns the send time of the last job that a route's recipient accepted from this node. Returns 0 if it
     /// has accepted none since the route last changed.</summary>

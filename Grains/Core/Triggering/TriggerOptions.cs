@@ -35,6 +35,13 @@ public sealed record TriggerOptions
     /// <summary>The maximum number of unsettled claims, including proposed ones. Each may need a connection.</summary>
     public int ClaimsMax { get; init; } = 4_096;
 
+    /// <summary>The maximum number of jobs that workers hold. One database gets at most half of it.</summary>
+    public int LeasesMax { get; init; } = 16_384;
+
+    /// <summary>The same limit for each vnode that the node leads. It leaves half of
+    /// <see cref="Jobs.JobOptions.ClaimsMax"/> to webhooks.</summary>
+    public int LeasesPerVNodeMax { get; init; } = 4_096;
+
     /// <summary>The maximum number of claims, and so of connections, per route.</summary>
     public int ConnectionsPerRouteMax { get; init; } = 256;
 

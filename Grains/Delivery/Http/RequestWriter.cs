@@ -1,4 +1,3 @@
-using System.Globalization;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Triggering;
 
@@ -13,7 +12,7 @@ internal sealed class RequestWriter(string cluster, TimeProvider time)
     public RequestBuffer Write(in SendRequest attempt, RouteTarget target, string trace)
     {
         var request = new RequestBuffer(target.Head.Length + HeadBytes + attempt.Content.Meta.Length);
-        var id = IdOf(attempt);
+        var id = WebhookIds.Of(cluster, attempt.Group, attempt.Version, attempt.Salt);
         var seconds = time.GetUtcNow().ToUnixTimeSeconds();
         request.Add(target.Head.Span);
         request.AddHeader("webhook-id: "u8, id);
@@ -44,16 +43,5 @@ internal sealed class RequestWriter(string cluster, TimeProvider time)
         request.Add("\r\n"u8);
         request.Add(attempt.Content.Meta.Span);
         return request;
-    }
-
-    /// <summary>Returns the idempotency key, which all attempts of a job's version share. Versions are log positions,
-    /// which start over in a new cluster and after a restore. The salt keeps the key unique even then. A job of
-    /// format 1 has no salt, and keeps the key that its recipient may already know.</summary>
-    private string IdOf(in SendRequest attempt)
-    {
-        var (vnode, version) = (attempt.Group.VNode.Value, attempt.Version.Value);
-        return attempt.Salt == 0
-            ? string.Create(CultureInfo.InvariantCulture, $"{cluster}_{vnode}_{version}")
-            : string.Create(CultureInfo.InvariantCulture, $"{cluster}_{vnode}_{version}_{attempt.Salt:x16}");
     }
 }

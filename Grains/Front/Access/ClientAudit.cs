@@ -13,11 +13,11 @@ internal sealed partial class ClientAudit(NodeServiceOptions options, ILoggerFac
     private const string None = "-";
     private readonly ILogger _log = loggers.CreateLogger(options.AuditCategory);
 
-    /// <summary>Returns whether a call is audited. Only reads and calls for jobs and schedules are not, so a new
-    /// method is audited by default.</summary>
+    /// <summary>Returns whether a call is audited. Only reads and calls for jobs, schedules and workers are
+    /// not, so a new method is audited by default.</summary>
     public static bool Covers(IInvokable call) =>
         call.GetInterfaceType() is var called && called != typeof(IJobsGrain) && called != typeof(ISchedulesGrain)
-        && called.Assembly == typeof(IJobsGrain).Assembly
+        && called != typeof(IWorkersGrain) && called.Assembly == typeof(IJobsGrain).Assembly
         && call.GetMethodName() is not (nameof(IRoutesGrain.GetAsync) or nameof(IRoutesGrain.ListAsync)
             or nameof(IClusterGrain.DescribeAsync) or nameof(IBackupGrain.ReadAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync)

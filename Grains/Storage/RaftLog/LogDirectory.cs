@@ -201,7 +201,7 @@ public sealed class LogDirectory : IDisposable
         }
     }
 
-    /// <summary>Syncs after each step. One large sync would delay the log's own syncs, and with them all jobs.</summary>
+    /// <summary>Syncs after each step. One large sync would delay the log's own syncs, and so all jobs.</summary>
     private void WriteZeros(IStorageFile file)
     {
         var zeros = new byte[Math.Min(ZeroBytes, _segmentBytes)];

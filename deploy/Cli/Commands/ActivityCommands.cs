@@ -82,6 +82,7 @@ internal sealed class ActivityCommands(Session session)
         if (session.Output.IsTable)
         {
             await session.Output.WriteListAsync(activity.GetProperty("routes"), Columns);
+            NoteWorkers(activity.GetProperty("routes"));
         }
         else
         {
@@ -92,5 +93,19 @@ internal sealed class ActivityCommands(Session session)
             ? null
             : "Attempts may be missing: a node did not respond, has stopped in this hour, or tracks too many routes.");
         return ExitStatus.Done;
+    }
+
+    private void NoteWorkers(JsonElement routes)
+    {
+        foreach (var route in routes.EnumerateArray())
+        {
+            if (route.TryGetProperty("workers", out var workers))
+            {
+                var names = workers.GetArrayLength() == 0
+                    ? "no worker is connected"
+                    : string.Join(", ", workers.EnumerateArray());
+                session.Note($"Workers of {route.GetProperty("id")}: {names}");
+            }
+        }
     }
 }

@@ -49,8 +49,9 @@ internal static class KeyCommands
 
               tm key create checkout --scope read:shop --scope write:shop
 
-            The scopes are read:DB (read jobs and routes), write:DB (change jobs), admin:DB (change routes),
-            cluster:read and cluster:admin. * instead of DB means all databases. No scope includes another one.
+            The scopes are read:DB (read jobs and routes), write:DB (change jobs), work:DB (pull jobs),
+            admin:DB (change routes, and pull jobs), cluster:read and cluster:admin. * instead of DB means all
+            databases. No scope includes another one, except that admin includes work.
             """,
             [name, .. fields],
             () => session.ShowAsync(new(HttpMethod.Post, "/key", Field.ObjectOf(

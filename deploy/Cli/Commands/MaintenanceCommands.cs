@@ -68,7 +68,7 @@ internal sealed class MaintenanceCommands(Session session)
     private async Task<int> EndDrainAsync()
     {
         var done = await session.SendAsync(new(HttpMethod.Delete, StopWatcher.PathOf(Node, "drain")));
-        session.Output.WriteResult($"{Node} is not drained.", done);
+        session.Output.WriteResult($"{Node} may lead vnodes again.", done);
         return ExitStatus.Done;
     }
 

@@ -13,6 +13,11 @@ internal sealed class RouteCommands(Session session)
 
     private readonly Symbols _shared = new(session);
     private readonly Argument<string> _id = new("route") { Description = "The route's id, such as hook" };
+    private readonly Option<bool> _pull = new("--pull")
+    {
+        Description = "Workers pull the jobs, for example with 'tm work'. Replaces --webhook-url",
+    };
+
     private readonly Field[] _settings =
     [
         Field.List(
@@ -24,7 +29,8 @@ internal sealed class RouteCommands(Session session)
         Field.List("--header", "headers", "'Name: value'", "A header of each request. May be repeated", HeaderOf),
         Field.Choice("--method", "method", "Default: POST", "POST", "PUT", "PATCH"),
         Field.Choice("--mode", "mode", "Default: at_least_once", "at_least_once", "at_most_once"),
-        Field.Duration("--timeout", "timeout_ms", "How long the recipient may take. Default: 10s"),
+        Field.Duration("--timeout", "timeout_ms", "How long an attempt may take. Default: 10s, or 1h with --pull"),
+        Field.Duration("--lease", "lease_ms", "With --pull: the first lease of a job. Default: 5s"),
         Field.Number(
             "--attempts-max",
             "attempts_max",
@@ -69,29 +75,46 @@ internal sealed class RouteCommands(Session session)
 
     private Command Set()
     {
-        Field[] fields = [Address().AsRequired(), .. _settings];
+        Field[] fields = [Address(), .. _settings];
         return session.Command(
             "set",
             """
             Create a route, or replace its settings
 
               tm route set shop hook --webhook-url https://shop.example/hook --secret whsec_...
+              tm route set shop reports --pull --timeout 6h
 
             Settings that you leave out get their defaults. Secrets, headers, certificates and a pause are kept.
             """,
-            [_shared.Database, _id, .. fields, _shared.IfVersion],
-            () => ChangeAsync(HttpMethod.Put, Path, Field.BodyOf(session, fields)));
+            [_shared.Database, _id, _pull, .. fields, _shared.IfVersion],
+            () => ChangeAsync(HttpMethod.Put, Path, Field.ObjectOf(ReadRoute(fields))));
     }
 
     private Command CreateRoute()
     {
-        Field[] fields = [Address().AsRequired(), .. _settings];
+        Field[] fields = [Address(), .. _settings];
         return session.Command(
             "create",
             "Create a route. Fails if a different one has this id",
-            [_shared.Database, _id, .. fields],
+            [_shared.Database, _id, _pull, .. fields],
             () => ChangeAsync(HttpMethod.Post, Routes, Field.ObjectOf(
-                Field.Read(session, fields).Append(new("id", Values.Quoted(session.Get(_id)))))));
+                ReadRoute(fields).Append(new("id", Values.Quoted(session.Get(_id)))))));
+    }
+
+    private Dictionary<string, string> ReadRoute(Field[] fields)
+    {
+        var body = Field.Read(session, fields);
+        if (session.Get(_pull) == body.ContainsKey("webhook_url"))
+        {
+            throw new FormatException("Either --webhook-url or --pull is required, but not both.");
+        }
+
+        if (session.Get(_pull))
+        {
+            body["type"] = Values.Quoted("pull");
+        }
+
+        return body;
     }
 
     private Command Update()
@@ -127,7 +150,8 @@ internal sealed class RouteCommands(Session session)
         "List the routes of a database",
         [_shared.Database, _shared.Limit],
         () => _shared.ListAsync(
-            session.ListAsync(Routes, "routes"), "id", "webhook_url", "paused", "mode", "concurrency", "rate_per_s"));
+            session.ListAsync(Routes, "routes"),
+            "id", "webhook_url", "paused", "mode", "concurrency", "rate_per_s", "type"));
 
     private Command Test()
     {

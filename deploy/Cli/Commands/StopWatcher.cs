@@ -39,7 +39,7 @@ internal sealed class StopWatcher(Session session, string node, TimeSpan timeout
             if (!isQuiet && Time.GetElapsedTime(printed) > LineEvery)
             {
                 printed = Time.GetTimestamp();
-                session.Note("  " + state);
+                session.Note("  Waiting: " + state);
             }
         }
     }

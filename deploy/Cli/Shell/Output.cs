@@ -94,7 +94,8 @@ internal sealed class Output(TextWriter writer, string format)
             : null;
 
     private static string? ErrorOf(JsonElement attempt) => attempt.TryGetProperty("error", out var error)
-        ? attempt.TryGetProperty("status", out var status) ? $"status {status}" : Printable($"{error}")
+        ? attempt.TryGetProperty("status", out var status) ? $"status {status}" : Printable(
+            attempt.TryGetProperty("message", out var message) ? $"{error}: {message}" : $"{error}")
         : null;
 
     private static string JsonOf(JsonElement value) => PrintableText.Escape(value.GetRawText());

@@ -22,7 +22,11 @@ public sealed class OpenApiTests : IAsyncLifetime
 
     private ApiHost _host = null!;
 
-    public async ValueTask InitializeAsync() => _host = await ApiHost.StartAsync();
+    public async ValueTask InitializeAsync()
+    {
+        _host = await ApiHost.StartAsync();
+        await _host.SendAsync("PUT", "/route/demo/swagger-work", """{"type":"pull"}""");
+    }
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 

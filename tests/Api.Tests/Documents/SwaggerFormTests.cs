@@ -11,10 +11,12 @@ public sealed partial class SwaggerFormTests(RealCluster cluster) : IClassFixtur
 {
     private const string DocumentPath = "/swagger/v1/swagger.json";
 
-    /// <summary>An example that would succeed would change something that exists, or needs a dead job.</summary>
+    /// <summary>An example that would succeed would change something that exists, or needs a dead job or a pull
+    /// route.</summary>
     private static readonly Dictionary<string, (int, string)> Refused = new()
     {
         ["redriveJob"] = (409, "E008"),
+        ["pullJobs"] = (404, "E010"),
         ["getOperation"] = (404, "E080"),
         ["stopOperation"] = (404, "E080"),
         ["configureCluster"] = (409, "E030"),

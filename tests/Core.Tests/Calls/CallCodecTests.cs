@@ -45,6 +45,15 @@ public sealed class CallCodecTests
         new SearchVNode(SearchCodecTests.Query),
         new ChangeOperation(SearchCodecTests.Spec) { SeenStart = new CommandNumber(3) },
         new SystemCall(NodeWorld.Delete(request: 4)),
+        new ExtendLease { Key = Key, Lease = new LeaseId(Route, new(1), new(2), Salt: 3), LeaseMs = 4 },
+        new EndLease
+        {
+            Key = Key,
+            Lease = new LeaseId(Route, new(1), new(2), Salt: 3),
+            Result = WorkResult.Retry,
+            DelayMs = 4,
+            Message = "no",
+        },
     ];
 
     private static readonly JobView Job = new()
@@ -73,6 +82,7 @@ public sealed class CallCodecTests
                 new ListPage<BackupRow>([new BackupRow(Key, JobState.Claimed, new UnixMs(1), new byte[] { 2 })], Key),
                 SearchCodecTests.Result,
                 SearchCodecTests.Result.Operations[0],
+                new LeaseView(LeaseStatus.Cancelled, LeaseMs: 5),
             ];
             var refusal = new JobAnswer(ErrorCode.TooLate, new CommandNumber(5), JobState.Retrying)
             {
@@ -101,7 +111,9 @@ public sealed class CallCodecTests
 
         var sent = kinds.Where(
             kind => kind.IsSubclassOf(typeof(GroupCall)) || kind.IsAssignableTo(typeof(IAnswerBody)));
-        Assert.Empty(sent.Select(type => type.Name).Except(sampled));
+
+        // A poll is answered by the node at which it has arrived.
+        Assert.Equal([nameof(Core.Node.PulledJobs)], sent.Select(type => type.Name).Except(sampled));
     }
 
     [Fact]

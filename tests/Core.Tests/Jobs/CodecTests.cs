@@ -21,7 +21,7 @@ public sealed class CodecTests
         }
 
         var all = Samples().Concat(ScheduleCodecTests.Samples).Concat(Search.SearchCodecTests.Samples)
-            .Append(BackfillTests.Sample).Append(Recovery.MajorityRecoveryTests.Sample);
+            .Append(BackfillTests.Sample).Append(Recovery.MajorityRecoveryTests.Sample).Concat(LeaseCodecTests.Samples);
         Assert.Equal(Enum.GetValues<JobCommandKind>(), all.Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }

@@ -23,7 +23,7 @@ public sealed partial class LevelGateTests
         JobCommandKind: Create Upsert Cancel RunNow Redrive Claim Outcome Expire RouteGone Refile
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
-          BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3
+          BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
         JobCommand: Time RequestId Terms
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -31,7 +31,9 @@ public sealed partial class LevelGateTests
         WriteJob: Salt TriggerTime Content RouteRevision Fingerprint
         RescheduleJob: Salt TriggerTime RouteRevision
         ClaimJob: Attempt Route RouteRevision RouteCreated Mode TimeoutMs AttemptsMax RetryForMs Due SendBy Supersedes
-          OnDead=1
+          OnDead=1 LeaseMs=3
+        ExtendClaim: Claim LeaseMs
+        SettleLease: Route Salt Message
         OnDeadTerms: Route VNodeCount
         RecordOutcome: Claim Outcome At HttpStatus Error DurationMs Due WroteNothing
         RefileJob: ToBacklog
@@ -76,6 +78,13 @@ public sealed partial class LevelGateTests
         ScheduleView: Key Row
         SearchVNode: Query
         ChangeOperation: Spec IsStop SeenStart=2
+        LeaseCall: Lease
+        LeaseId: Route Version Claim Salt
+        ExtendLease: LeaseMs
+        LeaseView: Status LeaseMs
+        LeaseStatus: Held Cancelled TimedOut
+        EndLease: Result DelayMs Message
+        WorkResult: Done Retry Dead Release
         SystemCall: Command
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
           HasSameContent UnfinishedCount RestoredCount Body
@@ -85,14 +94,14 @@ public sealed partial class LevelGateTests
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests RetentionShiftMs
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
-          Place IsStopped Route RowState OnDead
+          Place IsStopped Route RowState OnDead LeaseMs
         JobState: Scheduled Claimed Retrying Delivered Dead Unknown Cancelled Expired
         DeliveryMode: RouteDefault AtLeastOnce AtMostOnce
         OutcomeKind: Complete Retry Dead Unknown Release Abandon Postpone
         AttemptError: None Status Timeout Connect Broken LeaderLost RouteDeleted TargetForbidden
           ConnectRefused ConnectTimeout ConnectUnreachable CertificateExpired CertificateName
           CertificateIssuer NoTls TlsHandshake RouteCertificate NoSuchName NoNameAnswer ProxyConnect
-          ProxyRefused NotHttp ConnectClosed RouteKeyMissing
+          ProxyRefused NotHttp ConnectClosed RouteKeyMissing LeaseExpired=3 Worker=3
         CancelResult: None Won Stopped Erased
         SystemCommandKind: PutRoute MarkRouteDeleting FinishRouteDelete UndoRouteDelete PauseRoute ResumeRoute
           AdmitNode RetireNode GrantPermits PatchRoute PutDatabase RaiseLevel
@@ -115,16 +124,16 @@ public sealed partial class LevelGateTests
         PermitChange: Route Node Session Slots Rate
         Route: Key Revision Created WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs
           BackoffMaxMs Concurrency RatePerSecond IsPaused IsDeleting IsDeleteForced PrefersNew Method Headers
-          Authorities ClientCertificate Secrets OnDead=1
+          Authorities ClientCertificate Secrets OnDead=1 LeaseMs=3
         RouteFields: None WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs BackoffMaxMs
           Concurrency RatePerSecond IsPaused PrefersNew Method Headers Authorities ClientCertificate Secrets
-          OnDead=1 All
+          OnDead=1 All LeaseMs=3
         Database: Name Revision RoutesMax JobsMax JobBytesMax ClaimsMax RequestBytesMax AllowNetworks
           FinishedRetentionMs DeadRetentionMs
         ApiKey: Id Name Revision Sha256 Scopes CreatedAt ExpiresAt
         NodeRecord: Node Name Incarnation IsRetired AdmittedAt
         NodeMessageKind: PermitRequest PermitResponse ForwardOutcomes FenceRequest FenceResponse DatabaseUsage
-          OpenAttempts=1 UsageCheck=2
+          OpenAttempts=1 UsageCheck=2 PullDemand=3 PullSupply=3
         NodeMessage: Kind From Group Replica Body Level
         PermitRequest: Node Incarnation Session Sequence AdoptedTerm AdoptedNumber LevelMax RouteRevision
           Demands
@@ -134,6 +143,9 @@ public sealed partial class LevelGateTests
         RouteFence: Route Revision IsForced UnfinishedCount VNodes Floor Code
         DatabaseUse: Jobs Bytes
         UsageCheck: Database Round IsAnswer Applied Pending
+        PullDemand: Route Session Grant SlotCount
+        PullSupply: Route Waiting Session Grant LeftCount Handed
+        PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content
         PeerBatchHeader: From To Lane Session SentBytes SeenSession SeenBytes DueNow WallNow IsStorageFull
           Level
         Lane: Control Data
@@ -165,5 +177,7 @@ public sealed partial class LevelGateTests
         typeof(MemberKind), typeof(LogRecordKind), typeof(ScheduleDefinition), typeof(Timetable), typeof(ScheduleRow),
         typeof(SkipReason), typeof(OperationSpec), typeof(OperationRow), typeof(BulkAction), typeof(JobFilter),
         typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms), typeof(UsageCheck),
+        typeof(LeaseId), typeof(LeaseView), typeof(LeaseStatus), typeof(WorkResult), typeof(PullDemand),
+        typeof(PullSupply), typeof(PulledJob),
     ];
 }

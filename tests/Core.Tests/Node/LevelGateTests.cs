@@ -25,7 +25,8 @@ public sealed partial class LevelGateTests
             new RestoreJobBlock { Key = default, Block = default, ChecksLimits = true }.LevelNeeded,
         ["ChangeSchedule.ChecksLimits"] =
             new ChangeSchedule { Key = default, Command = new RestoreSchedule(), ChecksLimits = true }.LevelNeeded,
-        ["RestoreRoute.ChecksLimits"] = new RestoreRoute { Route = null!, ChecksLimits = true }.LevelNeeded,
+        ["RestoreRoute.ChecksLimits"] =
+            new RestoreRoute { Route = NodeWorld.ARoute(), ChecksLimits = true }.LevelNeeded,
         ["JobContent.Trace"] = new JobContent { Trace = ATrace }.LevelNeeded,
         ["JobContent.Nominal"] = new JobContent { Nominal = new UnixMs(1) }.LevelNeeded,
         ["JobCommandKind.PutSchedule"] = new PutSchedule { Definition = null! }.LevelNeeded,
@@ -51,7 +52,18 @@ public sealed partial class LevelGateTests
         {
             Route = new() { Key = default, WebhookUrl = "", OnDead = RouteKey.Of("d", "r") },
         }.LevelNeeded,
-        ["RouteFields.OnDead"] = new PatchRoute { Route = null! }.LevelNeeded,
+        ["JobCommandKind.ExtendClaim"] = new ExtendClaim().LevelNeeded,
+        ["JobCommandKind.SettleLease"] = new SettleLease().LevelNeeded,
+        ["ClaimJob.LeaseMs"] = new ClaimJob { LeaseMs = 1 }.LevelNeeded,
+        ["AttemptError.LeaseExpired"] = new RecordOutcome { Error = AttemptError.LeaseExpired }.LevelNeeded,
+        ["AttemptError.Worker"] = new RecordOutcome { Error = AttemptError.Worker }.LevelNeeded,
+        ["NodeMessageKind.PullDemand"] = NodeMessage.LevelOf(NodeMessageKind.PullDemand),
+        ["NodeMessageKind.PullSupply"] = NodeMessage.LevelOf(NodeMessageKind.PullSupply),
+        ["Route.LeaseMs"] = new PutRoute { Route = NodeWorld.ARoute() with { LeaseMs = 1 } }.LevelNeeded,
+        ["RouteFields.LeaseMs"] =
+            new PatchRoute { Route = NodeWorld.ARoute(), Fields = Catalog.RouteFields.LeaseMs }.LevelNeeded,
+        ["RouteFields.OnDead"] =
+            new PatchRoute { Route = NodeWorld.ARoute(), Fields = Catalog.RouteFields.OnDead }.LevelNeeded,
     };
 
     private static TraceContext ATrace => new(TraceId: 1, ParentId: 1, Flags: 0);

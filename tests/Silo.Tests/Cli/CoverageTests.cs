@@ -30,10 +30,13 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     /// or are for backups with very high offsets.</summary>
     private static readonly string[] NotNeeded =
     [
-        "putJob id", "putRoute id", "patchRoute id", "createRoute type", "putRoute type", "patchRoute type",
+        "putJob id", "putRoute id", "patchRoute id", "patchRoute type",
         "joinCluster raft_address", "restoreBackup offset_verified", "configureCluster shards",
         "listServers is never sent",
     ];
+
+    /// <summary><c>tm work</c> does not end by itself, so <see cref="WorkTests"/> runs it.</summary>
+    private static readonly string[] OfWorkers = ["pullJobs", "extendLeases", "settleJobs"];
 
     /// <summary>The script creates too few items for a second page of these lists.</summary>
     private static readonly string[] OnePage =
@@ -43,6 +46,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     [
         (0, $"route create shop hook {Route}"), (0, $"route set shop hook {Route}"),
         (0, $"route update shop hook {Route}"), (0, "route update shop hook --reset rate --secret keep"),
+        (0, "route create shop work --pull --lease 9s"), (0, "route set shop work --pull --lease 8s"),
+        (0, "route update shop work --lease 7s"),
         (0, "route get shop hook"), (0, "route list shop"), (1, "route test shop hook --meta 1"),
         (0, "route resume shop hook"), (0, "route pause shop hook"), (0, "activity shop"),
         (0, $"job create shop c --id a --in 1h --tag a=1 {Job}"), (0, $"job create shop c --at +1h {Job}"),
@@ -110,7 +115,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         var document = JsonNode.Parse((await probe.GetAsync("/swagger/v1/swagger.json")).Text)!;
         var missing = Operations(document).SelectMany(operation => Missing(document, operation, requests.Seen));
         Assert.Equal(
-            NotNeeded.Concat(OnePage.Select(list => $"{list} cursor")).Order(StringComparer.Ordinal),
+            NotNeeded.Concat(OnePage.Select(list => $"{list} cursor"))
+                .Concat(OfWorkers.Select(operation => $"{operation} is never sent")).Order(StringComparer.Ordinal),
             missing.Order(StringComparer.Ordinal));
     }
 

@@ -22,7 +22,8 @@ internal sealed partial class TmShell : IDisposable
     /// <summary>Runs a command line without its first word. Single quotes join words, and ~ is the directory.</summary>
     /// <param name="line">The command line.</param>
     /// <param name="typed">What a person types; null if the standard input is not a terminal.</param>
-    public async Task<TmResult> RunAsync(string line, string? typed = null)
+    /// <param name="interrupt">Stands for Ctrl+C.</param>
+    public async Task<TmResult> RunAsync(string line, string? typed = null, CancellationTokenSource? interrupt = null)
     {
         using StringWriter output = new() { NewLine = "\n" }, errors = new() { NewLine = "\n" };
         var terminal = new Terminal(new StringReader(typed ?? ""), output, errors, Variables.GetValueOrDefault)
@@ -35,7 +36,8 @@ internal sealed partial class TmShell : IDisposable
 
         // A busy machine must not turn a delay into a failure.
         string[] patience = words.Contains("--retry-for") || words is [['[', ..], ..] ? [] : ["--retry-for", "5m"];
-        var status = await Tm.RunAsync([.. words, .. patience], terminal, TestContext.Current.CancellationToken);
+        words.InsertRange(words.IndexOf("--") is >= 0 and var end ? end : words.Count, patience);
+        var status = await Tm.RunAsync([.. words], terminal, interrupt?.Token ?? TestContext.Current.CancellationToken);
         return new TmResult(status, output.ToString(), errors.ToString());
     }
 

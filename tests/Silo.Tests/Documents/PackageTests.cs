@@ -20,6 +20,21 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
         </Project>
         """;
 
+    /// <summary>The framework stands in for the package Microsoft.Extensions.Hosting, so that nothing is downloaded.
+    /// </summary>
+    private const string WorkerProject = """
+        <Project Sdk="Microsoft.NET.Sdk.Worker">
+          <PropertyGroup>
+            <TargetFramework>net10.0</TargetFramework>
+            <ImplicitUsings>enable</ImplicitUsings>
+          </PropertyGroup>
+          <ItemGroup>
+            <PackageReference Include="TimeMachine.Client" Version="*-*" />
+            <FrameworkReference Include="Microsoft.AspNetCore.App" />
+          </ItemGroup>
+        </Project>
+        """;
+
     private static readonly string Clients = Path.Combine(Repository.Root, "Api", "Clients");
     private static readonly string TypeScript = Path.Combine(Clients, "TypeScript");
     private static readonly string Python = Path.Combine(Clients, "Python");
@@ -59,20 +74,35 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
     }
 
     [Fact]
+    public async Task A_worker_service_schedules_and_runs_a_job_with_the_packed_package()
+    {
+        CopySample("Worker.cs", linesMax: 25);
+        await RunAsync($"""
+            echo '{WorkerProject}' > Work.csproj
+            dotnet pack '{Clients}/Client' -c {Programs.Configuration} --no-build --disable-build-servers -o packages
+            dotnet build Work.csproj --source "$PWD/packages" --packages cache --disable-build-servers -o out
+            """);
+
+        await AssertWorkerWorksAsync($"dotnet out/Work.dll --TimeMachine:Urls={node.Url} --TimeMachine:Database=net");
+    }
+
+    [Fact]
     public async Task A_TypeScript_project_schedules_cancels_and_receives_with_the_packed_package()
     {
         Programs.RequireTypeScriptClient();
         CopySample("shop.ts", linesMax: 25);
+        CopySample("worker.ts", linesMax: 25);
         await RunAsync($$"""
             echo '{"type":"module"}' > package.json
             mkdir -p node_modules/time-machine-client
             npm pack '{{TypeScript}}' --ignore-scripts
             tar -xf time-machine-client-*.tgz -C node_modules/time-machine-client --strip-components 1
             ln -s '{{TypeScript}}'/node_modules/* node_modules
-            node node_modules/typescript/bin/tsc --strict --skipLibCheck --module nodenext --target es2022 shop.ts
+            node node_modules/typescript/bin/tsc --strict --skipLibCheck --module nodenext --target es2022 *.ts
             """);
 
         await AssertShopWorksAsync("node shop.js");
+        await AssertWorkerWorksAsync("node worker.js");
     }
 
     [Fact]
@@ -80,8 +110,10 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
     {
         Programs.Require("python3");
         CopySample("shop.py", linesMax: 25);
+        CopySample("worker.py", linesMax: 25);
 
         await AssertShopWorksAsync($"env PYTHONPATH='{Python}' python3 shop.py");
+        await AssertWorkerWorksAsync($"env PYTHONPATH='{Python}' python3 worker.py");
     }
 
     [Fact]
@@ -105,6 +137,16 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
         await shop.WaitForOutputAsync("order 42 was not paid");
 
         Assert.Contains("cancel: won", shop.Output, StringComparison.Ordinal);
+    }
+
+    private async Task AssertWorkerWorksAsync(string command)
+    {
+        using var worker = Start(command);
+
+        await worker.WaitForOutputAsync("order 42 was not paid");
+
+        await worker.TerminateAsync();
+        Assert.True(await worker.StatusAsync() == 0, worker.Output);
     }
 
     private void CopySample(string name, int linesMax)

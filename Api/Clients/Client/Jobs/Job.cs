@@ -53,7 +53,11 @@ public sealed record JobAttempt(
     DateTimeOffset At,
     [property: JsonPropertyName("ms")] TimeSpan Duration,
     int? Status = null,
-    string? Error = null);
+    string? Error = null)
+{
+    /// <summary>The worker's description of the failure; null if it gave none.</summary>
+    public string? Message { get; init; }
+}
 
 /// <summary>A stored job with its deserialized meta.</summary>
 /// <param name="Data">The meta; the type's default after the job was delivered, cancelled or has expired.</param>

@@ -11,6 +11,9 @@ internal sealed class NodeAddresses(IEnumerable<string> urls, TimeProvider time)
 
     public int Count => _nodes.Length;
 
+    /// <summary>Whether requests stay with one node until it fails, instead of going round.</summary>
+    private bool Stays { get; init; }
+
     public string this[int node] => _nodes[node].Url;
 
     /// <summary>Chooses the next of the allowed nodes. An avoided node is chosen only if all of them are avoided.
@@ -24,10 +27,14 @@ internal sealed class NodeAddresses(IEnumerable<string> urls, TimeProvider time)
 
             // Only one request at a time finds out whether a failed node is back. The others continue to avoid it.
             _nodes[chosen].AvoidedSince = time.GetTimestamp();
-            _next = (chosen + 1) % Count;
+            _next = Stays ? chosen : (chosen + 1) % Count;
             return chosen;
         }
     }
+
+    /// <summary>Returns a copy that stays with one node, which it draws at random.</summary>
+    public NodeAddresses Staying() =>
+        new(_nodes.Select(static node => node.Url), time) { Stays = true, _next = Random.Shared.Next(Count) };
 
     public void NoteResponse(int node)
     {

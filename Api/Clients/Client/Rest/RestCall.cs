@@ -22,15 +22,17 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
 
     private int _failureCount;
 
+    private NodeAddresses Nodes => request.Nodes ?? connection.Nodes;
+
     private TimeSpan Elapsed => connection.Time.GetElapsedTime(_begun);
 
     public async Task<RestResponse> RunAsync(CancellationToken cancellationToken)
     {
         for (var start = TimeSpan.Zero; ;)
         {
-            var node = connection.Nodes.Choose(node => MayTry(node, start));
+            var node = Nodes.Choose(node => MayTry(node, start));
             var sentAt = Elapsed;
-            var (response, error) = await connection.TryAsync(connection.Nodes[node], request, _key, cancellationToken)
+            var (response, error) = await connection.TryAsync(Nodes[node], request, _key, cancellationToken)
                 .ConfigureAwait(false);
             NoteHealth(node, error, Elapsed - sentAt);
             error ??= request.FindError?.Invoke(response!, _safeUntil is not null);
@@ -67,11 +69,11 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
     {
         if (error is { Status: null or (>= 502 and <= 504) })
         {
-            connection.Nodes.NoteFailure(node, cost);
+            Nodes.NoteFailure(node, cost);
         }
         else
         {
-            connection.Nodes.NoteResponse(node);
+            Nodes.NoteResponse(node);
         }
     }
 

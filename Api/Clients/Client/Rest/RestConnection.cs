@@ -37,7 +37,7 @@ internal sealed class RestConnection : IDisposable
     public async Task<(RestResponse? Response, RequestError? Error)> TryAsync(
         string url, RestRequest request, string? key, CancellationToken cancellationToken)
     {
-        var limit = _tryTimeout + request.ExtraTime;
+        var limit = (request.TryTimeout ?? _tryTimeout) + request.ExtraTime;
         using var timeout = new CancellationTokenSource(limit, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var message = MessageOf(url, request, key);

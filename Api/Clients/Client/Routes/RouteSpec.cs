@@ -4,8 +4,18 @@ namespace TimeMachine.Client;
 /// says otherwise.</summary>
 public sealed record RouteSpec
 {
-    /// <summary>The recipient's address: http or https, at most 2,048 bytes.</summary>
+    /// <summary>The recipient's address: http or https, at most 2,048 bytes. Empty for a pull route.</summary>
     public required string WebhookUrl { get; init; }
+
+    /// <summary>A route whose jobs workers pull. Set further properties by <c>with</c>.</summary>
+    public static RouteSpec ForWorkers { get; } = new() { WebhookUrl = "", Type = "pull" };
+
+    /// <summary><c>pull</c>, or null for a route that sends webhooks. It cannot be changed.</summary>
+    public string? Type { get; init; }
+
+    /// <summary>For a pull route, the first lease of a job: 1 s to 1 h.</summary>
+    [JsonPropertyName("lease_ms")]
+    public TimeSpan? Lease { get; init; }
 
     /// <summary>One or two signing secrets, each <c>whsec_</c> and base64. Null keeps the stored ones.</summary>
     public IReadOnlyList<string>? Secrets { get; init; }
@@ -16,7 +26,7 @@ public sealed record RouteSpec
     /// <summary>The mode of jobs that do not set one.</summary>
     public DeliveryMode? Mode { get; init; }
 
-    /// <summary>How long the recipient may take to respond: 1 ms to 60 s.</summary>
+    /// <summary>How long an attempt may take: 1 ms to 60 s, or up to a day for a pull route.</summary>
     [JsonPropertyName("timeout_ms")]
     public TimeSpan? Timeout { get; init; }
 

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -51,6 +53,33 @@ public sealed class TimeMachineBuilder
         }
 
         Services.AddSingleton<JobType>(new JobType<T>(collection, route, json, tags));
+        return this;
+    }
+
+    /// <summary>Registers the handler of a job type as a scoped service. It serves webhooks and workers.</summary>
+    public TimeMachineBuilder AddHandler<
+        TJob, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
+        where THandler : class, IJobHandler<TJob>
+    {
+        Services.AddScoped<IJobHandler<TJob>, THandler>();
+        return this;
+    }
+
+    /// <summary>Runs a worker as a hosted service. It passes the jobs of a pull route to their handlers.</summary>
+    /// <param name="route">The id of the pull route. The worker waits until it exists.</param>
+    /// <param name="slots">How many jobs run at once: 1 to 10,000.</param>
+    public TimeMachineBuilder AddWorker(string route, int slots = WorkerOptions.SlotsDefault) =>
+        AddWorker(route, new WorkerOptions { Slots = slots });
+
+    /// <summary>Runs a worker as a hosted service, with all its settings.</summary>
+    /// <exception cref="ArgumentException">A setting is invalid.</exception>
+    public TimeMachineBuilder AddWorker(string route, WorkerOptions options)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(route);
+        ArgumentNullException.ThrowIfNull(options);
+        options.Check();
+        var worker = new RegisteredWorker(route, options);
+        Services.AddSingleton(worker).AddSingleton<IHostedService>(services => new WorkerService(worker, services));
         return this;
     }
 }

@@ -1,8 +1,10 @@
-"""Schedules, cancels and receives the jobs of Time Machine DB."""
+"""Schedules, cancels, runs and receives the jobs of Time Machine DB."""
+from .api import PulledJob
 from .client import CancelOutcome, TimeMachine
-from .errors import BatchError, TimeMachineError, WebhookError
+from .errors import BatchError, GiveUp, RetryLater, TimeMachineError, WebhookError
 from .webhooks import Webhook, verify_webhook
 
 __all__ = [
-    "BatchError", "CancelOutcome", "TimeMachine", "TimeMachineError", "Webhook", "WebhookError", "verify_webhook",
+    "BatchError", "CancelOutcome", "GiveUp", "PulledJob", "RetryLater", "TimeMachine", "TimeMachineError", "Webhook",
+    "WebhookError", "verify_webhook",
 ]

@@ -40,6 +40,8 @@ class Attempt(TypedDict):
     """Why the attempt failed. Absent if it succeeded."""
     ms: 'int'
     """The time from sending to the outcome, in milliseconds."""
+    message: NotRequired['str | None']
+    """The worker's description of the failure. Absent if it gave none."""
 
 
 Backfill = TypedDict('Backfill', {
@@ -201,8 +203,8 @@ class CreatedKey(TypedDict):
     name: 'str'
     """The name of the key. The audit log shows it."""
     scopes: 'list[str]'
-    """What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and
-    `cluster:admin`. No scope includes another one."""
+    """What the key allows: `read:DB`, `write:DB`, `work:DB` or `admin:DB`, where `DB` is a database or `*`,
+    `cluster:read` and `cluster:admin`. No scope includes another one, except that `admin:DB` includes `work:DB`."""
     source: 'Literal["cluster", "settings"]'
     """Where the key is stored: in the cluster, or in the settings of the node."""
     created_at: 'int'
@@ -346,6 +348,17 @@ class EventPage(TypedDict):
     """True if the next page should be read at once. Otherwise, wait for a moment."""
     cursor: 'str'
     """Send it as `cursor` to get the next page."""
+
+
+class Extend(TypedDict):
+    """The leases to extend."""
+    leases: 'list[str]'
+    """The values of `lease` that a pull has returned."""
+    lease_ms: NotRequired['int | None']
+    """The new length, in milliseconds. A lease never becomes shorter. Default: its current length."""
+    worker: NotRequired['str | None']
+    """The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two
+    dots alone."""
 
 
 class FailedAttempt(TypedDict):
@@ -607,8 +620,8 @@ class Key(TypedDict):
     name: 'str'
     """The name of the key. The audit log shows it."""
     scopes: 'list[str]'
-    """What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and
-    `cluster:admin`. No scope includes another one."""
+    """What the key allows: `read:DB`, `write:DB`, `work:DB` or `admin:DB`, where `DB` is a database or `*`,
+    `cluster:read` and `cluster:admin`. No scope includes another one, except that `admin:DB` includes `work:DB`."""
     source: 'Literal["cluster", "settings"]'
     """Where the key is stored: in the cluster, or in the settings of the node."""
     created_at: NotRequired['int | None']
@@ -631,8 +644,8 @@ class KeySpec(TypedDict):
     """The name of the key. No other key may have it. 1 to 256 code points, no control characters, not one or two
     dots alone."""
     scopes: 'list[str]'
-    """What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and
-    `cluster:admin`. No scope includes another one."""
+    """What the key allows: `read:DB`, `write:DB`, `work:DB` or `admin:DB`, where `DB` is a database or `*`,
+    `cluster:read` and `cluster:admin`. No scope includes another one, except that `admin:DB` includes `work:DB`."""
     expires_at: NotRequired['int | None']
     """When the key expires, in milliseconds since 1970. Absent if it never expires. An RFC 3339 time is also
     accepted."""
@@ -652,6 +665,24 @@ class Lateness(TypedDict):
     """The 99th percentile, in milliseconds."""
     max_ms: 'int'
     """The highest value, in milliseconds."""
+
+
+class LeaseResult(TypedDict):
+    """The result for one lease."""
+    status: 'Literal["held", "cancelled", "timed_out", "settled", "lost", "unavailable"]'
+    """`held`: the lease is renewed. `cancelled`: it is renewed, but the work should stop. `timed_out`: it is not
+    renewed. `settled`: the report is stored. `lost`: another worker may have the job. `unavailable`: there was no
+    response in time, so repeat the request."""
+    lease_ms: NotRequired['int | None']
+    """The length of a renewed lease, in milliseconds from when the request was sent."""
+    state: NotRequired['JobState | None']
+    """The state of a settled job."""
+
+
+class LeaseResults(TypedDict):
+    """The results of an extend or a settle."""
+    results: 'list[LeaseResult]'
+    """In the order of the leases."""
 
 
 class LostGroup(TypedDict):
@@ -832,6 +863,53 @@ class Problem(TypedDict):
     """The same text as `error`."""
 
 
+class Pull(TypedDict):
+    """A worker's request for jobs."""
+    max: NotRequired['int | None']
+    """The most jobs to return. Default: 1."""
+    wait_ms: NotRequired['int | None']
+    """How long to wait for the first job, in milliseconds. A pull waits at least 100. Default: 5000."""
+    worker: NotRequired['str | None']
+    """The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two
+    dots alone."""
+
+
+class PulledJob(TypedDict):
+    """A due job with its lease."""
+    lease: 'str'
+    """An opaque text that identifies this attempt in an extend or a settle."""
+    collection: 'str'
+    """The collection of the job."""
+    id: 'str'
+    """The id of the job."""
+    meta: NotRequired['Any']
+    """The data of the job."""
+    webhook_id: 'str'
+    """The same for all attempts of one version of a job. Store it to recognize a repeat."""
+    attempt: 'int'
+    """The number of the attempt, from 1."""
+    fence: 'int'
+    """Of two attempts of a job, the later one has the higher number."""
+    trigger_time: 'int'
+    """The trigger time, in milliseconds since 1970."""
+    lease_ms: 'int'
+    """The length of the first lease, in milliseconds from this response."""
+    timeout_ms: 'int'
+    """How long the attempt may take, in milliseconds."""
+    schedule: NotRequired['str | None']
+    """The schedule that created the job. Absent for other jobs."""
+    nominal_time: NotRequired['int | None']
+    """For the job of a schedule: the time that it stands for, in milliseconds since 1970."""
+    traceparent: NotRequired['str | None']
+    """The W3C trace of the request that created the job. Absent if it had none."""
+
+
+class PulledJobs(TypedDict):
+    """The jobs that the worker now holds."""
+    jobs: 'list[PulledJob]'
+    """Empty if no job was due in time."""
+
+
 class Recovery(TypedDict):
     """A request for a report, or its confirmation."""
     confirmation: NotRequired['str | None']
@@ -909,14 +987,16 @@ class Route(TypedDict):
     """The id of the route."""
     db: 'str'
     """The database of the route."""
-    type: 'Literal["REST"]'
-    """The kind of route."""
+    type: 'Literal["REST", "pull"]'
+    """`REST`: the nodes send webhooks. `pull`: workers ask for the jobs."""
     webhook_url: 'str'
-    """The address of the recipient."""
+    """The address of the recipient. Empty for a pull route."""
     mode: 'Literal["at_least_once", "at_most_once"]'
     """How often a job without its own `mode` may be sent."""
     timeout_ms: 'int'
-    """How long to wait for a response, in milliseconds."""
+    """How long an attempt may take, in milliseconds."""
+    lease_ms: NotRequired['int | None']
+    """The first lease of a job, in milliseconds. Only a pull route has it."""
     attempts_max: 'int'
     """A job is dead after this number of failures that the recipient caused."""
     retry_for_ms: 'int'
@@ -967,6 +1047,8 @@ class RouteActivity(TypedDict):
     """All other attempts, including those without a connection."""
     held: 'bool'
     """True if the recipient accepts nothing at the moment, so that the jobs of the route wait."""
+    workers: NotRequired['list[str] | None']
+    """The names of up to 100 workers that have called in the last 30 s. Only a pull route has it."""
     last_error: NotRequired['FailedAttempt | None']
     """The newest failed attempt. Absent if none has failed."""
     lateness: NotRequired['Lateness | None']
@@ -1014,14 +1096,18 @@ class RoutePatch(TypedDict):
     id: NotRequired['str | None']
     """The id of the route. PUT takes it from the path. 1 to 256 code points, no control characters, not one or two
     dots alone."""
-    type: NotRequired['Literal["REST"] | None']
-    """The kind of route."""
+    type: NotRequired['Literal["REST", "pull"] | None']
+    """`REST`: the nodes send webhooks. `pull`: workers ask for the jobs. It cannot be changed. Default: `REST`."""
     webhook_url: NotRequired['str']
-    """The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment."""
+    """The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment.
+    Required, except for a pull route."""
     mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
     """How often a job without its own `mode` may be sent. Default: `at_least_once`."""
     timeout_ms: NotRequired['int | None']
-    """How long to wait for a response, in milliseconds. Default: 10000."""
+    """How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a
+    day, by default an hour."""
+    lease_ms: NotRequired['int | None']
+    """For a pull route: the first lease of a job, in milliseconds. Default: 5000."""
     attempts_max: NotRequired['int | None']
     """A job is dead after this number of failures that the recipient caused. Default: 1000."""
     retry_for_ms: NotRequired['int | None']
@@ -1063,14 +1149,18 @@ class RouteSpec(TypedDict):
     id: NotRequired['str | None']
     """The id of the route. PUT takes it from the path. 1 to 256 code points, no control characters, not one or two
     dots alone."""
-    type: NotRequired['Literal["REST"] | None']
-    """The kind of route."""
-    webhook_url: 'str'
-    """The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment."""
+    type: NotRequired['Literal["REST", "pull"] | None']
+    """`REST`: the nodes send webhooks. `pull`: workers ask for the jobs. It cannot be changed. Default: `REST`."""
+    webhook_url: NotRequired['str | None']
+    """The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment.
+    Required, except for a pull route."""
     mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
     """How often a job without its own `mode` may be sent. Default: `at_least_once`."""
     timeout_ms: NotRequired['int | None']
-    """How long to wait for a response, in milliseconds. Default: 10000."""
+    """How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a
+    day, by default an hour."""
+    lease_ms: NotRequired['int | None']
+    """For a pull route: the first lease of a job, in milliseconds. Default: 5000."""
     attempts_max: NotRequired['int | None']
     """A job is dead after this number of failures that the recipient caused. Default: 1000."""
     retry_for_ms: NotRequired['int | None']
@@ -1401,6 +1491,25 @@ class Servers(TypedDict):
     """The nodes."""
     servers: 'list[Node]'
     """Ordered by number."""
+
+
+class Settle(TypedDict):
+    """The jobs that have ended."""
+    jobs: 'list[Settlement]'
+    """One report for each job."""
+
+
+class Settlement(TypedDict):
+    """How one job has ended."""
+    lease: 'str'
+    """The value of `lease` that a pull has returned."""
+    outcome: 'Literal["done", "retry", "dead", "release"]'
+    """`done`: the job is delivered. `retry`: the attempt failed. `dead`: the job can never succeed. `release`: the
+    job was not begun, and no attempt counts."""
+    delay_ms: NotRequired['int | None']
+    """The delay before a retry, in milliseconds. Default: the route's backoff."""
+    error: NotRequired['str | None']
+    """Why the attempt failed. The job keeps the first 1024 bytes."""
 
 
 class StateCounts(TypedDict):
@@ -2183,6 +2292,48 @@ class Api:
             {"Idempotency-Key": idempotency_key},
             None))
 
+    def pull_jobs(
+        self,
+        db: str,
+        id: str,
+        body: Pull,
+    ) -> PulledJobs:
+        """Wait for due jobs"""
+        return cast("PulledJobs", self._send(
+            "POST", "/route/{db}/{id}/pull",
+            {"db": db, "id": id},
+            {},
+            {},
+            body))
+
+    def extend_leases(
+        self,
+        db: str,
+        id: str,
+        body: Extend,
+    ) -> LeaseResults:
+        """Extend leases"""
+        return cast("LeaseResults", self._send(
+            "POST", "/route/{db}/{id}/extend",
+            {"db": db, "id": id},
+            {},
+            {},
+            body))
+
+    def settle_jobs(
+        self,
+        db: str,
+        id: str,
+        body: Settle,
+    ) -> LeaseResults:
+        """Report how jobs have ended"""
+        return cast("LeaseResults", self._send(
+            "POST", "/route/{db}/{id}/settle",
+            {"db": db, "id": id},
+            {},
+            {},
+            body))
+
     def get_activity(
         self,
         db: str,
@@ -2536,13 +2687,16 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count"],
     "POST /route/{db}": ["version", "warning"],
     "GET /route/{db}": ["cursor", "routes"],
-    "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "concurrency", "db", "deleting", "headers", "method", "mode", "on_dead", "paused", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
+    "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "concurrency", "db", "deleting", "headers", "lease_ms", "method", "mode", "on_dead", "paused", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
     "PUT /route/{db}/{id}": ["version", "warning"],
     "PATCH /route/{db}/{id}": ["version", "warning"],
     "DELETE /route/{db}/{id}": ["version", "warning"],
     "POST /route/{db}/{id}/test": ["error", "ms"],
     "POST /route/{db}/{id}/pause": ["version", "warning"],
     "POST /route/{db}/{id}/resume": ["version", "warning"],
+    "POST /route/{db}/{id}/pull": ["jobs"],
+    "POST /route/{db}/{id}/extend": ["results"],
+    "POST /route/{db}/{id}/settle": ["results"],
     "GET /activity/{db}": ["complete", "lateness", "minutes", "now", "routes"],
     "GET /event/{db}": ["cursor", "events", "gap", "more"],
     "GET /database": ["cursor", "databases"],

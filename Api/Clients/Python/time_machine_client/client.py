@@ -1,11 +1,16 @@
+import os
+import socket
 import ssl
+import threading
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any, Literal, TypeAlias, cast
 
 from .api import Api, BatchResult, Job, JobChange, JobMove, JobSpec, JobState, RouteChange, RouteSpec
 from .errors import BatchError, TimeMachineError
 from .retries import Retries
+from .worker import Handler, WorkerRun
 
 CancelOutcome: TypeAlias = Literal["won", "stopped", "delivered", "already_cancelled", "expired", "erased", "not_found"]
 """The result of a cancel. Only "won" guarantees that the recipient never gets the job."""
@@ -41,6 +46,7 @@ class TimeMachine:
         self.api = Api(retries.send)
         """All operations of the OpenAPI document, with the same retries and errors as the other methods."""
         self.database = database
+        self._retries = retries
 
     def schedule(
         self,
@@ -103,6 +109,29 @@ class TimeMachine:
     def put_route(self, id: str, route: RouteSpec) -> RouteChange:
         """Creates or replaces a route. Needs the scope admin."""
         return self.api.put_route(self.database, id, route)
+
+    def work(
+        self,
+        route: str,
+        handler: Handler,
+        *,
+        slots: int = 16,
+        name: str | None = None,
+        stop: threading.Event | None = None,
+        stop_within: float = 20,
+    ) -> None:
+        """Runs the jobs of a pull route, each on a thread, until the worker is stopped. Needs the scope work.
+        While the cluster is unavailable or the route does not exist, it keeps trying, and logs warnings.
+
+        :param slots: How many jobs run at once: 1 to 10,000.
+        :param name: The name under which operators see the worker. Default: the machine's name and the process id.
+        :param stop: Stops the worker. Default: SIGTERM or SIGINT.
+        :param stop_within: For how many seconds a stopping worker lets its jobs run before it cancels them.
+        """
+        # A node responds to an extend within 2 s. The next node then still has time before a first lease ends.
+        hasty = Api(replace(self._retries, retry_for=0.001, try_timeout=2.5).send)
+        name = name or f"{socket.gethostname()}-{os.getpid()}"
+        WorkerRun(self.api, hasty, self.database, route, handler, slots, name, stop_within).run(stop)
 
 
 def _time_of(after: timedelta | None, at: datetime | None) -> JobMove:

@@ -1,3 +1,4 @@
+from datetime import timedelta
 from typing import Any
 
 from .api import BatchResult
@@ -40,3 +41,15 @@ class BatchError(TimeMachineError):
 
 class WebhookError(Exception):
     """A webhook is forged, changed or more than five minutes old. Respond with 401."""
+
+
+class GiveUp(Exception):
+    """A handler raises it if its job can never succeed. The job becomes dead."""
+
+
+class RetryLater(Exception):
+    """A handler raises it to choose the delay before the next attempt: at most a day."""
+
+    def __init__(self, after: timedelta, message: str = "The handler has asked for a retry.") -> None:
+        super().__init__(message)
+        self.delay_ms = min(max(after // timedelta(milliseconds=1), 0), 86_400_000)

@@ -97,13 +97,12 @@ class Retries:
         is_change = method != "GET"
         defaults = {"Idempotency-Key": uuid.uuid4().hex if is_change else None, "Accept": "application/json",
                     "Content-Type": None if body is None else "application/json", **self.headers()}
-        slow = 120 if template.endswith(("/batch", "/test")) else 0 if template.startswith("/job/") else 20
         return Request(
             method,
             path + ("?" + urlencode(given, quote_via=quote) if given else ""),
             {name: value for name, value in [*defaults.items(), *headers.items()] if value is not None},
             None if body is None else json.dumps(body, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode(),
-            self.try_timeout + (slow if is_change else 0),
+            self.try_timeout + (_extra_time_of(template, body) if is_change else 0),
             RESPONSE_MARKS[f"{method} {template}"])
 
     def _try(self, url: str, request: Request) -> Any:
@@ -128,6 +127,14 @@ class Retries:
         if response.status // 100 == 2 and is_of_node:
             return body
         raise _error_of(url, response.status, response.getheader("Retry-After", ""), body)
+
+
+def _extra_time_of(template: str, body: Any) -> float:
+    """Returns how much longer than usual a node may need for a change."""
+    if template.endswith("/pull"):
+        return float((body or {}).get("wait_ms") or 5000) / 1000
+    is_quick = template.startswith("/job/") or template.endswith(("/extend", "/settle"))
+    return 120 if template.endswith(("/batch", "/test")) else 0 if is_quick else 20
 
 
 def _object_of(text: bytes) -> dict[str, Any]:

@@ -26,6 +26,7 @@ internal class LocalGrains : DispatchProxy
             nameof(ISchedulesGrain) =>
                 new SchedulesGrain(node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
             nameof(IRoutesGrain) => new RoutesGrain(node, sender, tests, seal, time) { Database = key },
+            nameof(IWorkersGrain) => new WorkersGrain(node, node, node.Workers, options, time) { Database = key },
             nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },
             nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },
             nameof(IBulkGrain) => new BulkGrain(searches, node, time) { Database = key },

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Sealing;
 
 namespace TimeMachine.Testing.Node;
@@ -22,6 +23,9 @@ internal sealed class MemoryCluster : IDisposable
     public RecordingSender Sender { get; }
 
     public IGrainFactory Grains { get; }
+
+    /// <summary>For each pull route, a function that runs one due job. It returns false if there was none.</summary>
+    public Dictionary<RouteKey, Func<CancellationToken, Task<bool>>> Workers { get; } = [];
 
     /// <inheritdoc cref="TimeMachineTestServer.AdvanceAsync"/>
     public async Task AdvanceAsync(TimeSpan by, CancellationToken cancellationToken)
@@ -56,11 +60,27 @@ internal sealed class MemoryCluster : IDisposable
 
     private async Task SendDueAsync(CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        while (Node.TakeAttempt() is { } attempt)
+        do
         {
-            Node.End(attempt, await Sender.SendAsync(attempt.Request, cancellationToken).ConfigureAwait(false));
             cancellationToken.ThrowIfCancellationRequested();
+            while (Node.TakeAttempt() is { } attempt)
+            {
+                Node.End(attempt, await Sender.SendAsync(attempt.Request, cancellationToken).ConfigureAwait(false));
+                cancellationToken.ThrowIfCancellationRequested();
+            }
         }
+        while (await RunWorkersAsync(cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <returns>Whether a job has run. Its handler may have created others that are due.</returns>
+    private async Task<bool> RunWorkersAsync(CancellationToken cancellationToken)
+    {
+        var hasRun = false;
+        foreach (var (route, runOne) in Workers)
+        {
+            hasRun |= Node.HasDueJob(route) && await runOne(cancellationToken).ConfigureAwait(false);
+        }
+
+        return hasRun;
     }
 }

@@ -8,7 +8,13 @@ internal sealed partial class SteppedNode : INodes
     private readonly RecentAttempts _recent;
 
     Task<NodeActivity?[]> INodes.ReadActivityAsync(string database, int lastMinute) => Task.FromResult<NodeActivity?[]>(
-        [_recent.Read(database, lastMinute) with { Held = Read(loop => loop.Core.Trigger.HeldRoutesOf(database)) }]);
+    [
+        _recent.Read(database, lastMinute) with
+        {
+            Held = Read(loop => loop.Core.Trigger.HeldRoutesOf(database)),
+            Workers = Workers.Of(database),
+        },
+    ]);
 
     Task<VNodeChanges[]> INodes.ReadChangesAsync(ChangeQuery query) => Task.FromResult(Read(loop =>
         query.Search(loop.Core.Self, loop.Core.ReadChanges(query.CopyPositions(), query.CopySources(), loop.Now))));

@@ -63,8 +63,8 @@ internal sealed partial class SteppedNode
         return found.Count > 0 ? found[0].Due : end.Due;
     }
 
-    /// <summary>Whether a job is due that the passing of time can release. A paused route is not released by time.
-    /// </summary>
+    /// <summary>Whether a job is due that the passing of time can release. Time ends neither a pause nor the wait for
+    /// a worker.</summary>
     private bool IsBusy(NodeLoop loop)
     {
         var trigger = loop.Core.Trigger;
@@ -74,7 +74,8 @@ internal sealed partial class SteppedNode
         }
 
         var late = trigger.FindLate();
-        return loop.Now - _lastActivity < LateAfterMs || late.CountOf(LateReason.Paused) == 0
-            || Enum.GetValues<LateReason>().Any(reason => reason != LateReason.Paused && late.CountOf(reason) > 0);
+        var reasons = Array.FindAll(Enum.GetValues<LateReason>(), reason => late.CountOf(reason) > 0);
+        return loop.Now - _lastActivity < LateAfterMs || reasons.Length == 0
+            || reasons.Any(static reason => reason is not (LateReason.Paused or LateReason.NoWorker));
     }
 }

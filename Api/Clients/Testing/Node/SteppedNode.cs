@@ -74,7 +74,7 @@ internal sealed partial class SteppedNode : ILoopOutlets, IBackground, IDisposab
         {
             NewTag = 1,
         };
-        _recent = new RecentAttempts(time);
+        (_recent, Workers) = (new RecentAttempts(time), new WorkerRoster(time));
         var files = new MemoryFileSystem();
         (_clock, _disk) = (new SteppedClock(time), new MemoryDisk(files, options, _inputs.Enqueue));
         _loop = new NodeLoop(options, new LoopPorts

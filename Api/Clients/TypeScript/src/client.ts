@@ -1,5 +1,6 @@
 import createClient, { type Client } from 'openapi-fetch';
 import { BatchError, TimeMachineError } from './errors.js';
+import type { Handler, WorkOptions } from './handler.js';
 import { Retries, type Options } from './retries.js';
 import type { components, operations, paths } from './schema.js';
 
@@ -17,9 +18,11 @@ export class TimeMachine {
   /** All operations of the OpenAPI document, with the same retries and errors as the other methods. */
   readonly api: Client<paths>;
   readonly #db: string;
+  readonly #options: Options;
 
   constructor(options: Options) {
     const retries = new Retries(options);
+    this.#options = options;
     this.#db = options.database ?? 'default';
     this.api = createClient<paths>({ baseUrl: 'http://cluster' });
     this.api.use({
@@ -93,6 +96,15 @@ export class TimeMachine {
   /** Creates or replaces a route. Needs the scope admin. */
   async putRoute(id: string, route: Schemas['RouteSpec']): Promise<Schemas['RouteChange']> {
     return (await this.api.PUT('/route/{db}/{id}', { params: { path: { db: this.#db, id } }, body: route })).data!;
+  }
+
+  /**
+   * Runs the jobs of a pull route until the worker is stopped. Needs the scope work, and Node.
+   * While the cluster is unavailable or the route does not exist, it keeps trying.
+   */
+  async work<Meta = unknown>(route: string, handler: Handler<Meta>, options: WorkOptions = {}): Promise<void> {
+    const { WorkerRun } = await import('./worker.js');
+    await new WorkerRun(this.api, this.#options, route, handler, options).run();
   }
 
   #job(collection: string, id: string) {

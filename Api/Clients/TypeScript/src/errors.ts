@@ -40,3 +40,19 @@ export class BatchError extends TimeMachineError {
 export class WebhookError extends Error {
   override name = 'WebhookError';
 }
+
+/** A handler throws it if its job can never succeed. The job becomes dead. */
+export class GiveUp extends Error {
+  override name = 'GiveUp';
+}
+
+/** A handler throws it to choose the delay before the next attempt: at most a day. */
+export class RetryLater extends Error {
+  override name = 'RetryLater';
+  readonly delayMs: number;
+
+  constructor(delayMs: number, message = 'The handler has asked for a retry.') {
+    super(message);
+    this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 0), 86_400_000);
+  }
+}

@@ -45,7 +45,7 @@ export class Retries {
     const isChange = request.method !== 'GET';
     const init = await this.#initOf(request, isChange);
     const { pathname, search } = new URL(request.url);
-    const timeoutMs = (this.options.tryTimeoutMs ?? 10_000) + (isChange ? extraMsOf(template) : 0);
+    const timeoutMs = (this.options.tryTimeoutMs ?? 10_000) + (isChange ? extraMsOf(template, init) : 0);
     const notBefore = this.#urls.map(() => 0);
     const retryForMs = this.options.retryForMs ?? 30_000;
     const deadline = performance.now() + retryForMs;
@@ -117,8 +117,9 @@ export class Retries {
 }
 
 /** How much longer than usual a node may need for a change. */
-function extraMsOf(template: string): number {
-  return /\/(batch|test)$/.test(template) ? 120_000 : template.startsWith('/job/') ? 0 : 20_000;
+function extraMsOf(template: string, init: RequestInit): number {
+  if (template.endsWith('/pull')) return Number(parse(init.body as string)?.wait_ms ?? 5_000);
+  return /\/(batch|test)$/.test(template) ? 120_000 : /^\/job\/|\/(extend|settle)$/.test(template) ? 0 : 20_000;
 }
 
 /** A response without a code comes from a proxy, which may have passed the request on. */

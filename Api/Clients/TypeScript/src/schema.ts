@@ -604,6 +604,66 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/route/{db}/{id}/pull": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Wait for due jobs
+         * @description Returns as soon as one job is due, or without jobs after `wait_ms`. Each job has a lease: extend or settle it in time, or the attempt fails. Ask only for as many jobs as you can begin at once, and stay with one node.
+         */
+        post: operations["pullJobs"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/route/{db}/{id}/extend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Extend leases
+         * @description Keeps jobs for longer, and shows whether they were cancelled. A lease counts from when you sent this request. Repeating the request is safe.
+         */
+        post: operations["extendLeases"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/route/{db}/{id}/settle": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Report how jobs have ended
+         * @description Repeating the request is safe. A job that is `done` after its lease has lapsed still becomes `delivered`, unless another attempt has begun.
+         */
+        post: operations["settleJobs"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/activity/{db}": {
         parameters: {
             query?: never;
@@ -1126,6 +1186,8 @@ export interface components {
              * @description The time from sending to the outcome, in milliseconds.
              */
             ms: number;
+            /** @description The worker's description of the failure. Absent if it gave none. */
+            message?: string | null;
         };
         /** @description A range of past times. It includes both ends. */
         Backfill: {
@@ -1402,7 +1464,7 @@ export interface components {
              */
             name: string;
             /**
-             * @description What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and `cluster:admin`. No scope includes another one.
+             * @description What the key allows: `read:DB`, `write:DB`, `work:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and `cluster:admin`. No scope includes another one, except that `admin:DB` includes `work:DB`.
              * @example [
              *       "write:shop"
              *     ]
@@ -1671,6 +1733,18 @@ export interface components {
             more: boolean;
             /** @description Send it as `cursor` to get the next page. */
             cursor: string;
+        };
+        /** @description The leases to extend. */
+        Extend: {
+            /** @description The values of `lease` that a pull has returned. */
+            leases: string[];
+            /**
+             * Format: int64
+             * @description The new length, in milliseconds. A lease never becomes shorter. Default: its current length.
+             */
+            lease_ms?: number | null;
+            /** @description The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two dots alone. */
+            worker?: string | null;
         };
         /** @description A failed attempt. */
         FailedAttempt: {
@@ -2115,7 +2189,7 @@ export interface components {
              */
             name: string;
             /**
-             * @description What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and `cluster:admin`. No scope includes another one.
+             * @description What the key allows: `read:DB`, `write:DB`, `work:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and `cluster:admin`. No scope includes another one, except that `admin:DB` includes `work:DB`.
              * @example [
              *       "write:shop"
              *     ]
@@ -2158,7 +2232,7 @@ export interface components {
              */
             name: string;
             /**
-             * @description What the key allows: `read:DB`, `write:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and `cluster:admin`. No scope includes another one.
+             * @description What the key allows: `read:DB`, `write:DB`, `work:DB` or `admin:DB`, where `DB` is a database or `*`, `cluster:read` and `cluster:admin`. No scope includes another one, except that `admin:DB` includes `work:DB`.
              * @example [
              *       "write:shop"
              *     ]
@@ -2193,6 +2267,26 @@ export interface components {
              * @description The highest value, in milliseconds.
              */
             max_ms: number;
+        };
+        /** @description The result for one lease. */
+        LeaseResult: {
+            /**
+             * @description `held`: the lease is renewed. `cancelled`: it is renewed, but the work should stop. `timed_out`: it is not renewed. `settled`: the report is stored. `lost`: another worker may have the job. `unavailable`: there was no response in time, so repeat the request.
+             * @enum {string}
+             */
+            status: "held" | "cancelled" | "timed_out" | "settled" | "lost" | "unavailable";
+            /**
+             * Format: int64
+             * @description The length of a renewed lease, in milliseconds from when the request was sent.
+             */
+            lease_ms?: number | null;
+            /** @description The state of a settled job. */
+            state?: components["schemas"]["JobState"] | null;
+        };
+        /** @description The results of an extend or a settle. */
+        LeaseResults: {
+            /** @description In the order of the leases. */
+            results: components["schemas"]["LeaseResult"][];
         };
         /** @description A vnode or the system group that has lost its majority. */
         LostGroup: {
@@ -2506,6 +2600,79 @@ export interface components {
             /** @description The same text as `error`. */
             detail: string;
         };
+        /** @description A worker's request for jobs. */
+        Pull: {
+            /**
+             * Format: int64
+             * @description The most jobs to return. Default: 1.
+             */
+            max?: number | null;
+            /**
+             * Format: int64
+             * @description How long to wait for the first job, in milliseconds. A pull waits at least 100. Default: 5000.
+             */
+            wait_ms?: number | null;
+            /** @description The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two dots alone. */
+            worker?: string | null;
+        };
+        /** @description A due job with its lease. */
+        PulledJob: {
+            /** @description An opaque text that identifies this attempt in an extend or a settle. */
+            lease: string;
+            /**
+             * @description The collection of the job.
+             * @example orders
+             */
+            collection: string;
+            /**
+             * @description The id of the job.
+             * @example swagger-1
+             */
+            id: string;
+            /** @description The data of the job. */
+            meta?: unknown;
+            /** @description The same for all attempts of one version of a job. Store it to recognize a repeat. */
+            webhook_id: string;
+            /**
+             * Format: int64
+             * @description The number of the attempt, from 1.
+             */
+            attempt: number;
+            /**
+             * Format: int64
+             * @description Of two attempts of a job, the later one has the higher number.
+             */
+            fence: number;
+            /**
+             * Format: int64
+             * @description The trigger time, in milliseconds since 1970.
+             */
+            trigger_time: number;
+            /**
+             * Format: int64
+             * @description The length of the first lease, in milliseconds from this response.
+             */
+            lease_ms: number;
+            /**
+             * Format: int64
+             * @description How long the attempt may take, in milliseconds.
+             */
+            timeout_ms: number;
+            /** @description The schedule that created the job. Absent for other jobs. */
+            schedule?: string | null;
+            /**
+             * Format: int64
+             * @description For the job of a schedule: the time that it stands for, in milliseconds since 1970.
+             */
+            nominal_time?: number | null;
+            /** @description The W3C trace of the request that created the job. Absent if it had none. */
+            traceparent?: string | null;
+        };
+        /** @description The jobs that the worker now holds. */
+        PulledJobs: {
+            /** @description Empty if no job was due in time. */
+            jobs: components["schemas"]["PulledJob"][];
+        };
         /** @description A request for a report, or its confirmation. */
         Recovery: {
             /**
@@ -2618,12 +2785,12 @@ export interface components {
              */
             db: string;
             /**
-             * @description The kind of route.
+             * @description `REST`: the nodes send webhooks. `pull`: workers ask for the jobs.
              * @enum {string}
              */
-            type: "REST";
+            type: "REST" | "pull";
             /**
-             * @description The address of the recipient.
+             * @description The address of the recipient. Empty for a pull route.
              * @example http://127.0.0.1:9000/hook
              */
             webhook_url: string;
@@ -2634,9 +2801,14 @@ export interface components {
             mode: "at_least_once" | "at_most_once";
             /**
              * Format: int64
-             * @description How long to wait for a response, in milliseconds.
+             * @description How long an attempt may take, in milliseconds.
              */
             timeout_ms: number;
+            /**
+             * Format: int64
+             * @description The first lease of a job, in milliseconds. Only a pull route has it.
+             */
+            lease_ms?: number | null;
             /**
              * Format: int64
              * @description A job is dead after this number of failures that the recipient caused.
@@ -2731,6 +2903,8 @@ export interface components {
             failed: number;
             /** @description True if the recipient accepts nothing at the moment, so that the jobs of the route wait. */
             held: boolean;
+            /** @description The names of up to 100 workers that have called in the last 30 s. Only a pull route has it. */
+            workers?: string[] | null;
             /** @description The newest failed attempt. Absent if none has failed. */
             last_error?: components["schemas"]["FailedAttempt"] | null;
             /** @description The lateness of the route. Absent if no request was sent. */
@@ -2792,13 +2966,13 @@ export interface components {
              */
             id?: string | null;
             /**
-             * @description The kind of route.
+             * @description `REST`: the nodes send webhooks. `pull`: workers ask for the jobs. It cannot be changed. Default: `REST`.
              * @enum {string|null}
              */
-            type?: "REST" | null;
+            type?: "REST" | "pull" | null;
             /**
              * Format: uri
-             * @description The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment.
+             * @description The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment. Required, except for a pull route.
              * @example https://shop.example/hooks/timeout
              */
             webhook_url?: string;
@@ -2809,10 +2983,15 @@ export interface components {
             mode?: "at_least_once" | "at_most_once" | null;
             /**
              * Format: int64
-             * @description How long to wait for a response, in milliseconds. Default: 10000.
+             * @description How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a day, by default an hour.
              * @example 10000
              */
             timeout_ms?: number | null;
+            /**
+             * Format: int64
+             * @description For a pull route: the first lease of a job, in milliseconds. Default: 5000.
+             */
+            lease_ms?: number | null;
             /**
              * Format: int64
              * @description A job is dead after this number of failures that the recipient caused. Default: 1000.
@@ -2877,16 +3056,16 @@ export interface components {
              */
             id?: string | null;
             /**
-             * @description The kind of route.
+             * @description `REST`: the nodes send webhooks. `pull`: workers ask for the jobs. It cannot be changed. Default: `REST`.
              * @enum {string|null}
              */
-            type?: "REST" | null;
+            type?: "REST" | "pull" | null;
             /**
              * Format: uri
-             * @description The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment.
+             * @description The address of the recipient: `http` or `https`, at most 2048 bytes, without user, password and fragment. Required, except for a pull route.
              * @example https://shop.example/hooks/timeout
              */
-            webhook_url: string;
+            webhook_url?: string | null;
             /**
              * @description How often a job without its own `mode` may be sent. Default: `at_least_once`.
              * @enum {string|null}
@@ -2894,10 +3073,15 @@ export interface components {
             mode?: "at_least_once" | "at_most_once" | null;
             /**
              * Format: int64
-             * @description How long to wait for a response, in milliseconds. Default: 10000.
+             * @description How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a day, by default an hour.
              * @example 10000
              */
             timeout_ms?: number | null;
+            /**
+             * Format: int64
+             * @description For a pull route: the first lease of a job, in milliseconds. Default: 5000.
+             */
+            lease_ms?: number | null;
             /**
              * Format: int64
              * @description A job is dead after this number of failures that the recipient caused. Default: 1000.
@@ -3472,6 +3656,28 @@ export interface components {
         Servers: {
             /** @description Ordered by number. */
             servers: components["schemas"]["Node"][];
+        };
+        /** @description The jobs that have ended. */
+        Settle: {
+            /** @description One report for each job. */
+            jobs: components["schemas"]["Settlement"][];
+        };
+        /** @description How one job has ended. */
+        Settlement: {
+            /** @description The value of `lease` that a pull has returned. */
+            lease: string;
+            /**
+             * @description `done`: the job is delivered. `retry`: the attempt failed. `dead`: the job can never succeed. `release`: the job was not begun, and no attempt counts.
+             * @enum {string}
+             */
+            outcome: "done" | "retry" | "dead" | "release";
+            /**
+             * Format: int64
+             * @description The delay before a retry, in milliseconds. Default: the route's backoff.
+             */
+            delay_ms?: number | null;
+            /** @description Why the attempt failed. The job keeps the first 1024 bytes. */
+            error?: string | null;
         };
         /** @description The number of jobs in each state. Finished jobs count until their retention ends. */
         StateCounts: {
@@ -6622,6 +6828,205 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    pullJobs: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The route. Create it first, with the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-work
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 4 KiB. */
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "max": 1,
+                 *       "wait_ms": 1000,
+                 *       "worker": "swagger"
+                 *     }
+                 */
+                "application/json": components["schemas"]["Pull"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PulledJobs"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E010 Route not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    extendLeases: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The route. Create it first, with the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-work
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 4096 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "leases": [
+                 *         "AQICAAAAAAAAAABvcmRlcnMAc3dhZ2dlci0x"
+                 *       ],
+                 *       "lease_ms": 30000
+                 *     }
+                 */
+                "application/json": components["schemas"]["Extend"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LeaseResults"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    settleJobs: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The route. Create it first, with the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-work
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 4096 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "jobs": [
+                 *         {
+                 *           "lease": "AQICAAAAAAAAAABvcmRlcnMAc3dhZ2dlci0x",
+                 *           "outcome": "done"
+                 *         }
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["Settle"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LeaseResults"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

@@ -43,7 +43,11 @@ public sealed record ClaimJob : VersionCommand
     /// <summary>Where to report the job if this attempt leaves it dead or unknown; null for no notification.</summary>
     public OnDeadTerms? OnDead { get; init; }
 
-    public override FeatureLevel LevelNeeded => OnDead is null ? FeatureLevel.First : FeatureLevel.OnDead;
+    /// <summary>The length of the first lease, in ms, if a worker gets the job; 0 for a webhook.</summary>
+    public int LeaseMs { get; init; }
+
+    public override FeatureLevel LevelNeeded =>
+        LeaseMs > 0 ? FeatureLevel.Pull : OnDead is null ? FeatureLevel.First : FeatureLevel.OnDead;
 
     internal static ClaimJob Read(in CommandHead head, ref ByteReader reader) => new()
     {
@@ -54,8 +58,9 @@ public sealed record ClaimJob : VersionCommand
         Route = reader.Route(),
         RouteRevision = reader.Number(),
         RouteCreated = reader.Number(),
-        Mode = OnDeadTerms.ReadWithMode(ref reader, out var onDead),
+        Mode = ClaimMode.Read(ref reader, out var onDead, out var leaseMs),
         OnDead = onDead,
+        LeaseMs = leaseMs,
         TimeoutMs = reader.VarInt(),
         AttemptsMax = reader.VarInt(),
         RetryForMs = reader.VarI64(),
@@ -72,7 +77,7 @@ public sealed record ClaimJob : VersionCommand
         writer.Bytes(Route.Bytes);
         writer.VarI64(RouteRevision.Value);
         writer.VarI64(RouteCreated.Value);
-        OnDeadTerms.WriteWithMode(writer, Mode, OnDead);
+        ClaimMode.Write(writer, Mode, OnDead, LeaseMs);
         writer.VarInt(TimeoutMs);
         writer.VarInt(AttemptsMax);
         writer.VarI64(RetryForMs);
@@ -106,6 +111,7 @@ public sealed record ClaimJob : VersionCommand
             SendBy = SendBy,
             Place = JobPlace.Of(row),
             OnDead = OnDead,
+            LeaseMs = LeaseMs,
             Route = row.Route,
             RowState = row.State,
         };

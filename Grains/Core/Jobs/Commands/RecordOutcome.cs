@@ -3,7 +3,7 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Core.Jobs.Commands;
 
 /// <summary>Settles a claim. The job is then finished, or waits for its next attempt.</summary>
-public sealed record RecordOutcome : VersionCommand
+public record RecordOutcome : VersionCommand
 {
     public override JobCommandKind Kind => JobCommandKind.Outcome;
 
@@ -29,20 +29,24 @@ public sealed record RecordOutcome : VersionCommand
     /// <summary>Whether it is certain that no byte was written. Then the attempt does not count.</summary>
     public bool WroteNothing { get; init; }
 
-    internal static RecordOutcome Read(in CommandHead head, ref ByteReader reader) => new()
-    {
-        Head = head,
-        Key = reader.Key(),
-        Version = reader.Number(),
-        Claim = reader.Number(),
-        Outcome = (OutcomeKind)reader.Closed((byte)OutcomeKind.Complete, (byte)OutcomeKind.Postpone),
-        At = reader.Time(),
-        HttpStatus = reader.U16(),
-        Error = (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
-        DurationMs = reader.VarInt(),
-        Due = reader.Time(),
-        WroteNothing = reader.Bool(),
-    };
+    public override FeatureLevel LevelNeeded =>
+        Error >= AttemptError.LeaseExpired ? FeatureLevel.Pull : FeatureLevel.First;
+
+    internal static T Read<T>(in CommandHead head, ref ByteReader reader)
+        where T : RecordOutcome, new() => new()
+        {
+            Head = head,
+            Key = reader.Key(),
+            Version = reader.Number(),
+            Claim = reader.Number(),
+            Outcome = (OutcomeKind)reader.Closed((byte)OutcomeKind.Complete, (byte)OutcomeKind.Postpone),
+            At = reader.Time(),
+            HttpStatus = reader.U16(),
+            Error = (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
+            DurationMs = reader.VarInt(),
+            Due = reader.Time(),
+            WroteNothing = reader.Bool(),
+        };
 
     private protected override void WriteFields(ByteWriter writer)
     {
@@ -185,7 +189,7 @@ public sealed record RecordOutcome : VersionCommand
         return new JobAnswer(ErrorCode.TooLate, row?.Version ?? default, state);
     }
 
-    private AttemptRecord RecordOf(int number) => new(number, At, HttpStatus, Error, DurationMs);
+    private protected virtual AttemptRecord RecordOf(int number) => new(number, At, HttpStatus, Error, DurationMs);
 
     private long LatenessMs(JobRow row) => Math.Max(0, At - (row.Due > row.CreatedAt ? row.Due : row.CreatedAt));
 }

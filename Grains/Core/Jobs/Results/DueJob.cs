@@ -29,4 +29,10 @@ public readonly record struct ClaimView(
 
     /// <summary>When the job expires; 0 for never.</summary>
     public UnixMs ExpiresAt { get; init; }
+
+    /// <summary>The random part of the version's <c>webhook-id</c>.</summary>
+    public ulong Salt { get; init; }
+
+    /// <summary>Whether a worker has the job. Its lease outlasts a change of leader.</summary>
+    public bool IsLease { get; init; }
 }

@@ -36,6 +36,10 @@ internal sealed record OpenClaim
 
     public OnDeadTerms? OnDead { get; init; }
 
+    /// <summary>The longest lease that a worker was granted under this claim, in ms; 0 for a webhook. Deadlines are
+    /// not replicated: a new leader waits for this length again.</summary>
+    public int LeaseMs { get; init; }
+
     /// <summary>The route in the job's row. It is not encoded.</summary>
     public RouteKey Route { get; init; }
 
@@ -56,7 +60,7 @@ internal sealed record OpenClaim
         writer.VarI64(Version.Value);
         writer.VarI64(Number.Value);
         writer.VarInt(Attempt);
-        OnDeadTerms.WriteWithMode(writer, Mode, OnDead);
+        ClaimMode.Write(writer, Mode, OnDead, LeaseMs);
         writer.VarI64(RouteRevision.Value);
         writer.VarInt(TimeoutMs);
         writer.VarInt(AttemptsMax);
@@ -73,8 +77,9 @@ internal sealed record OpenClaim
         Version = reader.Number(),
         Number = reader.Number(),
         Attempt = reader.VarInt(),
-        Mode = OnDeadTerms.ReadWithMode(ref reader, out var onDead),
+        Mode = ClaimMode.Read(ref reader, out var onDead, out var leaseMs),
         OnDead = onDead,
+        LeaseMs = leaseMs,
         RouteRevision = reader.Number(),
         TimeoutMs = reader.VarInt(),
         AttemptsMax = reader.VarInt(),

@@ -18,6 +18,11 @@ public interface ILoopOutlets
     public void BeginAttempt(in SendRequest attempt);
 
     public void Answer(in CallAnswer answer);
+
+    /// <summary>Records the beginning or the end of a worker's attempt. Nothing depends on it.</summary>
+    public void Record(in WorkerAttempt attempt)
+    {
+    }
 }
 
 /// <summary>An attempt that has a connection and waits for permission to write.</summary>

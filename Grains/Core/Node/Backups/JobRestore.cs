@@ -144,6 +144,11 @@ public sealed record JobRestore
     private JobRow Prepare(in StoredJob job)
     {
         var row = job.Row with { InBacklog = false, Content = job.Row.Content.AtLevel(Level), Salt = SaltOf(job) };
+        if (Level < FeatureLevel.Pull)
+        {
+            row = row with { Attempts = new List<AttemptRecord>(row.Attempts).FindAll(static one => !one.IsOfWorker) };
+        }
+
         var isOverdue = row.Due <= Now;
         if (!row.IsUnfinished || !(isOverdue || job.IsClaimed))
         {

@@ -13,10 +13,12 @@ internal sealed class VNodeCalls
     private readonly OperationWrites _operationWrites;
     private readonly LongReads _longReads;
     private readonly RestoreWrites _restoreWrites;
+    private readonly LeaseCalls _leaseCalls;
 
-    public VNodeCalls(NodeContext node, RouteWaits routeWaits, LimitedWrites limited)
+    public VNodeCalls(NodeContext node, RouteWaits routeWaits, LimitedWrites limited, Leases leases)
     {
         _node = node;
+        _leaseCalls = new LeaseCalls(node, leases);
         _keyReads = new KeyReads(node);
         _jobWrites = new JobWrites(node, _keyReads, routeWaits, limited);
         _scheduleWrites = new ScheduleWrites(node, _keyReads, routeWaits, limited);
@@ -60,6 +62,9 @@ internal sealed class VNodeCalls
                 break;
             case ChangeOperation change:
                 _operationWrites.Serve(token, group, change, now, output);
+                break;
+            case LeaseCall lease:
+                _leaseCalls.Serve(token, group, lease, now, output);
                 break;
             default:
                 throw new InvariantViolationException($"No vnode serves {call.GetType()}.");

@@ -9,8 +9,9 @@ public sealed record PatchRoute : EditRoute
 {
     public override SystemCommandKind Kind => SystemCommandKind.PatchRoute;
 
-    public override FeatureLevel LevelNeeded =>
-        (Fields & RouteFields.OnDead) != 0 ? FeatureLevel.OnDead : base.LevelNeeded;
+    public override FeatureLevel LevelNeeded => Route.IsPull || (Fields & RouteFields.LeaseMs) != 0 ? FeatureLevel.Pull
+        : (Fields & RouteFields.OnDead) != 0 ? FeatureLevel.OnDead
+        : base.LevelNeeded;
 
     internal static PatchRoute Read(ref ByteReader reader) => new()
     {

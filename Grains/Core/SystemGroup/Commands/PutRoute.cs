@@ -7,8 +7,8 @@ namespace TimeMachine.Core.SystemGroup;
 /// <summary>Creates or replaces a route.</summary>
 public sealed record PutRoute : EditRoute
 {
-    /// <summary>A put always sets this field. Its bit is not written, because older nodes refuse it.</summary>
-    private const RouteFields Implied = RouteFields.OnDead;
+    /// <summary>A put always sets these fields. Their bits are not written, because older nodes refuse them.</summary>
+    private const RouteFields Implied = RouteFields.OnDead | RouteFields.LeaseMs;
 
     public override SystemCommandKind Kind => SystemCommandKind.PutRoute;
 

@@ -13,7 +13,8 @@ public sealed record RestoreRoute : WriteRoute
 
     public override SystemCommandKind Kind => SystemCommandKind.RestoreRoute;
 
-    public override FeatureLevel LevelNeeded => ChecksLimits ? FeatureLevel.GrowthLimits : base.LevelNeeded;
+    public override FeatureLevel LevelNeeded =>
+        ChecksLimits && !Route.IsPull ? FeatureLevel.GrowthLimits : base.LevelNeeded;
 
     /// <summary>The log index from which new revisions are counted, if the group's index is lower.</summary>
     public LogIndex NumbersFrom { get; init; }

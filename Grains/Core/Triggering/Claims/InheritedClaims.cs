@@ -3,7 +3,7 @@ using TimeMachine.Core.Triggering.Due;
 
 namespace TimeMachine.Core.Triggering.Claims;
 
-/// <summary>Handles the open claims of earlier leaders.</summary>
+/// <summary>Handles the open claims of earlier leaders, except leases.</summary>
 /// <remarks>The new leader cannot know whether such a claim was sent, so it never sends it. It first waits for the
 /// old leader's report: briefly after a failure, and longer after a handover. Without a report, an at-most-once job
 /// becomes unknown. An at-least-once job passes admission again, and a new claim supersedes the old one. A late outcome
@@ -17,7 +17,7 @@ internal sealed class InheritedClaims(
     {
         foreach (var view in claims)
         {
-            if (!TryTakeBack(group, view))
+            if (!TryTakeBack(group, view) && !view.IsLease)
             {
                 context.Counters.ClaimsInherited++;
                 var claim = RecordOf(group, view);

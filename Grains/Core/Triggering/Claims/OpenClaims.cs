@@ -61,6 +61,11 @@ internal sealed class OpenClaims
         _due.Waiting.Remove(id);
         _table.TakeSlots(claim);
         group.Add(claim);
+        if (route.IsPull)
+        {
+            claim.Queue.Grants[0].Spend(claim);
+        }
+
         _context.Counters.ClaimsProposed++;
         _outbox.Post(group, CommandOf(claim, group.Clock.Now), claim);
     }
@@ -135,6 +140,13 @@ internal sealed class OpenClaims
     }
 
     public SendAnswer BeginSend(ClaimRecord claim, bool isStillLeader) => _sendCheck.BeginSend(claim, isStillLeader);
+
+    /// <summary>Forgets a claim whose job is on its way to a worker. From now on, only its lease is tracked.</summary>
+    public void OnHandedOver(ClaimRecord claim)
+    {
+        claim.Stage = ClaimStage.Ended;
+        _table.Settle(claim);
+    }
 
     public void OnAttemptEnded(ClaimRecord claim, in AttemptResult result)
     {
@@ -263,10 +275,11 @@ internal sealed class OpenClaims
         Due = claim.Due,
         SendBy = time + Options.SendWithinMs,
         Supersedes = claim.Supersedes,
+        LeaseMs = claim.LeaseMs,
         OnDead = claim.Route.OnDead.IsEmpty ? null : new OnDeadTerms(claim.Route.OnDead, Options.VNodeCount),
     };
 
-    /// <summary>Passes a committed claim to the sender.</summary>
+    /// <summary>Passes a committed claim to the sender. A claim for a worker waits in its grant instead.</summary>
     private void Commit(ClaimRecord claim, in JobEffect effect)
     {
         if (claim.Group.ClaimsByNumber.TryGetValue(claim.Supersedes, out var inherited))
@@ -284,6 +297,12 @@ internal sealed class OpenClaims
         claim.Group.ClaimsByNumber.Add(claim.Number, claim);
         _table.SetTimer(claim, _context.Now + Options.ConnectWithinMs);
         var waitMs = Math.Max(0, claim.Due - claim.Group.Clock.Now);
+        if (claim.Route!.IsPull)
+        {
+            claim.HandOverAt = _context.Now + waitMs;
+            return;
+        }
+
         _table.CountAsLongFrom(claim, _context.Now + waitMs + Options.QuickMs);
         _outbox.Send(new ReadySend(claim.Group.Id, claim.Number, claim.Due, _context.Now + waitMs));
     }

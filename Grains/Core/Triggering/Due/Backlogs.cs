@@ -48,10 +48,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         }
 
         backlog.FiledCount++;
-        if (queue.RetryAt is null)
-        {
-            queues.Activate(queue);
-        }
+        queues.OnSupplied(queue);
     }
 
     public void Activate(LedGroup group)

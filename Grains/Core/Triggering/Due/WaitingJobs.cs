@@ -242,10 +242,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
             _wheel.Arm(id, job.ExpiresAt + 1);
         }
 
-        if (job.Queue.RetryAt is null)
-        {
-            queues.Activate(job.Queue);
-        }
+        queues.OnSupplied(job.Queue);
     }
 
     private void Dequeue(int id)

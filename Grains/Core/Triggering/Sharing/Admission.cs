@@ -87,7 +87,7 @@ internal sealed class Admission(
     {
         ReadLimit(database);
         var hasProgress = false;
-        for (var pool = ClaimPool.Trial; pool <= ClaimPool.Quick; pool++)
+        for (var pool = ClaimPool.Trial; pool <= ClaimPool.Lease; pool++)
         {
             if (queues.Shares.NextOf(database, pool) is not { } queue)
             {
@@ -183,7 +183,12 @@ internal sealed class Admission(
             return LateReason.Paused;
         }
 
-        if (!queue.Window.HasRoom(queue.ClaimCount, context.Now))
+        if (route.IsPull && queue.Grants.Count == 0)
+        {
+            return LateReason.NoWorker;
+        }
+
+        if (!route.IsPull && !queue.Window.HasRoom(queue.ClaimCount, context.Now))
         {
             return queue.Window.IsHeld ? LateReason.Held : LateReason.RouteLimit;
         }

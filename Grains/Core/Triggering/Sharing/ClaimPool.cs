@@ -15,4 +15,7 @@ internal enum ClaimPool : byte
 
     /// <summary>Earned claims of routes whose recipients respond quickly.</summary>
     Quick,
+
+    /// <summary>Claims for workers. They need no connection, so they have a budget of leases instead.</summary>
+    Lease,
 }

@@ -20,7 +20,9 @@ internal sealed class ClaimShares(TriggerContext context)
     private readonly ClaimCounts _claims = new();
 
     /// <summary>The number of claims that hold a slot.</summary>
-    public int ClaimCount => _claims.Total;
+    public int ClaimCount => _claims.Total + _claims[ClaimPool.Lease];
+
+    public int LeaseCount => _claims.LeaseCount;
 
     public bool IsFull => FreeCount <= ClaimsMax / 16;
 
@@ -33,6 +35,7 @@ internal sealed class ClaimShares(TriggerContext context)
     /// </remarks>
     public ClaimPool PoolOf(RouteQueue route) => route.Standing switch
     {
+        _ when route.IsPull => ClaimPool.Lease,
         var standing when route.ClaimCount >= standing.Allowance => ClaimPool.Unearned,
         { IsSlow: true } => ClaimPool.Slow,
         { RespondedAt: { } at } when context.Now - at < RespondingMs
@@ -78,7 +81,7 @@ internal sealed class ClaimShares(TriggerContext context)
         var leftCount = pool is ClaimPool.Slow or ClaimPool.Unearned
             ? room
             : FairShareOf(database) - database.Claims.Total;
-        return room > 0 && route.ClaimCount <= leftCount;
+        return room > 0 && (pool == ClaimPool.Lease || route.ClaimCount <= leftCount);
     }
 
     /// <returns>The pool from which the claim was taken.</returns>
@@ -90,6 +93,13 @@ internal sealed class ClaimShares(TriggerContext context)
     }
 
     public void Free(RouteQueue route, ClaimPool pool) => Add(route, pool, -1);
+
+    /// <summary>Counts a lease that begins or ends.</summary>
+    public void AddLeases(DatabaseShare database, int change)
+    {
+        database.Claims.LeaseCount += change;
+        _claims.LeaseCount += change;
+    }
 
     private void Add(RouteQueue route, ClaimPool pool, int change)
     {
@@ -106,6 +116,12 @@ internal sealed class ClaimShares(TriggerContext context)
 
     private int RoomOf(DatabaseShare database, ClaimPool pool, bool isNewcomer)
     {
+        if (pool == ClaimPool.Lease)
+        {
+            var leasesMax = Math.Min(context.Options.LeasesMax, context.Options.LeasesPerVNodeMax * context.LedCount);
+            return Half(leasesMax - _claims.Leased - database.Claims.Leased);
+        }
+
         var room = ShareOf(database) - database.Claims.Total;
         return Math.Min(room, pool switch
         {

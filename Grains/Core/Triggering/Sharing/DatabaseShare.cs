@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>One database's share of a node's claims, and its routes that wait for their turn.</summary>
 internal sealed class DatabaseShare(string name)
 {
-    private readonly LinkedList<RouteQueue>[] _turns = [[], [], [], []];
+    private readonly LinkedList<RouteQueue>[] _turns = [[], [], [], [], []];
     private readonly bool[] _isFull = new bool[ClaimCounts.PoolCount];
 
     public string Name { get; } = name;

@@ -49,6 +49,11 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>Whether jobs that have just become due go first.</summary>
     public bool PrefersNew { get; private set; }
 
+    public bool IsPull { get; private set; }
+
+    /// <summary>The grants that have unspent slots, oldest first.</summary>
+    public List<Grant> Grants { get; } = [];
+
     /// <summary>The number of the route's claims that hold a slot of the node.</summary>
     public int ClaimCount { get; set; }
 
@@ -98,7 +103,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         Window = Revision == CommandNumber.None ? Window : new SendWindow(options);
         Standing.Restart(ClaimCount);
         Revision = route.Revision;
-        PrefersNew = route.PrefersNew;
+        (PrefersNew, IsPull) = (route.PrefersNew, route.IsPull);
     }
 
     /// <summary>Sorts by due time. If new jobs are preferred, first attempts come first, newest first.</summary>

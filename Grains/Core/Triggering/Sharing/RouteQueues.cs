@@ -18,6 +18,9 @@ internal sealed class RouteQueues(TriggerContext context)
     /// <summary>The databases with active routes, in the order of their turns.</summary>
     public Queue<DatabaseShare> Turns { get; } = new();
 
+    /// <summary>The pull routes that may have more due jobs than their workers know.</summary>
+    public HashSet<RouteKey> Supplied { get; } = [];
+
     public IReadOnlyList<RouteQueue> All => _queueList;
 
     public MonoMs NextDeadline => _blocked.TryPeek(out _, out var due) ? new MonoMs(due.At) : MonoMs.Never;
@@ -50,6 +53,20 @@ internal sealed class RouteQueues(TriggerContext context)
         _queues.Add(route, queue);
         _queueList.Add(queue);
         return queue;
+    }
+
+    /// <summary>Called when a route has another due job. A blocked route stays blocked.</summary>
+    public void OnSupplied(RouteQueue queue)
+    {
+        if (queue.IsPull)
+        {
+            Supplied.Add(queue.Key);
+        }
+
+        if (queue.RetryAt is null)
+        {
+            Activate(queue);
+        }
     }
 
     public void Activate(RouteQueue queue)
@@ -121,6 +138,7 @@ internal sealed class RouteQueues(TriggerContext context)
 
             Activate(queue);
             Unblock(queue);
+            OnSupplied(queue);
         }
 
         ForgetSome();

@@ -1,16 +1,18 @@
+// These types keep the namespace of the package that first had them. Workers use them without ASP.NET.
 namespace TimeMachine.AspNetCore;
 
-/// <summary>Handles the due jobs of one type. It is resolved from the services of each webhook's request.</summary>
+/// <summary>Handles the due jobs of one type, by webhook or in a worker. Each job has its own service scope.</summary>
 public interface IJobHandler<in T>
 {
     /// <summary>Handles one job. If it throws, the cluster tries the job again after the route's backoff.</summary>
     /// <param name="job">The object that was scheduled.</param>
     /// <param name="context">The job's id and attempt.</param>
-    /// <param name="cancellationToken">Canceled when the cluster stops waiting, after the route's timeout.</param>
+    /// <param name="cancellationToken">Canceled after the route's timeout. In a worker, also when the job is
+    /// cancelled, when its lease may have lapsed, and when the worker cannot wait any longer to stop.</param>
     public Task<JobResult> HandleAsync(T job, WebhookContext context, CancellationToken cancellationToken);
 }
 
-/// <summary>Describes a webhook. Of these values, the signature covers only <paramref name="WebhookId"/>.</summary>
+/// <summary>Describes an attempt. The signature of a webhook covers only <paramref name="WebhookId"/>.</summary>
 /// <param name="WebhookId">The same for all attempts of one version of a job, and different for any other job.</param>
 /// <param name="JobId">The id with which the job was scheduled.</param>
 /// <param name="Attempt">The number of the attempt, from 1.</param>

@@ -1,0 +1,84 @@
+using System.Text.Json.Serialization.Metadata;
+using TimeMachine.AspNetCore;
+
+namespace TimeMachine.Client;
+
+/// <summary>The three requests of a worker, for the route at <paramref name="path"/>.</summary>
+/// <remarks>Pulls stay with one node, because jobs that were claimed for one pull wait there for the next.</remarks>
+internal sealed class WorkerCalls(TimeMachineClient client, NodeAddresses home, string path)
+{
+    /// <summary>With the longest ids and errors, a request for so many leases stays within the limit of a body.
+    /// </summary>
+    public const int LeasesMax = 400;
+
+    private const int JobsMax = 1_000;
+
+    /// <summary>A node responds within 2 s. After this time, the next node still has time before a first lease ends.
+    /// </summary>
+    private static readonly TimeSpan ExtendMax = TimeSpan.FromSeconds(2.5);
+
+    public async Task<IReadOnlyList<PulledJob>> PullAsync(
+        int freeCount, TimeSpan wait, string worker, CancellationToken cancellationToken)
+    {
+        var body = new PullBody(Math.Min(freeCount, JobsMax), wait, worker);
+        var request = Post("/pull", body, ClientJson.Default.PullBody) with { ExtraTime = wait, Nodes = home };
+        return (await client.SendAsync(request, cancellationToken).ConfigureAwait(false))
+            .Read(ClientJson.Default.PulledJobs).Jobs;
+    }
+
+    public Task<IReadOnlyList<LeaseResult>> ExtendAsync(ExtendBody body, CancellationToken cancellationToken) =>
+        SendAsync(
+            Post("/extend", body, ClientJson.Default.ExtendBody) with { TryTimeout = ExtendMax }, cancellationToken);
+
+    public Task<IReadOnlyList<LeaseResult>> SettleAsync(
+        IReadOnlyList<Settlement> jobs, CancellationToken cancellationToken) =>
+        SendAsync(Post("/settle", new SettleBody(jobs), ClientJson.Default.SettleBody), cancellationToken);
+
+    private async Task<IReadOnlyList<LeaseResult>> SendAsync(RestRequest request, CancellationToken token) =>
+        (await client.SendAsync(request, token).ConfigureAwait(false)).Read(ClientJson.Default.LeaseResults).Results;
+
+    private RestRequest Post<T>(string action, T body, JsonTypeInfo<T> json) =>
+        new(HttpMethod.Post, path + action, JsonSerializer.Serialize(body, json));
+}
+
+internal sealed record PullBody(int Max, [property: JsonPropertyName("wait_ms")] TimeSpan Wait, string Worker);
+
+internal sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs);
+
+internal sealed record ExtendBody(
+    IReadOnlyList<string> Leases, [property: JsonPropertyName("lease_ms")] TimeSpan Length, string Worker);
+
+internal sealed record SettleBody(IReadOnlyList<Settlement> Jobs);
+
+internal sealed record Settlement(
+    string Lease, string Outcome, [property: JsonPropertyName("delay_ms")] TimeSpan? Delay = null, string? Error = null)
+{
+    private const int ErrorCharsMax = 1_024;
+
+    [JsonIgnore]
+    public bool IsDone => Outcome == "done";
+
+    public static Settlement Release(PulledJob job) => new(job.Lease, "release");
+
+    public static Settlement Of(PulledJob job, JobResult result) => new(
+        job.Lease,
+        result == JobResult.Done ? "done" : result.IsNever ? "dead" : "retry",
+        result.Delay,
+        Cut(result.Reason));
+
+    public static Settlement Failure(PulledJob job, string error) => new(job.Lease, "retry", Error: Cut(error));
+
+    /// <summary>The serializer replaces half a surrogate pair, so the text may be cut anywhere.</summary>
+    private static string? Cut(string? error) => error?[..Math.Min(error.Length, ErrorCharsMax)];
+}
+
+internal sealed record LeaseResults(IReadOnlyList<LeaseResult> Results);
+
+internal sealed record LeaseResult(string Status, [property: JsonPropertyName("lease_ms")] TimeSpan? Length = null)
+{
+    public const string Held = "held";
+    public const string Cancelled = "cancelled";
+    public const string TimedOut = "timed_out";
+    public const string Lost = "lost";
+    public const string Unavailable = "unavailable";
+}

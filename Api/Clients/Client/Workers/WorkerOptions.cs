@@ -1,0 +1,31 @@
+namespace TimeMachine.Client;
+
+/// <summary>The settings of a worker.</summary>
+public sealed record WorkerOptions
+{
+    internal const int SlotsDefault = 16;
+    private const int SlotsMax = 10_000;
+
+    /// <summary>How many jobs run at once: 1 to 10,000. Default: 16.</summary>
+    public int Slots { get; init; } = SlotsDefault;
+
+    /// <summary>The name under which operators see the worker. Default: the machine's name and the process id.
+    /// </summary>
+    public string Name { get; init; } = $"{Environment.MachineName}-{Environment.ProcessId}";
+
+    /// <summary>How long a stopping worker lets its jobs run before it cancels them: up to a day. Default: 20 s.
+    /// </summary>
+    public TimeSpan StopWithin { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>Receives each failure that the worker survives, with a description. It must not throw.</summary>
+    public Action<string, Exception?>? OnError { get; init; }
+
+    internal void Check()
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(Slots, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Slots, SlotsMax);
+        ArgumentOutOfRangeException.ThrowIfLessThan(StopWithin, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(StopWithin, TimeSpan.FromDays(1));
+        ArgumentException.ThrowIfNullOrEmpty(Name);
+    }
+}

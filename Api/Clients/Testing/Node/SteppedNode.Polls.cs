@@ -1,0 +1,39 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Grains.Activities;
+using TimeMachine.Grains.Routing;
+
+namespace TimeMachine.Testing.Node;
+
+/// <content>Serves workers. No time passes during a call, so a pull returns at once with the jobs that are due.
+/// </content>
+internal sealed partial class SteppedNode : IPolls
+{
+    public WorkerRoster Workers { get; }
+
+    public bool HasDueJob(RouteKey route) => Read(loop => loop.Core.Trigger.OldestDueOf(route) <= _clock.Sample().Wall);
+
+    bool IPolls.IsPullRoute(RouteKey key) => Read(loop => loop.Core.Routes.TryGet(key, out var route) && route.IsPull);
+
+    Task<JobAnswer> IPolls.PullAsync(PollRequest poll, CancellationToken cancellation) =>
+        Task.FromResult(Call(1, (token, _) =>
+        {
+            // A job that is claimed ahead of its time would wait for this pull, and be released when none follows.
+            var hasDueJob = HasDueJob(poll.Route);
+            _loop.Core.Pull(token, poll, _loop.Now, _loop.Output);
+            if (hasDueJob)
+            {
+                Settle();
+            }
+
+            _loop.Core.EndPoll(token, _loop.Output);
+        })[0]);
+
+    void Core.Loop.ILoopOutlets.Record(in WorkerAttempt attempt)
+    {
+        if (attempt.Result is { } result)
+        {
+            _recent.Add(attempt.Route, attempt.Key, result, attempt.LatenessMs);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Endpoints.Workers;
+
+/// <summary>The jobs that the worker now holds.</summary>
+/// <param name="Jobs">Empty if no job was due in time.</param>
+internal sealed record PulledJobsResponse([property: MaxLength(Limits.LeasesMax)] IEnumerable<PulledJobResponse> Jobs);
+
+/// <summary>A due job with its lease.</summary>
+internal readonly struct PulledJobResponse(LeasedJob job)
+{
+    /// <summary>An opaque text that identifies this attempt in an extend or a settle.</summary>
+    public string Lease => job.Lease;
+
+    /// <summary>The collection of the job.</summary>
+    /// <example>orders</example>
+    public string Collection => job.Collection;
+
+    /// <summary>The id of the job.</summary>
+    /// <example>swagger-1</example>
+    public string Id => job.Id;
+
+    /// <summary>The data of the job.</summary>
+    public RawJson Meta => new(job.Meta);
+
+    /// <summary>The same for all attempts of one version of a job. Store it to recognize a repeat.</summary>
+    public string WebhookId => job.WebhookId;
+
+    /// <summary>The number of the attempt, from 1.</summary>
+    public int Attempt => job.Attempt;
+
+    /// <summary>Of two attempts of a job, the later one has the higher number.</summary>
+    public long Fence => job.Fence;
+
+    /// <summary>The trigger time, in milliseconds since 1970.</summary>
+    public long TriggerTime => job.TriggerTimeMs;
+
+    /// <summary>The length of the first lease, in milliseconds from this response.</summary>
+    public int LeaseMs => job.LeaseMs;
+
+    /// <summary>How long the attempt may take, in milliseconds.</summary>
+    public int TimeoutMs => job.TimeoutMs;
+
+    /// <summary>The schedule that created the job. Absent for other jobs.</summary>
+    public string? Schedule => job.Schedule;
+
+    /// <summary>For the job of a schedule: the time that it stands for, in milliseconds since 1970.</summary>
+    public long? NominalTime => job.NominalTimeMs;
+
+    /// <summary>The W3C trace of the request that created the job. Absent if it had none.</summary>
+    public string? Traceparent => job.TraceParent;
+}

@@ -1,0 +1,82 @@
+using TimeMachine.Api.Access;
+using TimeMachine.Api.Http;
+
+namespace TimeMachine.Api.Endpoints.Workers;
+
+/// <summary>The operations of workers on pull routes.</summary>
+internal sealed class WorkerEndpoints(IGrainFactory grains, KeyRing keys, IHostApplicationLifetime life)
+{
+    private const string Route = "/route/{db}/{id}";
+    private const int PullBytesMax = 4 * 1_024;
+
+    public void Map(RouteGroupBuilder api)
+    {
+        api.MapPost(Route + "/pull", PullAsync).WithName("pullJobs").RequireScope(ApiScope.Work);
+        api.MapPost(Route + "/extend", ExtendAsync).WithName("extendLeases").RequireScope(ApiScope.Work);
+        api.MapPost(Route + "/settle", SettleAsync).WithName("settleJobs").RequireScope(ApiScope.Work);
+    }
+
+    /// <summary>Wait for due jobs</summary>
+    /// <remarks>Returns as soon as one job is due, or without jobs after <c>wait_ms</c>. Each job has a lease: extend
+    /// or settle it in time, or the attempt fails. Ask only for as many jobs as you can begin at once, and stay with
+    /// one node.</remarks>
+    [Body("""{"max":1,"wait_ms":1000,"worker":"swagger"}""", IsOptional = true, BytesMax = PullBytesMax,
+        IsFreedEarly = true)]
+    [Errors(ErrorCodes.RouteNotFound)]
+    private async Task<ApiResult<PulledJobsResponse>> PullAsync(
+        string db, string id, PullRequest body, HttpContext http)
+    {
+        if (WorkerRules.Check(body.Spec) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var workers = grains.Workers(db);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, life.ApplicationStopping);
+        PullReply reply;
+        try
+        {
+            reply = await workers.PullAsync(id, body.Spec, end.Token);
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        {
+            return Refusals.Unavailable;
+        }
+
+        // The key may have been deleted during the wait, or the worker may be gone.
+        var isAllowed = reply.Jobs.IsEmpty || await IsKeyValidAsync(http.Request);
+        if (!reply.Jobs.IsEmpty && (!isAllowed || http.RequestAborted.IsCancellationRequested))
+        {
+            var unseen = reply.Jobs.Select(static job => new Settlement(job.Lease, WorkOutcome.Release));
+            await workers.SettleAsync(id, [.. unseen]);
+            return isAllowed ? Refusals.Unavailable : Refusals.Of(ErrorCodes.Unauthorized);
+        }
+
+        return new(new PulledJobsResponse(reply.Jobs.Select(static job => new PulledJobResponse(job))), reply.Error);
+    }
+
+    /// <summary>Extend leases</summary>
+    /// <remarks>Keeps jobs for longer, and shows whether they were cancelled. A lease counts from when you sent this
+    /// request. Repeating the request is safe.</remarks>
+    [Body("""{"leases":["AQICAAAAAAAAAABvcmRlcnMAc3dhZ2dlci0x"],"lease_ms":30000}""", BytesMax = Limits.LeasesBytesMax)]
+    private async Task<ApiResult<LeaseResultsResponse>> ExtendAsync(string db, string id, ExtendRequest body) =>
+        WorkerRules.Check(body.Spec) ?? ResultsOf(await grains.Workers(db).ExtendAsync(id, body.Spec));
+
+    /// <summary>Report how jobs have ended</summary>
+    /// <remarks>Repeating the request is safe. A job that is <c>done</c> after its lease has lapsed still becomes
+    /// <c>delivered</c>, unless another attempt has begun.</remarks>
+    [Body(
+        """{"jobs":[{"lease":"AQICAAAAAAAAAABvcmRlcnMAc3dhZ2dlci0x","outcome":"done"}]}""",
+        BytesMax = Limits.LeasesBytesMax)]
+    private async Task<ApiResult<LeaseResultsResponse>> SettleAsync(string db, string id, SettleRequest body)
+    {
+        var jobs = body.ToSettlements();
+        return WorkerRules.Check(jobs) ?? ResultsOf(await grains.Workers(db).SettleAsync(id, jobs));
+    }
+
+    private static ApiResult<LeaseResultsResponse> ResultsOf(LeasesReply reply) =>
+        new(new LeaseResultsResponse(reply.Results.Select(static one => new LeaseResultResponse(one))), reply.Error);
+
+    private async ValueTask<bool> IsKeyValidAsync(HttpRequest request) =>
+        (await keys.FindAsync(request.Headers.Authorization)).Outcome == AccessOutcome.Granted;
+}

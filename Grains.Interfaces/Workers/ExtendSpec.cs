@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>A worker's request to keep its jobs.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.extend-spec")]
+public sealed record ExtendSpec
+{
+    /// <summary>1 to 1,000 values of <see cref="LeasedJob.Lease"/>.</summary>
+    [Id(0)]
+    public required ImmutableArray<string> Leases { get; init; }
+
+    /// <summary>The new length, in ms: 1,000 to 3,600,000; null to keep it. A lease never becomes shorter.</summary>
+    [Id(1)]
+    public int? LeaseMs { get; init; }
+
+    /// <inheritdoc cref="PullSpec.Worker"/>
+    [Id(2)]
+    public string? Worker { get; init; }
+}

@@ -1,0 +1,60 @@
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>A due job with its lease.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.leased-job")]
+public sealed record LeasedJob
+{
+    /// <summary>An opaque text that identifies this attempt in an extend or a settle.</summary>
+    [Id(0)]
+    public required string Lease { get; init; }
+
+    /// <summary>The job's collection.</summary>
+    [Id(1)]
+    public required string Collection { get; init; }
+
+    /// <summary>The job's id.</summary>
+    [Id(2)]
+    public required string Id { get; init; }
+
+    /// <summary>The same for all attempts of one version of a job, and different for any other job.</summary>
+    [Id(3)]
+    public required string WebhookId { get; init; }
+
+    /// <summary>The number of the attempt, from 1.</summary>
+    [Id(4)]
+    public int Attempt { get; init; }
+
+    /// <summary>Of two attempts of a job, the later one has the higher number.</summary>
+    [Id(5)]
+    public long Fence { get; init; }
+
+    /// <summary>The trigger time, in ms since 1970.</summary>
+    [Id(6)]
+    public long TriggerTimeMs { get; init; }
+
+    /// <summary>The length of the first lease, in ms from now.</summary>
+    [Id(7)]
+    public int LeaseMs { get; init; }
+
+    /// <summary>How long the attempt may take, in ms.</summary>
+    [Id(8)]
+    public int TimeoutMs { get; init; }
+
+    /// <summary>The job's data: JSON in UTF-8.</summary>
+    [Id(9)]
+    public ReadOnlyMemory<byte> Meta { get; init; }
+
+    /// <summary>The id of the schedule that created the job; null for other jobs.</summary>
+    [Id(10)]
+    public string? Schedule { get; init; }
+
+    /// <summary>For the job of a schedule, the time that it stands for, in ms since 1970.</summary>
+    [Id(11)]
+    public long? NominalTimeMs { get; init; }
+
+    /// <summary>The W3C trace of the request that created the job; null for none.</summary>
+    [Id(12)]
+    public string? TraceParent { get; init; }
+}

@@ -1,0 +1,20 @@
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>A worker's request for jobs.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.pull-spec")]
+public sealed record PullSpec
+{
+    /// <summary>The most jobs to return: 1 to 1,000.</summary>
+    [Id(0)]
+    public int JobsMax { get; init; } = 1;
+
+    /// <summary>How long to wait for the first job, in ms: 0 to 20,000. A pull waits at least 100 ms.</summary>
+    [Id(1)]
+    public int WaitMs { get; init; } = Limits.PullWaitMsDefault;
+
+    /// <summary>The name under which operators see the worker: 1 to 256 code points.</summary>
+    [Id(2)]
+    public string? Worker { get; init; }
+}

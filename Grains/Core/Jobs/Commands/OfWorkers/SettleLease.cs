@@ -1,0 +1,75 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>Settles the claim of a worker, because the worker has reported or its lease has lapsed. The answer has the
+/// job's state, or is TooLate if the lease no longer counts. A repeat changes nothing.</summary>
+public sealed record SettleLease : RecordOutcome
+{
+    public override JobCommandKind Kind => JobCommandKind.SettleLease;
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.Pull;
+
+    /// <summary>The route for which the worker has presented the lease. It must be the job's.</summary>
+    public RouteKey Route { get; init; }
+
+    /// <summary>The job's salt. It keeps a guessed lease, or one of another cluster, from matching.</summary>
+    public ulong Salt { get; init; }
+
+    /// <inheritdoc cref="AttemptRecord.Message"/>
+    public string? Message { get; init; }
+
+    internal static SettleLease Read(in CommandHead head, ref ByteReader reader) =>
+        Read<SettleLease>(head, ref reader) with
+        {
+            Route = reader.Route(),
+            Salt = reader.U64(),
+            Message = reader.Message(),
+        };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        base.WriteFields(writer);
+        writer.Bytes(Route.Bytes);
+        writer.U64(Salt);
+        writer.Message(Message);
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        var lost = new JobAnswer(ErrorCode.TooLate);
+        if (vnode.Jobs.Find(Key) is not { } row || row.Version != Version || row.Salt != Salt || row.Route != Route)
+        {
+            return lost;
+        }
+
+        if (vnode.Jobs.ClaimOf(Key) is { } open)
+        {
+            return open.Number == Claim && open.LeaseMs > 0 ? base.Apply(vnode) : lost;
+        }
+
+        var isDone = Outcome == OutcomeKind.Complete;
+        return row.LastClaim != Claim || Claim == CommandNumber.None ? lost
+            : HasLapsed(row) ? (isDone ? CompleteLate(vnode, row) : lost)
+            : isDone == (row.State == JobState.Delivered) ? vnode.Changed(row, row.State)
+            : lost;
+    }
+
+    private protected override AttemptRecord RecordOf(int number) => base.RecordOf(number) with { Message = Message };
+
+    /// <summary>Returns whether the job's last attempt has ended without a report of its worker.</summary>
+    private static bool HasLapsed(JobRow row) =>
+        row.Attempts is [.., { Error: AttemptError.LeaseExpired or AttemptError.LeaderLost }];
+
+    /// <summary>The work is done, and no other worker has begun it. So it need not be repeated.</summary>
+    private JobAnswer CompleteLate(ApplyContext vnode, JobRow row)
+    {
+        if (row.IsUnfinished)
+        {
+            vnode.EmitDisarmed(Key, row);
+        }
+
+        vnode.Finish(Key, row, row, JobState.Delivered);
+        return vnode.Changed(row, JobState.Delivered);
+    }
+}

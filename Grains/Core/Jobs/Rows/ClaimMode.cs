@@ -1,0 +1,40 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs;
+
+/// <summary>Encodes a claim's mode, with a flag for each optional field that follows. Without them, a claim has the
+/// bytes that all versions read.</summary>
+internal static class ClaimMode
+{
+    private const int OnDeadFlag = 0x80;
+    private const int LeaseFlag = 0x40;
+
+    public static void Write(ByteWriter writer, DeliveryMode mode, OnDeadTerms? onDead, int leaseMs)
+    {
+        writer.U8((byte)((byte)mode | (onDead is null ? 0 : OnDeadFlag) | (leaseMs == 0 ? 0 : LeaseFlag)));
+        if (onDead is not null)
+        {
+            writer.Bytes(onDead.Route.Bytes);
+            writer.VarInt(onDead.VNodeCount);
+        }
+
+        if (leaseMs != 0)
+        {
+            writer.VarInt(leaseMs);
+        }
+    }
+
+    public static DeliveryMode Read(ref ByteReader reader, out OnDeadTerms? onDead, out int leaseMs)
+    {
+        var flags = reader.U8();
+        var (mode, isLease) = ((DeliveryMode)(flags & ~(OnDeadFlag | LeaseFlag)), (flags & LeaseFlag) != 0);
+        onDead = (flags & OnDeadFlag) == 0 ? null : new(reader.Route(), reader.VarInt(JobPlacement.VNodesMax));
+        leaseMs = isLease ? reader.VarInt() : 0;
+        if (mode > DeliveryMode.AtMostOnce || onDead is { VNodeCount: 0 } || (isLease && leaseMs == 0))
+        {
+            reader.Fail();
+        }
+
+        return mode;
+    }
+}

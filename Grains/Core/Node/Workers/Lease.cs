@@ -1,0 +1,41 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>A leader's record of a job that a worker holds. It exists in one term only.</summary>
+internal sealed class Lease
+{
+    public required GroupId Group { get; init; }
+
+    public required Term Term { get; init; }
+
+    public required JobKey Key { get; init; }
+
+    public required LeaseId Id { get; init; }
+
+    public required DeliveryMode Mode { get; init; }
+
+    public required UnixMs Due { get; init; }
+
+    /// <summary>The number of the job's earlier attempts that failed.</summary>
+    public required int FailedCount { get; init; }
+
+    /// <summary>When the attempt reaches the route's timeout.</summary>
+    public required UnixMs TimeoutAt { get; init; }
+
+    /// <summary>When the job left for its worker. A later leader knows only the time of the claim.</summary>
+    public required UnixMs SentAt { get; set; }
+
+    /// <summary>When the lease lapses.</summary>
+    public required MonoMs Deadline { get; set; }
+
+    /// <summary>Whether this leader has handed the job over, or heard from its worker. Otherwise the job may never
+    /// have left the previous leader.</summary>
+    public bool IsAtWorker { get; set; }
+
+    /// <summary>Whether its lapse is proposed. It cannot be renewed any more.</summary>
+    public bool IsLapsing { get; set; }
+
+    public bool IsOver { get; set; }
+}

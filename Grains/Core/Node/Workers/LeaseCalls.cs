@@ -1,0 +1,100 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Permits;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>Serves the calls of workers that extend or end their leases.</summary>
+internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
+{
+    private readonly Awaited<(ulong Token, GroupId Group, ExtendLease Call)> _extends = new();
+
+    public void Serve(ulong token, GroupId group, LeaseCall call, MonoMs now, NodeOutput output)
+    {
+        var isReady = node.Engine.Level >= FeatureLevel.Pull && leases.Knows(group);
+        if (!isReady || !node.Clock.TryNow(group, now, out var time))
+        {
+            OpenCalls.Refuse(token, ErrorCode.Overloaded, output);
+            return;
+        }
+
+        var lease = leases.Find(group, call.Key, call.Lease);
+        node.Calls.Open();
+        if (call is EndLease end)
+        {
+            leases.Settle(group, lease, CommandOf(end, lease, time), token, now, output);
+            return;
+        }
+
+        var extend = (ExtendLease)call;
+        var leaseMs = Math.Min(extend.LeaseMs, RouteLimits.LeaseMsMax);
+        var waiter = new Waiter(this, _extends.Add((token, group, extend)));
+
+        // The lease must not lapse while the call waits. Only a leader that is confirmed afterwards may say whether it
+        // is held or lost, and its successor must find the length in the log.
+        if (Renew(lease, now, time) is { Status: not LeaseStatus.TimedOut } held && held.LeaseMs < leaseMs)
+        {
+            var command = new ExtendClaim { Time = time, Key = call.Key, Claim = call.Lease.Claim, LeaseMs = leaseMs };
+            node.Proposer.Add(node.Replicas[group], command, waiter, now, output);
+        }
+        else if (node.Reader.Begin(group, waiter) is var refusal and not ErrorCode.None)
+        {
+            waiter.Answer(new JobAnswer(refusal), now, output);
+        }
+    }
+
+    public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
+    {
+        var (call, group, extend) = _extends.Take(token);
+        var result = !answer.IsOk ? answer
+            : !leases.Knows(group) || !node.Clock.TryNow(group, now, out var time) ? new JobAnswer(ErrorCode.NotLeader)
+            : Renew(leases.Find(group, extend.Key, extend.Lease), now, time) is { } view
+                ? new JobAnswer(ErrorCode.None) { Body = view }
+                : new JobAnswer(ErrorCode.TooLate);
+        node.Calls.Answer(call, result, output);
+    }
+
+    /// <summary>Renews a lease for its stored length.</summary>
+    /// <returns>Null if it is lost.</returns>
+    private LeaseView? Renew(Lease? lease, MonoMs now, UnixMs time)
+    {
+        if (lease is null || lease.IsLapsing)
+        {
+            return null;
+        }
+
+        lease.IsAtWorker = true;
+        if (time >= lease.TimeoutAt)
+        {
+            return new LeaseView(LeaseStatus.TimedOut, LeaseMs: 0);
+        }
+
+        var claim = leases.ClaimOf(lease);
+        var deadline = now + PermitTiming.Waited(claim.LeaseMs);
+        lease.Deadline = deadline > lease.Deadline ? deadline : lease.Deadline;
+        return new LeaseView(claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held, claim.LeaseMs);
+    }
+
+    /// <summary>Without an open lease, only the state machine knows whether the report is a repeat, late or wrong.
+    /// </summary>
+    private SettleLease CommandOf(EndLease end, Lease? lease, UnixMs time)
+    {
+        var command = Leases.CommandOf(end.Key, end.Lease, lease, time);
+        if (end.Result is WorkResult.Done or WorkResult.Release)
+        {
+            var isDone = end.Result == WorkResult.Done;
+            return command with { Outcome = isDone ? OutcomeKind.Complete : OutcomeKind.Release };
+        }
+
+        var mayRetry = end.Result == WorkResult.Retry && lease?.Mode == DeliveryMode.AtLeastOnce;
+        return command with
+        {
+            Outcome = mayRetry ? OutcomeKind.Retry : OutcomeKind.Dead,
+            Error = time >= lease?.TimeoutAt ? AttemptError.Timeout : AttemptError.Worker,
+            Message = end.Message,
+            Due = mayRetry ? time + (end.DelayMs ?? leases.BackoffMs(lease!)) : default,
+        };
+    }
+}

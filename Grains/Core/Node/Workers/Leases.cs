@@ -1,0 +1,225 @@
+using System.Runtime.InteropServices;
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Permits;
+using TimeMachine.Core.Raft;
+using TimeMachine.Core.Triggering;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>Keeps the deadlines of the leases in the vnodes that this node leads, and ends those that lapse.</summary>
+/// <remarks>Deadlines are not replicated. A new leader gives each lease its full length again, so neither a change of
+/// leader nor an outage takes a job from a worker that is alive.</remarks>
+internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
+{
+    private const int LapseAgainMs = 50;
+    private const int StaleTimersMin = 256;
+    private readonly Dictionary<(GroupId Group, CommandNumber Claim), Lease> _leases = [];
+    private readonly PriorityQueue<Lease, (long At, long Claim, int Group)> _timers = new();
+    private readonly Awaited<(Lease? Lease, SettleLease Command, ulong? Call)> _settles = new();
+    private SplitMix64 _draws = new(node.Gate.Session);
+
+    public override MonoMs NextDeadline(MonoMs now) =>
+        _timers.TryPeek(out _, out var first) ? new MonoMs(first.At) : MonoMs.Never;
+
+    /// <summary>Whether this node leads a group and knows all its leases.</summary>
+    public bool Knows(GroupId group) => node.Engine.Find(group) is { Role: RaftRole.Leader } core
+        && node.Replicas.Find(group) is { IsDamaged: false } replica && replica.ArmedTerm == core.Term;
+
+    /// <summary>Returns the open lease that a worker names; null if there is none.</summary>
+    public Lease? Find(GroupId group, JobKey key, in LeaseId id) =>
+        _leases.TryGetValue((group, id.Claim), out var lease) && lease.Key == key && lease.Id == id ? lease : null;
+
+    /// <summary>Returns the stored claim of an open lease.</summary>
+    public OpenClaim ClaimOf(Lease lease) =>
+        ((JobStateMachine)node.Replicas[lease.Group].Machine).VNode.Jobs.ClaimOf(lease.Key)!;
+
+    public void OnHandedOver(GroupId group, CommandNumber claim, UnixMs at, NodeOutput output)
+    {
+        var lease = _leases[(group, claim)];
+        (lease.SentAt, lease.IsAtWorker) = (at, true);
+        output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, at - lease.Due));
+    }
+
+    /// <summary>Returns the command that ends a lease. The caller sets its outcome.</summary>
+    public static SettleLease CommandOf(JobKey key, in LeaseId id, Lease? lease, UnixMs time) => new()
+    {
+        Time = time,
+        Key = key,
+        Version = id.Version,
+        Claim = id.Claim,
+        Route = id.Route,
+        Salt = id.Salt,
+        At = lease?.SentAt ?? time,
+        DurationMs = (int)Math.Clamp(time - (lease?.SentAt ?? time), 0, int.MaxValue),
+    };
+
+    /// <summary>Draws the backoff after a failure, in ms. A job whose route is gone has none, and ends at once.
+    /// </summary>
+    public long BackoffMs(Lease lease) => node.Routes.TryGet(lease.Id.Route, out var route)
+        ? Backoff.DelayMs(route, lease.FailedCount + 1, retryAfterMs: 0, ref _draws)
+        : 0;
+
+    /// <summary>Proposes the end of a lease. The result goes to the open call, if there is one.</summary>
+    public void Settle(GroupId group, Lease? lease, SettleLease command, ulong? call, MonoMs now, NodeOutput output) =>
+        node.Proposer.Add(node.Replicas[group], command, new(this, _settles.Add((lease, command, call))), now, output);
+
+    public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
+    {
+        var (lease, command, call) = _settles.Take(token);
+        if (call is { } open)
+        {
+            node.Calls.Answer(open, answer, output);
+        }
+        else if (lease is { IsOver: false })
+        {
+            lease.IsLapsing = false;
+            SetTimer(lease, now + LapseAgainMs);
+        }
+
+        if (answer.IsOk && lease is not null && command.Outcome != OutcomeKind.Release)
+        {
+            Record(lease, command, output);
+        }
+    }
+
+    public override void Advance(MonoMs now, NodeOutput output)
+    {
+        while (_timers.TryPeek(out var lease, out var timer) && (lease.IsOver || timer.At <= now.Value))
+        {
+            _timers.Dequeue();
+            if (!lease.IsOver)
+            {
+                OnTimer(lease, now, output);
+            }
+        }
+
+        if (_timers.Count > (2 * _leases.Count) + StaleTimersMin)
+        {
+            // Most leases end long before their timers.
+            var open = new List<(Lease Lease, (long, long, int))>(_timers.UnorderedItems);
+            _timers.Clear();
+            _timers.EnqueueRange(open.FindAll(static timer => !timer.Lease.IsOver));
+        }
+    }
+
+    public override void OnApplied(in AppliedEntry applied, MonoMs now)
+    {
+        if (!applied.IsArmed || applied.Replica.Machine is not JobStateMachine jobs)
+        {
+            return;
+        }
+
+        foreach (ref readonly var effect in CollectionsMarshal.AsSpan(applied.Output.Effects))
+        {
+            if (effect.Kind == JobEffectKind.Claimed && jobs.VNode.Jobs.ClaimOf(effect.Key) is { LeaseMs: > 0 } claim
+                && claim.Number == effect.Claim)
+            {
+                Add(applied.Replica, claim, (effect.Salt, effect.Due, effect.FailedCount), now);
+            }
+            else if (effect.Kind == JobEffectKind.Settled && _leases.Count > 0
+                && _leases.TryGetValue((applied.Replica.Group, effect.Claim), out var lease))
+            {
+                Remove(lease);
+            }
+        }
+    }
+
+    public override void OnLeading(GroupReplica replica, RaftCore core, MonoMs now)
+    {
+        RemoveAll(replica.Group);
+        if (replica.Machine is not JobStateMachine jobs)
+        {
+            return;
+        }
+
+        foreach (var view in jobs.OpenClaims)
+        {
+            if (view.IsLease)
+            {
+                Add(replica, jobs.VNode.Jobs.ClaimOf(view.Key)!, (view.Salt, view.Due, view.FailedCount), now);
+            }
+        }
+    }
+
+    public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) =>
+        RemoveAll(replica.Group);
+
+    private void Record(Lease lease, SettleLease command, NodeOutput output)
+    {
+        var isDone = command.Outcome == OutcomeKind.Complete;
+        var verdict = isDone ? AttemptVerdict.Done
+            : command.Error == AttemptError.Worker ? AttemptVerdict.Retry
+            : AttemptVerdict.Unknown;
+        var result = new AttemptResult(verdict, command.Error, command.DurationMs);
+        output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, lease.SentAt - lease.Due, result));
+        if (isDone)
+        {
+            node.Trigger.Pull.NoteDone(lease.Id.Route, lease.SentAt);
+        }
+    }
+
+    private void Add(GroupReplica replica, OpenClaim claim, (ulong Salt, UnixMs Due, int FailedCount) job, MonoMs now)
+    {
+        var sentAt = claim.At > job.Due ? claim.At : job.Due;
+        var lease = new Lease
+        {
+            Group = replica.Group,
+            Term = replica.ArmedTerm,
+            Key = claim.Key,
+            Id = new LeaseId(claim.Route, claim.Version, claim.Number, job.Salt),
+            Mode = claim.Mode,
+            Due = job.Due,
+            FailedCount = job.FailedCount,
+            SentAt = sentAt,
+            TimeoutAt = sentAt + claim.TimeoutMs,
+            Deadline = now + PermitTiming.Waited(PullTiming.ArrivalMs + claim.LeaseMs),
+        };
+        _leases.Add((lease.Group, claim.Number), lease);
+        node.Trigger.Pull.AddLeases(claim.Route, change: 1);
+        SetTimer(lease, lease.Deadline);
+    }
+
+    private void Remove(Lease lease)
+    {
+        lease.IsOver = true;
+        _leases.Remove((lease.Group, lease.Id.Claim));
+        node.Trigger.Pull.AddLeases(lease.Id.Route, change: -1);
+    }
+
+    private void RemoveAll(GroupId group)
+    {
+        foreach (var lease in _leases.Values)
+        {
+            if (lease.Group == group)
+            {
+                Remove(lease);
+            }
+        }
+    }
+
+    private void SetTimer(Lease lease, MonoMs at) =>
+        _timers.Enqueue(lease, (at.Value, lease.Id.Claim.Value, lease.Group.Value));
+
+    private void OnTimer(Lease lease, MonoMs now, NodeOutput output)
+    {
+        // Another leader may have renewed the lease since its term.
+        var isCurrent = Knows(lease.Group) && node.Replicas[lease.Group].ArmedTerm == lease.Term;
+        if (now < lease.Deadline || !isCurrent || !node.Clock.TryNow(lease.Group, now, out var time))
+        {
+            SetTimer(lease, now < lease.Deadline ? lease.Deadline : now + LapseAgainMs);
+            return;
+        }
+
+        // A lapse counts as a failure, so that a job that kills its workers becomes dead.
+        lease.IsLapsing = true;
+        var command = CommandOf(lease.Key, lease.Id, lease, time) with
+        {
+            Outcome = lease.IsAtWorker ? OutcomeKind.Retry : OutcomeKind.Postpone,
+            Error = lease.IsAtWorker ? AttemptError.LeaseExpired : AttemptError.LeaderLost,
+            Due = lease.IsAtWorker ? time + BackoffMs(lease) : time,
+        };
+        Settle(lease.Group, lease, command, call: null, now, output);
+    }
+}

@@ -1,0 +1,78 @@
+namespace TimeMachine.Core.Node;
+
+/// <summary>The slots that this node has granted to leaders. It makes sure that each job of a grant counts once,
+/// although messages may be lost, duplicated and reordered.</summary>
+internal sealed class OpenGrants
+{
+    /// <summary>How long the jobs of a lapsed grant are still recognized and released, in ms. Later ones could be
+    /// duplicates of running jobs, so they are dropped, and their leases lapse.</summary>
+    public const int RememberedMs = 10_000;
+
+    private readonly Dictionary<long, OpenGrant> _grants = [];
+    private readonly Queue<OpenGrant> _open = new();
+    private readonly Queue<OpenGrant> _remembered = new();
+    private long _lastNumber;
+
+    public MonoMs NextDeadline => _open.TryPeek(out var grant) ? grant.LapsesAt : MonoMs.Never;
+
+    /// <returns>The grant's number.</returns>
+    public long Add(RoutePolls route, NodeId node, int slotCount, MonoMs now)
+    {
+        var grant = new OpenGrant(++_lastNumber, route, node, now + PullTiming.GrantMs) { LeftCount = slotCount };
+        route.GrantedCount += slotCount;
+        _grants.Add(grant.Number, grant);
+        _open.Enqueue(grant);
+        return grant.Number;
+    }
+
+    /// <summary>Notes a message about a grant. <paramref name="isLate"/> is whether the grant has lapsed.</summary>
+    /// <returns>False if the message may be a duplicate.</returns>
+    public bool TryTake(NodeId from, PullSupply supply, MonoMs now, out bool isLate)
+    {
+        var isKnown = _grants.TryGetValue(supply.Grant, out var grant) && grant.Node == from;
+        isLate = !isKnown || now >= grant!.LapsesAt;
+        if (!isKnown || !grant!.Seen.Add(supply.LeftCount))
+        {
+            return false;
+        }
+
+        Lower(grant, Math.Min(grant.LeftCount, supply.LeftCount));
+        return true;
+    }
+
+    /// <summary>Frees the slots of the next lapsed grant, and forgets the jobs that its node had announced.</summary>
+    /// <returns>The grant's route; null if no grant with slots has lapsed.</returns>
+    public RoutePolls? TakeLapsed(MonoMs now)
+    {
+        while (_remembered.TryPeek(out var old) && now - old.LapsesAt >= RememberedMs)
+        {
+            _grants.Remove(_remembered.Dequeue().Number);
+        }
+
+        while (_open.TryPeek(out var grant) && (grant.LeftCount == 0 || grant.LapsesAt <= now))
+        {
+            _remembered.Enqueue(_open.Dequeue());
+            if (grant.LeftCount > 0)
+            {
+                Lower(grant, leftCount: 0);
+                grant.Route.OnSupply(grant.Node, default, now);
+                return grant.Route;
+            }
+        }
+
+        return null;
+    }
+
+    private static void Lower(OpenGrant grant, int leftCount)
+    {
+        grant.Route.GrantedCount -= grant.LeftCount - leftCount;
+        grant.LeftCount = leftCount;
+    }
+
+    private sealed record OpenGrant(long Number, RoutePolls Route, NodeId Node, MonoMs LapsesAt)
+    {
+        public int LeftCount { get; set; }
+
+        public HashSet<int> Seen { get; } = [];
+    }
+}

@@ -1,0 +1,255 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>The workers' side of pull routes. A node with polls watches their route on all nodes, grants the polls'
+/// free slots to the nodes that announce jobs, and passes the arriving jobs to the polls. No vnode is polled.</summary>
+/// <remarks>See docs/adr/0039-workers-pull-under-leases.md.</remarks>
+internal sealed class Polls(NodeContext node, PullPost post) : Duty
+{
+    /// <summary>A poll waits at least this long, in ms, because even a waiting job needs a commit.</summary>
+    private const int WaitMsMin = 100;
+
+    /// <summary>A response takes no further job once it has this many bytes.</summary>
+    private const int ResponseBytesMax = 3 << 20;
+
+    private readonly Dictionary<RouteKey, RoutePolls> _routes = [];
+    private readonly WaitingPolls _waiting = new(node.Options.PollsMax);
+    private readonly OpenGrants _grants = new();
+    private readonly List<RoutePolls> _news = [];
+    private readonly Queue<(RoutePolls Route, MonoMs Until)> _holds = new();
+    private readonly List<(NodeId Node, int SlotCount)> _shares = [];
+    private readonly List<NodeId> _peers = [];
+    private readonly CommandBatch _releases = new();
+    private MonoMs _watchAt;
+    private bool _isStopped;
+
+    public override bool HasWork(MonoMs now) => _news.Count > 0 || post.OwnSupplies.Count > 0;
+
+    public override MonoMs NextDeadline(MonoMs now) => _routes.Count == 0 ? MonoMs.Never : MonoMs.Min(
+        _watchAt, _waiting.NextDeadline, _grants.NextDeadline, _holds.Count > 0 ? _holds.Peek().Until : MonoMs.Never);
+
+    /// <summary>Begins a worker's poll. The response carries <paramref name="token"/>, and its body is a
+    /// <see cref="PulledJobs"/>. A webhook route is refused with InvalidRequest.</summary>
+    public void Open(ulong token, PollRequest poll, MonoMs now, NodeOutput output)
+    {
+        if (RefusalOf(poll.Route, now) is var refusal and not ErrorCode.None)
+        {
+            OpenCalls.Refuse(token, refusal, output);
+            return;
+        }
+
+        if (!_routes.TryGetValue(poll.Route, out var route))
+        {
+            _routes.Add(poll.Route, route = new RoutePolls(poll.Route));
+            Watch(route, output);
+        }
+
+        route.WatchedUntil = now + PullTiming.WatchMs;
+        _waiting.Add(new Poll(token, route, poll.JobsMax, now + Math.Max(WaitMsMin, poll.WaitMs)));
+        Note(route);
+    }
+
+    /// <summary>Ends a poll without jobs, because its worker is gone. Does nothing if it has its response.</summary>
+    public void End(ulong token, NodeOutput output) => _waiting.Answer(token, [], output);
+
+    /// <summary>Ends all polls and refuses new ones, because the node is about to stop.</summary>
+    public void Stop(NodeOutput output)
+    {
+        _isStopped = true;
+        _waiting.EndThrough(MonoMs.Never, output);
+    }
+
+    public override ErrorCode? Receive(in NodeMessage message, MonoMs now, NodeOutput output)
+    {
+        if (message.Kind != NodeMessageKind.PullSupply)
+        {
+            return null;
+        }
+
+        // The jobs outlast the turn, and the message's bytes may not.
+        if (PullSupply.Decode(message.Body.ToArray()) is not { } supply || message.From == node.Self)
+        {
+            return ErrorCode.MalformedFormat;
+        }
+
+        Take(message.From, supply, now, output);
+        return ErrorCode.None;
+    }
+
+    public override void Advance(MonoMs now, NodeOutput output)
+    {
+        while (post.OwnSupplies.TryDequeue(out var supply))
+        {
+            Take(node.Self, supply, now, output);
+        }
+
+        while (_grants.TakeLapsed(now) is { } lapsed)
+        {
+            Note(lapsed);
+        }
+
+        while (_holds.TryPeek(out var hold) && (hold.Until <= now || _isStopped))
+        {
+            ReleaseHeld(_holds.Dequeue().Route, hold.Until, now, output);
+        }
+
+        foreach (var route in _news)
+        {
+            route.HasNews = false;
+            HandOver(route, now, output);
+            Grant(route, now, output);
+        }
+
+        _news.Clear();
+        _waiting.EndThrough(now, output);
+        WatchAll(now, output);
+    }
+
+    private ErrorCode RefusalOf(RouteKey key, MonoMs now) =>
+        _isStopped || !node.Gate.IsConfirmed(now) ? ErrorCode.Unavailable
+        : !node.Routes.TryGet(key, out var route) ? ErrorCode.RouteNotFound
+        : !route.IsPull ? ErrorCode.InvalidRequest
+        : node.Engine.Level < FeatureLevel.Pull ? ErrorCode.Unavailable
+        : _waiting.HasRoom(key) ? ErrorCode.None
+        : ErrorCode.Overloaded;
+
+    private void Note(RoutePolls route)
+    {
+        if (!route.HasNews)
+        {
+            route.HasNews = true;
+            _news.Add(route);
+        }
+    }
+
+    private void Take(NodeId from, PullSupply supply, MonoMs now, NodeOutput output)
+    {
+        var isLate = false;
+        var isNew = supply.Session == node.Gate.Session
+            && (supply.Grant == 0 || _grants.TryTake(from, supply, now, out isLate));
+        if (!isNew)
+        {
+            return;
+        }
+
+        var route = _routes.GetValueOrDefault(supply.Route);
+        foreach (var job in supply.Handed.Jobs)
+        {
+            if (isLate || route is null)
+            {
+                Release(job, from, now, output);
+                continue;
+            }
+
+            route.Jobs.Enqueue(new HeldJob(job, from, now + PullTiming.HoldMs));
+        }
+
+        if (route is not null)
+        {
+            route.OnSupply(from, supply.Waiting, now);
+            Note(route);
+        }
+
+        if (route is { Jobs.Count: > 0 } && supply.Handed.Jobs.Count > 0)
+        {
+            _holds.Enqueue((route, now + PullTiming.HoldMs));
+        }
+    }
+
+    /// <summary>Gives the held jobs to the oldest polls. A pause is in force once all nodes know it, so this node
+    /// checks it again.</summary>
+    private void HandOver(RoutePolls route, MonoMs now, NodeOutput output)
+    {
+        var mayHandOver = node.Gate.IsConfirmed(now) && node.Routes.TryGet(route.Key, out var known) && !known.IsPaused;
+        while (mayHandOver && route.Jobs.Count > 0 && route.Polls.First?.Value is { } poll)
+        {
+            var jobs = new List<PulledJob>(Math.Min(poll.JobsMax, route.Jobs.Count));
+            for (var bytes = 0; jobs.Count < poll.JobsMax && bytes < ResponseBytesMax && route.Jobs.Count > 0;)
+            {
+                jobs.Add(route.Jobs.Dequeue().Job);
+                bytes += jobs[^1].Bytes;
+            }
+
+            _waiting.Answer(poll.Token, jobs, output);
+        }
+    }
+
+    private void Grant(RoutePolls route, MonoMs now, NodeOutput output)
+    {
+        _shares.Clear();
+        route.Divide(now, _shares);
+        foreach (var (leader, slotCount) in _shares)
+        {
+            var number = _grants.Add(route, leader, slotCount, now);
+            post.Send(leader, new PullDemand(route.Key, node.Gate.Session, number, slotCount), output);
+        }
+    }
+
+    private void ReleaseHeld(RoutePolls route, MonoMs until, MonoMs now, NodeOutput output)
+    {
+        while (route.Jobs.TryPeek(out var held) && held.Until <= until)
+        {
+            Release(route.Jobs.Dequeue().Job, held.From, now, output);
+            Note(route);
+        }
+    }
+
+    /// <summary>Returns a job that no worker has seen. If the message is lost, the job's lease lapses.</summary>
+    private void Release(PulledJob job, NodeId from, MonoMs now, NodeOutput output)
+    {
+        var time = node.Clock.TryNow(job.Group, now, out var due) ? due : node.Clock.Due.Own(now);
+        _releases.Clear();
+        _releases.Level = node.Engine.Level;
+        _releases.TryAdd(node.Trigger.WithRetention(new RecordOutcome
+        {
+            Time = time,
+            Key = job.Key,
+            Version = job.Lease.Version,
+            Claim = job.Lease.Claim,
+            Outcome = OutcomeKind.Release,
+            At = time,
+        }));
+        if ((node.Messenger.LeaderOf(job.Group) ?? from) is var leader && leader == node.Self)
+        {
+            node.Engine.Propose(job.Group, _releases.Payload, out _);
+            return;
+        }
+
+        var body = _releases.Payload.ToArray();
+        output.Messages.Add(node.Messenger.Wrap(leader, NodeMessageKind.ForwardOutcomes, job.Group, body));
+    }
+
+    /// <summary>Repeats the watches, and forgets the routes that have had no poll for a while.</summary>
+    private void WatchAll(MonoMs now, NodeOutput output)
+    {
+        if (now < _watchAt)
+        {
+            return;
+        }
+
+        _watchAt = now + PullTiming.WatchEveryMs;
+        foreach (var route in _routes.Values)
+        {
+            if (route.Polls.Count > 0 || now < route.WatchedUntil)
+            {
+                Watch(route, output);
+            }
+            else if (route is { GrantedCount: 0, Jobs.Count: 0 })
+            {
+                _routes.Remove(route.Key);
+            }
+        }
+    }
+
+    private void Watch(RoutePolls route, NodeOutput output)
+    {
+        node.Messenger.FindPeers(_peers);
+        _peers.Add(node.Self);
+        foreach (var peer in _peers)
+        {
+            post.Send(peer, new PullDemand(route.Key, node.Gate.Session, Grant: 0, SlotCount: 0), output);
+        }
+    }
+}

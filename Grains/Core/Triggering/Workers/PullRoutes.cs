@@ -1,0 +1,70 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering.Claims;
+using TimeMachine.Core.Triggering.Due;
+
+namespace TimeMachine.Core.Triggering;
+
+/// <summary>The estimated number of a route's due jobs on one node, and the due time of the oldest.</summary>
+internal readonly record struct Supply(int Count, UnixMs OldestDue);
+
+/// <summary>The side of a <see cref="TriggerEngine"/> that faces workers: it shows which jobs wait, and accepts the
+/// slots for which they are claimed.</summary>
+internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, WaitingJobs waiting, OpenClaims claims)
+{
+    /// <inheritdoc cref="RouteQueues.Supplied"/>
+    public HashSet<RouteKey> Supplied => queues.Supplied;
+
+    /// <summary>Counts the jobs that a grant could be spent on, including those on disk.</summary>
+    public Supply SupplyOf(RouteKey route)
+    {
+        if (queues.Find(route) is not { } queue || !context.Routes.TryGet(route, out var settings)
+            || settings is not { IsPull: true, IsPaused: false })
+        {
+            return default;
+        }
+
+        long count = queue.Jobs.Count;
+        var oldest = count > 0 ? waiting[queue.Jobs.Min.Id].Due : new UnixMs(long.MaxValue);
+        foreach (var backlog in queue.Backlogs)
+        {
+            Add(backlog.HasMore ? Math.Max(context.Options.BacklogRows, backlog.FiledCount) : 0, backlog.Cursor);
+        }
+
+        foreach (var overflow in queue.Overflows.Values)
+        {
+            Add(overflow.LateMs >= 0 ? overflow.DueCount : 0, overflow.Cursor);
+        }
+
+        return count == 0 ? default : new Supply((int)Math.Min(count, int.MaxValue), oldest);
+
+        void Add(int more, ScanCursor from)
+        {
+            count += more;
+            oldest = more > 0 && from.Position.Due < oldest ? from.Position.Due : oldest;
+        }
+    }
+
+    /// <summary>Lets the next turn claim jobs of a route. The caller closes the grant, and hands its claims over.
+    /// </summary>
+    public Grant Open(RouteKey route, int slotCount)
+    {
+        var queue = queues.Of(route);
+        var grant = new Grant(queue, slotCount);
+        queue.Grants.Add(grant);
+        queues.Activate(queue);
+        context.HasNews = true;
+        return grant;
+    }
+
+    /// <inheritdoc cref="OpenClaims.OnHandedOver"/>
+    public void OnHandedOver(ClaimRecord claim) => claims.OnHandedOver(claim);
+
+    /// <summary>Notes that a worker has done a job, for <see cref="TriggerEngine.AcceptedSentAt"/>.</summary>
+    public void NoteDone(RouteKey route, UnixMs sentAt) => queues.Find(route)?.Window.NoteAccepted(sentAt);
+
+    /// <summary>The number of jobs that workers hold in the vnodes that this node leads.</summary>
+    public int LeaseCount => queues.Shares.LeaseCount;
+
+    /// <summary>Counts a lease against the budget of its route's database.</summary>
+    public void AddLeases(RouteKey route, int change) => queues.Shares.AddLeases(queues.Of(route).Database, change);
+}

@@ -1,0 +1,14 @@
+using System.Globalization;
+
+namespace TimeMachine.Grains.Delivery;
+
+/// <summary>The idempotency key that all attempts of a job's version share, by webhook or by a worker.</summary>
+internal static class WebhookIds
+{
+    /// <summary>Versions are log positions, which start over in a new cluster and after a restore. The salt keeps the
+    /// key unique even then. A job of format 1 has no salt, and keeps the key that its recipient may already know.
+    /// </summary>
+    public static string Of(string cluster, GroupId group, CommandNumber version, ulong salt) => salt == 0
+        ? string.Create(CultureInfo.InvariantCulture, $"{cluster}_{group.VNode.Value}_{version.Value}")
+        : string.Create(CultureInfo.InvariantCulture, $"{cluster}_{group.VNode.Value}_{version.Value}_{salt:x16}");
+}

@@ -1,0 +1,77 @@
+using System.Buffers.Text;
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Node;
+using TimeMachine.Grains.Delivery;
+using TimeMachine.Grains.Interfaces;
+
+namespace TimeMachine.Grains.Forms;
+
+/// <summary>Converts leases between the types of the contract and of the core.</summary>
+/// <remarks>Format of a lease's text: docs/formats/pull.md.</remarks>
+internal static class LeaseForms
+{
+    private const byte Version = 1;
+    private const int CharsMax = 4_096;
+
+    public static LeasedJob JobOf(PulledJob job, string cluster)
+    {
+        var (id, nominal) = (job.Key.Id, job.Content.Nominal.Value);
+        return new LeasedJob
+        {
+            Lease = TextOf(job.Key, job.Lease),
+            Collection = job.Key.Collection,
+            Id = id,
+            WebhookId = WebhookIds.Of(cluster, job.Group, job.Lease.Version, job.Lease.Salt),
+            Attempt = job.Attempt,
+            Fence = job.Lease.Claim.Value,
+            TriggerTimeMs = job.TriggerTime.Value,
+            LeaseMs = job.LeaseMs,
+            TimeoutMs = job.TimeoutMs,
+            Meta = job.Content.Meta,
+            Schedule = nominal != 0 && OccurrenceId.TrySplit(id, out var schedule, out _) ? schedule : null,
+            NominalTimeMs = TimingForms.OrNull(nominal),
+            TraceParent = job.Content.Trace.IsNone ? null : job.Content.Trace.ToString(),
+        };
+    }
+
+    /// <summary>Reads a lease. Its database and route are those of the request, so it reaches no other job.</summary>
+    /// <returns>Null if the text is not a lease.</returns>
+    public static (JobKey Key, LeaseId Lease)? Read(string? text, RouteKey route)
+    {
+        if (text is not { Length: <= CharsMax } || !Base64Url.IsValid(text))
+        {
+            return null;
+        }
+
+        var reader = new ByteReader(Base64Url.DecodeFromChars(text));
+        var isKnown = reader.U8() == Version;
+        var lease = new LeaseId(route, new(reader.VarI64()), new(reader.VarI64()), reader.U64());
+        var name = reader.Raw(reader.Remaining);
+        return isKnown && !reader.Failed && System.Text.Unicode.Utf8.IsValid(name)
+            && JobKey.TryDecode([.. route.Bytes[..^route.IdBytes.Length], .. name], out var key)
+            ? (key, lease)
+            : null;
+    }
+
+    public static LeaseResult ResultOf(in JobAnswer answer) => answer switch
+    {
+        { Body: LeaseView view } => new LeaseResult((LeaseState)view.Status, view.LeaseMs),
+        { IsOk: true } => new LeaseResult(LeaseState.Settled, State: (JobStatus)answer.State),
+        { Code: ErrorCode.TooLate } => new LeaseResult(LeaseState.Lost),
+        _ => new LeaseResult(LeaseState.Unavailable),
+    };
+
+    private static string TextOf(JobKey key, in LeaseId lease)
+    {
+        var writer = new ByteWriter(32 + key.Bytes.Length);
+        writer.U8(Version);
+        writer.VarI64(lease.Version.Value);
+        writer.VarI64(lease.Claim.Value);
+        writer.U64(lease.Salt);
+        writer.Raw(key.Bytes[(key.Bytes.IndexOf((byte)0) + 1)..]);
+        return Base64Url.EncodeToString(writer.Written);
+    }
+}

@@ -1,0 +1,144 @@
+using System.Collections.Immutable;
+using Orleans.Concurrency;
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Routing;
+using TimeMachine.Grains.Activities;
+using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Forms;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Interfaces.Validation;
+using TimeMachine.Grains.Routing;
+
+namespace TimeMachine.Grains.Front;
+
+/// <summary>Validates the calls of a database's workers. Polls wait on this node, and leases go to their vnodes.
+/// </summary>
+[StatelessWorker(maxLocalWorkers: 4)]
+[Reentrant]
+internal sealed class WorkersGrain(
+    IPolls polls, IVNodes vnodes, WorkerRoster roster, NodeServiceOptions options, TimeProvider time)
+    : Grain, IWorkersGrain
+{
+    /// <summary>One vnode without a leader must not delay the results of other leases until they lapse.</summary>
+    private static readonly TimeSpan ExtendMax = TimeSpan.FromSeconds(2);
+
+    /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
+    public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
+
+    public async Task<PullReply> PullAsync(string route, PullSpec pull, CancellationToken cancellationToken = default)
+    {
+        if ((NameErrorOf(route) ?? WorkerRules.Check(pull)) is { } error)
+        {
+            return new PullReply { Error = error };
+        }
+
+        var key = RouteKey.Of(Database, route);
+        NoteWorker(key, pull.Worker);
+        var answer = await polls.PullAsync(new PollRequest(key, pull.JobsMax, pull.WaitMs), cancellationToken);
+        if (answer.Body is not PulledJobs { Jobs: var jobs })
+        {
+            return new PullReply { Error = ErrorOf(answer.Code) };
+        }
+
+        var leased = jobs.Select(job => LeaseForms.JobOf(job, options.Webhooks.Cluster)).ToImmutableArray();
+        if (!cancellationToken.IsCancellationRequested || leased.IsEmpty)
+        {
+            return new PullReply { Jobs = leased };
+        }
+
+        // The caller no longer waits for the reply.
+        await SettleAsync(route, [.. leased.Select(static job => new Settlement(job.Lease, WorkOutcome.Release))]);
+        return new PullReply();
+    }
+
+    public async Task<LeasesReply> ExtendAsync(string route, ExtendSpec extend)
+    {
+        if (ErrorOf(route, WorkerRules.Check(extend), extend?.Leases, out var leases) is { } error)
+        {
+            return new LeasesReply { Error = error };
+        }
+
+        // These calls bypass the queue of writes: a flood of creates must not make leases lapse.
+        NoteWorker(leases[0].Lease.Route, extend!.Worker);
+        var answers = leases.ConvertAll(one => vnodes.AskAsync(
+            ShardMap.VNodeOf(one.Key, vnodes.Count),
+            new ExtendLease { Key = one.Key, Lease = one.Lease, LeaseMs = extend.LeaseMs ?? 0 }));
+        using var limit = new CancellationTokenSource(ExtendMax, time);
+        await Task.WhenAny(Task.WhenAll(answers), Task.Delay(Timeout.Infinite, limit.Token));
+        var results = ImmutableArray.CreateBuilder<LeaseResult>(answers.Count);
+        foreach (var answer in answers)
+        {
+            results.Add(answer.IsCompleted ? LeaseForms.ResultOf(await answer) : new(LeaseState.Unavailable));
+        }
+
+        return new LeasesReply { Results = results.MoveToImmutable() };
+    }
+
+    public async Task<LeasesReply> SettleAsync(string route, ImmutableArray<Settlement> jobs)
+    {
+        var invalid = WorkerRules.Check(jobs);
+        if (ErrorOf(route, invalid, invalid is null ? jobs.Select(static job => job.Lease) : null, out var leases)
+            is { } error)
+        {
+            return new LeasesReply { Error = error };
+        }
+
+        if (!vnodes.MayBegin(Database, jobs.Length, bytes: 0, out var retryAfterMs))
+        {
+            return new LeasesReply { Error = Replies.Overloaded(retryAfterMs) };
+        }
+
+        var answers = await vnodes.AskAllAsync([.. leases.Zip(jobs, static (one, job) => new EndLease
+        {
+            Key = one.Key,
+            Lease = one.Lease,
+            Result = (WorkResult)job.Outcome,
+            DelayMs = job.DelayMs,
+            Message = job.Message,
+        })]);
+        return new LeasesReply { Results = [.. answers.Select(static answer => LeaseForms.ResultOf(answer))] };
+    }
+
+    private static ErrorReply ErrorOf(ErrorCode refusal) => refusal switch
+    {
+        ErrorCode.InvalidRequest => InvalidField.Because("id", "names a route that sends webhooks, not a pull route"),
+        ErrorCode.Overloaded =>
+            Replies.ErrorOf(refusal) with { Message = "Too many pulls of this database wait on the node." },
+        _ => Replies.ErrorOf(refusal),
+    };
+
+    private ErrorReply? ErrorOf(
+        string route, ErrorReply? invalid, IEnumerable<string>? texts, out List<(JobKey Key, LeaseId Lease)> leases)
+    {
+        leases = [];
+        if ((NameErrorOf(route) ?? invalid) is { } error)
+        {
+            return error;
+        }
+
+        var key = RouteKey.Of(Database, route);
+        foreach (var text in texts!)
+        {
+            if (LeaseForms.Read(text, key) is not { } lease)
+            {
+                return InvalidField.Because("lease", $"number {leases.Count + 1} is not one that a pull has returned");
+            }
+
+            leases.Add(lease);
+        }
+
+        return vnodes.Count == 0 || vnodes.Level < FeatureLevel.Pull ? Replies.ErrorOf(ErrorCode.Unavailable) : null;
+    }
+
+    private void NoteWorker(RouteKey route, string? worker)
+    {
+        if (polls.IsPullRoute(route))
+        {
+            roster.Note(route, worker);
+        }
+    }
+
+    private ErrorReply? NameErrorOf(string? route) => NameRules.Check("db", Database) ?? NameRules.Check("id", route);
+}

@@ -1,0 +1,24 @@
+using TimeMachine.AspNetCore;
+using TimeMachine.Client;
+
+var builder = Host.CreateApplicationBuilder(args);
+builder.Services.AddTimeMachine(builder.Configuration.GetSection("TimeMachine"))
+    .AddJob<PaymentTimeout>(collection: "payment-timeouts", route: "timeouts")
+    .AddHandler<PaymentTimeout, CancelOrder>()
+    .AddWorker("timeouts");
+var host = builder.Build();
+
+await host.Services.GetRequiredService<TimeMachineClient>().Routes().PutAsync("timeouts", RouteSpec.ForWorkers);
+await host.Services.GetRequiredService<IJobScheduler>().ScheduleAsync(new PaymentTimeout(42), TimeSpan.FromSeconds(1));
+await host.RunAsync();
+
+record PaymentTimeout(int Order);
+
+class CancelOrder : IJobHandler<PaymentTimeout>
+{
+    public async Task<JobResult> HandleAsync(PaymentTimeout job, WebhookContext context, CancellationToken token)
+    {
+        await Console.Out.WriteLineAsync($"order {job.Order} was not paid");
+        return JobResult.Done;
+    }
+}

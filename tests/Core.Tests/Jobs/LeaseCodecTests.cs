@@ -1,0 +1,60 @@
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+
+namespace TimeMachine.Core.Tests.Jobs;
+
+/// <summary>The stored forms of docs/formats/pull.md.</summary>
+public sealed class LeaseCodecTests
+{
+    private static readonly JobKey Key = JobKey.Of("d", "c", "i");
+    private static readonly RouteKey Route = RouteKey.Of("d", "r");
+
+    internal static JobCommand[] Samples { get; } =
+    [
+        new ExtendClaim { Key = Key, Claim = new(2), LeaseMs = 3 },
+        new SettleLease
+        {
+            Key = Key,
+            Version = new(1),
+            Claim = new(2),
+            Outcome = OutcomeKind.Retry,
+            Error = AttemptError.Worker,
+            Route = Route,
+            Salt = 7,
+            Message = "é",
+        },
+    ];
+
+    [Fact]
+    public void The_commands_are_pinned_and_read_as_they_were_written()
+    {
+        JobCommand[] commands = [.. Samples, new ClaimJob { Key = Key, Route = Route, LeaseMs = 5 }];
+        var batch = new CommandBatch { Level = FeatureLevel.Pull };
+        Assert.True(commands.All(batch.TryAdd));
+
+        Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(batch.Payload, out var read));
+
+        Assert.Equal(commands, read);
+        Assert.Equal(
+            "0203000000" + "1D0000" + "056400630069" + "0403"
+            + "1E0000" + "056400630069" + "0204" + "02" + "00" + "0000" + "19" + "000000" + "03640072"
+            + "0700000000000000" + "02C3A9"
+            + "060000" + "056400630069" + "0000" + "03640072" + "0000" + "4005" + "000000000000",
+            Convert.ToHexString(batch.Payload));
+    }
+
+    [Fact]
+    public void A_pull_route_has_its_own_version_and_ends_with_its_lease()
+    {
+        var route = new Route { Key = Route, WebhookUrl = "", LeaseMs = 1_000, TimeoutMs = 86_400_000 };
+        var writer = new ByteWriter();
+
+        RouteCodec.Write(writer, route);
+
+        Assert.Equal((3, "00E807"), (writer.Written[0], Convert.ToHexString(writer.Written[^3..])));
+        var reader = new ByteReader(writer.Written);
+        Assert.True(route.HasSameContent(RouteCodec.Read(ref reader)!));
+    }
+}

@@ -1,0 +1,26 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+
+namespace TimeMachine.Core.Tests.Triggering;
+
+/// <summary>A worker counts its first lease from when it has the job, so the job's way must have a limit.</summary>
+public sealed class OpenGrantsTests
+{
+    private static readonly NodeId Leader = new(2);
+    private readonly OpenGrants _grants = new();
+    private readonly RoutePolls _route = new(RouteKey.Of("d", "r"));
+
+    [Theory]
+    [InlineData(PullTiming.GrantMs - 1, false)]
+    [InlineData(PullTiming.GrantMs, true)]
+    public void Jobs_that_come_after_their_grant_has_lapsed_are_late_and_count_once(int afterMs, bool isExpected)
+    {
+        var number = _grants.Add(_route, Leader, slotCount: 3, new MonoMs(0));
+        var supply = new PullSupply(_route.Key, default, Session: 1, number, LeftCount: 2, new PulledJobs([]));
+
+        Assert.True(_grants.TryTake(Leader, supply, new MonoMs(afterMs), out var isLate));
+
+        Assert.Equal((isExpected, 2), (isLate, _route.GrantedCount));
+        Assert.False(_grants.TryTake(Leader, supply, new MonoMs(afterMs), out _));
+    }
+}
