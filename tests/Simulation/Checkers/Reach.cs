@@ -161,4 +161,13 @@ public enum Reach
 
     /// <summary>A notification was given up on a route that has <c>on_dead</c> itself.</summary>
     NotificationGivenUp,
+
+    /// <summary>A worker learned from an extend that its job was cancelled.</summary>
+    WorkerToldOfCancel,
+
+    /// <summary>A job was done after its lease had lapsed.</summary>
+    DoneAfterLapse,
+
+    /// <summary>A job that every worker loses became dead.</summary>
+    DeadlyJobDied,
 }

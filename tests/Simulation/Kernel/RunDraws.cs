@@ -36,4 +36,7 @@ public sealed class RunDraws(ulong seed)
 
     /// <summary>Searches, counts and bulk operations.</summary>
     public Draws Queries { get; } = new(seed, 15);
+
+    /// <summary>The jobs of pull routes, and their workers.</summary>
+    public Draws Workers { get; } = new(seed, 42);
 }

@@ -22,5 +22,6 @@ public static class MutantTable
         .. ScheduleMutants.All,
         .. NotificationMutants.All,
         .. SearchMutants.All,
+        .. WorkerMutants.All,
     ];
 }

@@ -3,6 +3,7 @@ using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Clocks;
 using TimeMachine.Simulation.Faults;
 using TimeMachine.Simulation.Runner;
+using TimeMachine.Simulation.Workers;
 using TimeMachine.Simulation.Workload;
 
 namespace TimeMachine.Simulation.Nodes;
@@ -12,8 +13,13 @@ namespace TimeMachine.Simulation.Nodes;
 /// <param name="isMixed">Whether the nodes always begin with two versions of the program.</param>
 /// <param name="hasSmallLogs">Whether runs have small logs, and enough jobs to fill them.</param>
 /// <param name="isRoutine">Whether an operator performs a routine in every run.</param>
+/// <param name="hasWorkers">Whether every run has pull routes and workers.</param>
 public sealed class NodeSetup(
-    bool hasFiles = false, bool isMixed = false, bool hasSmallLogs = false, bool isRoutine = false) : ISimulationSetup
+    bool hasFiles = false,
+    bool isMixed = false,
+    bool hasSmallLogs = false,
+    bool isRoutine = false,
+    bool hasWorkers = false) : ISimulationSetup
 {
     /// <summary>True time of the run's start, in microseconds since 1970.</summary>
     public const long EpochUs = SimClock.EpochMs * 1_000;
@@ -23,6 +29,8 @@ public sealed class NodeSetup(
 
     private const int FirstHerd = 200;
     private const int ListerCount = 3;
+    private const int Producer = 300;
+    private const int WorkerCount = 5;
 
     /// <inheritdoc/>
     public SwarmConfig Adjust(SwarmConfig drawn) => hasSmallLogs ? Swarming.WithSmallLogs(drawn)
@@ -35,7 +43,8 @@ public sealed class NodeSetup(
         ArgumentNullException.ThrowIfNull(run);
         var world = run.World;
         world.ReplayOptions = (hasFiles ? " --files" : "") + (isMixed ? " --mixed" : "")
-            + (hasSmallLogs ? " --small-logs" : "") + (isRoutine ? " --routines" : "");
+            + (hasSmallLogs ? " --small-logs" : "") + (isRoutine ? " --routines" : "")
+            + (hasWorkers ? " --workers" : "");
         var checks = new JobCheckOptions { CommonClock = world.CommonClock };
         var observer = new SimObserver(
             world.Draws.Recipients.Next(), checks, () => EpochUs + world.NowUs, world.Violate);
@@ -88,6 +97,7 @@ public sealed class NodeSetup(
         var admin = new SimAdmin(run, plan, routes);
         admin.Host = run.AddOutsider(FirstClient - 1, admin);
         AddSchedulerAndSearcher(run, plan);
+        AddWorkers(run, plan, observer.Jobs.Leases);
         var driver = new ClusterDriver(run, plan, nodes);
         var health = new GroupHealth(run, nodes);
         clients.ForEach(client => client.Health = health);
@@ -106,6 +116,22 @@ public sealed class NodeSetup(
         scheduler.Host = run.AddOutsider(FirstClient - 2, scheduler);
         var searcher = new SimSearcher(run, plan);
         searcher.Host = run.AddOutsider(FirstClient - 3, searcher);
+    }
+
+    private void AddWorkers(SimRun run, ClusterPlan plan, LeaseChecker checker)
+    {
+        if (run.Swarm.HasLargeHerd || !(hasWorkers || run.World.Seed % 4 == 2))
+        {
+            return;
+        }
+
+        var producer = new SimProducer(run, plan, checker);
+        producer.Host = run.AddOutsider(Producer, producer);
+        for (var number = 1; number <= WorkerCount; number++)
+        {
+            var worker = new SimWorker(run, plan, checker, WorkPlan.Routes[(number + 1) % 2].Key);
+            worker.Host = run.AddOutsider(Producer + number, worker);
+        }
     }
 
     private static SimHerd AddHerd(SimRun run, ClusterPlan plan, JobChecker jobs)

@@ -3,6 +3,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Simulation.Workers;
 
 namespace TimeMachine.Simulation.Nodes;
 
@@ -10,6 +11,7 @@ namespace TimeMachine.Simulation.Nodes;
 public sealed partial class SimNode
 {
     private readonly Dictionary<ulong, ClientCall> _calls = [];
+    private readonly Dictionary<ulong, PollCall> _polls = [];
     private ulong _nextCall;
     private bool _hasAnswered;
     private long _wheelMissed;
@@ -36,6 +38,13 @@ public sealed partial class SimNode
         }
 
         var token = ++_nextCall;
+        if (attachment is PollCall poll)
+        {
+            _polls.Add(token, poll);
+            loop.Core.Pull(token, poll.Request, loop.Now, loop.Output);
+            return;
+        }
+
         var call = (ClientCall)attachment;
         _calls.Add(token, call);
         NoteRead(token, call);
@@ -113,6 +122,11 @@ public sealed partial class SimNode
             var reply = new ClientAnswer(call, answer.Answer, answer.Leader);
             _run.Network.Send(Host, call.Client, CallLane, [], reply);
         }
+        else if (_polls.Remove(answer.Token, out var poll))
+        {
+            _observer.Jobs.Leases.HandedOut(poll.Request, (answer.Answer.Body as PulledJobs)?.Jobs ?? []);
+            _run.Network.Send(Host, poll.Client, CallLane, [], new PollAnswer(poll, answer.Answer));
+        }
     }
 
     private void EndAnswers()
@@ -127,6 +141,7 @@ public sealed partial class SimNode
     private void ForgetAll()
     {
         _calls.Clear();
+        _polls.Clear();
         _appliedAtSearch.Clear();
         _ending.Clear();
         _wheelMissed = 0;

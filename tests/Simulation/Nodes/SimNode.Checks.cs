@@ -6,6 +6,7 @@ using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Simulation.Recipients;
+using TimeMachine.Simulation.Workers;
 
 namespace TimeMachine.Simulation.Nodes;
 
@@ -88,7 +89,7 @@ public sealed partial class SimNode
             NoteSearch(token, call.Group);
         }
 
-        if (call.Request is GetJob or LongRead or ChangeOperation)
+        if (call.Request is GetJob or LongRead or ChangeOperation or ExtendLease)
         {
             _observer.Floods.Read(call.Group);
         }
@@ -120,7 +121,7 @@ public sealed partial class SimNode
             CheckInForce(system.Command.Kind, answer);
         }
         else if (answer.IsOk && call.Request is KeyedCall write && !_observer.Jobs.TryGetRequest(write.RequestId, out _)
-            && !_observer.Jobs.Schedules.WasApplied(write.RequestId))
+            && !_observer.Jobs.Schedules.WasApplied(write.RequestId) && !WorkPlan.Has(write.Key))
         {
             _run.World.Violate(
                 "acknowledged-unapplied", $"node {Id} acknowledges a change of {write.Key}, which no replica applied");

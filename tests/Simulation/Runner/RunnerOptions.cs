@@ -16,6 +16,7 @@ public sealed record RunnerOptions
           --kernel                     run the kernel's own toy cluster instead of the real one
           --mixed                      begin every run with nodes of two versions; else one run in four does
           --routines                   let an operator perform a routine in every run; else one run in six has one
+          --workers                    give every run pull routes and workers; else one run in four has them
           --small-logs                 use small logs, and enough jobs to fill them
           --files                      keep job stores in the product's own files, on disks in memory: slow
         """;
@@ -56,6 +57,9 @@ public sealed record RunnerOptions
     /// <summary>Whether an operator performs a routine in every run.</summary>
     public bool IsRoutine { get; init; }
 
+    /// <summary>Whether every run has pull routes and workers.</summary>
+    public bool HasWorkers { get; init; }
+
     /// <summary>Whether the unpatched simulator runs only a few seeds. For mutants, it runs those that violate.
     /// </summary>
     public bool IsShort => RunsMutants || ReplaySeed is not null || SeedCount <= SimulatorCopy.ShortSeedsMax;
@@ -72,7 +76,8 @@ public sealed record RunnerOptions
         {
             var name = args[i];
             var value = i + 1 < args.Count ? args[i + 1] : "";
-            if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs" or "--routines")
+            if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs" or "--routines"
+                or "--workers")
             {
                 options = name switch
                 {
@@ -80,6 +85,7 @@ public sealed record RunnerOptions
                     "--files" => options with { HasFiles = true },
                     "--mixed" => options with { IsMixed = true },
                     "--small-logs" => options with { HasSmallLogs = true },
+                    "--workers" => options with { HasWorkers = true },
                     "--routines" => options with { IsRoutine = true },
                     _ => options with { RunsMutants = true },
                 };

@@ -17,6 +17,7 @@ public static class Setups
         ArgumentNullException.ThrowIfNull(options);
         return options.IsKernelOnly
             ? new ToySetup()
-            : new Nodes.NodeSetup(options.HasFiles, options.IsMixed, options.HasSmallLogs, options.IsRoutine);
+            : new Nodes.NodeSetup(
+                options.HasFiles, options.IsMixed, options.HasSmallLogs, options.IsRoutine, options.HasWorkers);
     }
 }

@@ -1,12 +1,16 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Workers;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
 
 /// <summary>The hook in the core's own types: it decodes the committed commands itself.</summary>
 public sealed partial class JobChecker
 {
+    /// <summary>The checker of the jobs of pull routes, which this checker does not follow.</summary>
+    public LeaseChecker Leases => field ??= new LeaseChecker(_options, _violations, _reach);
+
     /// <summary>
     /// A vnode's entry of commands was applied: call it only when <c>RaftChecker.Applied</c> says that its index is
     /// new.
@@ -44,6 +48,13 @@ public sealed partial class JobChecker
         rows.Rules = CommandBatch.RulesOf(payload.Span);
         for (var i = 0; i < commands.Count; i++)
         {
+            if (commands[i] is KeyedCommand pulled && WorkPlan.Has(pulled.Key))
+            {
+                AgeOf(group, pulled.Time.Value);
+                Leases.Committed(CommandNumber.At(index, i), pulled, output.Answers[i].Answer);
+                continue;
+            }
+
             CheckNotifications(group, CommandNumber.At(index, i), commands[i], output);
             Committed(group, CommandNumber.At(index, i), term, (commands[i], output.Answers[i].Answer));
             Operations.Committed(rows, commands, i, output);

@@ -5,6 +5,7 @@ using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Rows;
+using TimeMachine.Simulation.Workers;
 using TimeMachine.Simulation.Workload;
 
 namespace TimeMachine.Simulation.Checkers.Search;
@@ -107,7 +108,7 @@ public sealed class VNodeRows
 
     private void Read(JobKey key)
     {
-        var (old, job) = (_jobs.GetValueOrDefault(key), key.IsEmpty ? null : Machine.Get(key));
+        var (old, job) = (_jobs.GetValueOrDefault(key), key.IsEmpty || WorkPlan.Has(key) ? null : Machine.Get(key));
         if (JobOracle.IsSame(old, job))
         {
             return;

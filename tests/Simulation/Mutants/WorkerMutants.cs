@@ -1,0 +1,56 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Deliberate bugs in pull routes and leases.</summary>
+internal static class WorkerMutants
+{
+    private const string Broken = "lease-broken";
+    private const string Forged = "lease-forged";
+    private const string Stuck = "lease-stuck";
+
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("first-lease-without-time-to-arrive", "Workers/Leases.cs",
+            "Waited(PullTiming.ArrivalMs + claim.LeaseMs)", "Waited(claim.LeaseMs - PullTiming.HoldMs)")
+        {
+            Rule = Broken,
+        },
+        new("extend-keeps-the-deadline", "LeaseCalls.cs",
+            "deadline > lease.Deadline ? deadline : lease.Deadline;", "deadline < now ? deadline : lease.Deadline;")
+        {
+            Rule = Broken,
+        },
+        new("new-leader-assumes-the-shortest-lease", "Workers/Leases.cs",
+            "Waited(PullTiming.ArrivalMs + claim.LeaseMs)",
+            "Waited(PullTiming.ArrivalMs + Math.Min(claim.LeaseMs, 2_000))") { Rule = Broken },
+        new("extend-answered-by-an-unconfirmed-leader", "LeaseCalls.cs",
+            "node.Reader.Begin(group, waiter) is var refusal and not ErrorCode.None", "ErrorCode.None is var refusal")
+        {
+            Also = ("LeaseCalls.cs", "lease is null || lease.IsLapsing", "lease is null"),
+            Rule = Broken,
+        },
+        new("lease-taken-over-like-a-webhook", "InheritedClaims.cs", " && !view.IsLease)", ")"),
+        new("new-leader-forgets-the-leases", "Workers/Leases.cs",
+            "if (view.IsLease)", "if (view.IsLease && now == MonoMs.Never)"),
+        new("leases-never-lapse", "Workers/Leases.cs", "SetTimer(lease, lease.Deadline);\n", "\n") { Rule = Stuck },
+        new("lapse-is-no-failure", "Workers/Leases.cs",
+            "lease.IsAtWorker ? OutcomeKind.Retry : OutcomeKind.Postpone", "OutcomeKind.Postpone")
+        {
+            Rule = "lease-attempts",
+        },
+        new("duplicate-jobs-reach-two-polls", "OpenGrants.cs",
+            " || !grant!.Seen.Add(supply.LeftCount))", " || grant is null)") { Rule = "lease-twice" },
+        new("lost-grant-keeps-its-slots", "OpenGrants.cs", "Lower(grant, leftCount: 0);", ""),
+        new("due-jobs-not-announced", "RouteQueues.cs", "Supplied.Add(queue.Key);", "") { Rule = "lease-late" },
+        new("poll-gets-more-than-its-slots", "Workers/Polls.cs",
+            "jobs.Count < poll.JobsMax && bytes", "bytes") { Rule = "lease-slots" },
+        new("settle-ignores-the-salt", "SettleLease.cs", " || row.Salt != Salt", "") { Rule = Forged },
+        new("settle-ignores-the-route", "SettleLease.cs", " || row.Route != Route", "") { Rule = Forged },
+        new("extend-ignores-the-salt", "Workers/Leases.cs", " && lease.Id == id ?", " ?") { Rule = Forged },
+        new("late-done-ends-a-running-attempt", "SettleLease.cs",
+            "base.Apply(vnode) : lost;", "base.Apply(vnode) : (this with { Claim = open.Number }).Apply(vnode);"),
+        new("cancel-hidden-from-the-worker", "LeaseCalls.cs",
+            "claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held", "LeaseStatus.Held") { Rule = "lease-cancel" },
+        new("lease-renewed-after-the-timeout", "LeaseCalls.cs",
+            "if (time >= lease.TimeoutAt)", "if (time >= lease.TimeoutAt + 60_000)") { Rule = "lease-timeout" },
+    ];
+}

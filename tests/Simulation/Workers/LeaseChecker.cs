@@ -1,0 +1,226 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Node;
+using TimeMachine.Simulation.Checkers;
+using TimeMachine.Simulation.Checkers.Jobs;
+
+namespace TimeMachine.Simulation.Workers;
+
+/// <summary>Compares what workers are told with what the logs record about the jobs of pull routes.</summary>
+/// <remarks>docs/invariants.md lists its rules, whose names begin with <c>lease-</c>.</remarks>
+public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violations, ReachCounters reach)
+{
+    /// <summary>Well below the interval at which a node repeats its watch.</summary>
+    private const long PunctualUs = 400_000;
+
+    private readonly Dictionary<JobKey, JobRecord> _jobs = [];
+    private readonly Dictionary<(JobKey Key, CommandNumber Claim), LeaseRecord> _leases = [];
+
+    private long NowUs => violations.NowUs;
+
+    /// <summary>A command about a job was applied for the first time anywhere.</summary>
+    public void Committed(CommandNumber number, KeyedCommand command, in JobAnswer answer)
+    {
+        switch (command)
+        {
+            case CreateJob create when answer.IsNew:
+                _jobs.TryAdd(command.Key, new JobRecord(create));
+                break;
+            case CancelJob when answer.State == JobState.Cancelled:
+                _jobs[command.Key].State = JobState.Cancelled;
+                break;
+            case ClaimJob claim when answer.IsOk:
+                var job = _jobs[command.Key];
+                EndUnreported(job.Open, "another claim");
+                _leases.Add((command.Key, number), job.Open = new LeaseRecord(command.Key, number, claim.Mode));
+                job.State = JobState.Claimed;
+                break;
+            case RecordOutcome outcome when answer.IsOk:
+                Settled(_jobs[command.Key], outcome, answer.State);
+                break;
+            default:
+                // No other command decides who holds a job.
+                break;
+        }
+    }
+
+    /// <summary>A node answers a poll.</summary>
+    public void HandedOut(PollRequest poll, IReadOnlyList<PulledJob> jobs)
+    {
+        Require(jobs.Count <= poll.JobsMax, "lease-slots", $"a poll for {poll.JobsMax} jobs gets {jobs.Count}");
+        foreach (var pulled in jobs)
+        {
+            if (!_leases.TryGetValue((pulled.Key, pulled.Lease.Claim), out var lease))
+            {
+                violations.Add("lease-uncommitted", $"{pulled.Key} reaches a worker without a committed claim");
+                continue;
+            }
+
+            var job = _jobs[pulled.Key];
+            Require(lease.HandedUs is null, "lease-twice", $"{lease} reaches a second worker");
+            var isRepeat = lease.Mode == DeliveryMode.AtMostOnce && job.Handed.Exists(old => !old.MayBeReleased);
+            Require(!isRepeat, "lease-twice", $"{lease} repeats an at-most-once job");
+            job.Handed.Add(lease);
+            lease.HandedUs = NowUs;
+            CheckTime(job, lease);
+            Promise(lease, NowUs + (1_000L * pulled.LeaseMs));
+        }
+    }
+
+    /// <summary>A worker is about to report a result.</summary>
+    public void Reported(PulledJob job, WorkResult result) => _leases[(job.Key, job.Lease.Claim)].Result = result;
+
+    /// <summary>A worker's call has its result, <paramref name="agoUs"/> after it was sent.</summary>
+    public void Answered(PulledJob pulled, LeaseCall call, long agoUs, in JobAnswer answer)
+    {
+        var (lease, job, sentUs) = (_leases[(pulled.Key, pulled.Lease.Claim)], _jobs[pulled.Key], NowUs - agoUs);
+        if (call.Lease != pulled.Lease)
+        {
+            Require(!answer.IsOk, "lease-forged", $"a forged {lease} is accepted");
+        }
+        else if (answer.Code == ErrorCode.TooLate)
+        {
+            Require(NowUs >= lease.PromisedUs || lease.Result is not null, "lease-broken", $"{lease} is called lost");
+        }
+        else if (answer.Body is LeaseView { Status: not LeaseStatus.TimedOut } view)
+        {
+            Promise(lease, sentUs + (1_000L * view.LeaseMs));
+            var isStopped = job.StoppedUs < sentUs;
+            reach.Hit(Reach.WorkerToldOfCancel, isStopped ? 1 : 0);
+            Require(!isStopped || view.Status == LeaseStatus.Cancelled, "lease-cancel", $"{lease} hides a cancel");
+            var overUs = sentUs - lease.HandedUs - (1_000L * WorkPlan.TimeoutMs);
+            var isOver = overUs > (10 * options.ClockErrorUs) + ClockSpreadUs(NowUs - lease.HandedUs!.Value);
+            Require(!isOver, "lease-timeout", $"{lease} is renewed {overUs / 1_000} ms after its timeout");
+        }
+        else if (answer.IsOk && call is EndLease { Result: WorkResult.Done })
+        {
+            Require(job.State == JobState.Delivered, "lease-report", $"{lease} is done, the job is {job.State}");
+        }
+    }
+
+    /// <summary>A create or a cancel has succeeded.</summary>
+    public void Acknowledged(JobKey key, in JobAnswer answer)
+    {
+        if (!_jobs.TryGetValue(key, out var job))
+        {
+            violations.Add("acknowledged-unapplied", $"{key} is acknowledged, but no replica applied it");
+        }
+        else if (answer.Cancel == CancelResult.Stopped)
+        {
+            job.StoppedUs ??= NowUs;
+        }
+    }
+
+    /// <summary>Checks, long after the faults, that all jobs have ended, unless the clocks have stepped back.</summary>
+    public void CheckEnd()
+    {
+        var overdueMs = ((NowUs + (options.CommonClock?.RangeUs(0).LeastUs ?? 0)) / 1_000) - options.LivenessMs;
+        foreach (var (key, job) in _jobs)
+        {
+            var isOpen = job.State is JobState.Scheduled or JobState.Claimed or JobState.Retrying
+                && job.DueMs < overdueMs;
+            Require(!isOpen, "lease-stuck", $"{key} is still {job.State}");
+            reach.Hit(Reach.DeadlyJobDied, job is { Work: Work.Deadly, State: JobState.Dead } ? 1 : 0);
+        }
+    }
+
+    private void Settled(JobRecord job, RecordOutcome outcome, JobState state)
+    {
+        var lease = _leases.GetValueOrDefault((outcome.Key, outcome.Claim));
+        var isOpen = lease is not null && lease == job.Open;
+        Require(isOpen || job.Open is null || state == JobState.Claimed, "lease-fence", $"{lease} ends {job.Open}");
+        var isDone = state != JobState.Delivered || job.Handed.Exists(old => old.Result == WorkResult.Done);
+        Require(isDone, "lease-report", $"{lease} is delivered, but no worker has done it");
+        reach.Hit(Reach.DoneAfterLapse, !isOpen && state == JobState.Delivered && job.State != state ? 1 : 0);
+        (job.State, job.Open) = (state, isOpen ? null : job.Open);
+        job.DueMs = isOpen ? Math.Max(job.DueMs, outcome.Due.Value) : job.DueMs;
+        var isLapse = outcome.Error is AttemptError.LeaseExpired or AttemptError.LeaderLost;
+        if (isOpen && (isLapse || outcome is not SettleLease))
+        {
+            EndUnreported(lease, $"{outcome.Outcome} with {outcome.Error}");
+        }
+
+        job.FailedCount += isOpen && outcome.Error is AttemptError.LeaseExpired or AttemptError.Worker ? 1 : 0;
+        var isLate = job.FailedCount >= WorkPlan.AttemptsMax && state == JobState.Retrying;
+        Require(!isLate, "lease-attempts", $"{outcome.Key} is tried again after {job.FailedCount} failures");
+    }
+
+    private void EndUnreported(LeaseRecord? lease, string how)
+    {
+        if (lease is not null)
+        {
+            lease.TakenUs = NowUs;
+            var leftMs = (lease.PromisedUs - NowUs) / 1_000;
+            Require(lease.PromisedUs <= NowUs, "lease-broken", $"{lease} ends {leftMs} ms too early by {how}");
+        }
+    }
+
+    private void Promise(LeaseRecord lease, long untilUs)
+    {
+        lease.PromisedUs = Math.Max(lease.PromisedUs, untilUs);
+        Require(!(lease.TakenUs < untilUs), "lease-broken", $"{lease} is promised beyond its end");
+    }
+
+    private void CheckTime(JobRecord job, LeaseRecord lease)
+    {
+        var lateUs = NowUs - (1_000 * job.Create.TriggerTime.Value);
+        var mostUs = lateUs + (options.CommonClock?.OffsetUsMax ?? 0);
+        Require(mostUs >= -options.ClockErrorUs, "early", $"{lease} is handed out {-mostUs / 1_000} ms early");
+        if (job is { Work: Work.Punctual, Handed.Count: 1 })
+        {
+            var leastUs = lateUs + (options.CommonClock?.RangeUs(NowUs).LeastUs ?? 0);
+            Require(leastUs <= PunctualUs, "lease-late", $"{lease} reaches an idle worker after {leastUs / 1_000} ms");
+        }
+    }
+
+    private long ClockSpreadUs(long withinUs) =>
+        options.CommonClock?.RangeUs(withinUs) is var (leastUs, mostUs) ? mostUs - leastUs : 0;
+
+    private void Require(bool holds, string rule, string otherwise)
+    {
+        if (!holds)
+        {
+            violations.Add(rule, otherwise);
+        }
+    }
+
+    private sealed class JobRecord(CreateJob create)
+    {
+        public CreateJob Create => create;
+
+        public Work Work { get; } = (Work)create.Content.Meta.Span[0];
+
+        public JobState State { get; set; } = JobState.Scheduled;
+
+        public LeaseRecord? Open { get; set; }
+
+        public List<LeaseRecord> Handed { get; } = [];
+
+        public long DueMs { get; set; } = create.TriggerTime.Value;
+
+        public int FailedCount { get; set; }
+
+        /// <summary>When a client learned that it had stopped the job.</summary>
+        public long? StoppedUs { get; set; }
+    }
+
+    private sealed class LeaseRecord(JobKey key, CommandNumber claim, DeliveryMode mode)
+    {
+        public DeliveryMode Mode => mode;
+
+        public long? HandedUs { get; set; }
+
+        /// <summary>Its worker may rely on it until this time.</summary>
+        public long PromisedUs { get; set; }
+
+        /// <summary>When it ended without a report of its worker.</summary>
+        public long? TakenUs { get; set; }
+
+        public WorkResult? Result { get; set; }
+
+        public bool MayBeReleased => Result == WorkResult.Release;
+
+        public override string ToString() => $"lease {claim} of {key}";
+    }
+}

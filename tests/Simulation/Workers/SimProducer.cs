@@ -1,0 +1,133 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.SystemGroup;
+using TimeMachine.Simulation.Clocks;
+using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Nodes;
+using TimeMachine.Simulation.Runner;
+
+namespace TimeMachine.Simulation.Workers;
+
+/// <summary>A client that creates the pull routes, and then creates and cancels their jobs.</summary>
+public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker checker) : ISimProcess
+{
+    private const int PunctualCount = 8;
+    private const long PunctualBeforeEndUs = 25_000_000;
+    private readonly Draws _draws = run.World.Draws.Workers;
+    private readonly SimRouter _router = new(run, plan, run.World.Draws.Workers.Next());
+    private readonly ulong _process = run.World.Draws.Workers.Next();
+    private readonly Dictionary<ulong, JobRequest> _open = [];
+    private ulong _sequence;
+    private int _routeCount;
+    private int _jobCount;
+    private int _punctualCount;
+    private long _nextUs = 2_000_000;
+
+    /// <summary>The client's machine.</summary>
+    public SimHost Host { get; set; } = null!;
+
+    private long NowUs => run.World.NowUs;
+
+    /// <inheritdoc/>
+    public void Start(in ProcessStart start) => Step();
+
+    /// <inheritdoc/>
+    public void OnMessage(in SimMessage message)
+    {
+        _router.OnMessage(Host, message);
+        Step();
+    }
+
+    /// <inheritdoc/>
+    public void OnTimer()
+    {
+        if (NowUs >= _nextUs)
+        {
+            _nextUs = Act();
+        }
+
+        Step();
+    }
+
+    private static JobKey KeyOf(int number) => JobKey.Of(WorkPlan.Database, "tasks", $"task-{number}");
+
+    /// <returns>The time of the next action.</returns>
+    private long Act()
+    {
+        var punctualUs = run.Swarm.EndUs - PunctualBeforeEndUs;
+        if (_routeCount < WorkPlan.Routes.Count)
+        {
+            var put = new PutRoute { Route = WorkPlan.Routes[_routeCount], RequestId = NextId() };
+            _router.Submit(Host, GroupId.System, new SystemCall(put), _sequence);
+            return long.MaxValue;
+        }
+
+        if (NowUs >= punctualUs)
+        {
+            Create(Work.Punctual, delayMs: 500);
+            return ++_punctualCount < PunctualCount ? NowUs + 830_000 : long.MaxValue;
+        }
+
+        if (NowUs >= run.Swarm.FaultsEndUs - 30_000_000)
+        {
+            return punctualUs;
+        }
+
+        if (_jobCount > 0 && _draws.Chance(1, 4))
+        {
+            var key = KeyOf(Math.Max(1, _jobCount - _draws.Index(8)));
+            Submit(new JobRequest { Kind = JobRequestKind.Cancel, Key = key, RequestId = NextId() });
+        }
+
+        var delayMs = _draws.Between(0, 3_000);
+        for (var count = _draws.Chance(1, 6) ? _draws.Between(2, 8) : 1; count > 0; count--)
+        {
+            Create(DrawWork(), delayMs);
+        }
+
+        return NowUs + _draws.Between(500_000, 6_000_000);
+    }
+
+    private Work DrawWork() =>
+        _draws.Below(24) switch { < 5 => Work.Lasting, 5 => Work.Deadly, 6 => Work.Endless, _ => Work.Quick };
+
+    private void Create(Work work, long delayMs) => Submit(new JobRequest
+    {
+        Kind = JobRequestKind.Create,
+        Key = KeyOf(++_jobCount),
+        RequestId = NextId(),
+        TriggerTime = new UnixMs(SimClock.EpochMs + ((NowUs + run.World.CommonClock.OffsetUs) / 1_000) + delayMs),
+        Content = new JobContent
+        {
+            Route = WorkPlan.Routes[_draws.Chance(1, 4) ? 1 : 0].Key,
+            Meta = new[] { (byte)work },
+        },
+    });
+
+    private RequestId NextId() => RequestId.Drawn(_process, ++_sequence);
+
+    private void Submit(JobRequest request)
+    {
+        _open.Add(_sequence, request);
+        _router.Submit(Host, request, _sequence);
+    }
+
+    private void Step()
+    {
+        foreach (var result in _router.Advance(Host))
+        {
+            if (!_open.Remove(result.Token, out var request))
+            {
+                // A cluster refuses pull routes until all its nodes know them.
+                _routeCount += result.Answer.IsOk ? 1 : 0;
+                _nextUs = NowUs + 1_000_000;
+            }
+            else if (result.Answer.IsOk)
+            {
+                checker.Acknowledged(request.Key, result.Answer);
+            }
+        }
+
+        _router.SetTimer(Host, _nextUs);
+    }
+}
