@@ -1,3 +1,4 @@
 // Uses the console in Chromium, against three real nodes under load. CONTRIBUTING.md has the command.
 import "./tasks.mjs";
 import "./safeguards.mjs";
+import "./workers.mjs";

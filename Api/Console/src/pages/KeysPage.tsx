@@ -12,6 +12,7 @@ import { parseTime } from "../text/times";
 const accesses = {
   read: "read jobs, schedules and routes",
   write: "change jobs and schedules",
+  work: "fetch the jobs of pull routes, and report their results",
   admin: "change and test routes",
   "cluster:read": "read the cluster, and list databases and keys",
   "cluster:admin": "change the cluster, limits and keys",
@@ -80,7 +81,7 @@ function NewKeyDialog({ db }: { db: string }) {
       {Object.entries(accesses).map(([access, meaning]) => (
         <Check name={access} isOn={access === "read"}><code>{access}</code>: {meaning}</Check>
       ))}
-      <small>No scope includes another one.</small>
+      <small>No scope includes another one, except that <code>admin</code> includes <code>work</code>.</small>
     </Dialog>
   );
 }

@@ -108,14 +108,18 @@ export function Field({ label, hint, ...input }: FieldProps) {
   );
 }
 
-export function Choice({ label, name, options, initial }: Record<"label" | "name" | "initial", string>
-  & { options: string[] }) {
+export function Choice({ label, name, options, initial, onChange }: Record<"label" | "name" | "initial", string>
+  & { options: string[]; onChange?: (value: string) => void }) {
   const id = useId();
   const [value, setValue] = useState(initial);
+  const choose = (option: string) => {
+    setValue(option);
+    onChange?.(option);
+  };
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      <select id={id} name={name} value={value} onChange={(event) => setValue(event.currentTarget.value)}>
+      <select id={id} name={name} value={value} onChange={(event) => choose(event.currentTarget.value)}>
         {options.map((option) => <option value={option}>{option}</option>)}
       </select>
     </div>

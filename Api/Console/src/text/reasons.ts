@@ -21,7 +21,7 @@ const byStatus: Record<number, string> = {
 };
 
 const byError: Record<string, string> = {
-  timeout: "The request was sent, but no response came within the route's timeout.",
+  timeout: "The attempt began, but had no result within the route's timeout.",
   broken: "The connection broke after the request was sent.",
   "response: not HTTP": "The recipient's response is not HTTP. Check the port of the route's address.",
   "connect: refused": `Nothing listens on this port of the recipient's machine. ${checkAddress}`,
@@ -42,6 +42,8 @@ const byError: Record<string, string> = {
   "route: no key for its credentials": "The node lacks the encryption key for the route's headers and secrets.",
   target_forbidden: "Nodes must not send to this address. The setting Webhooks:AllowNetworks can allow it.",
   leader_lost: "The node that sent the request failed, or lost its leadership, before it knew the outcome.",
+  lease_expired: "The worker did not extend its lease or report a result in time. It may have stopped.",
+  worker: "The worker reported a failure.",
   route_deleted: "The route was deleted. Create it again, and then redrive the job.",
 };
 

@@ -8,6 +8,7 @@ import { plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
 import { duration, minute } from "../../text/times";
 import { lateMs } from "../now/concerns";
+import { lacksWorker } from "../routes/health";
 
 const blockedText = "It had no attempt. Its trigger time may have been in the past, its route may have been "
   + "paused, held or at its limit, or the cluster may have been down. The nodes log each pause of a route.";
@@ -41,7 +42,7 @@ function headline(job: Job, isLate: boolean) {
     case "retrying":
       return <>Not delivered so far. The next attempt {isLate ? "was" : "is"} due {due}.</>;
     case "delivered":
-      return `Delivered. The recipient responded with status ${job.last_status ?? "2xx"}.`;
+      return job.last_status ? `Delivered. The recipient responded with status ${job.last_status}.` : "Delivered.";
     case "dead":
       return `Not delivered. The cluster gave up${job.attempt_count > 0 ? ` after ${attempts}` : ""}.`;
     case "unknown":
@@ -71,6 +72,8 @@ function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: 
     return `${reason} Its route is held, and resumes by itself once the recipient accepts a request.`;
   }
   if (!isLate) return undefined;
+  if (lacksWorker(route, activity)) return "No worker is connected to its route.";
+  if (route.type === "pull") return "The workers of its route may be busy, or the route may be at its rate limit.";
   return route.concurrency || route.rate_per_s
     ? "Its route may be at its limit of open requests or of requests a second."
     : "Its recipient may be too slow for the number of due jobs, or a node may have a problem.";

@@ -9,6 +9,7 @@ interface Step {
   tone: Tone;
   title: string;
   detail?: string;
+  message?: string | null;
 }
 
 export function Timeline({ job }: { job: Job }) {
@@ -28,10 +29,11 @@ export function Timeline({ job }: { job: Job }) {
   return (
     <>
       <ol class="timeline">
-        {steps.sort((a, b) => a.at - b.at).map(({ at, tone, title, detail }) => (
+        {steps.sort((a, b) => a.at - b.at).map(({ at, tone, title, detail, message }) => (
           <li class={at > now() ? `${tone} future` : tone}>
             <span><strong>{title}</strong> {detail}</span>
             <span class="muted">{precise(at)} · <Time at={at} /></span>
+            {message && <code>{message}</code>}
           </li>
         ))}
       </ol>
@@ -47,4 +49,5 @@ const stepOf = (attempt: Attempt, job: Job): Step => ({
   tone: attempt.error ? "bad" : "good",
   title: attempt.n > job.attempt_count ? "Try, not counted as an attempt" : `Attempt ${attempt.n}`,
   detail: `${shortReason(attempt)}, after ${duration(attempt.ms)}`,
+  message: attempt.message,
 });

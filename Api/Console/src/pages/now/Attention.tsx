@@ -33,7 +33,8 @@ export function Attention({ db, activity, states }: Props) {
   const cluster = useLive(async (signal) => (hasScope("cluster:read") ? readCluster(signal) : null), [], 5_000);
   const health = useLive(readHealth, [], 5_000);
 
-  const ofRoutes = routeConcerns(routeRows(routes.value?.routes, activity.value?.routes, byRoute.value));
+  const rows = routeRows(routes.value?.routes, activity.value?.routes, byRoute.value);
+  const ofRoutes = routeConcerns(rows, Boolean(overdue.value?.total));
   const concerns: Concern[] = [
     ...(health.value ? clusterConcerns(health.value, cluster.value) : []),
     ...ofRoutes.slice(0, routeCountMax),
@@ -75,7 +76,7 @@ const moreRoutes = (more: number): Concern =>
 const lateJobs = ({ total, exact }: { total: number; exact: boolean }): Concern => ({
   tone: "warn",
   title: `${exact ? "" : "At least "}${plural(total, "late job")}`,
-  detail: `Due for more than ${duration(lateMs)}. The route may be paused, held or at its limit.`,
+  detail: `Due for more than ${duration(lateMs)}. The route may be paused, held, at its limit or without a worker.`,
   href: link("jobs", overdueFilter),
 });
 

@@ -4,7 +4,7 @@ import { link, routeLink } from "../../state/address";
 import { bytes, count, plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
 import { duration } from "../../text/times";
-import { healthOf, type RouteRow } from "../routes/health";
+import { healthOf, lacksWorker, type RouteRow } from "../routes/health";
 
 export const lateMs = 5_000;
 export const skewMsMax = 500;
@@ -20,15 +20,18 @@ export interface Concern {
 /** A concern that exists only if its condition holds. */
 const when = (condition: unknown, concern: Concern) => (condition ? [concern] : []);
 
-export function routeConcerns(rows: RouteRow[]): Concern[] {
+/** The counts of a route include future jobs. So a missing worker is a concern only if the database has late jobs. */
+export function routeConcerns(rows: RouteRow[], hasLateJobs: boolean): Concern[] {
   return rows.flatMap(({ id, route, activity, states }) => {
     const { word, tone } = healthOf(route, activity);
     const [title, href] = [`Route ${id} is ${word}`, routeLink(id)];
     const waitingCount = states ? states.scheduled + states.retrying : 0;
     const waiting = waitingCount > 0 ? ` Waiting jobs: ${count(waitingCount)}.` : "";
-    return word === "paused"
-      ? when(waiting, { tone: "warn", title, detail: waiting, href })
-      : when(tone === "bad", { tone: "bad", title, detail: longReason(activity?.last_error ?? {}) + waiting, href });
+    if (word === "paused") return when(waiting, { tone: "warn", title, detail: waiting, href });
+    const backlog = (lacksWorker(route, activity) ? " No worker is connected." : "") + waiting;
+    return word === "no worker"
+      ? when(waiting && hasLateJobs, { tone: "warn", title: `Route ${id} has no worker`, detail: backlog, href })
+      : when(tone === "bad", { tone: "bad", title, detail: longReason(activity?.last_error ?? {}) + backlog, href });
   });
 }
 

@@ -1,45 +1,68 @@
+import { useState } from "preact/hooks";
 import { ifMatch, ok, rest } from "../../api/client";
 import type { Route, RoutePatch } from "../../api/types";
 import { Check, Choice, Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
 import { exactDuration, parseDuration } from "../../text/times";
 
-const numbers = [
+const webhookNumbers = [
   { name: "concurrency", label: "Open requests, at most", empty: "no limit" },
   { name: "rate_per_s", label: "Requests a second, at most", empty: "no limit" },
   { name: "timeout_ms", label: "Timeout", empty: "10s" },
+] as const;
+
+const pullNumbers = [
+  { name: "lease_ms", label: "First lease", empty: "5s" },
+  { name: "rate_per_s", label: "Jobs a second, at most", empty: "no limit" },
+  { name: "timeout_ms", label: "Timeout", empty: "1h" },
+] as const;
+
+const retryNumbers = [
   { name: "attempts_max", label: "Failures until dead", empty: "1000" },
   { name: "retry_for_ms", label: "Retry for", empty: "3d" },
   { name: "backoff_initial_ms", label: "First pause", empty: "1s" },
   { name: "backoff_max_ms", label: "Longest pause", empty: "10m" },
 ] as const;
 
+const numbersOf = (isPull: boolean) => [...(isPull ? pullNumbers : webhookNumbers), ...retryNumbers];
+
 const isDuration = (name: string) => name.endsWith("_ms");
 
 /** Edits a route, or creates one if there is none. */
 export function RouteDialog({ db, route }: { db: string; route?: Route }) {
+  const [isPull, setIsPull] = useState(route?.type === "pull");
   const submit = async (values: FormValues) => {
-    const body = { ...settingsOf(values), ...credentialsOf(values, route) };
+    // A pull route refuses the fields of a webhook.
+    const body = { ...settingsOf(values, isPull), ...(isPull ? {} : webhookOf(values, route)) };
+    const type = isPull ? "pull" : "REST";
     const { id, warning } = await ok(route
       ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: route.id }, header: ifMatch(route.version) }, body })
-      : rest.POST("/route/{db}", { params: { path: { db } }, body: { ...body, id: values.id } }));
+      : rest.POST("/route/{db}", { params: { path: { db } }, body: { ...body, id: values.id, type } }));
     if (!route) go(link("route", { db, id }));
     return warning ? `The route is saved. ${warning}` : "The route is saved. All nodes use it now.";
   };
   return (
     <Dialog title={route ? `Edit the route ${route.id}` : "New route"} confirm="Save" onSubmit={submit}>
       {!route && <Field label="Id" name="id" required />}
-      <Field label="Address" name="webhook_url" type="url" required defaultValue={route?.webhook_url}
-        placeholder="https://shop.example/hooks/timeout" />
+      {!route && (
+        <Choice label="Type" name="type" options={["REST", "pull"]} initial="REST"
+          onChange={(type) => setIsPull(type === "pull")} />
+      )}
+      {isPull ? <p class="muted">Workers fetch the jobs of a pull route.</p> : (
+        <Field label="Address" name="webhook_url" type="url" required defaultValue={route?.webhook_url}
+          placeholder="https://shop.example/hooks/timeout" />
+      )}
       <div class="fields">
-        <Choice label="Method" name="method" options={["POST", "PUT", "PATCH"]} initial={route?.method ?? "POST"} />
+        {!isPull && (
+          <Choice label="Method" name="method" options={["POST", "PUT", "PATCH"]} initial={route?.method ?? "POST"} />
+        )}
         <Choice label="Mode" name="mode" options={["at_least_once", "at_most_once"]}
           initial={route?.mode ?? "at_least_once"} />
-        {numbers.map(({ name, label, empty }) => {
+        {numbersOf(isPull).map(({ name, label, empty }) => {
           const value = route?.[name];
           const text = !value ? "" : isDuration(name) ? exactDuration(value) : String(value);
           return (
-            <Field label={label} name={name} defaultValue={text} placeholder={empty}
+            <Field key={name} label={label} name={name} defaultValue={text} placeholder={empty}
               pattern={isDuration(name) ? undefined : "[0-9]+"} />
           );
         })}
@@ -47,7 +70,7 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
           defaultValue={route?.on_dead ?? ""} />
       </div>
       <Check name="prefer_new" isOn={route?.prefer_new}>After an interruption, send the newest jobs first</Check>
-      <Credentials route={route} />
+      {!isPull && <Credentials route={route} />}
     </Dialog>
   );
 }
@@ -72,18 +95,22 @@ const Credentials = ({ route }: { route?: Route }) => (
 );
 
 /** An empty field is sent as null, which restores its default. */
-function settingsOf(values: FormValues): RoutePatch & { webhook_url: string } {
+function settingsOf(values: FormValues, isPull: boolean): RoutePatch {
   const read = (name: string, text = values[name]) =>
     !text ? null : isDuration(name) ? parseDuration(text) : Number(text);
   return {
-    ...Object.fromEntries(numbers.map(({ name }) => [name, read(name)])),
-    webhook_url: values.webhook_url!,
-    method: values.method as RoutePatch["method"],
+    ...Object.fromEntries(numbersOf(isPull).map(({ name }) => [name, read(name)])),
     mode: values.mode as RoutePatch["mode"],
     on_dead: values.on_dead || null,
     prefer_new: "prefer_new" in values,
   };
 }
+
+const webhookOf = (values: FormValues, route?: Route): RoutePatch => ({
+  webhook_url: values.webhook_url!,
+  method: values.method as RoutePatch["method"],
+  ...credentialsOf(values, route),
+});
 
 /** The console cannot read credentials. A header without a value, and a secret that is null, stay as they are. */
 function credentialsOf(values: FormValues, route?: Route): Pick<RoutePatch, "headers" | "secrets"> {

@@ -6,14 +6,14 @@ import type { PageProps } from "../../App";
 import { Badge, Card, Facts, Failure, Heading, Loaded, Note, Time } from "../../parts/basics";
 import { Dialog, open } from "../../parts/Dialog";
 import { StateTiles } from "../../parts/Tiles";
-import { jobLink, routeLink } from "../../state/address";
+import { jobLink, link, routeLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
 import { longReason, shortReason } from "../../text/reasons";
 import { duration } from "../../text/times";
 import { BulkDialog } from "../jobs/BulkDialog";
-import { healthOf } from "./health";
+import { healthOf, lacksWorker } from "./health";
 import { RouteDialog } from "./RouteDialog";
 
 export function RoutePage({ db, params: { id = "" } }: PageProps) {
@@ -35,6 +35,9 @@ export function RoutePage({ db, params: { id = "" } }: PageProps) {
       </Heading>
       {route.value === null && <Note tone="bad">This route does not exist. Jobs that name it cannot be sent.</Note>}
       {route.value?.paused && <Note tone="warn">The route is paused. Its jobs wait until you resume it.</Note>}
+      {lacksWorker(route.value, activity) && (
+        <Note tone="warn">No worker is connected. The jobs of this route wait until a worker fetches them.</Note>
+      )}
       {activity?.last_error && (
         <Note tone={health.tone === "bad" ? "bad" : "warn"}>
           <strong>Last error, <Time at={activity.last_error.at} />: {shortReason(activity.last_error)}.</strong>{" "}
@@ -53,8 +56,9 @@ export function RoutePage({ db, params: { id = "" } }: PageProps) {
       <Loaded live={counts}>{({ states }) => <StateTiles states={states} route={id} />}</Loaded>
       <Loaded live={route}>{(value) => value && (
         <div class="columns wide-left">
-          <Card title="Settings"><Settings route={value} /></Card>
+          <Card title="Settings"><Settings route={value} isPull={value.type === "pull"} /></Card>
           <Card title="Last hour"><Loaded live={all}>{() => <LastHour activity={activity} />}</Loaded></Card>
+          {value.type === "pull" && activity && <Card title="Workers"><Workers activity={activity} /></Card>}
         </div>
       )}</Loaded>
     </>
@@ -63,7 +67,7 @@ export function RoutePage({ db, params: { id = "" } }: PageProps) {
 
 const RouteButtons = ({ route }: { route: Route }) => (
   <>
-    <button onClick={() => open(<TestDialog route={route} />)}>Test</button>
+    {route.type !== "pull" && <button onClick={() => open(<TestDialog route={route} />)}>Test</button>}
     <button onClick={() => open(<RouteDialog db={route.db} route={route} />)}>Edit</button>
     <button onClick={() => open(<PauseDialog route={route} />)}>{route.paused ? "Resume" : "Pause"}</button>
   </>
@@ -110,23 +114,34 @@ function TestDialog({ route: { db, id, method, webhook_url } }: { route: Route }
   );
 }
 
-const Settings = ({ route }: { route: Route }) => (
+const Settings = ({ route, isPull }: { route: Route; isPull: boolean }) => (
   <Facts facts={{
-    Address: <code>{route.method} {route.webhook_url}</code>,
+    Type: isPull && "pull: workers fetch the jobs",
+    Address: !isPull && <code>{route.method} {route.webhook_url}</code>,
     Mode: route.mode.replaceAll("_", " "),
+    "First lease": route.lease_ms && duration(route.lease_ms),
     Timeout: duration(route.timeout_ms),
     "Gives up after": `${plural(route.attempts_max, "failure")} or ${duration(route.retry_for_ms)}`,
     "Pause after a failure": `${duration(route.backoff_initial_ms)} to ${duration(route.backoff_max_ms)}`,
-    "Open requests": route.concurrency ? `at most ${count(route.concurrency)}` : "no limit",
+    "Open requests": !isPull && (route.concurrency ? `at most ${count(route.concurrency)}` : "no limit"),
     Rate: route.rate_per_s ? `at most ${count(route.rate_per_s)} a second` : "no limit",
     Order: route.prefer_new && "jobs that have just become due first",
     "Notifies of dead jobs": route.on_dead && <a href={routeLink(route.on_dead)}>{route.on_dead}</a>,
-    Headers: route.headers?.map(({ name }) => name).join(", ") || "none",
-    "Signing secrets": route.secret_count || "none: requests are not signed",
+    Headers: !isPull && (route.headers?.map(({ name }) => name).join(", ") || "none"),
+    "Signing secrets": !isPull && (route.secret_count || "none: requests are not signed"),
     Authorities: route.authorities?.map(({ subject }) => subject).join("; "),
     "Client certificate": route.client_certificate && (
       <>{route.client_certificate.subject}, expiry <Time at={route.client_certificate.expires_at} /></>
     ),
+  }} />
+);
+
+const Workers = ({ activity: { id, workers, open: runningCount } }: { activity: RouteActivity }) => (
+  <Facts facts={{
+    "Seen in the last 30 s": workers?.length
+      ? <span class="tags">{workers.map((name) => <span title={name}>{name}</span>)}</span>
+      : "none",
+    "Running jobs": runningCount && <a href={link("jobs", { route: id, state: "claimed" })}>{count(runningCount)}</a>,
   }} />
 );
 

@@ -8,10 +8,10 @@ import { type Column, Table } from "../../parts/Table";
 import { link, routeLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
-import { count, sum } from "../../text/numbers";
+import { count, plural, sum } from "../../text/numbers";
 import { shortReason } from "../../text/reasons";
 import { duration } from "../../text/times";
-import { healthOf, type RouteRow, routeRows } from "./health";
+import { healthOf, lacksWorker, type RouteRow, routeRows } from "./health";
 import { RouteDialog } from "./RouteDialog";
 
 const rowCountMax = 200;
@@ -62,12 +62,18 @@ const jobs = (title: string, chosen: JobState[]): Column<RouteRow> => ({
 const attempts = (title: string, name: "succeeded" | "failed"): Column<RouteRow> =>
   ({ title, kind: "number", cell: ({ activity }) => activity && (activity[name] > 0 ? count(activity[name]) : zero) });
 
+function recipientOf({ route, activity }: RouteRow): string {
+  if (route?.type !== "pull") return route?.webhook_url ?? "";
+  if (lacksWorker(route, activity)) return "Pull route. No worker is connected.";
+  return activity?.workers ? `Pull route with ${plural(activity.workers.length, "worker")}` : "Pull route";
+}
+
 const columns: Column<RouteRow>[] = [
   {
     title: "Route",
     kind: "main",
-    cell: ({ id, route }) => (
-      <><Name text={id} href={routeLink(id)} />{route && <small><Name text={route.webhook_url} /></small>}</>
+    cell: (row) => (
+      <><Name text={row.id} href={routeLink(row.id)} />{row.route && <small><Name text={recipientOf(row)} /></small>}</>
     ),
   },
   {
