@@ -37,6 +37,8 @@ const string Usage = """
       descriptors  reads 1,000 jobs after all nodes have run out of file descriptors again and again (needs prlimit)
       backup   after 1,000,000 jobs were backed up under load and restored into a larger cluster
       busy     of 300 jobs whose recipient accepts one request a second
+      workers  of 200 long jobs of a pull route, through ten kills of leaders and a rolling restart
+      workers-killed  of such jobs while their workers are killed (needs flock)
     Or it stores --jobs for later, creates and triggers --creates a second, and does what an operator does:
       disks    replaces the disk of one node after the other, and waits only for /readyz
       addresses  restarts one node after the other, each at a new address

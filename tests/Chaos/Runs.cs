@@ -41,6 +41,10 @@ internal static class Runs
             [ManualRun.Name] = static (options, output) => ManualRun.RunAsync(options.Directory, output),
             [ClosesRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new ClosesRun(options, cluster, output).RunAsync()),
+            [WorkersRun.Name] = static (options, output) =>
+                AloneAsync(options, cluster => new WorkersRun(options, cluster, output).KillNodesAsync()),
+            [WorkersRun.Killed] = static (options, output) =>
+                AloneAsync(options, cluster => new WorkersRun(options, cluster, output).KillWorkersAsync()),
             [SqlRoutine.Empty] = static (options, output) =>
                 AloneAsync(options, cluster => new SqlRoutine(options, cluster, output).RunAsync(SqlRoutine.Empty)),
             [SqlRoutine.Older] = static (options, output) =>

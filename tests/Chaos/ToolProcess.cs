@@ -23,10 +23,10 @@ internal sealed class ToolProcess : IDisposable
     /// <summary>Whether it has ended.</summary>
     public bool HasEnded => _process.HasExited;
 
-    /// <summary>Kills it, unless it has ended.</summary>
+    /// <summary>Kills it and its children, unless it has ended.</summary>
     public void Kill()
     {
-        _process.Kill();
+        _process.Kill(entireProcessTree: true);
         _process.WaitForExit();
     }
 

@@ -12,6 +12,7 @@ internal sealed record LoadOptions
                                 triggers-1000 triggers-5000 triggers-10000 bulk
                  only if named: triggers-RATE peak kill overload herd pending bulk-tags search
                                 schedules-second schedules-minute schedules-herd schedules-stored
+                                workers workers-backlog
                  --seconds N    length of each measurement (10)       --rounds N    repeats; medians are shown (5)
                  --warm-up N    seconds of load before a round (30)   --jobs N      for the workloads that store many
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots

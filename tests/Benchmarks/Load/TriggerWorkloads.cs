@@ -88,7 +88,7 @@ internal static class TriggerWorkloads
     }
 
     /// <summary>Returns a time by which the cluster will have stored a number of jobs, judged by a sample.</summary>
-    private static async Task<long> ChooseStartAsync(Target target, int count)
+    public static async Task<long> ChooseStartAsync(Target target, int count)
     {
         var (sampleCount, watch) = (Math.Min(count, SampleJobsMax), Stopwatch.StartNew());
         await target.StoreAsync(sampleCount, static _ => JobText.LaterSpec());

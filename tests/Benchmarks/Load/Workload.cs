@@ -26,6 +26,8 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
         new("peak", TriggerWorkloads.PeakAsync),
         new("herd", TriggerWorkloads.HerdAsync),
         new("kill", TriggerWorkloads.KillAsync) { NeedsOwnCluster = true },
+        new("workers", WorkerWorkloads.SteadyAsync),
+        new("workers-backlog", WorkerWorkloads.BacklogAsync),
         new("schedules-second", ScheduleWorkloads.EverySecondAsync),
         new("schedules-minute", ScheduleWorkloads.SameMinuteAsync),
         new("schedules-herd", ScheduleWorkloads.HerdAsync),
