@@ -25,16 +25,16 @@ internal sealed record NodeCosts(
     {
         var nodes = await Task.WhenAll(target.Urls.Select(target.ReadMetricsAsync));
         return new NodeCosts(
-            nodes.Sum(static lines => Sum(lines, Runtime + "process_cpu_time")),
+            nodes.Sum(static lines => Sum(lines, Runtime + "process_cpu_time_total")),
             nodes.Sum(static lines => Sum(lines, "timemachine_log_syncs_total")),
             target.Own is { } own && OperatingSystem.IsLinux()
                 ? own.Nodes.SelectMany(static node => Directory.GetDirectories($"/proc/{node.ProcessId}/task"))
                     .ToDictionary(static thread => thread, SwitchesOf)
                 : [],
-            nodes.Sum(static lines => Sum(lines, Runtime + "gc_heap_total_allocated")),
+            nodes.Sum(static lines => Sum(lines, Runtime + "gc_heap_total_allocated_total")),
             nodes.Max(static lines => Sum(lines, Runtime + "process_memory_working_set")))
         {
-            PauseSeconds = nodes.Sum(static lines => Sum(lines, Runtime + "gc_pause_time")),
+            PauseSeconds = nodes.Sum(static lines => Sum(lines, Runtime + "gc_pause_time_total")),
         };
     }
 
