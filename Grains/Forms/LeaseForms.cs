@@ -4,7 +4,6 @@ using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Node;
-using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Forms;

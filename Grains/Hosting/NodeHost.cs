@@ -134,7 +134,13 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
 
     void ILoopOutlets.BeginAttempt(in SendRequest attempt) => _sender.Send(attempt, _machine.LinkOf(attempt));
 
-    void ILoopOutlets.Record(in WorkerAttempt attempt) => _sender.Record(attempt);
+    void ILoopOutlets.Record(List<WorkerAttempt> attempts)
+    {
+        foreach (var attempt in attempts)
+        {
+            _sender.Record(attempt);
+        }
+    }
 
     void ILoopOutlets.Answer(in CallAnswer answer)
     {

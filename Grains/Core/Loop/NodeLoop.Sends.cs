@@ -31,15 +31,10 @@ public sealed partial class NodeLoop
             }
         }
 
-        foreach (var attempt in _output.WorkerAttempts)
+        _outlets.Record(_output.WorkerAttempts);
+        while (_waitingToWrite.TryPeek(out _, out var at) && at <= Now.Value)
         {
-            _outlets.Record(attempt);
-        }
-
-        while (_waitingToWrite.TryPeek(out var request, out var at) && at <= Now.Value)
-        {
-            _waitingToWrite.Dequeue();
-            AskToWrite(request);
+            AskToWrite(_waitingToWrite.Dequeue());
         }
     }
 }

@@ -41,6 +41,8 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         ["runSchedule"] = JobChange,
         ["backfillSchedule"] = "created_count",
         ["testRoute"] = "ms",
+        ["extendLeases"] = "results",
+        ["settleJobs"] = "results",
         ["whoAmI"] = "name scopes",
     };
 

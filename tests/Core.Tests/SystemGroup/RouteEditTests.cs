@@ -48,7 +48,8 @@ public sealed class RouteEditTests
             OnDead = RouteKey.Of(Key.Database, "alerts"),
             Method = "PUT",
         };
-        var fields = Enum.GetValues<RouteFields>().Where(field => field is not (RouteFields.None or RouteFields.All));
+        var fields = Enum.GetValues<RouteFields>()
+            .Where(field => field is not (RouteFields.None or RouteFields.All or RouteFields.LeaseMs));
 
         foreach (var field in fields)
         {
@@ -60,6 +61,19 @@ public sealed class RouteEditTests
         }
 
         Assert.Equal(17, fields.Count());
+    }
+
+    [Fact]
+    public void The_lease_of_a_pull_route_is_changed_by_its_own_patch_and_its_type_by_none()
+    {
+        var pull = new Route { Key = Key, WebhookUrl = "", LeaseMs = 5_000 };
+        _desk.Apply(Put(pull));
+
+        Assert.True(_desk.Apply(Patch(pull with { LeaseMs = 6_000, TimeoutMs = 1 }, RouteFields.LeaseMs)).IsOk);
+        Assert.True(_desk.Apply(Patch(pull with { AttemptsMax = 2 }, RouteFields.AttemptsMax)).IsOk);
+        Assert.False(_desk.Apply(Put(Full)).IsOk);
+
+        Assert.True(Present().HasSameContent(pull with { LeaseMs = 6_000, AttemptsMax = 2 }));
     }
 
     [Fact]

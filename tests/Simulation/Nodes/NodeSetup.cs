@@ -32,6 +32,9 @@ public sealed class NodeSetup(
     private const int Producer = 300;
     private const int WorkerCount = 5;
 
+    private string ReplayOptions => (hasFiles ? " --files" : "") + (isMixed ? " --mixed" : "")
+        + (hasSmallLogs ? " --small-logs" : "") + (isRoutine ? " --routines" : "") + (hasWorkers ? " --workers" : "");
+
     /// <inheritdoc/>
     public SwarmConfig Adjust(SwarmConfig drawn) => hasSmallLogs ? Swarming.WithSmallLogs(drawn)
         : isMixed || hasFiles ? drawn
@@ -42,9 +45,7 @@ public sealed class NodeSetup(
     {
         ArgumentNullException.ThrowIfNull(run);
         var world = run.World;
-        world.ReplayOptions = (hasFiles ? " --files" : "") + (isMixed ? " --mixed" : "")
-            + (hasSmallLogs ? " --small-logs" : "") + (isRoutine ? " --routines" : "")
-            + (hasWorkers ? " --workers" : "");
+        world.ReplayOptions = ReplayOptions;
         var checks = new JobCheckOptions { CommonClock = world.CommonClock };
         var observer = new SimObserver(
             world.Draws.Recipients.Next(), checks, () => EpochUs + world.NowUs, world.Violate);

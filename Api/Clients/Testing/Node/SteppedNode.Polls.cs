@@ -29,11 +29,14 @@ internal sealed partial class SteppedNode : IPolls
             _loop.Core.EndPoll(token, _loop.Output);
         })[0]);
 
-    void Core.Loop.ILoopOutlets.Record(in WorkerAttempt attempt)
+    void Core.Loop.ILoopOutlets.Record(List<WorkerAttempt> attempts)
     {
-        if (attempt.Result is { } result)
+        foreach (var attempt in attempts)
         {
-            _recent.Add(attempt.Route, attempt.Key, result, attempt.LatenessMs);
+            if (attempt.Result is { } result)
+            {
+                _recent.Add(attempt.Route, attempt.Key, result, attempt.LatenessMs);
+            }
         }
     }
 }

@@ -19,8 +19,8 @@ public interface ILoopOutlets
 
     public void Answer(in CallAnswer answer);
 
-    /// <summary>Records the beginning or the end of a worker's attempt. Nothing depends on it.</summary>
-    public void Record(in WorkerAttempt attempt)
+    /// <summary>Records the attempts of workers that began or ended in a turn. Nothing depends on it.</summary>
+    public void Record(List<WorkerAttempt> attempts)
     {
     }
 }

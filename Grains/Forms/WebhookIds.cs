@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace TimeMachine.Grains.Delivery;
+namespace TimeMachine.Grains.Forms;
 
 /// <summary>The idempotency key that all attempts of a job's version share, by webhook or by a worker.</summary>
 internal static class WebhookIds
