@@ -77,6 +77,7 @@ public sealed partial class DocumentTests
     [InlineData("Api/Clients/Testing/README.md")]
     [InlineData("Api/Clients/MassTransit/README.md")]
     [InlineData("Api/Clients/EntityFrameworkCore/README.md")]
+    [InlineData("Api/Clients/Orleans/README.md")]
     [InlineData("Api/Clients/TypeScript/README.md")]
     [InlineData("Api/Clients/Python/README.md")]
     [InlineData("docs/orleans.md")]

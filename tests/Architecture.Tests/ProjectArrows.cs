@@ -31,6 +31,7 @@ internal static class ProjectArrows
             ["TimeMachine.Client"] = ([], ["Microsoft.Extensions."]),
             ["TimeMachine.AspNetCore"] = (["TimeMachine.Client"], []),
             ["TimeMachine.MassTransit"] = (["TimeMachine.Client", "TimeMachine.AspNetCore"], ["MassTransit"]),
+            ["TimeMachine.Orleans"] = (["TimeMachine.Client"], ["Microsoft.Orleans."]),
             ["TimeMachine.EntityFrameworkCore"] = (
                 ["TimeMachine.Client"], ["Microsoft.EntityFrameworkCore.", "Microsoft.Extensions."]),
             ["TimeMachine.Testing"] = (

@@ -97,7 +97,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
         foreach (var registered in services.GetServices<RegisteredWorker>())
         {
             await Client.Routes(database).PutAsync(registered.Route, RouteSpec.ForWorkers).ConfigureAwait(false);
-            var (worker, handler) = (registered.Create(services), RegisteredWorker.HandlerOf(services));
+            var (worker, handler) = (registered.Create(services), registered.HandlerOf(services));
             var route = Core.Jobs.RouteKey.Of(database, registered.Route);
             _cluster.Workers[route] = token => worker.RunOneAsync(handler, token);
         }

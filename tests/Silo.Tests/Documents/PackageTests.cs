@@ -8,33 +8,6 @@ namespace TimeMachine.Silo.Tests.Documents;
 public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode>, IDisposable
 {
     private const string Secret = "whsec_dHV0b3JpYWwtc2VjcmV0LTI0LWJ5dGVz";
-    private const string ShopProject = """
-        <Project Sdk="Microsoft.NET.Sdk.Web">
-          <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework>
-            <ImplicitUsings>enable</ImplicitUsings>
-          </PropertyGroup>
-          <ItemGroup>
-            <PackageReference Include="TimeMachine.AspNetCore" Version="*-*" />
-          </ItemGroup>
-        </Project>
-        """;
-
-    /// <summary>The framework stands in for the package Microsoft.Extensions.Hosting, so that nothing is downloaded.
-    /// </summary>
-    private const string WorkerProject = """
-        <Project Sdk="Microsoft.NET.Sdk.Worker">
-          <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework>
-            <ImplicitUsings>enable</ImplicitUsings>
-          </PropertyGroup>
-          <ItemGroup>
-            <PackageReference Include="TimeMachine.Client" Version="*-*" />
-            <FrameworkReference Include="Microsoft.AspNetCore.App" />
-          </ItemGroup>
-        </Project>
-        """;
-
     private static readonly string Clients = Path.Combine(Repository.Root, "Api", "Clients");
     private static readonly string TypeScript = Path.Combine(Clients, "TypeScript");
     private static readonly string Python = Path.Combine(Clients, "Python");
@@ -49,13 +22,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
     public async Task An_ASP_NET_project_schedules_cancels_and_receives_with_the_packed_packages()
     {
         CopySample("Program.cs", linesMax: 30);
-        await RunAsync($"""
-            echo '{ShopProject}' > Shop.csproj
-            echo '<Solution><Project Path="{Clients}/Client/TimeMachine.Client.csproj" />
-                <Project Path="{Clients}/AspNetCore/TimeMachine.AspNetCore.csproj" /></Solution>' > packages.slnx
-            dotnet pack packages.slnx -c {Programs.Configuration} --no-build --disable-build-servers -m:1 -o packages
-            dotnet build Shop.csproj --source "$PWD/packages" --packages cache --disable-build-servers -o out
-            """);
+        await BuildAsync("Shop", "Web", "AspNetCore");
         var url = $"http://127.0.0.1:{_port}";
         await _tm.OutputAsync($"route set default shop --webhook-url {url}/hook --secret {Secret}");
 
@@ -77,13 +44,19 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
     public async Task A_worker_service_schedules_and_runs_a_job_with_the_packed_package()
     {
         CopySample("Worker.cs", linesMax: 25);
-        await RunAsync($"""
-            echo '{WorkerProject}' > Work.csproj
-            dotnet pack '{Clients}/Client' -c {Programs.Configuration} --no-build --disable-build-servers -o packages
-            dotnet build Work.csproj --source "$PWD/packages" --packages cache --disable-build-servers -o out
-            """);
+        await BuildAsync("Work", "Worker", "Client", "Microsoft.Extensions.Hosting");
 
         await AssertWorkerWorksAsync($"dotnet out/Work.dll --TimeMachine:Urls={node.Url} --TimeMachine:Database=net");
+    }
+
+    [Fact]
+    public async Task A_silo_schedules_a_job_that_calls_its_grain_with_the_packed_package()
+    {
+        CopySample("Silo.cs", linesMax: 25);
+        await BuildAsync("Silo", "Worker", "Orleans", "Microsoft.Orleans.Server");
+
+        await AssertWorkerWorksAsync(
+            $"dotnet out/Silo.dll --Port={_port} --TimeMachine:Urls={node.Url} --TimeMachine:Database=silo");
     }
 
     [Fact]
@@ -129,6 +102,28 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
         Programs.Require("python3");
         return RunAsync($"cd '{Python}'\npython3 generate.py --check\npython3 -m unittest");
     }
+
+    /// <summary>Builds the sample with one of our packages. Others come from those that the repository has restored.
+    /// </summary>
+    private Task BuildAsync(string name, string sdk, string ours, string? other = null) => RunAsync($$"""
+        echo '<Project Sdk="Microsoft.NET.Sdk.{{sdk}}">
+          <PropertyGroup>
+            <TargetFramework>net10.0</TargetFramework>
+            <ImplicitUsings>enable</ImplicitUsings>
+          </PropertyGroup>
+          <ItemGroup>
+            <PackageReference Include="TimeMachine.{{ours}}" Version="*-*" />
+            {{(other is null ? "" : $"<PackageReference Include=\"{other}\" Version=\"10.*\" />")}}
+          </ItemGroup>
+        </Project>' > {{name}}.csproj
+        echo '<Solution>{{ProjectOf("Client")}}{{(ours == "Client" ? "" : ProjectOf(ours))}}</Solution>' > p.slnx
+        dotnet pack p.slnx -c {{Programs.Configuration}} --no-build --disable-build-servers -m:1 -o packages
+        dotnet build {{name}}.csproj --source "$PWD/packages" --packages cache -o out --disable-build-servers \
+            {{(other is null ? "" : "--source \"${NUGET_PACKAGES:-$HOME/.nuget/packages}\"")}} -p:RunAnalyzers=false
+        """);
+
+    private static string ProjectOf(string client) =>
+        $"""<Project Path="{Clients}/{client}/TimeMachine.{client}.csproj" />""";
 
     private async Task AssertShopWorksAsync(string command)
     {

@@ -73,12 +73,18 @@ public sealed class TimeMachineBuilder
 
     /// <summary>Runs a worker as a hosted service, with all its settings.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
-    public TimeMachineBuilder AddWorker(string route, WorkerOptions options)
+    public TimeMachineBuilder AddWorker(string route, WorkerOptions options) =>
+        AddWorker(route, options, RegisteredWorker.TypedHandlerOf);
+
+    /// <summary>Runs a worker that passes all jobs of its route to one handler, whatever their collections.</summary>
+    /// <exception cref="ArgumentException">A setting is invalid.</exception>
+    public TimeMachineBuilder AddWorker(string route, WorkerOptions options, Func<IServiceProvider, JobHandler> handler)
     {
+        ArgumentNullException.ThrowIfNull(handler);
         ArgumentException.ThrowIfNullOrEmpty(route);
         ArgumentNullException.ThrowIfNull(options);
         options.Check();
-        var worker = new RegisteredWorker(route, options);
+        var worker = new RegisteredWorker(route, options, handler);
         Services.AddSingleton(worker).AddSingleton<IHostedService>(services => new WorkerService(worker, services));
         return this;
     }

@@ -5,7 +5,8 @@ using TimeMachine.AspNetCore;
 namespace TimeMachine.Client;
 
 /// <summary>A worker that an application has registered.</summary>
-internal sealed record RegisteredWorker(string Route, WorkerOptions Options)
+internal sealed record RegisteredWorker(
+    string Route, WorkerOptions Options, Func<IServiceProvider, JobHandler> HandlerOf)
 {
     /// <summary>Creates the worker. Its failures go to the application's log.</summary>
     public JobWorker Create(IServiceProvider services)
@@ -26,7 +27,7 @@ internal sealed record RegisteredWorker(string Route, WorkerOptions Options)
 
     /// <summary>Returns a handler that passes each job to the <see cref="IJobHandler{T}"/> of its collection. A job
     /// that has none is tried again, because the next deployment may have one.</summary>
-    public static JobHandler HandlerOf(IServiceProvider services)
+    public static JobHandler TypedHandlerOf(IServiceProvider services)
     {
         var types = services.GetRequiredService<JobTypes>();
         return (job, token) => (types.Find(job.Collection)

@@ -9,5 +9,5 @@ internal sealed class WorkerService(RegisteredWorker worker, IServiceProvider se
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         services.GetService<SteppedWorkers>() is not null
             ? Task.CompletedTask
-            : worker.Create(services).RunAsync(RegisteredWorker.HandlerOf(services), stoppingToken);
+            : worker.Create(services).RunAsync(worker.HandlerOf(services), stoppingToken);
 }

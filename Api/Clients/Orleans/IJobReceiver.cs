@@ -1,0 +1,23 @@
+namespace TimeMachine.Orleans;
+
+/// <summary>A grain that receives jobs of one type. A job activates the grain if necessary.</summary>
+/// <typeparam name="T">The job's data. Both JSON and Orleans must be able to serialize it.</typeparam>
+[Alias("timemachine.job-receiver`1")]
+public interface IJobReceiver<T> : IGrain
+{
+    /// <summary>Does a job. If it throws, the attempt fails with the exception's message, and is repeated.</summary>
+    /// <param name="job">The job's data.</param>
+    /// <param name="attempt">Identifies the job and its attempt.</param>
+    /// <param name="cancellationToken">Canceled when the job is cancelled or times out, or its lease may have lapsed.
+    /// </param>
+    [Alias("receive"), ResponseTimeout("1.00:00:00")]
+    public Task ReceiveJobAsync(T job, GrainJobAttempt attempt, CancellationToken cancellationToken);
+}
+
+/// <summary>One attempt of a grain's job.</summary>
+/// <param name="JobId">The id with which the job was scheduled.</param>
+/// <param name="WebhookId">The same for all attempts of one version of a job. Store it to recognize a repeat.</param>
+/// <param name="Number">The number of the attempt, from 1.</param>
+/// <param name="TriggerTime">When the job was due.</param>
+[GenerateSerializer, Immutable, Alias("timemachine.grain-job-attempt")]
+public sealed record GrainJobAttempt(string JobId, string WebhookId, int Number, DateTimeOffset TriggerTime);
