@@ -11,7 +11,7 @@ await host.Services.GetRequiredService<IGrainFactory>().GetGrain<IOrder>(42).Pla
 await host.WaitForShutdownAsync();
 
 [GenerateSerializer] public record PaymentTimeout(string Reason);
-public interface IOrder : IGrainWithIntegerKey, IJobReceiver<PaymentTimeout> { Task PlaceAsync(); }
+public interface IOrder : IGrainWithIntegerKey, IGrainWithJobs<PaymentTimeout> { Task PlaceAsync(); }
 
 public class Order(IJobScheduler jobs) : Grain, IOrder
 {

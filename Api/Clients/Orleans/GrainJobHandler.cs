@@ -12,7 +12,7 @@ internal sealed class GrainJobHandler<T>(IGrainFactory grains) : IJobHandler<Gra
         }
 
         var attempt = new GrainJobAttempt(context.JobId, context.WebhookId, context.Attempt, context.TriggerTime);
-        await grains.GetGrain<IJobReceiver<T>>(id).ReceiveJobAsync(job.Data, attempt, cancellationToken)
+        await grains.GetGrain<IGrainWithJobs<T>>(id).ReceiveJobAsync(job.Data, attempt, cancellationToken)
             .ConfigureAwait(false);
         return JobResult.Done;
     }

@@ -6,7 +6,7 @@ public static class GrainJobs
     /// <summary>The pull route on which the worker of each silo waits.</summary>
     public const string Route = "grains";
 
-    /// <summary>Registers a type of job that arrives at an <see cref="IJobReceiver{T}"/>.</summary>
+    /// <summary>Registers a type of job that arrives at an <see cref="IGrainWithJobs{T}"/>.</summary>
     /// <param name="builder">The result of <c>silo.AddTimeMachine</c>. Other processes can only schedule such jobs.
     /// </param>
     /// <param name="collection">The collection of these jobs, which no other type shares.</param>
@@ -19,5 +19,5 @@ public static class GrainJobs
     /// <summary>Returns a job for a grain, to be passed to an <see cref="IJobScheduler"/>.</summary>
     /// <param name="grain">A reference to a grain, or <c>this</c> inside it.</param>
     /// <param name="data">What the grain receives.</param>
-    public static GrainJob<T> JobFor<T>(this IJobReceiver<T> grain, T data) => new($"{grain.GetGrainId()}", data);
+    public static GrainJob<T> JobFor<T>(this IGrainWithJobs<T> grain, T data) => new($"{grain.GetGrainId()}", data);
 }

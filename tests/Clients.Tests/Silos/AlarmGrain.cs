@@ -2,7 +2,7 @@ using TimeMachine.Orleans;
 
 namespace TimeMachine.Clients.Tests.Silos;
 
-public interface IAlarmGrain : IGrainWithStringKey, IJobReceiver<Snooze>
+public interface IAlarmGrain : IGrainWithStringKey, IGrainWithJobs<Snooze>
 {
     public Task SetAsync(string name, TimeSpan due, TimeSpan period);
 
@@ -44,5 +44,3 @@ public sealed class AlarmGrain(IJobScheduler jobs, Rings rings) : Grain, IAlarmG
         return text == "broken" ? throw new InvalidOperationException("The bell is broken.") : Task.CompletedTask;
     }
 }
-
-public sealed class Rings : System.Collections.Concurrent.ConcurrentQueue<(string Text, TickStatus Status)>;

@@ -2,8 +2,8 @@ namespace TimeMachine.Orleans;
 
 /// <summary>A grain that receives jobs of one type. A job activates the grain if necessary.</summary>
 /// <typeparam name="T">The job's data. Both JSON and Orleans must be able to serialize it.</typeparam>
-[Alias("timemachine.job-receiver`1")]
-public interface IJobReceiver<T> : IGrain
+[Alias("timemachine.grain-with-jobs`1")]
+public interface IGrainWithJobs<T> : IGrain
 {
     /// <summary>Does a job. If it throws, the attempt fails with the exception's message, and is repeated.</summary>
     /// <param name="job">The job's data.</param>
