@@ -64,7 +64,8 @@ public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker check
 
         if (NowUs >= punctualUs)
         {
-            Create(Work.Punctual, delayMs: 500);
+            // Some runs lose messages even after the faults, and each loss may delay a job.
+            Create(run.Swarm.UsualLink.LossPpm == 0 ? Work.Punctual : Work.Quick, delayMs: 500);
             return ++_punctualCount < PunctualCount ? NowUs + 830_000 : long.MaxValue;
         }
 
