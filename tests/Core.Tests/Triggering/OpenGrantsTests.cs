@@ -23,4 +23,14 @@ public sealed class OpenGrantsTests
         Assert.Equal((isExpected, 2), (isLate, _route.GrantedCount));
         Assert.False(_grants.TryTake(Leader, supply, new MonoMs(afterMs), out _));
     }
+
+    [Fact]
+    public void A_grant_that_gets_no_response_frees_its_slots()
+    {
+        _grants.Add(_route, Leader, slotCount: 3, new MonoMs(0));
+
+        Assert.Null(_grants.TakeLapsed(new MonoMs(PullTiming.GrantMs - 1)));
+        Assert.Same(_route, _grants.TakeLapsed(new MonoMs(PullTiming.GrantMs)));
+        Assert.Equal(0, _route.GrantedCount);
+    }
 }

@@ -39,7 +39,6 @@ internal static class WorkerMutants
         },
         new("duplicate-jobs-reach-two-polls", "OpenGrants.cs",
             " || !grant!.Seen.Add(supply.LeftCount))", " || grant is null)") { Rule = "lease-twice" },
-        new("lost-grant-keeps-its-slots", "OpenGrants.cs", "Lower(grant, leftCount: 0);", ""),
         new("due-jobs-not-announced", "RouteQueues.cs", "Supplied.Add(queue.Key);", "") { Rule = "lease-late" },
         new("poll-gets-more-than-its-slots", "Workers/Polls.cs",
             "jobs.Count < poll.JobsMax && bytes", "bytes") { Rule = "lease-slots" },
