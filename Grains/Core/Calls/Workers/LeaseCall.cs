@@ -19,7 +19,7 @@ public readonly record struct LeaseId(RouteKey Route, CommandNumber Version, Com
     }
 }
 
-/// <summary>A worker's call about its lease. The result is TooLate if the lease no longer counts.</summary>
+/// <summary>A worker extends or ends its lease with this call. The result is TooLate if the lease is lost.</summary>
 public abstract record LeaseCall : KeyedCall
 {
     public required LeaseId Lease { get; init; }

@@ -18,7 +18,7 @@ internal sealed class Lease
 
     public required UnixMs Due { get; init; }
 
-    /// <summary>The number of the job's earlier attempts that failed.</summary>
+    /// <summary>Counts the job's earlier attempts that failed.</summary>
     public required int FailedCount { get; init; }
 
     /// <summary>When the attempt reaches the route's timeout.</summary>

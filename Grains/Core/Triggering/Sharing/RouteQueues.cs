@@ -55,7 +55,7 @@ internal sealed class RouteQueues(TriggerContext context)
         return queue;
     }
 
-    /// <summary>Called when a route has another due job. A blocked route stays blocked.</summary>
+    /// <summary>Notes that a route has another due job. A blocked route stays blocked.</summary>
     public void OnSupplied(RouteQueue queue)
     {
         if (queue.IsPull)
