@@ -90,6 +90,11 @@ public sealed partial class SimNode
         var errorMs = core.Clock.Own(Now).Value - SimClock.EpochMs - _run.World.NowMs;
         var isStepAhead = _hasHeardClocks && errorMs - (_clockErrorMs ?? errorMs) > StepMsMax;
         _clockErrorMs = errorMs;
+        if (IsDueClockBad)
+        {
+            _observer.Jobs.Leases.NoteBadClock();
+        }
+
         if (AloneForMs > ReadingAgeMs && Math.Abs(core.Clock.AheadOfWallMs) > BadMs)
         {
             _run.World.CommonClock.Hold(_run.World.NowUs - (1_000 * AloneForMs));

@@ -16,8 +16,13 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
     private readonly Dictionary<JobKey, JobRecord> _jobs = [];
     private readonly Dictionary<(JobKey Key, CommandNumber Claim), LeaseRecord> _leases = [];
+    private long _badClockUs = long.MinValue;
 
     private long NowUs => violations.NowUs;
+
+    /// <summary>A node has a wrong due clock now. While another voter is down, its groups go by the slower clock, so
+    /// their timeouts may come late.</summary>
+    public void NoteBadClock() => _badClockUs = NowUs;
 
     /// <summary>A command about a job was applied for the first time anywhere.</summary>
     public void Committed(CommandNumber number, KeyedCommand command, in JobAnswer answer)
@@ -91,7 +96,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             Require(!isStopped || view.Status == LeaseStatus.Cancelled, "lease-cancel", $"{lease} hides a cancel");
             var overUs = sentUs - lease.HandedUs - (1_000L * WorkPlan.TimeoutMs);
             var isOver = overUs > (10 * options.ClockErrorUs) + ClockSpreadUs(NowUs - lease.HandedUs!.Value);
-            Require(!isOver, "lease-timeout", $"{lease} is renewed {overUs / 1_000} ms after its timeout");
+            Require(!isOver || _badClockUs >= sentUs, "lease-timeout", $"{lease} is renewed {overUs / 1_000} ms late");
         }
         else if (answer.IsOk && call is EndLease { Result: WorkResult.Done })
         {

@@ -131,7 +131,8 @@ public sealed partial class ScheduleChecker(
     private void Changed(
         ScheduleModel? schedule, GroupId group, ScheduleCommand asked, JobAnswer answer, Applied applied)
     {
-        if (!_effective.TryAdd(asked.RequestId, asked.Key))
+        // A backfill may stop at a limit, and its repeat goes on from there. The rule schedule-twice covers its jobs.
+        if (asked is not BackfillSchedule { Later.IsEmpty: false } && !_effective.TryAdd(asked.RequestId, asked.Key))
         {
             violations.Add("request-id", $"{asked.Kind} of {asked.Key} took effect twice: {asked.RequestId}");
         }
