@@ -14,6 +14,11 @@ public sealed class SimLister(SimRun run, ClusterPlan plan, SimHerd herd, JobChe
     private const long RetryUs = 200_000;
     private const long BeforeUs = 5_000_000;
     private const long BehindUs = 30_000_000;
+
+    /// <summary>For this long before and after the due time, one list follows the other without a pause.</summary>
+    private const long BusyUs = 500_000;
+
+    private const long PauseUsMax = 1_000_000;
     private readonly Draws _draws = run.World.Draws.Workload;
     private readonly SimRouter _router = new(run, plan, run.World.Draws.Workload.Next());
     private int _vnode;
@@ -84,6 +89,11 @@ public sealed class SimLister(SimRun run, ClusterPlan plan, SimHerd herd, JobChe
         {
             CheckPass(Group);
             _vnode = (_vnode + 1) % run.Swarm.VNodeCount;
+            if (Math.Abs(run.World.NowUs - herd.DueUs) > BusyUs)
+            {
+                _nextUs = run.World.NowUs + _draws.Below(PauseUsMax);
+                return;
+            }
         }
 
         AskForPage();
