@@ -90,4 +90,6 @@ install_test_programs() {
     compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || has initdb || apt_install postgresql ||
         echo 'not installed: postgresql'
     [ -x /usr/sbin/pgbouncer ] || has pgbouncer || apt_install pgbouncer || echo 'not installed: pgbouncer'
+    [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || apt_install rabbitmq-server || echo 'not installed: rabbitmq-server'
+    python3 -c 'import setuptools' 2> /dev/null || apt_install python3-setuptools || echo 'not installed: setuptools'
 }

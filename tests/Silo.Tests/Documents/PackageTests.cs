@@ -79,14 +79,22 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
     }
 
     [Fact]
-    public async Task A_Python_project_schedules_cancels_and_receives()
+    public async Task A_Python_project_schedules_cancels_and_receives_with_the_packed_package()
     {
         Programs.Require("python3");
+        using var probe = Start("python3 -c 'import setuptools'");
+        Assert.SkipUnless(await probe.StatusAsync() == 0, "setuptools is not installed.");
         CopySample("shop.py", linesMax: 25);
         CopySample("worker.py", linesMax: 25);
+        await RunAsync($$"""
+            cp -r '{{Python}}' source
+            (cd source && python3 -c 'from setuptools import build_meta; build_meta.build_sdist("..")')
+            mkdir package
+            tar -xf time*client-*.tar.gz -C package --strip-components 1
+            """);
 
-        await AssertShopWorksAsync($"env PYTHONPATH='{Python}' python3 shop.py");
-        await AssertWorkerWorksAsync($"env PYTHONPATH='{Python}' python3 worker.py");
+        await AssertShopWorksAsync("env PYTHONPATH=package python3 shop.py");
+        await AssertWorkerWorksAsync("env PYTHONPATH=package python3 worker.py");
     }
 
     [Fact]

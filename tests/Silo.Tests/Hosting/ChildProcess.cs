@@ -53,6 +53,13 @@ internal sealed class ChildProcess : IDisposable
 
     public void Kill() => _process.Kill();
 
+    /// <summary>Kills it and its children, and waits for its end.</summary>
+    public Task KillTreeAsync()
+    {
+        _process.Kill(entireProcessTree: true);
+        return StatusAsync();
+    }
+
     /// <summary>Asks it to stop, as a supervisor does.</summary>
     public async Task TerminateAsync()
     {
