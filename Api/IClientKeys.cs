@@ -1,10 +1,11 @@
+using TimeMachine.Api.Access;
+
 namespace TimeMachine.Api;
 
-/// <summary>Decides which Orleans clients may connect to a node.</summary>
+/// <summary>Looks up the API keys of Orleans clients.</summary>
 public interface IClientKeys
 {
-    /// <summary>Returns whether a client may connect. It can then do everything that the contract allows, in all
-    /// databases.</summary>
+    /// <summary>Returns what a client may do, or why it may not connect.</summary>
     /// <param name="key">The client's API key; null if it sent none.</param>
-    public ValueTask<bool> MayConnectAsync(string? key);
+    public ValueTask<ClientKey> FindClientAsync(string? key);
 }

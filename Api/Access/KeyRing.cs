@@ -41,13 +41,8 @@ internal sealed class KeyRing : IClientKeys
             : match;
     }
 
-    /// <summary>Calls of Orleans clients are not checked individually, so the key must have all scopes.</summary>
-    public async ValueTask<bool> MayConnectAsync(string? key)
-    {
-        var match = await FindAsync(key is null ? StringValues.Empty : new StringValues(Scheme + key));
-        return match is { Outcome: AccessOutcome.Granted, Caller: { } caller }
-            && Caller.Anybody.Scopes.All(caller.Allows);
-    }
+    public async ValueTask<ClientKey> FindClientAsync(string? key) =>
+        new(await FindAsync(key is null ? StringValues.Empty : new StringValues(Scheme + key)));
 
     private async ValueTask<KeyMatch> FindKeyAsync(StringValues authorization)
     {

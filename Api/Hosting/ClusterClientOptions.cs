@@ -98,7 +98,7 @@ internal sealed class ClusterClientOptions
         AddLinks(client.Services);
         if (_keyFile.Length > 0)
         {
-            client.UseApiKey(KeyIn(_keyFile));
+            client.UseApiKey(KeyIn(_keyFile), retryIfRefused: true);
         }
 
         client.Configure<ClusterOptions>(cluster =>

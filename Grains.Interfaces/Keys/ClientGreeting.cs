@@ -4,14 +4,15 @@ using Microsoft.AspNetCore.Connections;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The handshake of an Orleans client with a node: the client sends an API key, and the node responds if it
-/// accepts the key. Then Orleans uses the connection.</summary>
+/// <summary>The handshake of an Orleans client with a node: the client sends an API key, and the node accepts or
+/// refuses it. Then Orleans uses the connection.</summary>
 /// <remarks>Format: docs/formats/connections.md.</remarks>
 public static class ClientGreeting
 {
     /// <summary>The length limit of a key, in bytes.</summary>
     public const int KeyBytesMax = 1_024;
 
+    private const byte Refused = 0;
     private const byte Accepted = 1;
     private const string Header = "Authorization: Bearer ";
 
@@ -31,22 +32,13 @@ public static class ClientGreeting
     }
 
     /// <summary>Sends the key and waits until the node accepts it.</summary>
-    /// <exception cref="UnauthorizedAccessException">The node closed the connection.</exception>
+    /// <exception cref="UnauthorizedAccessException">The node refused the key, or closed the connection.</exception>
     public static async Task SendAsync(ConnectionContext link, string key, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(link);
-        await link.Transport.Output.WriteAsync(FrameOf(key), cancellation);
-        var answer = new byte[1];
-        try
+        if (await FindRefusalAsync(link, key, cancellation) is { } refusal)
         {
-            await StreamOf(link).ReadExactlyAsync(answer, cancellation);
-        }
-        catch (EndOfStreamException ended)
-        {
-            throw new UnauthorizedAccessException(
-                $"The node {link.RemoteEndPoint} closed the connection. Either it stops, or it does not accept the API "
-                + "key: a client needs a key with all scopes.",
-                ended);
+            throw refusal;
         }
     }
 
@@ -79,11 +71,47 @@ public static class ClientGreeting
         return Encoding.UTF8.GetString(key);
     }
 
-    /// <summary>Confirms the key to the client. To refuse a key, close the connection instead.</summary>
+    /// <summary>Confirms the key to the client.</summary>
     public static async Task AcceptAsync(ConnectionContext link, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(link);
         await link.Transport.Output.WriteAsync(new[] { Accepted }, cancellation);
+    }
+
+    /// <summary>Reports to the client that its key is unknown or has expired, and waits until it has closed the
+    /// connection or sends more. If a key cannot be checked now, close the connection instead.</summary>
+    public static async Task RefuseAsync(ConnectionContext link, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(link);
+        await link.Transport.Output.WriteAsync(new[] { Refused }, cancellation);
+
+        // A connection that is closed at once may drop the byte.
+        await link.Transport.Input.ReadAsync(cancellation);
+    }
+
+    /// <summary>Sends the key. Returns an error if the node says that the key is invalid, and otherwise null.</summary>
+    /// <exception cref="UnauthorizedAccessException">The node closed the connection.</exception>
+    internal static async Task<UnauthorizedAccessException?> FindRefusalAsync(
+        ConnectionContext link, string key, CancellationToken cancellation)
+    {
+        await link.Transport.Output.WriteAsync(FrameOf(key), cancellation);
+        var answer = new byte[1];
+        try
+        {
+            await StreamOf(link).ReadExactlyAsync(answer, cancellation);
+        }
+        catch (EndOfStreamException ended)
+        {
+            throw new UnauthorizedAccessException(
+                $"The node {link.RemoteEndPoint} closed the connection. It is starting or stopping, or it does not "
+                + "accept the API key. Before version 0.2, a node accepts only keys with all scopes.",
+                ended);
+        }
+
+        return answer[0] == Accepted
+            ? null
+            : new UnauthorizedAccessException(
+                $"The node {link.RemoteEndPoint} does not accept the API key: it is unknown, deleted or expired.");
     }
 
     private static byte[] FrameOf(string key)

@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
-using TimeMachine.Api.Access;
 using TimeMachine.Api.Tls;
 
 namespace TimeMachine.Silo.Links;
@@ -27,20 +26,7 @@ internal sealed class PortGuard(NodeHandshake nodes, IPEndPoint self, ClientGate
 
     public Task FromClientAsync(ConnectionContext link, ConnectionDelegate next) => ServeAsync(
         link,
-        async accepted =>
-        {
-            using var ended = new CancellationTokenSource();
-            var watch = clients.WatchAsync(accepted, TimeProvider.System, ended.Token);
-            try
-            {
-                await next(accepted);
-            }
-            finally
-            {
-                await ended.CancelAsync();
-                await watch;
-            }
-        },
+        accepted => clients.ServeAsync(accepted, next),
         cancellation => clients.FindProblemAsync(link, cancellation));
 
     private async Task ServeAsync(

@@ -1,9 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Configuration;
+using Orleans.Serialization.Session;
 using TimeMachine.Api;
-using TimeMachine.Api.Access;
 using TimeMachine.Api.Tls;
+using TimeMachine.Grains.Front;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Hosting;
 
@@ -17,6 +18,8 @@ internal static class PortGuardSetup
     {
         services.TryAddSingleton<IKeySource, NodeKeys>();
         services.AddClientKeys(settings.Api);
+        var connected = new ConnectedClients();
+        services.AddSingleton<IClientGuard>(connected);
         var self = new IPEndPoint(IPAddress.Parse(settings.Listen.SiloAddress), settings.Listen.SiloPort);
         var nodes = new NodeHandshake(secret.LinkKey);
         services.AddOptions<SiloConnectionOptions>().Configure<IServiceProvider>((ports, provider) =>
@@ -24,7 +27,10 @@ internal static class PortGuardSetup
             var log = provider.GetRequiredService<ILogger<RefusedLinks>>();
 
             // The keys are resolved lazily: they come from the node, which itself needs these connections.
-            var clients = new ClientGate(provider.GetRequiredService<IClientKeys>);
+            var clients = new ClientGate(
+                provider.GetRequiredService<IClientKeys>,
+                connected,
+                provider.GetRequiredService<SerializerSessionPool>());
             var guard = new PortGuard(nodes, self, clients, new RefusedLinks(log, TimeProvider.System));
             ports.ConfigureSiloOutboundConnection(pipe => pipe.Use(next => link => guard.ToNodeAsync(link, next)));
             ports.ConfigureSiloInboundConnection(pipe => pipe.Use(next => link => guard.FromNodeAsync(link, next)));

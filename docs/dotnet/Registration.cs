@@ -11,7 +11,7 @@ public static class Registration
 {
     /// <summary>Adds an Orleans client.</summary>
     /// <param name="builder">The application.</param>
-    /// <param name="key">An API key with all scopes.</param>
+    /// <param name="key">An API key with the scopes that the application needs.</param>
     /// <param name="gateways">The gateways of several nodes.</param>
     public static void AddOrleansClient(this IHostApplicationBuilder builder, string key, params IPEndPoint[] gateways)
     {

@@ -18,9 +18,9 @@ internal static class ClientAccess
 
     /// <summary>Returns whether clients may call an interface.</summary>
     public static bool IsOpen(Type called, NodeServiceOptions options) =>
-        called.Assembly == typeof(IJobsGrain).Assembly
-        || called.Name == ManifestInterface
-        || called.Name == options.ClientInterface;
+        IsContract(called) || called.Name == ManifestInterface || called.Name == options.ClientInterface;
+
+    public static bool IsContract(Type called) => called.Assembly == typeof(IJobsGrain).Assembly;
 
     /// <summary>Returns whether an id belongs to a client in another process.</summary>
     public static bool IsClient(GrainId id) =>

@@ -8,16 +8,17 @@ namespace TimeMachine.Grains.Front;
 
 /// <summary>Writes an audit line when an Orleans client changes a route, a database, a key or the cluster. The node's
 /// REST interface writes its own lines.</summary>
-internal sealed partial class ClientAudit(NodeServiceOptions options, ILoggerFactory loggers) : IIncomingGrainCallFilter
+internal sealed partial class ClientAudit(
+    NodeServiceOptions options, ILoggerFactory loggers, IClientGuard? guard = null) : IIncomingGrainCallFilter
 {
     private const string None = "-";
     private readonly ILogger _log = loggers.CreateLogger(options.AuditCategory);
 
     /// <summary>Returns whether a call is audited. Only reads and calls for jobs, schedules and workers are
     /// not, so a new method is audited by default.</summary>
-    public static bool Covers(IInvokable call) =>
+    private static bool Covers(IInvokable call) =>
         call.GetInterfaceType() is var called && called != typeof(IJobsGrain) && called != typeof(ISchedulesGrain)
-        && called != typeof(IWorkersGrain) && called.Assembly == typeof(IJobsGrain).Assembly
+        && called != typeof(IWorkersGrain) && ClientAccess.IsContract(called)
         && call.GetMethodName() is not (nameof(IRoutesGrain.GetAsync) or nameof(IRoutesGrain.ListAsync)
             or nameof(IClusterGrain.DescribeAsync) or nameof(IBackupGrain.ReadAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync)
@@ -32,6 +33,7 @@ internal sealed partial class ClientAudit(NodeServiceOptions options, ILoggerFac
     private async Task AuditAsync(IIncomingGrainCallContext context)
     {
         var client = Shown(context.SourceId?.Key.ToString());
+        var key = guard?.FindKeyName(context.SourceId) ?? None;
         var operation = $"{context.Request.GetInterfaceType().Name}.{context.Request.GetMethodName()}";
         var (database, id) = SubjectOf(context);
         var result = "exception";
@@ -42,7 +44,7 @@ internal sealed partial class ClientAudit(NodeServiceOptions options, ILoggerFac
         }
         finally
         {
-            LogChange(_log, client, operation, database, id, result);
+            LogChange(_log, client, key, operation, database, id, result);
         }
     }
 
@@ -65,7 +67,7 @@ internal sealed partial class ClientAudit(NodeServiceOptions options, ILoggerFac
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "Orleans client {Client}: {Operation}, database {Database}, id {Id}, result {Result}")]
+        Message = "Orleans client {Client}, key {Key}: {Operation}, database {Database}, id {Id}, result {Result}")]
     private static partial void LogChange(
-        ILogger logger, string client, string operation, string database, string id, string result);
+        ILogger logger, string client, string key, string operation, string database, string id, string result);
 }

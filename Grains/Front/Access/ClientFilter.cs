@@ -7,8 +7,8 @@ namespace TimeMachine.Grains.Front;
 /// other: a client that called them could, for example, forge a leader's messages.</summary>
 /// <remarks>Orleans lets a client choose the sender of its calls. So a call counts as a node's only if it has the mark
 /// that <see cref="NodeCallFilter"/> sets.</remarks>
-internal sealed partial class ClientFilter(NodeServiceOptions options, ILogger<ClientFilter> logger)
-    : IIncomingGrainCallFilter
+internal sealed partial class ClientFilter(
+    NodeServiceOptions options, ILogger<ClientFilter> logger, IClientGuard? guard = null) : IIncomingGrainCallFilter
 {
     private const int LogEveryMs = 10_000;
     private long _loggedAt = -LogEveryMs;
@@ -19,9 +19,14 @@ internal sealed partial class ClientFilter(NodeServiceOptions options, ILogger<C
         var called = context.Request.GetInterfaceType();
 
         // This silo's timers are calls too. Unlike all calls from other processes, they are not a RequestBase.
-        if (ClientAccess.IsOpen(called, options) || context.Request is not RequestBase || ClientAccess.HasMark(options))
+        if (context.Request is not RequestBase || ClientAccess.HasMark(options))
         {
             return context.Invoke();
+        }
+
+        if (ClientAccess.IsOpen(called, options))
+        {
+            return guard is not null && ClientAccess.IsContract(called) ? guard.InvokeAsync(context) : context.Invoke();
         }
 
         NoteRefused(called.Name, context.Request.GetMethodName());

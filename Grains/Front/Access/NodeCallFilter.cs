@@ -8,9 +8,7 @@ internal sealed class NodeCallFilter(NodeServiceOptions options) : IOutgoingGrai
     public Task Invoke(IOutgoingGrainCallContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        var needsMark = !ClientAccess.IsOpen(context.Request.GetInterfaceType(), options)
-            || ClientAudit.Covers(context.Request);
-        if (!needsMark || ClientAccess.IsClient(context.TargetId))
+        if (ClientAccess.IsClient(context.TargetId))
         {
             ClientAccess.RemoveMark();
         }

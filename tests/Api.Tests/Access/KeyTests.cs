@@ -16,20 +16,23 @@ public sealed class KeyTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
     [Theory]
-    [InlineData(Keys.All, true)]
-    [InlineData(Keys.Wide, false)]
-    [InlineData("unknown", false)]
-    [InlineData(null, false)]
-    public async Task An_Orleans_client_needs_a_key_for_everything(string? key, bool mayConnect) =>
-        Assert.Equal(mayConnect, await new KeyRing(Keys.Options(), new NoSource()).MayConnectAsync(key));
+    [InlineData(Keys.All, true, true, false)]
+    [InlineData(Keys.Wide, true, false, false)]
+    [InlineData(null, false, false, false)]
+    public async Task An_Orleans_client_needs_a_valid_key(string? key, bool accepted, bool unlimited, bool invalid)
+    {
+        var found = await new KeyRing(Keys.Options(), new NoSource()).FindClientAsync(key);
+
+        Assert.Equal((accepted, unlimited, invalid), (found.IsAccepted, found.IsUnlimited, found.IsInvalid));
+    }
 
     [Fact]
     public async Task An_Orleans_client_needs_no_key_if_REST_needs_none()
     {
         var keys = new KeyRing(Keys.Options(allowsAnonymous: true), new NoSource());
 
-        Assert.True(await keys.MayConnectAsync(key: null));
-        Assert.False(await keys.MayConnectAsync("unknown"));
+        Assert.True((await keys.FindClientAsync(key: null)).IsUnlimited);
+        Assert.False((await keys.FindClientAsync("unknown")).IsAccepted);
     }
 
     [Fact]

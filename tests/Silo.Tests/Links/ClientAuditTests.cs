@@ -28,6 +28,7 @@ public sealed partial class ClientAuditTests
 
         await node.TerminateAsync();
         await node.StatusAsync();
+        Assert.Contains(", key anonymous: IRoutesGrain.PutAsync", node.Output, StringComparison.Ordinal);
         Assert.Equal(
             [
                 "IRoutesGrain.PutAsync, database shop, id hook, result ok",

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Tests.Hosting;
@@ -9,6 +10,7 @@ namespace TimeMachine.Silo.Tests.Links;
 public sealed class GatewayTests : IAsyncLifetime
 {
     private const string Key = "the key of the operator";
+    private static readonly ScheduleTiming Hourly = new() { EveryMs = 3_600_000 };
     private readonly NodePlace _place = new();
     private RunningNode _node = null!;
 
@@ -45,6 +47,61 @@ public sealed class GatewayTests : IAsyncLifetime
         var kept = await owner.Grains.Routes("shop").GetAsync("hook");
         Assert.Equal("https://shop.example/hook", kept.Route?.WebhookUrl);
         await _node.WaitUntilReadyAsync();
+    }
+
+    [Fact]
+    public async Task An_unknown_key_ends_the_start_although_the_client_would_keep_trying()
+    {
+        await using var client = new TestClient(_place.Ports[1], "a key of another cluster", keepsTrying: true);
+
+        var refusal = await Assert.ThrowsAsync<UnauthorizedAccessException>(client.StartAsync);
+
+        Assert.Contains("unknown, deleted or expired", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_limited_key_reaches_only_its_database_in_every_grain_of_the_contract()
+    {
+        await using var shop = await ConnectAsync("read:shop", "write:shop", "admin:shop");
+        var route = new RouteSpec { Id = "hook", WebhookUrl = "https://shop.example/hook" };
+        var meta = JsonSerializer.SerializeToUtf8Bytes(new string('x', 200_000));
+        var job = new JobSpec { Id = "a", Route = "hook", DelayMs = 3_600_000, Meta = meta };
+
+        (await shop.Grains.Routes("shop").PutAsync(route)).OrThrow();
+        (await shop.Grains.Jobs("shop", "orders").CreateAsync(job)).OrThrow();
+
+        Assert.Equal(meta, (await shop.Grains.Jobs("shop", "orders").GetAsync("a")).Job!.Meta.ToArray());
+        var grains = typeof(IJobsGrain).Assembly.GetExportedTypes().Where(type => type.IsAssignableTo(typeof(IGrain)));
+        Assert.Contains(typeof(IWorkersGrain), grains);
+        foreach (var type in grains)
+        {
+            var grain = type.IsAssignableTo(typeof(IGrainWithIntegerKey)) ? shop.Grains.GetGrain(type, 0)
+                : shop.Grains.GetGrain(type, type.Name is "IJobsGrain" or "ISchedulesGrain" ? "bank/shop" : "bank");
+            foreach (var method in type.GetMethods())
+            {
+                Reply reply = await (dynamic)method.Invoke(grain, new object?[method.GetParameters().Length])!;
+                Assert.True(reply.Error?.Code == ErrorCodes.Forbidden, $"{type.Name}.{method.Name}: {reply}");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_key_without_read_gets_only_the_results_of_its_changes()
+    {
+        await using var writer = await ConnectAsync("write:shop", "admin:shop");
+        var route = new RouteSpec { Id = "hook", WebhookUrl = "https://shop.example/hook" };
+        var schedule = new ScheduleSpec { Id = "a", Route = "hook", Meta = "1"u8.ToArray(), Timing = Hourly };
+        var cancel = new BulkSpec { Action = BulkKind.Cancel, IsForAll = true };
+        (await writer.Grains.Routes("shop").PutAsync(route)).OrThrow();
+
+        var created = (await writer.Grains.Schedules("shop", "reports").PutAsync(schedule)).OrThrow();
+        var read = await writer.Grains.Schedules("shop", "reports").GetAsync("a");
+        var counted = await writer.Grains.Bulk("shop").StartAsync(cancel with { IsDryRun = true });
+        var started = (await writer.Grains.Bulk("shop").StartAsync(cancel)).OrThrow();
+
+        Assert.Equal((true, null), (created.IsNew, created.Schedule));
+        Assert.Equal(["read:shop", "read:shop"], [read.Error!.Details["scope"], counted.Error!.Details["scope"]]);
+        Assert.True(started.Operation is { Id: not null, ExpectedCount: null });
     }
 
     [Fact]
@@ -100,5 +157,16 @@ public sealed class GatewayTests : IAsyncLifetime
                 TestContext.Current.CancellationToken));
 
         Assert.Contains("nodes only", refused.Message, StringComparison.Ordinal);
+    }
+
+    private async Task<TestClient> ConnectAsync(params string[] scopes)
+    {
+        await using var owner = new TestClient(_place.Ports[1], Key);
+        await owner.StartAsync();
+        await _node.WaitForNewestLevelAsync();
+        var key = await owner.Grains.Keys().CreateAsync(new ApiKeySpec { Name = "shop", Scopes = [.. scopes] });
+        var client = new TestClient(_place.Ports[1], key.OrThrow().Secret);
+        await client.StartAsync();
+        return client;
     }
 }

@@ -15,7 +15,8 @@ internal sealed class TestClient : IAsyncDisposable
     /// <param name="gatewayPort">The node's port for clients.</param>
     /// <param name="key">The API key; null for none.</param>
     /// <param name="expectsSilence">Whether the test waits for a call that gets no response.</param>
-    public TestClient(int gatewayPort, string? key, bool expectsSilence = false)
+    /// <param name="keepsTrying">Whether the retry filter never gives up.</param>
+    public TestClient(int gatewayPort, string? key, bool expectsSilence = false, bool keepsTrying = false)
     {
         var timeout = expectsSilence ? TimeSpan.FromSeconds(1) : TimeSpan.FromMinutes(5);
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
@@ -25,11 +26,12 @@ internal sealed class TestClient : IAsyncDisposable
             client.Configure<ClusterOptions>(
                 cluster => (cluster.ClusterId, cluster.ServiceId) = ("time-machine", "timemachine"));
             client.Configure<ClientMessagingOptions>(options => options.ResponseTimeout = timeout);
-            client.UseConnectionRetryFilter((_, _) => Task.FromResult(false));
             if (key is not null)
             {
                 client.UseApiKey(key);
             }
+
+            client.UseConnectionRetryFilter((_, _) => Task.FromResult(keepsTrying));
         });
         _host = builder.Build();
     }
