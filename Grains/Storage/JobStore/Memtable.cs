@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Address = TimeMachine.Storage.JobStore.RowMemory.Address;
 
 namespace TimeMachine.Storage.JobStore;
@@ -11,38 +10,32 @@ internal sealed class Memtable
     /// <summary>Longer runs make scans cheaper, but the write that completes a run has to sort it.</summary>
     private const int RunRows = 1_024;
 
-    private readonly RowMemory _keys = new();
+    private readonly KeyTable _keys = new();
     private readonly RowMemory _values = new();
-    private readonly KeyComparer _comparer;
-    private readonly Dictionary<Address, Address> _rows;
-    private readonly Dictionary<Address, Address>.AlternateLookup<ReadOnlySpan<byte>> _byKey;
     private readonly List<Address[]> _runs = [];
     private readonly List<Address> _unsorted = [];
 
-    public Memtable()
-    {
-        _comparer = new KeyComparer(this);
-        _rows = new(_comparer);
-        _byKey = _rows.GetAlternateLookup<ReadOnlySpan<byte>>();
-    }
-
-    public bool IsEmpty => _rows.Count == 0;
+    public bool IsEmpty => _keys.Count == 0;
 
     public Memory<byte>? Find(ReadOnlySpan<byte> key) =>
-        _byKey.TryGetValue(key, out var value) ? _values.MemoryOf(value) : default(Memory<byte>?);
+        _keys.Find(key) is { } value ? _values.MemoryOf(value) : default(Memory<byte>?);
 
     /// <summary>Adds or replaces a row, and returns the buffer that the caller fills with its value.</summary>
     public Span<byte> Put(ReadOnlySpan<byte> key, int valueBytes)
     {
         var value = _values.Take(valueBytes);
-        _byKey[key] = value;
+        if (_keys.Put(key, value, out var row))
+        {
+            AddToRuns(row);
+        }
+
         return _values[value];
     }
 
     /// <summary>Enumerates a range in key order. The memtable must not change meanwhile.</summary>
     public IEnumerable<RawRow> Read(KeyRange range)
     {
-        var rests = new PriorityQueue<ArraySegment<Address>, Address>(_comparer);
+        var rests = new PriorityQueue<ArraySegment<Address>, Address>(_keys);
         foreach (var run in _runs)
         {
             Enqueue(new ArraySegment<Address>(run)[CountBelow(run, range.From)..]);
@@ -55,10 +48,19 @@ internal sealed class Memtable
             Enqueue(new ArraySegment<Address>(newest, index, 1));
         }
 
-        while (rests.TryDequeue(out var rest, out var key))
+        while (rests.TryDequeue(out var rest, out _))
         {
-            yield return new RawRow(_keys.MemoryOf(key), _values.MemoryOf(_rows[key]));
-            Enqueue(rest[1..]);
+            // Keys that were written together often follow each other. They then bypass the heap.
+            while (true)
+            {
+                yield return new RawRow(_keys.MemoryOf(rest[0]), _values.MemoryOf(_keys.ValueOf(rest[0])));
+                if (rest.Count == 1 || !range.EndsAfter(_keys[rest[1]]))
+                {
+                    break;
+                }
+
+                rest = rests.EnqueueDequeue(rest[1..], rest[1]);
+            }
         }
 
         void Enqueue(ArraySegment<Address> rest)
@@ -82,40 +84,14 @@ internal sealed class Memtable
         return low;
     }
 
-    private Address AddKey(ReadOnlySpan<byte> key)
+    private void AddToRuns(Address row)
     {
-        var address = _keys.Take(key.Length);
-        key.CopyTo(_keys[address]);
-        _unsorted.Add(address);
+        _unsorted.Add(row);
         if (_unsorted.Count == RunRows)
         {
-            _unsorted.Sort(_comparer);
+            _unsorted.Sort(_keys);
             _runs.Add([.. _unsorted]);
             _unsorted.Clear();
         }
-
-        return address;
-    }
-
-    private sealed class KeyComparer(Memtable table)
-        : IComparer<Address>, IEqualityComparer<Address>, IAlternateEqualityComparer<ReadOnlySpan<byte>, Address>
-    {
-        private readonly RowMemory _keys = table._keys;
-
-        public int Compare(Address x, Address y) => _keys[x].SequenceCompareTo(_keys[y]);
-
-        // Each key is stored once, so equal keys have equal addresses.
-        public bool Equals(Address x, Address y) => x == y;
-
-        public bool Equals(ReadOnlySpan<byte> alternate, Address other) => alternate.SequenceEqual(_keys[other]);
-
-        public int GetHashCode(Address obj) => GetHashCode(_keys[obj]);
-
-        // Clients choose the keys. The string hash has a secret seed, so they cannot force collisions. The cast drops
-        // the last byte of an odd-length key, so that byte is added.
-        public int GetHashCode(ReadOnlySpan<byte> alternate) =>
-            string.GetHashCode(MemoryMarshal.Cast<byte, char>(alternate)) + (alternate.IsEmpty ? 0 : alternate[^1]);
-
-        public Address Create(ReadOnlySpan<byte> alternate) => table.AddKey(alternate);
     }
 }

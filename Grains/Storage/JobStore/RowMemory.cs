@@ -42,6 +42,7 @@ internal sealed class RowMemory
         return new Address(_shared, (ushort)(_usedBytes - bytes), (ushort)bytes);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int LengthOf(Address address) =>
         address.Length == WholeBlock ? _blocks[address.Block].Length : address.Length;
 

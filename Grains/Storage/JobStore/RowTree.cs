@@ -327,6 +327,8 @@ public sealed class RowTree : IRowStore, IDisposable
         disk.KeyCacheSize = 0;
         disk.ValueCacheSize = 0;
         disk.MaterializedEntryCacheSize = 0;
-        disk.SearchHintPrefetchSize = 0;
+
+        // Claims look rows up in due order. ZoneTree then tries the next row before it searches.
+        disk.SearchHintPrefetchSize = 1;
     }
 }
