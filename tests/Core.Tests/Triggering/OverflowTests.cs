@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Tests.Triggering;
 public sealed class OverflowTests
 {
     private const int HerdCount = 10_000;
-    private readonly TriggerRig _rig = new(options: new TriggerOptions { ArmedMax = 2_000, RouteArmedMax = 200 });
+    private TriggerRig _rig = new(options: new TriggerOptions { ArmedMax = 2_000, RouteArmedMax = 200 });
 
     public OverflowTests()
     {
@@ -78,6 +78,26 @@ public sealed class OverflowTests
         _rig.RunTo(30_000);
 
         Assert.Equal(3_000, _rig.Arrivals.Count);
+    }
+
+    [Fact]
+    public void Jobs_without_a_worker_are_rarely_read_and_move_to_the_backlog_only_after_minutes()
+    {
+        const int Count = 40_000;
+        _rig = new();
+        _rig.PutRoute("herd", static route => route with { LeaseMs = 5_000 });
+        _rig.Elect(0);
+        Create("herd", Count, static _ => 1_000);
+        _rig.RunTo(10_000);
+        var scanCount = 0;
+        _rig.ScanMs = () => Math.Sign(++scanCount);
+
+        _rig.RunTo(70_000);
+        Assert.Equal(0, _rig.Engine.Counters.JobsRefiled);
+        Assert.InRange(scanCount, 1, 400);
+
+        _rig.RunTo(330_000);
+        Assert.InRange(_rig.Engine.Counters.JobsRefiled, Count / 2, Count);
     }
 
     private void Create(string route, int count, Func<int, long> dueOf, long expireAfterMs = 0)

@@ -190,7 +190,9 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
     private int CountToKeep(RouteQueue queue)
     {
         var isBlocked = context.Now - (queue.BlockedSince ?? context.Now) >= Options.RefileAfterMs;
-        if (isBlocked)
+
+        // Workers are often away for a moment, as in a deployment. That is not worth writing each of their jobs again.
+        if (isBlocked && (queue.WaitsFor != LateReason.NoWorker || waiting.IsMemoryShort))
         {
             return waiting.IsMemoryShort || queue.WaitsFor == LateReason.Paused ? 0 : Options.RouteQueueKeep;
         }

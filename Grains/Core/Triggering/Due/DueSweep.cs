@@ -12,6 +12,9 @@ internal sealed class DueSweep(
     /// the passes of all groups together read one page per this interval.</summary>
     private const int SweepPageMs = 20;
 
+    /// <summary>The interval after a page that had only jobs of overflows. Their routes read them anyway.</summary>
+    private const int OverflowPageMs = 400;
+
     private TriggerOptions Options => context.Options;
 
     /// <summary>Lowers the watermark to a waiting job. A running pass must not raise it above that job again.</summary>
@@ -25,7 +28,10 @@ internal sealed class DueSweep(
     public void OnChanged(LedGroup group)
     {
         group.Sweep.HasChanged = true;
-        group.Sweep.NextAt = MonoMs.Min(group.Sweep.NextAt, context.Now + Options.SweepMs);
+        if (group.Sweep.PausedAt is null)
+        {
+            group.Sweep.NextAt = MonoMs.Min(group.Sweep.NextAt, context.Now + Options.SweepMs);
+        }
     }
 
     /// <summary>Starts the next pass soon, because a job was dropped from memory.</summary>
@@ -73,6 +79,7 @@ internal sealed class DueSweep(
         sweep.ScanId = 0;
         sweep.AsOf ??= answer.AsOf;
         sweep.NumbersAhead = answer.NumbersAhead;
+        var overflowCount = 0;
         foreach (var job in answer.Jobs)
         {
             sweep.FirstFound ??= job.Due;
@@ -83,6 +90,7 @@ internal sealed class DueSweep(
                 return;
             }
 
+            overflowCount += overflows.Contains(group, job) ? 1 : 0;
             OnFound(group, job);
         }
 
@@ -92,7 +100,8 @@ internal sealed class DueSweep(
         }
         else if (sweep.Counts && !sweep.HasForgotten)
         {
-            (sweep.PausedAt, sweep.NextAt) = (answer.Next, context.Now + (SweepPageMs * groups.All.Count));
+            var pageMs = overflowCount == answer.RowCount ? OverflowPageMs : SweepPageMs;
+            (sweep.PausedAt, sweep.NextAt) = (answer.Next, context.Now + (pageMs * groups.All.Count));
             groups.HastenTimer(group, sweep.NextAt);
         }
         else
