@@ -88,7 +88,7 @@ public sealed record ClaimJob : VersionCommand
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {
-        var row = vnode.Jobs.FindDue(Key, Due);
+        var row = vnode.Jobs.FindDue(Key, Due, Route);
         var code = Check(vnode, row);
         if (code != ErrorCode.None || row is null)
         {
@@ -114,6 +114,7 @@ public sealed record ClaimJob : VersionCommand
             LeaseMs = LeaseMs,
             Route = row.Route,
             RowState = row.State,
+            RowCopy = vnode.Jobs.CopyOf(row),
         };
         vnode.Jobs.PutClaim(claim, row);
         vnode.Emit(JobEffect.Of(JobEffectKind.Claimed, Key, row) with

@@ -62,9 +62,10 @@ public record RecordOutcome : VersionCommand
         writer.Bool(WroteNothing);
     }
 
-    internal override JobAnswer Apply(ApplyContext vnode)
+    internal override JobAnswer Apply(ApplyContext vnode) => ApplyTo(vnode, vnode.Jobs.Find(Key));
+
+    private protected JobAnswer ApplyTo(ApplyContext vnode, JobRow? row)
     {
-        var row = vnode.Jobs.Find(Key);
         if (row is null || row.Version != Version)
         {
             return Ignore(vnode, row);
@@ -115,7 +116,7 @@ public record RecordOutcome : VersionCommand
         {
             AttemptCount = attemptCount,
             TriedSince = row.TriedSinceOr(claim.At),
-            Attempts = JobRow.KeepsAttempts(state) ? vnode.Newest(HistoryWith(row, claim.Attempt)) : [],
+            Attempts = JobRow.KeepsAttempts(state) ? vnode.Newest(HistoryWith(row, claim.Attempt)) : row.Attempts,
             FailedCount = failedCount,
             LastStatus = HttpStatus,
             LatenessMs = LatenessMs(row),

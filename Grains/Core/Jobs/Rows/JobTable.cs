@@ -13,6 +13,7 @@ namespace TimeMachine.Core.Jobs;
 internal sealed class JobTable(IRowStore store, JobOptions options)
 {
     private const int CountMax = 10_000_000;
+    private const int CopyBytesMax = 512;
     private readonly Dictionary<JobKey, OpenClaim> _claims = [];
     private readonly Dictionary<RouteKey, (long Unfinished, long InBacklog)> _routes = [];
     private readonly FinishedBuckets _done = new();
@@ -63,7 +64,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     {
         if (_claims.TryGetValue(key, out var claim))
         {
-            return Decode(ValueAt(claim.Place, key));
+            return Decode(claim.RowCopy ?? ValueAt(claim.Place, key));
         }
 
         if (!store.TryGet(RowKeys.WriteJob(_keyWriter, key), out var value))
@@ -75,12 +76,18 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         return IsGone(row) ? null : row;
     }
 
-    /// <summary>Like <see cref="Find"/>, but looks in the due index first. Jobs that are due together share their
-    /// blocks there, while a lookup by id reads a block for each job.</summary>
-    public JobRow? FindDue(JobKey key, UnixMs due) =>
-        !IsClaimed(key) && store.TryGet(new JobPlace(due, default).WriteKey(_keyWriter, key), out var value)
-            ? Decode(value)
-            : Find(key);
+    /// <summary>Like <see cref="Find"/>, but looks in the route's backlog and the due index first. Jobs that are due
+    /// together share their blocks there, while a lookup by id reads a block for each job.</summary>
+    public JobRow? FindDue(JobKey key, UnixMs due, RouteKey route = default) => IsClaimed(key)
+        ? Find(key)
+        : (_routes.GetValueOrDefault(route).InBacklog > 0 ? FindAt(new JobPlace(due, route), key) : null)
+            ?? FindAt(new JobPlace(due, default), key) ?? Find(key);
+
+    /// <summary>Returns the bytes for <see cref="OpenClaim.RowCopy"/>; null if the row is too large.</summary>
+    public byte[]? CopyOf(JobRow row) =>
+        row.Content.Meta.Length <= CopyBytesMax && Encode(row) is { Length: <= CopyBytesMax } value
+            ? value.ToArray()
+            : null;
 
     public ReadOnlyMemory<byte> ValueAt(JobPlace place, JobKey key)
     {
@@ -93,7 +100,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
     public bool IsClaimed(JobKey key) => _claims.ContainsKey(key);
 
-    public OpenClaim? ClaimOf(JobKey key) => _claims.GetValueOrDefault(key);
+    public OpenClaim? ClaimOf(JobKey key) => _claims.TryGetValue(key, out var claim) ? claim : null;
 
     public JobState StateOf(JobKey key, JobRow row) => IsClaimed(key) ? JobState.Claimed : row.State;
 
@@ -145,6 +152,11 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     /// <summary>Replaces a job's row. An unfinished job's row is in due order, and its id points to it.</summary>
     public void Put(JobKey key, JobRow? old, JobRow next)
     {
+        if (old is not null && ClaimOf(key) is { RowCopy: not null } claim)
+        {
+            _claims[key] = claim with { RowCopy = null };
+        }
+
         OnChange(key, old, next);
         Changes?.OnPut(key, old, next);
         JobPlace? from = old is { IsUnfinished: true } ? JobPlace.Of(old) : null;
@@ -207,7 +219,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     {
         var replaced = ClaimOf(claim.Key);
         Operations.OnChange(claim.Key, (row, replaced is not null), (row, true));
-        _claims[claim.Key] = claim;
+        _claims[claim.Key] = replaced is null ? claim : claim with { RowCopy = null };
         _claimsHash += claim.Hash(_claimWriter) - (replaced?.Hash(_claimWriter) ?? 0);
         if (replaced is null)
         {
@@ -287,6 +299,9 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
             PutClaim(claim with { Route = row.Route, RowState = row.State }, row);
         }
     }
+
+    private JobRow? FindAt(JobPlace place, JobKey key) =>
+        store.TryGet(place.WriteKey(_keyWriter, key), out var value) ? Decode(value) : null;
 
     private void OnChange(JobKey key, JobRow? old, JobRow? next)
     {

@@ -45,7 +45,7 @@ public sealed record SettleLease : RecordOutcome
 
         if (vnode.Jobs.ClaimOf(Key) is { } open)
         {
-            return open.Number == Claim && open.LeaseMs > 0 ? base.Apply(vnode) : lost;
+            return open.Number == Claim && open.LeaseMs > 0 ? ApplyTo(vnode, row) : lost;
         }
 
         var isDone = Outcome == OutcomeKind.Complete;
