@@ -63,6 +63,7 @@ public static partial class TimeMachineApi
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IReadiness, ClusterReadiness>();
         services.TryAddSingleton<IJobCalls, GrainJobCalls>();
+        services.TryAddSingleton<IWorkerCalls, GrainWorkerCalls>();
         services.TryAddSingleton(options);
         services.TryAddSingleton<IKeySource, ClusterKeys>();
         services.TryAddSingleton<KeyRing>();

@@ -24,7 +24,7 @@ internal sealed class WorkersGrain(
     /// <summary>One vnode without a leader must not delay the results of other leases until they lapse.</summary>
     private static readonly TimeSpan ExtendMax = TimeSpan.FromSeconds(2);
 
-    /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
+    /// <summary>The grain's key. Code that uses the class without Orleans sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
     public async Task<PullReply> PullAsync(string route, PullSpec pull, CancellationToken cancellationToken = default)

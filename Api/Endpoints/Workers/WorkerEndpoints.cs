@@ -4,7 +4,7 @@ using TimeMachine.Api.Http;
 namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>The operations of workers on pull routes.</summary>
-internal sealed class WorkerEndpoints(IGrainFactory grains, KeyRing keys, IHostApplicationLifetime life)
+internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApplicationLifetime life)
 {
     private const string Route = "/route/{db}/{id}";
     private const int PullBytesMax = 4 * 1_024;
@@ -31,7 +31,7 @@ internal sealed class WorkerEndpoints(IGrainFactory grains, KeyRing keys, IHostA
             return invalid;
         }
 
-        var workers = grains.Workers(db);
+        var workers = calls.Of(db);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, life.ApplicationStopping);
         PullReply reply;
         try
@@ -60,7 +60,7 @@ internal sealed class WorkerEndpoints(IGrainFactory grains, KeyRing keys, IHostA
     /// request. Repeating the request is safe.</remarks>
     [Body("""{"leases":["AQICAAAAAAAAAABvcmRlcnMAc3dhZ2dlci0x"],"lease_ms":30000}""", BytesMax = Limits.LeasesBytesMax)]
     private async Task<ApiResult<LeaseResultsResponse>> ExtendAsync(string db, string id, ExtendRequest body) =>
-        WorkerRules.Check(body.Spec) ?? ResultsOf(await grains.Workers(db).ExtendAsync(id, body.Spec));
+        WorkerRules.Check(body.Spec) ?? ResultsOf(await calls.Of(db).ExtendAsync(id, body.Spec));
 
     /// <summary>Report how jobs have ended</summary>
     /// <remarks>Repeating the request is safe. A job that is <c>done</c> after its lease has lapsed still becomes
@@ -71,7 +71,7 @@ internal sealed class WorkerEndpoints(IGrainFactory grains, KeyRing keys, IHostA
     private async Task<ApiResult<LeaseResultsResponse>> SettleAsync(string db, string id, SettleRequest body)
     {
         var jobs = body.ToSettlements();
-        return WorkerRules.Check(jobs) ?? ResultsOf(await grains.Workers(db).SettleAsync(id, jobs));
+        return WorkerRules.Check(jobs) ?? ResultsOf(await calls.Of(db).SettleAsync(id, jobs));
     }
 
     private static ApiResult<LeaseResultsResponse> ResultsOf(LeasesReply reply) =>

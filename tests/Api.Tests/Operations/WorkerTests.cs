@@ -144,6 +144,25 @@ public sealed class WorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_worker_gets_no_more_jobs_than_the_rate_of_its_route()
+    {
+        await SendAsync("PATCH", Route, """{"rate_per_s":5,"lease_ms":60000}""");
+        for (var job = 0; job < 40; job++)
+        {
+            await SendAsync("POST", ApiHost.Collection, """{"route":"work","delay_ms":0,"meta":1}""");
+        }
+
+        var counts = new List<int>();
+        for (var step = 0; step < 50; step++)
+        {
+            counts.Add((await PullAsync()).Count);
+            await AdvanceAsync(0.1);
+        }
+
+        Assert.InRange(counts.Chunk(10).Max(second => second.Sum()), 3, 5);
+    }
+
+    [Fact]
     public async Task A_dead_job_is_reported_to_the_route_of_on_dead()
     {
         await SendAsync("PATCH", Route, """{"on_dead":"alerts"}""");

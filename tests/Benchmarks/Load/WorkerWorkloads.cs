@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 
@@ -13,29 +13,48 @@ internal static class WorkerWorkloads
     private const int BacklogJobs = 1_000_000;
     private const int WorkerCount = 3;
 
+    /// <summary>The common warm-up runs no code of workers, so this workload has another one of the same length.
+    /// </summary>
     public static async Task SteadyAsync(Target target, WorkloadResult result)
     {
-        var count = PerSecond * target.Options.Seconds;
-        var firstMs = await TriggerWorkloads.ChooseStartAsync(target, count);
-        await target.Client.Routes().PutAsync(Route, RouteSpec.ForWorkers);
-        await target.StoreAsync(count, i => JobText.SpecOf(Route, firstMs + (i * 1_000L / PerSecond), i));
-        result.AddTimes(await WorkAsync(target, result, count, slotCount: 64));
+        if (target.Options.WarmUpSeconds > 0)
+        {
+            var warmUp = new WorkloadResult("warm-up");
+            await RunSteadyAsync(target, warmUp, target.Options.WarmUpSeconds);
+            result.Problems.AddRange(warmUp.Problems);
+        }
+
+        await RunSteadyAsync(target, result, target.Options.Seconds);
     }
 
     public static async Task BacklogAsync(Target target, WorkloadResult result)
     {
         var count = target.Options.Jobs ?? BacklogJobs;
-        await target.Client.Routes().PutAsync(Route, RouteSpec.ForWorkers);
-        await target.StoreAsync(count, static i => JobText.SpecOf(Route, JobText.NowMs, i) with { Meta = "0" });
+        await StoreAsync(target, count, static _ => JobText.NowMs);
         var watch = Stopwatch.StartNew();
-        await WorkAsync(target, result, count, slotCount: 2_000, onLast: watch.Stop);
+        await WorkAsync(target, result, count, slotCount: 1_000, onLast: watch.Stop);
         result.Add("jobs/s", count / watch.Elapsed.TotalSeconds);
+    }
+
+    private static async Task RunSteadyAsync(Target target, WorkloadResult result, int seconds)
+    {
+        var count = PerSecond * seconds;
+        var firstMs = await TriggerWorkloads.ChooseStartAsync(target, count);
+        await StoreAsync(target, count, i => firstMs + (i * 1_000L / PerSecond));
+        result.AddTimes(await WorkAsync(target, result, count, slotCount: 64));
+    }
+
+    /// <summary>A job's meta is only its number.</summary>
+    private static async Task StoreAsync(Target target, int count, Func<int, long> dueMsOf)
+    {
+        await target.Client.Routes().PutAsync(Route, RouteSpec.ForWorkers);
+        await target.StoreAsync(count, i => JobText.SpecOf(Route, dueMsOf(i), i) with { Meta = $"{i}" });
     }
 
     private static async Task<Latencies> WorkAsync(
         Target target, WorkloadResult result, int count, int slotCount, Action? onLast = null)
     {
-        var (lateness, seen) = (new Latencies(), new ConcurrentDictionary<string, bool>());
+        var (lateness, seen) = (new Latencies(), new bool[count]);
         var (leftCount, earlyCount, repeatCount) = (count, 0, 0);
         using var stop = new CancellationTokenSource(Loops.Patience);
         var before = await NodeCosts.ReadAsync(target);
@@ -49,7 +68,7 @@ internal static class WorkerWorkloads
 
         async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
         {
-            if (!seen.TryAdd(job.Id, true))
+            if (Interlocked.Exchange(ref seen[int.Parse(job.Meta, CultureInfo.InvariantCulture)], true))
             {
                 Interlocked.Increment(ref repeatCount);
                 return JobResult.Done;

@@ -4,7 +4,7 @@ namespace TimeMachine.Client;
 
 /// <summary>Reports ended jobs to the cluster. Reports that wait meanwhile share a request. Thread-safe.</summary>
 /// <remarks>The worker's slots limit the waiting reports.</remarks>
-internal sealed class Settler(WorkerCalls calls, WorkerOptions options, TimeProvider time)
+internal sealed class Settler(WorkerCalls calls, WorkerOptions options, TimeProvider time, ReportPace pace)
 {
     /// <summary>A vnode without a leader delays its request for seconds. The others continue.</summary>
     private const int RequestsMax = 4;
@@ -29,6 +29,7 @@ internal sealed class Settler(WorkerCalls calls, WorkerOptions options, TimeProv
         {
             while (await _reports.Reader.WaitToReadAsync(ended).ConfigureAwait(false))
             {
+                await pace.WaitAsync().ConfigureAwait(false);
                 var reports = new List<Report>();
                 while (reports.Count < WorkerCalls.LeasesMax && _reports.Reader.TryRead(out var report))
                 {
@@ -54,6 +55,7 @@ internal sealed class Settler(WorkerCalls calls, WorkerOptions options, TimeProv
     {
         try
         {
+            pace.OnSent();
             var jobs = reports.ConvertAll(static report => report.Settlement);
             var results = await calls.SettleAsync(jobs, ended).ConfigureAwait(false);
             return [.. reports.Where((report, index) => !TryEnd(report, results.ElementAtOrDefault(index)))];

@@ -17,14 +17,17 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
     private static readonly ActivitySource Traces = new("TimeMachine.Client");
     private readonly SemaphoreSlim _free = new(options.Slots);
     private readonly LeaseKeeper _keeper = new(calls, options, time);
-    private readonly Settler _settler = new(calls, options, time);
     private readonly List<Task> _running = [];
+
+    private ReportPace Pace => field ??= new(time, () => 2 * _free.CurrentCount > options.Slots);
+
+    private Settler Settler => field ??= new(calls, options, time, Pace);
 
     public async Task RunAsync(CancellationToken stop)
     {
         using var ended = new CancellationTokenSource();
         using var threads = new ReservedThreads(options.Slots);
-        var background = Task.WhenAll(_keeper.RunAsync(ended.Token), _settler.RunAsync(ended.Token));
+        var background = Task.WhenAll(_keeper.RunAsync(ended.Token), Settler.RunAsync(ended.Token));
         try
         {
             await PullAllAsync(stop).ConfigureAwait(false);
@@ -87,6 +90,7 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
                 _running.Add(RunJobAsync(_keeper.Hold(job), isReleased: stop.IsCancellationRequested));
             }
 
+            Pace.OnSlotsTaken();
             if (_running.Count > 2 * options.Slots)
             {
                 _running.RemoveAll(static job => job.IsCompletedSuccessfully);
@@ -118,7 +122,7 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
         var settlement = isReleased
             ? Settlement.Release(held.Job)
             : await Task.Run(() => HandleAsync(handler, held, options)).ConfigureAwait(false);
-        await _settler.SettleAsync(held.Job, settlement).ConfigureAwait(false);
+        await Settler.SettleAsync(held.Job, settlement).ConfigureAwait(false);
         _keeper.Drop(held);
         _free.Release();
     }
