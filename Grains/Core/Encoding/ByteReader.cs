@@ -66,6 +66,13 @@ public ref struct ByteReader(ReadOnlySpan<byte> bytes)
     {
         const int BytesMax = 10;
         var rest = _bytes.Slice(Position, Math.Min(Remaining, BytesMax));
+        if (BinaryPrimitives.TryReadUInt64LittleEndian(rest, out var word)
+            && VarIntWord.LengthOf(word) is <= sizeof(ulong) and var count && (rest[count - 1] != 0 | count == 1))
+        {
+            Position += count;
+            return VarIntWord.Decode(word, count);
+        }
+
         ulong value = 0;
         for (var index = 0; index < rest.Length; index++)
         {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace TimeMachine.Core.Encoding;
 
@@ -29,6 +30,7 @@ public sealed class ByteWriter
     }
 
     /// <summary>Appends <paramref name="count"/> uninitialized bytes and returns them for the caller to fill.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Span<byte> Reserve(int count)
     {
         if (_buffer.Length - Length < count)
@@ -62,7 +64,15 @@ public sealed class ByteWriter
     /// <summary>Writes an unsigned number in 1 to 10 bytes (LEB128).</summary>
     public void VarU64(ulong value)
     {
-        var bytes = Reserve((System.Numerics.BitOperations.Log2(value) / 7) + 1);
+        var count = (int)((uint)System.Numerics.BitOperations.Log2(value) / 7) + 1;
+        if (count <= sizeof(ulong) && _buffer.Length - Length >= sizeof(ulong))
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(_buffer.AsSpan(Length), VarIntWord.Encode(value, count));
+            Length += count;
+            return;
+        }
+
+        var bytes = Reserve(count);
         for (var index = 0; index < bytes.Length - 1; index++, value >>= 7)
         {
             bytes[index] = (byte)(value | 0x80);

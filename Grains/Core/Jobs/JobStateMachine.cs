@@ -166,10 +166,9 @@ public sealed partial class JobStateMachine : IStateMachine
         writer.I64(DueFloor.Value);
         writer.I64(Jobs.Floors.FinishedFloor.Value);
         writer.I64(Jobs.Floors.DeadFloor.Value);
-        _vnode.Inserts.Write(writer);
         Fences.Write(writer);
         _vnode.LastRestart.Write(writer);
-        return XxHash128.HashToUInt128(writer.Written);
+        return XxHash128.HashToUInt128(writer.Written) + _vnode.Inserts.Hash;
     }
 
     private long CountRows(byte space)

@@ -23,7 +23,7 @@ internal sealed class RoutedRequest(ulong token, GroupCall call, GroupId group, 
     public ulong CurrentTry { get; set; }
 
     /// <summary>The tries without a definite response, including the current one.</summary>
-    public List<(ulong TryId, NodeId Node)> OpenTries { get; } = [];
+    public List<(ulong TryId, NodeId Node)> OpenTries { get; } = new(capacity: 1);
 
     /// <summary>Identifies the request's newest entry in the deadline queue. Older entries are stale.</summary>
     public long Wake { get; set; }

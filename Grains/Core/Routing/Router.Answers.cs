@@ -134,6 +134,6 @@ public sealed partial class Router
     private void Close(RoutedRequest request, ulong tryId)
     {
         _requestByTry.Remove(tryId);
-        request.OpenTries.RemoveAll(open => open.TryId == tryId);
+        request.OpenTries.Remove((tryId, NodeOf(request, tryId)));
     }
 }

@@ -126,12 +126,6 @@ internal sealed class SystemRows(IRowStore store)
         }
     }
 
-    public static UInt128 HashOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-    {
-        var hash = new XxHash128();
-        hash.Append([(byte)key.Length, (byte)(key.Length >> 8)]);
-        hash.Append(key);
-        hash.Append(value);
-        return hash.GetCurrentHashAsUInt128();
-    }
+    public static UInt128 HashOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+        XxHash128.HashToUInt128([(byte)key.Length, (byte)(key.Length >> 8), .. key, .. value]);
 }

@@ -88,7 +88,7 @@ public sealed class TriggerEngine
     /// <summary>Queues the due jobs, admits them and proposes their claims. Clears and fills the output.</summary>
     public void Advance(MonoMs now, TriggerOutput output)
     {
-        NoteInput(now);
+        _context.Now = now > _context.Now ? now : _context.Now;
         output.Clear();
         (_context.HasNews, _outbox.MaintenanceLeft) = (false, _context.Options.RefileBatch);
         _groups.ReadClocks();

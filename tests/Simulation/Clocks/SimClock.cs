@@ -19,6 +19,7 @@ public sealed class SimClock
     private long _driftFromUs;
     private int _driftPpm;
     private (long AtUs, MonoMs Time) _mono = (-1, default);
+    private (MonoMs At, long TrueUs) _deadline = (MonoMs.Never, 0);
 
     /// <summary>Draws a good clock.</summary>
     /// <param name="world">The run.</param>
@@ -80,6 +81,11 @@ public sealed class SimClock
             return _world.NowUs;
         }
 
+        if (_deadline.At == at)
+        {
+            return _deadline.TrueUs;
+        }
+
         // The quotient is off by a microsecond or two; the first true time is found by steps.
         var guess = _world.NowUs + leftUs - Part(leftUs, _monotonicDriftPpm, 1_000_000 + _monotonicDriftPpm);
         while (MonoUsAt(guess - 1) >= targetUs)
@@ -92,6 +98,7 @@ public sealed class SimClock
             guess++;
         }
 
+        _deadline = (at, guess);
         return guess;
     }
 

@@ -22,6 +22,7 @@ public sealed partial class SimNode
     private readonly HashSet<SendRecord> _openSends = [];
     private readonly HashSet<(GroupId Group, ReplicaId Replica)> _ended = [];
     private readonly List<(GroupId Group, UnixMs Due)> _armed = [];
+    private (CommandNumber Revision, Route[] Routes) _limited = (CommandNumber.None, []);
 
     /// <summary>Checks that a leader's due time is based on fresh clocks of a majority of the voters.</summary>
     public void CheckClocks()
@@ -238,12 +239,14 @@ public sealed partial class SimNode
 
     private void CheckShares(NodeCore core)
     {
-        foreach (var route in core.Routes.List())
+        if (_limited.Revision != core.Routes.Revision)
         {
-            if (route.IsLimited)
-            {
-                CheckShare(route.Key);
-            }
+            _limited = (core.Routes.Revision, [.. core.Routes.List().Where(static route => route.IsLimited)]);
+        }
+
+        foreach (var route in _limited.Routes)
+        {
+            CheckShare(route.Key);
         }
     }
 

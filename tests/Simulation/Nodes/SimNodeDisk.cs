@@ -94,8 +94,9 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     public void Write(LogBatch batch)
     {
         Errors.Meet(DiskUses.LogWrite);
-        foreach (var operation in batch.Operations)
+        for (var i = 0; i < batch.Operations.Count; i++)
         {
+            var operation = batch.Operations[i];
             Log.Write(operation.Slot, operation.Offset, operation.Bytes.Span);
         }
 

@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
@@ -9,6 +11,9 @@ internal sealed class DueInserts
 {
     private const int EntriesMax = 64;
     private readonly List<(LogIndex Index, UnixMs Due)> _minima = [];
+
+    /// <summary>For comparisons within one process. It is not stored.</summary>
+    public UInt128 Hash => XxHash128.HashToUInt128(MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(_minima)));
 
     public void Add(LogIndex index, UnixMs due)
     {

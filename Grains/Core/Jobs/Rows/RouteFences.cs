@@ -58,7 +58,9 @@ internal sealed class RouteFences
     {
         writer.VarI64(Floor.Value);
         writer.VarInt(Count);
-        foreach (var route in new SortedSet<RouteKey>(_fences.Keys))
+        RouteKey[] routes = [.. _fences.Keys];
+        Array.Sort(routes);
+        foreach (var route in routes)
         {
             writer.Bytes(route.Bytes);
             writer.VarI64(_fences[route].Value);

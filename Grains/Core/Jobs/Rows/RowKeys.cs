@@ -49,7 +49,7 @@ internal static class RowKeys
     /// <summary>Returns the first key after all keys with a prefix.</summary>
     public static byte[] After(byte[] prefix)
     {
-        var after = (byte[])prefix.Clone();
+        var after = prefix.AsSpan().ToArray();
         for (var i = after.Length - 1; i >= 0; i--)
         {
             if (++after[i] != 0)

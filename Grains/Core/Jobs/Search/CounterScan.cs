@@ -47,10 +47,11 @@ internal sealed class CounterScan(IRowStore store, JobTable jobs, byte[] from, b
     /// by route or by collection.</summary>
     public void ForEachClaimRead(Action<OpenClaim> visit)
     {
+        const int UsualKeyBytes = 64;
         ByteWriter? writer = null;
         foreach (var claim in jobs.Claims)
         {
-            var key = KeyOf(claim, writer ??= new ByteWriter());
+            var key = KeyOf(claim, writer ??= new ByteWriter(UsualKeyBytes));
             if (key.SequenceCompareTo(_previous) >= 0 && key.SequenceCompareTo(_from) < 0)
             {
                 visit(claim);

@@ -144,8 +144,13 @@ internal sealed class JobCounters(IRowStore store)
     {
         var database = fields[..(fields.IndexOf((byte)0) + 1)];
         var rest = fields[database.Length..];
-        AddToRow([RowSpace.Counters, ByCollection, .. fields], change);
-        AddToRow([RowSpace.Counters, ByRoute, .. database, .. rest[(rest.IndexOf((byte)0) + 1)..]], change);
+        Begin(ByCollection);
+        _key.Raw(fields);
+        AddToRow(_key.Written, change);
+        Begin(ByRoute);
+        _key.Raw(database);
+        _key.Raw(rest[(rest.IndexOf((byte)0) + 1)..]);
+        AddToRow(_key.Written, change);
     }
 
     private void AddToRow(ReadOnlySpan<byte> key, long change)

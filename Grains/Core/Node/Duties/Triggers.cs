@@ -23,7 +23,6 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
-        _triggered.Clear();
         node.Trigger.Level = node.Engine.Level;
         if (node.Proposer.HasWork)
         {

@@ -60,7 +60,10 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         }
 
         Routes.Supplied.Clear();
-        ForgetWatchers(now);
+        if (now >= _sweepAt)
+        {
+            ForgetWatchers(now);
+        }
     }
 
     private void Take(NodeId front, in PullDemand demand, MonoMs now)
@@ -201,11 +204,6 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
     /// <summary>A watcher is remembered for longer than it gets announcements, to recognize its duplicates.</summary>
     private void ForgetWatchers(MonoMs now)
     {
-        if (now < _sweepAt)
-        {
-            return;
-        }
-
         _sweepAt = now + PullTiming.WatchMs;
         foreach (var (route, watchers) in _watchers)
         {

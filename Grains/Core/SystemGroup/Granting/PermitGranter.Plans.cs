@@ -36,7 +36,13 @@ public sealed partial class PermitGranter
             }
         }
 
-        _holders.RemoveAll(holder => now - holder.HeardAt >= ForgetMs && holder.Shares.Count == 0);
+        for (var i = _holders.Count - 1; i >= 0; i--)
+        {
+            if (now - _holders[i].HeardAt >= ForgetMs && _holders[i].Shares.Count == 0)
+            {
+                _holders.RemoveAt(i);
+            }
+        }
     }
 
     private static bool IsPermitOver(PermitHolder holder, MonoMs now) =>

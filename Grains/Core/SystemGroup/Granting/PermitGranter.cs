@@ -21,6 +21,7 @@ public sealed partial class PermitGranter
     private readonly PermitBook _book;
     private readonly RevisionTracker _revisions;
     private readonly LevelTracker _levels;
+    private readonly Func<NodeId, MonoMs, long> _silentMs;
     private readonly List<PermitHolder> _holders = [];
     private readonly List<PermitResponse> _refusals = [];
     private readonly Dictionary<NodeId, MonoMs> _heardAt = [];
@@ -44,6 +45,7 @@ public sealed partial class PermitGranter
         _book = machine.Permits;
         _revisions = new RevisionTracker(machine.Nodes);
         _levels = new LevelTracker(machine);
+        _silentMs = SilentMs;
     }
 
     /// <summary>When to call <see cref="Advance"/> if nothing else happens.</summary>
@@ -169,7 +171,7 @@ public sealed partial class PermitGranter
 
     /// <summary>The revision that the route tables of all nodes have reached, as far as this leader knows.</summary>
     public CommandNumber RouteFloor(MonoMs now) =>
-        _revisions.Floor(now, SilentMs, PermitTiming.FenceMs) ?? CommandNumber.None;
+        _revisions.Floor(now, _silentMs, PermitTiming.FenceMs) ?? CommandNumber.None;
 
     /// <summary>Plans, starts reads and responds. Appends to the output, but replaces its proposals.</summary>
     public void Advance(MonoMs now, GranterOutput output)
@@ -185,7 +187,7 @@ public sealed partial class PermitGranter
         output.Proposal = Propose(now);
         AskForRead(now, output);
         Answer(now, output);
-        _revisions.Advance(now, SilentMs, output.InForce);
+        _revisions.Advance(now, _silentMs, output.InForce);
         output.Raise = _levels.Propose(now);
     }
 

@@ -183,6 +183,12 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
 
     private static long LowerMedian(Span<long> clocks)
     {
+        // Every turn asks this for three voters.
+        if (clocks is [var first, var second, var third])
+        {
+            return Math.Max(Math.Min(first, second), Math.Min(Math.Max(first, second), third));
+        }
+
         clocks.Sort();
         return clocks[(clocks.Length - 1) / 2];
     }

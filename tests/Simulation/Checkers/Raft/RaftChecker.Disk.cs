@@ -202,8 +202,12 @@ public sealed partial class RaftChecker
 
         watch.Persisted = persisted;
         var writes = WritesOf(watch.Node);
-        var isUnderWay = writes.Open.Exists(write => IsAtOrBelow(write, watch, persisted))
-            || writes.Sealed.Any(batch => batch.Writes.Exists(write => IsAtOrBelow(write, watch, persisted)));
+        var isUnderWay = HasAtOrBelow(writes.Open, watch, persisted);
+        foreach (var (_, batch) in writes.Sealed)
+        {
+            isUnderWay |= HasAtOrBelow(batch, watch, persisted);
+        }
+
         if (isUnderWay)
         {
             violations.Add("persisted-early", $"{watch} counts {persisted} as persisted, "
@@ -272,8 +276,16 @@ public sealed partial class RaftChecker
         }
     }
 
-    private static bool IsAtOrBelow(PendingWrite write, ReplicaWatch watch, LogIndex persisted) =>
-        write.Replica == watch && write.Facts.Length > 0 && write.First <= persisted;
+    private static bool HasAtOrBelow(List<PendingWrite> writes, ReplicaWatch watch, LogIndex persisted)
+    {
+        var isFound = false;
+        foreach (var write in writes)
+        {
+            isFound |= write.Replica == watch && write.Facts.Length > 0 && write.First <= persisted;
+        }
+
+        return isFound;
+    }
 
     private void Sync(PendingWrite write)
     {

@@ -222,8 +222,16 @@ public sealed partial class RaftChecker
                 + $"by count in {watch.State.Term}");
         }
 
-        int CountStored(IReadOnlyList<ReplicaId> voters) =>
-            voters.Count(voter => IsStored(watch.Shadow, voter, index, item.Chain));
+        int CountStored(IReadOnlyList<ReplicaId> voters)
+        {
+            var count = 0;
+            for (var i = 0; i < voters.Count; i++)
+            {
+                count += IsStored(watch.Shadow, voters[i], index, item.Chain) ? 1 : 0;
+            }
+
+            return count;
+        }
     }
 
     /// <summary>A lost replica counts for the entries that it had synced, because its acknowledgement may still be on

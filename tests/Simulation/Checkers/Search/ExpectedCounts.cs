@@ -19,23 +19,20 @@ internal sealed class ExpectedCounts(int length)
         _nonZeroCount += counts[cell.Index] != 0 ? 1 : 0;
     }
 
-    /// <summary>Returns whether a result has exactly these counts. Zeros may be missing.</summary>
+    /// <summary>Returns whether a result has exactly these counts. Groups of zeros may be missing.</summary>
     public bool Matches(IReadOnlyList<CountedGroup> groups)
     {
         var nonZeroCount = 0;
         for (var at = 0; at < groups.Count; at++)
         {
-            var found = groups[at].Counts;
-            var expected = _byName.TryGetValue(groups[at].Name, out var known) ? known : [];
-            for (var index = 0; index < found.Count; index++)
+            var found = groups[at].Counts as long[] ?? [.. groups[at].Counts];
+            var foundCount = found.Length - found.AsSpan().Count(0);
+            if (_byName.TryGetValue(groups[at].Name, out var known) ? !found.SequenceEqual(known) : foundCount > 0)
             {
-                if (found[index] != (index < expected.Length ? expected[index] : 0))
-                {
-                    return false;
-                }
-
-                nonZeroCount += found[index] != 0 ? 1 : 0;
+                return false;
             }
+
+            nonZeroCount += foundCount;
         }
 
         return nonZeroCount == _nonZeroCount;

@@ -30,9 +30,10 @@ public static class JobOracle
 
     /// <summary>Returns whether no filter or action can tell two jobs apart. Null stands for a missing job.</summary>
     public static bool IsSame(JobView? left, JobView? right) =>
-        (left?.Key, left?.Version, left?.State, left?.Due, left?.EndedAt, left?.IsStopped)
-        == (right?.Key, right?.Version, right?.State, right?.Due, right?.EndedAt, right?.IsStopped)
-        && (left?.Content.Route, left?.Content.Tags) == (right?.Content.Route, right?.Content.Tags);
+        left is null || right is null ? ReferenceEquals(left, right)
+        : (left.Key, left.Version, left.State, left.Due, left.EndedAt, left.IsStopped)
+        == (right.Key, right.Version, right.State, right.Due, right.EndedAt, right.IsStopped)
+        && (left.Content.Route, left.Content.Tags) == (right.Content.Route, right.Content.Tags);
 
     /// <summary>Describes a job for a violation.</summary>
     public static string Describe(JobView? job) => job is null

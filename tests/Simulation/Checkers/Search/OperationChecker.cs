@@ -105,13 +105,11 @@ public sealed partial class OperationChecker(
         var reported = step.Output.ScheduleEvents.Where(happened => happened.Command == step.Number)
             .Select(happened => happened.Key).Concat(covered.Select(job => job.Key)).ToHashSet();
         var before = rows.JobsOf(step.Before).ToDictionary(job => job.Key);
-        var after = rows.JobsOf(step.After).ToDictionary(job => job.Key);
-        foreach (var key in before.Keys.Union(after.Keys).Except(reported))
+        var changed = rows.JobsOf(step.After)
+            .Where(job => !before.Remove(job.Key, out var old) || !JobOracle.IsSame(old, job)).ToList();
+        foreach (var key in changed.Select(job => job.Key).Concat(before.Keys).Except(reported))
         {
-            if (!JobOracle.IsSame(before.GetValueOrDefault(key), after.GetValueOrDefault(key)))
-            {
-                violations.Add(Cover, $"{operation} changes {key} without reporting it");
-            }
+            violations.Add(Cover, $"{operation} changes {key} without reporting it");
         }
     }
 
