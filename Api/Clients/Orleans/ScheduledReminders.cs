@@ -13,6 +13,8 @@ internal sealed class ScheduledReminders(TimeMachineClient client, IGrainFactory
 {
     public const string Route = "reminders";
     private const int HashBytes = 16;
+    private const int BackfillTriesMax = 20;
+    private static readonly TimeSpan BackfillPause = TimeSpan.FromMilliseconds(250);
 
     private readonly TimeProvider _time = services.GetKeyedService<TimeProvider>(ReminderTimeProviderNames.Reminders)
         ?? services.GetRequiredService<TimeProvider>();
@@ -52,9 +54,10 @@ internal sealed class ScheduledReminders(TimeMachineClient client, IGrainFactory
         if (stored.Next is not [{ At: var next }, ..] || next > first)
         {
             // The first time may have passed while the request was on its way. A time gets only one job.
-            await schedules.BackfillAsync(spec.Id, first, first, cancellationToken).ConfigureAwait(false);
+            await BackfillAsync(schedules, spec.Id, first, cancellationToken).ConfigureAwait(false);
         }
 
+        await CancelOldTicksAsync(callingGrainId, stored, cancellationToken).ConfigureAwait(false);
         return new Reminder(reminderName);
     }
 
@@ -86,13 +89,12 @@ internal sealed class ScheduledReminders(TimeMachineClient client, IGrainFactory
             .Select(static IGrainReminder (schedule) => new Reminder(MetaOf(schedule.Meta).Name))
             .ToListAsync(cancellationToken).AsTask();
 
-    /// <summary>Calls the grain of a due tick. A failed tick is repeated only while its reminder is unchanged.
-    /// </summary>
+    /// <summary>Calls the grain of a due tick, unless its reminder was changed or removed.</summary>
     public async Task<JobResult> TickAsync(PulledJob job, CancellationToken cancellationToken)
     {
         var meta = MetaOf(job.Meta);
         var grain = GrainId.Parse(meta.Grain);
-        if (job.Attempt == 1 || meta == await FindAsync(grain, meta.Name, cancellationToken).ConfigureAwait(false))
+        if (meta == await FindAsync(grain, meta.Name, cancellationToken).ConfigureAwait(false))
         {
             var status = new TickStatus(meta.First.UtcDateTime, meta.Period, _time.GetUtcNow().UtcDateTime);
             await grains.GetGrain<IRemindable>(grain).ReceiveReminder(meta.Name, status, cancellationToken)
@@ -115,5 +117,38 @@ internal sealed class ScheduledReminders(TimeMachineClient client, IGrainFactory
             ? MetaOf(schedule.Meta)
             : null;
 
-    private SchedulesClient SchedulesOf(GrainId grain) => client.Schedules($"reminders-{HashOf($"{grain}")}");
+    /// <summary>A node whose clock is behind the leader's refuses the time until it has reached it too.</summary>
+    private async Task BackfillAsync(SchedulesClient schedules, string id, DateTimeOffset at, CancellationToken token)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            try
+            {
+                await schedules.BackfillAsync(id, at, at, token).ConfigureAwait(false);
+                return;
+            }
+            catch (TimeMachineException error) when (error.Error.Details?.Field == "to" && tries < BackfillTriesMax)
+            {
+                await Task.Delay(BackfillPause, _time, token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>The new ticks would otherwise wait for the backoff of a failed tick from before the update.</summary>
+    private async Task CancelOldTicksAsync(GrainId grain, Schedule schedule, CancellationToken token)
+    {
+        var jobs = client.Jobs(CollectionOf(grain));
+        foreach (var id in schedule.OpenJobs)
+        {
+            if (await jobs.GetAsync(id, token).ConfigureAwait(false) is { State: JobState.Retrying, Meta: { } meta }
+                && MetaOf(meta) != MetaOf(schedule.Meta))
+            {
+                await jobs.CancelAsync(id, cancellationToken: token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static string CollectionOf(GrainId grain) => $"reminders-{HashOf($"{grain}")}";
+
+    private SchedulesClient SchedulesOf(GrainId grain) => client.Schedules(CollectionOf(grain));
 }

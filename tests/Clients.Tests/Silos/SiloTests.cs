@@ -67,6 +67,34 @@ public sealed class SiloTests
     }
 
     [Fact]
+    public async Task A_postponed_reminder_drops_the_tick_that_was_waiting()
+    {
+        await using var silo = await AlarmSilo.StartAsync();
+        await silo.Alarm("a").SetAsync("watchdog", Hour, Hour);
+        await silo.Server.Client.Routes().PauseAsync("reminders");
+        await silo.Server.AdvanceAsync(1.1 * Hour);
+
+        await silo.Alarm("a").SetAsync("watchdog", Hour, Hour);
+        await silo.Server.Client.Routes().ResumeAsync("reminders");
+        await silo.Server.AdvanceAsync(Hour / 2);
+
+        Assert.Empty(silo.Rings);
+    }
+
+    [Fact]
+    public async Task An_updated_reminder_does_not_wait_for_the_backoff_of_a_failed_tick()
+    {
+        await using var silo = await AlarmSilo.StartAsync();
+        await silo.Alarm("a").SetAsync("broken", Hour, 24 * Hour);
+        await silo.Server.AdvanceAsync(1.5 * Hour);
+
+        await silo.Alarm("a").SetAsync("broken", TimeSpan.FromSeconds(1), Hour);
+        await silo.Server.AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(Hour, silo.Rings.Last().Status.Period);
+    }
+
+    [Fact]
     public async Task The_latest_missed_tick_is_made_up_and_a_failed_one_is_repeated_until_it_is_removed()
     {
         await using var silo = await AlarmSilo.StartAsync();
