@@ -127,8 +127,9 @@ internal static class SourceRules
             "Thread.Sleep", "Task.Delay", "SpinWait.SpinUntil", "DateTime.Now", "DateTime.UtcNow", "DateTimeOffset.Now",
             "DateTimeOffset.UtcNow", "Random.Shared", "Guid.NewGuid",
         ];
-        // Benchmarks and chaos are of real time; the tests in front of them are not.
-        if (!file.IsUnder("tests") || file.IsUnder("tests/Benchmarks") || file.IsUnder("tests/Chaos"))
+        // Benchmarks, chaos runs and the sample bridge use real time. Their tests do not.
+        if (!file.IsUnder("tests") || file.IsUnder("tests/Benchmarks") || file.IsUnder("tests/Chaos")
+            || file.IsUnder("tests/RabbitBridge"))
         {
             return [];
         }

@@ -8,8 +8,8 @@ using TimeMachine.Client;
 namespace TimeMachine.RabbitBridge;
 
 /// <summary>Turns delayed messages into jobs. It acknowledges a message only after its job is stored.</summary>
-internal sealed partial class DelayIntake(IConnection broker, TimeMachineClient cluster, ILogger<DelayIntake> log)
-    : BackgroundService
+internal sealed partial class DelayIntake(
+    IConnection broker, BrokerWatch watch, TimeMachineClient cluster, ILogger<DelayIntake> log) : BackgroundService
 {
     private const ushort MessagesAtOnce = 64;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -20,6 +20,7 @@ internal sealed partial class DelayIntake(IConnection broker, TimeMachineClient 
             new CreateChannelOptions(false, false, consumerDispatchConcurrency: MessagesAtOnce), stoppingToken);
         await channel.BasicQosAsync(prefetchSize: 0, MessagesAtOnce, global: false, stoppingToken);
         var consumer = new AsyncEventingBasicConsumer(channel);
+        consumer.UnregisteredAsync += (_, _) => watch.EndAsync("the broker has cancelled its consumer");
         consumer.ReceivedAsync += (_, delivery) => TakeAsync(channel, delivery, stoppingToken);
         await channel.BasicConsumeAsync(Topology.Delayed, autoAck: false, consumer, stoppingToken);
         await Task.Delay(Timeout.Infinite, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -11,7 +11,9 @@ await using var confirmed = await connection.CreateChannelAsync(
     new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true));
 await Topology.DeclareAsync(confirmed);
 
-builder.Services.AddSingleton(connection).AddHostedService<DelayIntake>();
+builder.Services.AddSingleton(connection).AddSingleton<BrokerWatch>().AddHostedService<DelayIntake>();
 builder.Services.AddTimeMachine(builder.Configuration.GetSection("TimeMachine"))
     .AddWorker(Topology.Route, new WorkerOptions { Slots = 256 }, _ => new DuePublisher(confirmed).PublishAsync);
-await builder.Build().RunAsync();
+var host = builder.Build();
+host.Services.GetRequiredService<BrokerWatch>().Watch(confirmed);
+await host.RunAsync();

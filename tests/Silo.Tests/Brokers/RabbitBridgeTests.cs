@@ -33,8 +33,8 @@ public sealed class RabbitBridgeTests(TutorialNode node) : IClassFixture<Tutoria
         await AJobIsDoneOnlyWhenAQueueHasItAsync(bridge);
         await InvalidMessagesAreKeptAsync();
 
-        await bridge.TerminateAsync();
-        Assert.True(await bridge.StatusAsync() == 0, bridge.Output);
+        await _channel.QueueDeleteAsync("delayed", cancellationToken: Token);
+        Assert.True(await bridge.StatusAsync() == 1, bridge.Output);
     }
 
     private async Task AMessageWaitsForItsRouteAndItsTimeAsync(ChildProcess bridge)
