@@ -48,6 +48,8 @@ public sealed class ClientKey
     public Task InvokeAsync(IIncomingGrainCallContext call)
     {
         ArgumentNullException.ThrowIfNull(call);
-        return IsUnlimited ? call.Invoke() : GrainScopes.InvokeAsync(_match.Caller!, call);
+        return IsUnlimited && _match.Caller!.ExpiresAtMs is null
+            ? call.Invoke()
+            : GrainScopes.InvokeAsync(_match.Caller!, call);
     }
 }

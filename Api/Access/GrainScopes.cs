@@ -19,6 +19,18 @@ internal static class GrainScopes
             }
         }
 
+        // A key must not create or restore a key that outlives it.
+        if (caller.ExpiresAtMs is { } endMs && argument is ApiKeySpec key && (key.ExpiresAtMs ?? long.MaxValue) > endMs)
+        {
+            GrainRefusal.Set(call, Refusals.KeyTooLong(endMs));
+            return;
+        }
+
+        if (argument is RestoreSpec page && (page.KeysExpireAtMs ?? long.MaxValue) > caller.ExpiresAtMs)
+        {
+            request.SetArgument(0, page with { KeysExpireAtMs = caller.ExpiresAtMs });
+        }
+
         await call.Invoke();
         if (needed is [{ Scope: ApiScope.Write or ApiScope.Admin } change] && call.Result is Reply reply
             && !caller.Allows(change with { Scope = ApiScope.Read }))

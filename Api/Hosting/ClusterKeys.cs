@@ -55,7 +55,7 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
         try
         {
             var keys = await grains.Keys().ReadHashesAsync().WaitAsync(Patience, clock);
-            _latest = keys.IsOk ? new Answer(keys, askedAt) : _latest;
+            _latest = new Answer(keys.OrThrow(), askedAt);
             _isAway = false;
         }
         // After any failure, the last keys stay valid for a while, and the next request retries.

@@ -86,6 +86,19 @@ public sealed class GatewayTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_key_creates_no_key_that_outlives_it()
+    {
+        const long EndMs = 4_000_000_000_000;
+        await using var guest = await ConnectAsync(
+            EndMs, "read:*", "write:*", "admin:*", "cluster:read", "cluster:admin");
+        var spec = new ApiKeySpec { Name = "heir", Scopes = ["read:shop"] };
+
+        Assert.False((await guest.Grains.Keys().CreateAsync(spec)).IsOk);
+        Assert.False((await guest.Grains.Keys().CreateAsync(spec with { ExpiresAtMs = EndMs + 1 })).IsOk);
+        Assert.True((await guest.Grains.Keys().CreateAsync(spec with { ExpiresAtMs = EndMs })).IsOk);
+    }
+
+    [Fact]
     public async Task A_key_without_read_gets_only_the_results_of_its_changes()
     {
         await using var writer = await ConnectAsync("write:shop", "admin:shop");
@@ -159,12 +172,15 @@ public sealed class GatewayTests : IAsyncLifetime
         Assert.Contains("nodes only", refused.Message, StringComparison.Ordinal);
     }
 
-    private async Task<TestClient> ConnectAsync(params string[] scopes)
+    private Task<TestClient> ConnectAsync(params string[] scopes) => ConnectAsync(endMs: null, scopes);
+
+    private async Task<TestClient> ConnectAsync(long? endMs, params string[] scopes)
     {
         await using var owner = new TestClient(_place.Ports[1], Key);
         await owner.StartAsync();
         await _node.WaitForNewestLevelAsync();
-        var key = await owner.Grains.Keys().CreateAsync(new ApiKeySpec { Name = "shop", Scopes = [.. scopes] });
+        var key = await owner.Grains.Keys().CreateAsync(
+            new ApiKeySpec { Name = "shop", Scopes = [.. scopes], ExpiresAtMs = endMs });
         var client = new TestClient(_place.Ports[1], key.OrThrow().Secret);
         await client.StartAsync();
         return client;

@@ -132,7 +132,7 @@ public sealed class PortGuardTests
         IdSpanCodec.WriteRaw(ref writer, sender.Type.Value);
         IdSpanCodec.WriteRaw(ref writer, sender.Key);
         writer.Commit();
-        return [.. BitConverter.GetBytes(header.WrittenCount), .. BitConverter.GetBytes(2), .. header.WrittenSpan, 8, 9];
+        return [.. BitConverter.GetBytes(header.WrittenCount), 2, 0, 0, 0, .. header.WrittenSpan, 8, 9];
     }
 
     private async Task ConnectAsync(string? key, byte[] bytes)
