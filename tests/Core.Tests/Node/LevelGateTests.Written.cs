@@ -94,7 +94,7 @@ public sealed partial class LevelGateTests
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests RetentionShiftMs
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
-          Place IsStopped Route RowState OnDead LeaseMs
+          Place IsStopped Route RowState RowCopy OnDead LeaseMs
         JobState: Scheduled Claimed Retrying Delivered Dead Unknown Cancelled Expired
         DeliveryMode: RouteDefault AtLeastOnce AtMostOnce
         OutcomeKind: Complete Retry Dead Unknown Release Abandon Postpone

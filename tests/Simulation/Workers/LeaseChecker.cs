@@ -20,8 +20,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
     private long NowUs => violations.NowUs;
 
-    /// <summary>A node has a wrong due clock now. While another voter is down, its groups go by the slower clock, so
-    /// their timeouts may come late.</summary>
+    /// <summary>Suspends the rule <c>lease-timeout</c> while any node has a wrong due clock. A group that misses the
+    /// clock of a voter goes by the slower of the others, so its timeouts may come late.</summary>
     public void NoteBadClock() => _badClockUs = NowUs;
 
     /// <summary>A command about a job was applied for the first time anywhere.</summary>
