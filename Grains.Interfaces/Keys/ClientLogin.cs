@@ -38,7 +38,8 @@ internal sealed class ClientLogin(string key)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var start = client.StartAsync(stop.Token);
-        if (await Task.WhenAny(start, _refused.Task) != start)
+        var refused = _refused.Task.WaitAsync(CancellationToken.None);
+        if (await Task.WhenAny(start, refused) != start)
         {
             await Task.WhenAny(start, Task.Delay(OtherNodesMax, cancellation));
             await (_wasAccepted ? Task.CompletedTask : stop.CancelAsync());
@@ -48,9 +49,9 @@ internal sealed class ClientLogin(string key)
         {
             await start;
         }
-        catch (Exception error) when (!_wasAccepted && _refused.Task.IsCompleted)
+        catch (Exception error) when (!_wasAccepted && refused.IsCompleted)
         {
-            throw new UnauthorizedAccessException((await _refused.Task).Message, error);
+            throw new UnauthorizedAccessException((await refused).Message, error);
         }
     }
 
