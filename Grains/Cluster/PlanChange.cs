@@ -38,16 +38,13 @@ public static class PlanChange
             });
         }
 
-        var id = plan.Nodes.Max(known => known.Id) + 1;
-        var added = new PlannedNode { Id = id, Name = node, IsIn = joins, Zone = named };
-        return Planned(plan with { Nodes = [.. plan.Nodes, added] });
+        return plan.Apply(content => content.AddNode(node, joins, named));
     }
 
     public static ClusterPlan RaiseLevel(ClusterPlan plan, FeatureLevel level) =>
-        level.Value <= plan.Level ? plan : plan with { Level = level.Value, Revision = plan.Revision + 1 };
+        plan.Apply(content => content.RaiseLevel(level));
 
-    public static ClusterPlan ConfirmFormed(ClusterPlan plan) =>
-        plan.IsFormed ? plan : plan with { IsFormed = true, Revision = plan.Revision + 1 };
+    public static ClusterPlan ConfirmFormed(ClusterPlan plan) => plan.Apply(static content => content.ConfirmFormed());
 
     /// <summary>Records how far a node's disk is written. No other node needs this, so the revision stays.</summary>
     public static ClusterPlan NoteDisk(ClusterPlan plan, string node, uint disk, long batch)
@@ -120,22 +117,14 @@ public static class PlanChange
         return isSame ? plan : Planned(plan with { ReplicaTarget = replicaTarget });
     }
 
-    /// <summary>Returns the shard map of a plan.</summary>
-    /// <exception cref="InvalidDataException">The bytes are not a shard map: the plan's row was changed by hand.
-    /// </exception>
-    public static ShardMap MapOf(ClusterPlan plan) =>
-        ShardMap.TryRead(plan.ShardMap, out var map) == ErrorCode.None
-            ? map!
-            : throw new InvalidDataException("The cluster's plan was written by a version that this one cannot read.");
+    /// <inheritdoc cref="PlanContent.ReadMap"/>
+    public static ShardMap MapOf(ClusterPlan plan) => plan.ToContent().ReadMap();
 
-    internal static KeeperPlan ForKeeper(ClusterPlan plan) => new(
-        MapOf(plan),
-        plan.ReplicaTarget,
-        plan.Nodes.ConvertAll(static node => new KeeperNode(new NodeId(node.Id), node.Name, node.IsIn, node.Zone)));
+    internal static KeeperPlan ForKeeper(ClusterPlan plan) => plan.ToContent().ForKeeper();
 
     /// <inheritdoc cref="NodeZones.WarningFor"/>
     internal static string ZoneWarningOf(ClusterPlan plan) =>
-        ZonesOf(plan).WarningFor(NodesIn(plan), MapOf(plan).Replicas);
+        plan.ToContent().ReadZones().WarningFor(NodesIn(plan), MapOf(plan).Replicas);
 
     /// <inheritdoc cref="FirstStart.WaitOf"/>
     /// <remarks>A node that joins a running cluster learns the level from the plan first.</remarks>
@@ -144,31 +133,10 @@ public static class PlanChange
             ? FirstStart.WaitOf(node.ExpectedNodes, NodesIn(plan).Length, level)
             : "";
 
-    private static NodeId[] NodesIn(ClusterPlan plan) =>
-        [.. plan.Nodes.Where(static node => node.IsIn).Select(static node => new NodeId(node.Id))];
+    private static NodeId[] NodesIn(ClusterPlan plan) => plan.ToContent().ListMembers();
 
-    private static NodeZones ZonesOf(ClusterPlan plan) => new(plan.Nodes.Where(static node => node.Zone is not null)
-        .ToDictionary(static node => new NodeId(node.Id), static node => node.Zone!));
+    private static ClusterPlan With(ClusterPlan plan, string node, bool isIn) =>
+        plan.Apply(content => content.WithMembership(node, isIn));
 
-    private static ClusterPlan With(ClusterPlan plan, string node, bool isIn)
-    {
-        if (plan.Find(node)!.IsIn == isIn)
-        {
-            return plan;
-        }
-
-        return Planned(plan with
-        {
-            Nodes = plan.Nodes.ConvertAll(known => known.Name == node ? known with { IsIn = isIn } : known),
-        });
-    }
-
-    private static ClusterPlan Planned(ClusterPlan plan)
-    {
-        var before = plan.ShardMap.Length > 0 ? MapOf(plan) : null;
-        var map = ShardPlanner.Plan(NodesIn(plan), plan.VNodeCount, plan.ReplicaTarget, before, ZonesOf(plan));
-        var writer = new Core.Encoding.ByteWriter();
-        map.Write(writer);
-        return plan with { Revision = plan.Revision + 1, ShardMap = writer.Written.ToArray() };
-    }
+    private static ClusterPlan Planned(ClusterPlan plan) => plan.Apply(static content => content.PlaceVNodes());
 }

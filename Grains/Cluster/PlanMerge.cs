@@ -1,93 +1,27 @@
+using TimeMachine.Core.Cluster;
+
 namespace TimeMachine.Grains.Cluster;
 
-/// <summary>Combines the plan in the SQL database with a node's copy. They differ if the database was restored, and
-/// may have changed since then.</summary>
-/// <remarks>The result covers both plans, so nodes that merge their copies one after the other come to rest.</remarks>
+/// <summary>Applies <see cref="PlanRepair"/> to stored plans.</summary>
 public static class PlanMerge
 {
-    /// <summary>Returns whether two plans agree on the fields that never change.</summary>
+    /// <inheritdoc cref="PlanRepair.IsSameCluster"/>
     public static bool IsSameCluster(ClusterPlan one, ClusterPlan other) =>
-        one.VNodeCount == other.VNodeCount && one.FormedBy == other.FormedBy;
+        PlanRepair.IsSameCluster(one.ToContent(), other.ToContent());
 
-    /// <summary>Returns whether a stored plan may replace a node's copy.</summary>
+    /// <inheritdoc cref="PlanRepair.Covers"/>
     public static bool Covers(ClusterPlan? stored, ClusterPlan copy) =>
-        stored is not null && IsSameCluster(stored, copy) && ReferenceEquals(Of(stored, copy), stored);
+        PlanRepair.Covers(stored?.ToContent(), copy.ToContent());
 
-    /// <summary>Returns the plan that the database should hold: the same object as <paramref name="stored"/> if that
-    /// needs no change. Both plans must be of the same cluster.</summary>
+    /// <inheritdoc cref="PlanRepair.Of"/>
     public static ClusterPlan Of(ClusterPlan? stored, ClusterPlan copy)
     {
-        if (stored is null)
-        {
-            return copy;
-        }
-
-        var (leading, other) = IsCopyLeading(stored, copy) ? (copy, stored) : (stored, copy);
-        var merged = other.Nodes.Aggregate(leading, WithNode);
-        merged = PlanChange.RaiseLevel(merged, new FeatureLevel((ushort)other.Level));
-        merged = other.IsFormed ? PlanChange.ConfirmFormed(merged) : merged;
-        merged = WithGenerations(merged, other.Generations);
-
-        // A node adopts only a revision above its own.
-        var isAdopted = ReferenceEquals(merged, leading)
-            && (leading.Revision > other.Revision || IsSameRevision(leading, other));
-        return isAdopted ? merged : merged with { Revision = Math.Max(merged.Revision, other.Revision + 1) };
+        var (found, known) = (stored?.ToContent(), copy.ToContent());
+        var merged = PlanRepair.Of(found, known);
+        return ReferenceEquals(merged, found) ? stored! : ReferenceEquals(merged, known) ? copy : merged.ToStored();
     }
 
-    /// <summary>Returns a node of a plan whose id or name belongs to another node in the other plan; null if there is
-    /// none. Of several, it returns the one that registered first.</summary>
-    public static PlannedNode? FindContested(ClusterPlan plan, ClusterPlan other) => plan.Nodes
-        .Where(node => other.Nodes.Exists(rival => (rival.Id == node.Id) != (rival.Name == node.Name)))
-        .MinBy(static node => node.RegisteredAtMs);
-
-    private static bool IsCopyLeading(ClusterPlan stored, ClusterPlan copy)
-    {
-        // The earlier node is the one that the restore has removed. It may have replicas under its id.
-        if (FindContested(copy, stored) is { } ours && FindContested(stored, copy) is { } theirs)
-        {
-            var order = (ours.RegisteredAtMs, ours.Id).CompareTo((theirs.RegisteredAtMs, theirs.Id));
-            return (order != 0 ? order : string.CompareOrdinal(ours.Name, theirs.Name)) < 0;
-        }
-
-        return copy.Revision >= stored.Revision && !IsSameRevision(stored, copy);
-    }
-
-    // The marks of disks change within a revision, and a node of an older release drops fields that it does not know.
-    private static bool IsSameRevision(ClusterPlan one, ClusterPlan other) =>
-        one.Revision == other.Revision && one.ReplicaTarget == other.ReplicaTarget
-        && one.ShardMap.AsSpan().SequenceEqual(other.ShardMap)
-        && one.Nodes.Select(KeyOf).SequenceEqual(other.Nodes.Select(KeyOf));
-
-    private static (int, string, bool) KeyOf(PlannedNode node) => (node.Id, node.Name, node.IsIn);
-
-    /// <summary>A generation never falls, or the replicas that a recovery has shut out would return.</summary>
-    private static ClusterPlan WithGenerations(ClusterPlan plan, int[] others)
-    {
-        var own = plan.Generations;
-        return others.Index().All(other => other.Item <= own.ElementAtOrDefault(other.Index)) ? plan : plan with
-        {
-            Revision = plan.Revision + 1,
-            Generations =
-            [
-                .. Enumerable.Range(0, Math.Max(own.Length, others.Length))
-                    .Select(group => Math.Max(own.ElementAtOrDefault(group), others.ElementAtOrDefault(group))),
-            ],
-        };
-    }
-
-    /// <summary>Adds a node unless its id or its name is taken.</summary>
-    private static ClusterPlan WithNode(ClusterPlan plan, PlannedNode node)
-    {
-        if (plan.Nodes.Exists(known => known.Id == node.Id || known.Name == node.Name))
-        {
-            return plan;
-        }
-
-        var added = plan with
-        {
-            Revision = plan.Revision + 1,
-            Nodes = [.. plan.Nodes.Append(node with { IsIn = false }).OrderBy(static known => known.Id)],
-        };
-        return node.IsIn ? PlanChange.Join(added, node.Name, out _) : added;
-    }
+    /// <inheritdoc cref="PlanRepair.FindContested"/>
+    public static PlannedNode? FindContested(ClusterPlan plan, ClusterPlan other) =>
+        PlanRepair.FindContested(plan.ToContent(), other.ToContent())?.ToStored();
 }
