@@ -11,7 +11,7 @@ public static class RoutineSwarms
 
     /// <summary>No such fault destroys data or changes the plan, so only the routine's own steps can lose a job.
     /// </summary>
-    private static readonly FaultKind[] Passing =
+    internal static readonly FaultKind[] Passing =
     [
         FaultKind.Loss, FaultKind.Delay, FaultKind.Duplication, FaultKind.Reordering, FaultKind.SlowLink,
         FaultKind.SlowSync, FaultKind.Partition, FaultKind.Freeze, FaultKind.ProcessKill, FaultKind.PowerLoss,

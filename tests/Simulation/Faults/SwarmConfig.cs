@@ -67,6 +67,16 @@ public sealed record SwarmConfig
     /// <summary>The maintenance that an operator performs during the run.</summary>
     public RoutineKind Routine { get; init; }
 
+    /// <summary>Whether groups lose their majority, and with it committed entries. The checkers that follow one history
+    /// of each group's log and members are off in such a run.</summary>
+    public bool LosesMajority { get; init; }
+
+    /// <summary>Whether the SQL database is emptied, or restored from an older dump.</summary>
+    public bool LosesSql { get; init; }
+
+    /// <summary>Whether the run loses a majority, the SQL database, or both.</summary>
+    public bool HasDisaster => LosesMajority || LosesSql;
+
     /// <summary>One letter for the zone of each node; empty if they have none.</summary>
     public string Zones { get; init; } = "";
 

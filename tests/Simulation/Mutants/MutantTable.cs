@@ -17,6 +17,7 @@ public static class MutantTable
         .. LoopMutants.All,
         .. KeeperMutants.All,
         .. RoutineMutants.All,
+        .. DisasterMutants.All,
         .. RecipientMutants.All,
         .. LevelMutants.All,
         .. ScheduleMutants.All,

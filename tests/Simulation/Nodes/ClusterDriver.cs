@@ -121,7 +121,8 @@ public sealed partial class ClusterDriver : IEventTarget, IClusterUnderTest
 
         if (!_keepers.TryGetValue(node, out var keeper) || keeper.Loop != node.Loop)
         {
-            _keepers[node] = keeper = new SimKeeper(_run, _plan, node, _calls, _checker);
+            var checker = _run.Swarm.LosesMajority ? null : _checker;
+            _keepers[node] = keeper = new SimKeeper(_run, node.Plan, node, _calls, checker);
         }
 
         keeper.Wake();

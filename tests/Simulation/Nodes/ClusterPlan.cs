@@ -37,6 +37,9 @@ public sealed class ClusterPlan
     /// <summary>The plan as a keeper reads it. Spare nodes are in it like nodes that have left.</summary>
     public KeeperPlan ForKeeper => _forKeeper ??= KeeperPlanOf(Target);
 
+    /// <summary>The generation of each group, by its number; a missing one is 0.</summary>
+    public IReadOnlyList<int> Generations { get; private set; } = [];
+
     /// <summary>All groups: the system's and the vnodes'.</summary>
     public IEnumerable<GroupId> Groups
     {
@@ -48,6 +51,15 @@ public sealed class ClusterPlan
                 yield return GroupId.Of(new VNodeId(vnode));
             }
         }
+    }
+
+    /// <summary>Takes over a plan from the simulated SQL database.</summary>
+    internal void Adopt(PlanContent stored)
+    {
+        _forKeeper = stored.ForKeeper();
+        (Target, Generations) = (_forKeeper.Target, stored.Generations);
+        Nodes.Clear();
+        Nodes.AddRange(stored.ListMembers());
     }
 
     /// <summary>Adds a node to the plan.</summary>

@@ -36,6 +36,10 @@ public sealed class NodeSetup(
         + (hasSmallLogs ? " --small-logs" : "") + (isRoutine ? " --routines" : "") + (hasWorkers ? " --workers" : "");
 
     /// <inheritdoc/>
+    public ISimulationSetup ForSeed(ulong seed) =>
+        seed % DisasterSetup.Every == 0 && ReplayOptions.Length == 0 ? new DisasterSetup() : this;
+
+    /// <inheritdoc/>
     public SwarmConfig Adjust(SwarmConfig drawn) => hasSmallLogs ? Swarming.WithSmallLogs(drawn)
         : isMixed || hasFiles ? drawn
         : RoutineSwarms.Adjust(drawn, isRoutine);

@@ -6,7 +6,7 @@ namespace TimeMachine.Simulation.Nodes;
 
 /// <summary>Runs the rounds of the product's <see cref="Keeper"/> in one process of a node, and carries its calls.
 /// </summary>
-internal sealed class SimKeeper(SimRun run, ClusterPlan plan, SimNode home, KeeperCalls calls, KeeperChecker checker)
+internal sealed class SimKeeper(SimRun run, ClusterPlan plan, SimNode home, KeeperCalls calls, KeeperChecker? checker)
 {
     private const long StepWaitUs = 2_000_000;
     private const long FrozenPollUs = 200_000;
@@ -92,7 +92,7 @@ internal sealed class SimKeeper(SimRun run, ClusterPlan plan, SimNode home, Keep
 
     private NodeReport Read(SimNode node, KeeperRound round)
     {
-        checker.OnRead(node, round);
+        checker?.OnRead(node, round);
         var report = node.Report();
         return report.Replicas.Any(IsUnsettled) && _draw.Chance(1, 3) ? Impatient(report) : report;
     }
@@ -115,7 +115,7 @@ internal sealed class SimKeeper(SimRun run, ClusterPlan plan, SimNode home, Keep
         }
 
         var orders = _keeper.Decide(round.Plan, admitted, new ClusterReports(round.Reports), Loop.Now);
-        checker.CheckOrders(orders, round);
+        checker?.CheckOrders(orders, round);
         run.World.Count(KeeperCounters.Retirements, orders.Retirements.Count);
         run.World.Count(KeeperCounters.Replaced, orders.Replaced.Count);
         orders.Leftovers.ForEach(leftover => calls.Send(home, NodeOf(leftover.Node), () => End(leftover)));
@@ -170,7 +170,7 @@ internal sealed class SimKeeper(SimRun run, ClusterPlan plan, SimNode home, Keep
 
         run.World.Trace($"{step.Kind} replica {step.Replica} of group {step.Group} on node {step.Node}");
         run.World.Count(NodeCounters.MembershipChanges, step.Kind == ReconcileKind.TransferLeadership ? 0 : 1);
-        checker.CheckCarried(node, step, before!.Value);
+        checker?.CheckCarried(node, step, before!.Value);
         node.Turn();
         return true;
     }
@@ -183,7 +183,7 @@ internal sealed class SimKeeper(SimRun run, ClusterPlan plan, SimNode home, Keep
         {
             run.World.Trace($"node {leftover.Node} ends replica {replica} of group {leftover.Group}");
             run.World.Count(KeeperCounters.LeftoversEnded);
-            checker.CheckNoMember(leftover with { Replica = replica!.Value });
+            checker?.CheckNoMember(leftover with { Replica = replica!.Value });
             node.Turn();
         }
     }

@@ -53,6 +53,11 @@ public sealed partial class SimNode
 
     private void OnApplied(GroupReplica replica, Entry entry, ApplyOutput output)
     {
+        if (_run.Swarm.LosesMajority)
+        {
+            return;
+        }
+
         var watch = _watches[replica.Group];
         Meter.Applied(output.Answers.Count);
         _observer.Raft.CheckSynced(watch, entry.Index);

@@ -13,6 +13,15 @@ public sealed partial class SimNode
     /// <summary>The loop of the present process, even while it is frozen; null while the node is down.</summary>
     internal NodeLoop? Loop => _loop;
 
+    /// <summary>The plan as the node knows it. Without a <see cref="SimSql"/>, all nodes share one.</summary>
+    internal ClusterPlan Plan => _plan;
+
+    /// <summary>Called before a new process opens its disk.</summary>
+    internal Action? Opening { get; set; }
+
+    /// <summary>Whether the node is kept down: each new process ends before it opens its disk.</summary>
+    internal bool IsKeptDown { get; set; }
+
     /// <summary>Whether the present process is in a planned stop.</summary>
     internal bool IsStopping => _loop is not null && _stoppingLoop == _loop;
 

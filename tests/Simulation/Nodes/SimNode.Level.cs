@@ -62,6 +62,13 @@ public sealed partial class SimNode
     private bool TryOpenLoop([NotNullWhen(true)] out NodeLoop? loop)
     {
         loop = null;
+        if (IsKeptDown)
+        {
+            Host.Die();
+            return false;
+        }
+
+        Opening?.Invoke();
         try
         {
             loop = new NodeLoop(LoopOptionsOf(), new LoopPorts

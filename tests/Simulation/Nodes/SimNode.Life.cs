@@ -139,6 +139,11 @@ public sealed partial class SimNode
         var raft = core.Engine.Find(group)!;
         Lost.Remove((group, raft.Self));
         _deletions.OnOpened(raft.Self);
+        if (_run.Swarm.LosesMajority)
+        {
+            return;
+        }
+
         var facts = new List<EntryFact>();
         for (var index = raft.Log.FirstIndex; index <= raft.Log.LastIndex; index += 1)
         {
@@ -184,7 +189,10 @@ public sealed partial class SimNode
     {
         _run.World.Count(NodeCounters.Snapshots);
         var hash = _core!.Find(snapshot.Group)!.Machine.ContentHash;
-        _observer.Raft.SnapshotInstalled(_watches[snapshot.Group], snapshot.Index, snapshot.Term, hash);
+        if (!_run.Swarm.LosesMajority)
+        {
+            _observer.Raft.SnapshotInstalled(_watches[snapshot.Group], snapshot.Index, snapshot.Term, hash);
+        }
     }
 
     /// <summary>Notes that the node is about to begin a new log.</summary>
@@ -343,6 +351,7 @@ public sealed partial class SimNode
             },
             Formation = _incarnation == 1 && !_disk!.Identity.IsFormed ? Formation : null,
             NewTag = _plan.TagOf(Host.Address, _disk!.Identity.Tag == 0 ? 1 : Host.Life + 1),
+            Generations = _plan.Generations,
             Seed = _run.World.Draws.Nodes.Next(),
         };
     }

@@ -6,6 +6,9 @@ namespace TimeMachine.Simulation.Runner;
 /// seed.</summary>
 public interface ISimulationSetup
 {
+    /// <summary>Returns the setup that runs a seed.</summary>
+    public ISimulationSetup ForSeed(ulong seed) => this;
+
     /// <summary>Returns the configuration to run in place of the one that the seed drew.</summary>
     public SwarmConfig Adjust(SwarmConfig drawn) => drawn;
 

@@ -16,6 +16,7 @@ public sealed record RunnerOptions
           --kernel                     run the kernel's own toy cluster instead of the real one
           --mixed                      begin every run with nodes of two versions; else one run in four does
           --routines                   let an operator perform a routine in every run; else one run in six has one
+          --disasters                  lose a majority or the SQL database in every run; else one run in 13 does
           --workers                    give every run pull routes and workers; else one run in four has them
           --small-logs                 use small logs, and enough jobs to fill them
           --files                      keep job stores in the product's own files, on disks in memory: slow
@@ -57,6 +58,9 @@ public sealed record RunnerOptions
     /// <summary>Whether an operator performs a routine in every run.</summary>
     public bool IsRoutine { get; init; }
 
+    /// <summary>Whether every run loses a majority or the SQL database.</summary>
+    public bool HasDisasters { get; init; }
+
     /// <summary>Whether every run has pull routes and workers.</summary>
     public bool HasWorkers { get; init; }
 
@@ -77,7 +81,7 @@ public sealed record RunnerOptions
             var name = args[i];
             var value = i + 1 < args.Count ? args[i + 1] : "";
             if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs" or "--routines"
-                or "--workers")
+                or "--workers" or "--disasters")
             {
                 options = name switch
                 {
@@ -86,6 +90,7 @@ public sealed record RunnerOptions
                     "--mixed" => options with { IsMixed = true },
                     "--small-logs" => options with { HasSmallLogs = true },
                     "--workers" => options with { HasWorkers = true },
+                    "--disasters" => options with { HasDisasters = true },
                     "--routines" => options with { IsRoutine = true },
                     _ => options with { RunsMutants = true },
                 };

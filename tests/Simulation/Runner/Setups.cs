@@ -15,8 +15,8 @@ public static class Setups
     public static ISimulationSetup For(RunnerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return options.IsKernelOnly
-            ? new ToySetup()
+        return options.IsKernelOnly ? new ToySetup()
+            : options.HasDisasters ? new Nodes.DisasterSetup()
             : new Nodes.NodeSetup(
                 options.HasFiles, options.IsMixed, options.HasSmallLogs, options.IsRoutine, options.HasWorkers);
     }

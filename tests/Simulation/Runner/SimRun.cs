@@ -21,9 +21,9 @@ public sealed class SimRun
     {
         ArgumentNullException.ThrowIfNull(world);
         ArgumentNullException.ThrowIfNull(setup);
-        _setup = setup;
+        _setup = swarm is null ? setup.ForSeed(world.Seed) : setup;
         World = world;
-        Swarm = swarm ?? setup.Adjust(Swarming.Draw(world.Draws.Swarm));
+        Swarm = swarm ?? _setup.Adjust(Swarming.Draw(world.Draws.Swarm));
         Network = new SimNetwork(world, Swarm.UsualLink);
     }
 

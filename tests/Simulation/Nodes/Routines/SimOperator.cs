@@ -224,6 +224,4 @@ internal sealed class SimOperator : IEventTarget
         var endUs = _run.World.NowUs + (milliseconds * 1_000);
         return new("some time", () => _run.World.NowUs >= endUs);
     }
-
-    private sealed record Wait(string Name, Func<bool> IsOver);
 }

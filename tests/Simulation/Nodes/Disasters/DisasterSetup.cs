@@ -1,0 +1,74 @@
+using TimeMachine.Simulation.Checkers;
+using TimeMachine.Simulation.Checkers.Jobs;
+using TimeMachine.Simulation.Faults;
+using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Runner;
+
+namespace TimeMachine.Simulation.Nodes;
+
+/// <summary>Builds a cluster that loses a majority of its disks, its SQL database, or both. Each node has its own copy
+/// of the plan. The only client is a <see cref="JobLedger"/>, because the usual checkers allow no job to be lost.
+/// </summary>
+public sealed class DisasterSetup : ISimulationSetup
+{
+    /// <summary>One ordinary seed in this many has a disaster.</summary>
+    public const int Every = 13;
+
+    private const int FaultKindCount = 5;
+    private const int SpareCount = 2;
+
+    /// <inheritdoc/>
+    public SwarmConfig Adjust(SwarmConfig drawn)
+    {
+        ArgumentNullException.ThrowIfNull(drawn);
+        var draws = new Draws(drawn.RoutineSeed, 3);
+        var losesMajority = draws.Chance(2, 3);
+        var losesSql = !losesMajority || draws.Chance(1, 3);
+        var initialCount = !losesSql && draws.Chance(1, 3) ? 5 : 3;
+        var heartbeatMs = Math.Max(drawn.HeartbeatMs, 200);
+        return drawn with
+        {
+            LosesMajority = losesMajority,
+            LosesSql = losesSql,
+            InitialNodeCount = initialCount,
+            NodeCount = initialCount + (losesSql ? SpareCount : 0),
+            HeartbeatMs = heartbeatMs,
+            ElectionMinMs = drawn.ElectionMinMs / drawn.HeartbeatMs * heartbeatMs,
+            Faults = [.. RoutineSwarms.Passing.OrderBy(_ => draws.Next()).Take(FaultKindCount).Order()],
+            Intensity = 1,
+            HerdSize = 0,
+
+            // Small segments are soon recycled, so that a node needs snapshots after an outage.
+            LogDisk = drawn.LogDisk with { SegmentBytes = 16_384, SlotsMax = 64 },
+            FaultsEndUs = 300_000_000,
+
+            // The operator ends the run earlier, unless the cluster is stuck.
+            EndUs = 1_200_000_000,
+        };
+    }
+
+    /// <inheritdoc/>
+    public IClusterUnderTest Build(SimRun run)
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        var world = run.World;
+        world.ReplayOptions = " --disasters";
+        var checks = new JobCheckOptions { CommonClock = world.CommonClock };
+        var observer = new SimObserver(world.Seed, checks, () => NodeSetup.EpochUs + world.NowUs, world.Violate);
+        var nodes = new List<SimNode>();
+        var versions = new VersionMix(run, nodes, isMixed: false);
+        for (var address = 1; address <= run.Swarm.NodeCount; address++)
+        {
+            var node = new SimNode(run, new ClusterPlan(run), observer) { Versions = versions, All = nodes };
+            var host = run.AddNode(address, node);
+            node.Attach(host, new MemoryRowDisk(new StoredReplicas(host, run.Swarm.FirstSnapshotKey), node.Meter));
+            nodes.Add(node);
+        }
+
+        nodes[..run.Swarm.InitialNodeCount].ForEach(static node => node.Host.StartAfter(0));
+        var sql = new SimSql(run, nodes);
+        var ledger = new JobLedger(run, sql.Plan);
+        world.AddChecker(new DisasterOperator(new DisasterCluster(run, nodes, sql, ledger)));
+        return new ClusterDriver(run, sql.Plan, nodes);
+    }
+}
