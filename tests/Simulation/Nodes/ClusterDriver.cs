@@ -54,6 +54,7 @@ public sealed partial class ClusterDriver : IEventTarget, IClusterUnderTest
             node.CheckClocks();
         }
 
+        _operator?.ProbeStops();
         _run.World.Schedule(_run.World.NowUs + EveryUs, this, 0);
     }
 

@@ -20,6 +20,8 @@ internal sealed class FailingRowDisk(
     /// </summary>
     public bool FailsNextSnapshot { get; set; }
 
+    public required InstallChecker Installs { get; init; }
+
     public bool IsCheckedWhenOpened => inner.IsCheckedWhenOpened;
 
     public LogIndex? DurableIndexOf(GroupId group, ReplicaId replica) => inner.DurableIndexOf(group, replica);
@@ -49,6 +51,7 @@ internal sealed class FailingRowDisk(
     public IReplicaStore Open(GroupId group, ReplicaId replica)
     {
         errors.Meet(DiskUses.Opening);
+        Installs.OnOpened(group, replica);
         return Watch(inner.Open(group, replica), group, replica);
     }
 
@@ -80,7 +83,7 @@ internal sealed class FailingRowDisk(
     public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica)
     {
         errors.Meet(DiskUses.Snapshot);
-        return new Install(this, inner.BeginInstall(group, replica), store => Watch(store, group, replica));
+        return new Install(this, inner.BeginInstall(group, replica), group, replica);
     }
 
     private Store Watch(IReplicaStore store, GroupId group, ReplicaId replica)
@@ -97,7 +100,7 @@ internal sealed class FailingRowDisk(
             errors.IsArmed = wasArmed;
         }
 
-        return new Store(this, store, index => deletions.OnDurable(group, replica, index));
+        return new Store(this, store, group, replica, index => deletions.OnDurable(group, replica, index));
     }
 
     private void Meet(DiskUses use) => errors.Meet(use);
@@ -115,7 +118,8 @@ internal sealed class FailingRowDisk(
         }
     }
 
-    private sealed class Store(FailingRowDisk disk, IReplicaStore store, Action<LogIndex> onDurable)
+    private sealed class Store(
+        FailingRowDisk disk, IReplicaStore store, GroupId group, ReplicaId replica, Action<LogIndex> onDurable)
         : IReplicaStore, IRowStore
     {
         private readonly IRowStore _rows = store.Rows;
@@ -140,8 +144,11 @@ internal sealed class FailingRowDisk(
 
         public void Delete(ReadOnlySpan<byte> key) => _rows.Delete(key);
 
-        public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes) =>
+        public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes)
+        {
+            disk.Installs.OnCheckpoint(group, replica);
             store.BeginCheckpoint(index, filter, jobBytes);
+        }
 
         public void RunCheckpoint()
         {
@@ -171,7 +178,7 @@ internal sealed class FailingRowDisk(
         }
     }
 
-    private sealed class Install(FailingRowDisk disk, IReplicaInstall install, Func<IReplicaStore, Store> watch)
+    private sealed class Install(FailingRowDisk disk, IReplicaInstall install, GroupId group, ReplicaId replica)
         : IReplicaInstall
     {
         public bool IsWhole => install.IsWhole;
@@ -186,13 +193,20 @@ internal sealed class FailingRowDisk(
                 throw new DiskUnavailableException(error.Message, error);
             }
 
-            return install.Take(part);
+            var result = install.Take(part);
+            if (install.IsWhole)
+            {
+                disk.Installs.OnWhole(group, replica);
+            }
+
+            return result;
         }
 
         public IReplicaStore? Finish()
         {
             disk.MeetMerge(DiskUses.Snapshot);
-            return install.Finish() is { } store ? watch(store) : null;
+            disk.Installs.CheckFinish(group, replica);
+            return install.Finish() is { } store ? disk.Watch(store, group, replica) : null;
         }
 
         public void Revert()

@@ -16,10 +16,15 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     private const ulong SlowCheckpointsAt = 13;
     private const ulong SlowSnapshotsAt = 11;
     private const int SlowWorkUs = 500_000;
+
+    /// <summary>Longer than a changed replica waits for its early checkpoint.</summary>
+    private const long SlowInstallUs = 30_000_000;
+
     private readonly Lane _snapshots = new();
     private readonly Lane _checkpoints = new();
     private readonly Lane _notes = new();
     private readonly List<Action> _posted = [];
+    private bool _hasSlowedInstall;
 
     /// <summary>Whether background work is running.</summary>
     public bool IsWorking { get; private set; }
@@ -42,6 +47,18 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
 
     /// <inheritdoc/>
     public void Post(Action input) => _posted.Add(input);
+
+    /// <summary>Delays the node's first installation over rows that need a checkpoint. Only runs with a disaster do
+    /// this, because the others limit the time in which a healthy group must respond.</summary>
+    public void OnSnapshotArrived(GroupId group)
+    {
+        if (run.Swarm.HasDisaster && !_hasSlowedInstall
+            && node.Core?.Find(group)?.Point.Index > node.Loop?.CheckpointOf(group))
+        {
+            run.World.Trace($"node {node.Host.Address} installs a snapshot of group {group} slowly");
+            (_hasSlowedInstall, _snapshots.EndUs) = (true, _snapshots.EndUs + SlowInstallUs);
+        }
+    }
 
     /// <summary>Completes the oldest work of a lane.</summary>
     public void End(BackgroundLane lane) => node.TryRun(() => Complete(lane));

@@ -50,6 +50,7 @@ public sealed partial class SimNode
         _deletions = new DeletionChecker((rule, text) => _run.World.Violate(rule, $"node {Id}: {text}"));
         return new(rows, Host.DiskErrors, _deletions, () => _loop is not null && !_background.IsWorking)
         {
+            Installs = new InstallChecker(_run.World.Violate, group => _background.OnSnapshotArrived(group)),
             FailsNextSnapshot = (_run.World.Seed + (ulong)Host.Address) % FailedSnapshotEvery == 0,
         };
     }

@@ -30,14 +30,24 @@ internal sealed class ProductAdvice(ClusterPlan plan, IReadOnlyList<SimNode> nod
         return filling.IsComplete && OwnReadiness.ReasonOf(loop).Length == 0;
     }
 
-    public bool MayStop(SimNode node) =>
-        StopCheck.Of(new NodeId(node.Host.Address), plan.ForKeeper, Collect(), new HashSet<NodeId>()).MayStop;
+    public bool MayStop(SimNode node) => MayStop(node, Collect());
+
+    /// <summary>Lists the running nodes that may stop, judged with the reports of all of them.</summary>
+    public List<SimNode> FindStoppable()
+    {
+        var running = nodes.Where(static node => node.Core is not null).ToList();
+        var reports = new ClusterReports(running.Select(static node => node.Report()));
+        return running.FindAll(node => MayStop(node, reports));
+    }
 
     public bool HasLeft(SimNode node) =>
         Departures.GroupsHolding(new NodeId(node.Host.Address), plan.Target.VNodeCount, Collect()).Count == 0;
 
     public bool HasAllCopies() =>
         ClusterHealth.Of(plan.ForKeeper, Collect()) is { Leaderless.Count: 0, UnderReplicated.Count: 0 };
+
+    private bool MayStop(SimNode node, ClusterReports reports) =>
+        StopCheck.Of(new NodeId(node.Host.Address), plan.ForKeeper, reports, new HashSet<NodeId>()).MayStop;
 
     /// <summary>Each process has its own, and finds the tag that an earlier one has stored on its disk.</summary>
     private NodeFilling FillingOf(SimNode node)

@@ -8,6 +8,7 @@ namespace TimeMachine.Simulation.Nodes;
 internal sealed class SimOperator : IEventTarget
 {
     private const long PollUs = 200_000;
+    private const long ProbeEveryUs = 2_000_000;
     private const string UnsafeStep = "unsafe-step";
     private static readonly Counter Finished = Counter.Reach("routines finished");
     private readonly SimRun _run;
@@ -19,6 +20,7 @@ internal sealed class SimOperator : IEventTarget
     private readonly RoutineChecker _checker;
     private readonly IEnumerator<Wait> _waits;
     private bool _isWaiting;
+    private long _probeUs;
 
     public SimOperator(
         SimRun run, ClusterPlan plan, IReadOnlyList<SimNode> nodes, ClusterDriver driver, CommittedMembers committed)
@@ -51,6 +53,22 @@ internal sealed class SimOperator : IEventTarget
         else
         {
             _run.World.Count(Finished, _driver.IsCalm ? 0 : 1);
+        }
+    }
+
+    /// <summary>Asks whether each node may stop while another is down, and stops none. A routine alone rarely asks at
+    /// such a moment.</summary>
+    public void ProbeStops()
+    {
+        if (_run.World.NowUs < _probeUs || _plan.Nodes.TrueForAll(node => _nodes[node.Value - 1].Core is not null))
+        {
+            return;
+        }
+
+        _probeUs = _run.World.NowUs + ProbeEveryUs;
+        if (_checker.IsAsPlanned())
+        {
+            _product.FindStoppable().ForEach(_checker.CheckStop);
         }
     }
 
