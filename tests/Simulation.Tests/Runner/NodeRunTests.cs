@@ -25,6 +25,17 @@ public sealed class NodeRunTests
         Assert.True(totals.Counters[RunFigures.Jobs] >= 500 * SeedCount);
     }
 
+    [Theory]
+    [InlineData(13, "jobs lost as a recovery announced")]
+    [InlineData(65, "plans repaired")]
+    public void Some_ordinary_seeds_survive_a_disaster(ulong seed, string figure)
+    {
+        var result = SeedRunner.RunOne(seed, new NodeSetup());
+
+        Assert.Empty(result.Violations);
+        Assert.True(result.Counters[CounterCatalog.All.Single(counter => counter.Name == figure)] > 0);
+    }
+
     [Fact]
     public void Ordinary_seeds_over_the_products_own_files_break_no_promise_and_run_alike()
     {
