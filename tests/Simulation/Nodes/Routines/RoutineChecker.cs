@@ -51,6 +51,10 @@ internal sealed class RoutineChecker(
                 && members.Members.ToArray().All(member => plan.Target.IsReplica(group.VNode, member.Node))));
     }
 
+    /// <summary>Returns whether no group still has a member from an earlier disk of a node.</summary>
+    public bool OwnsItsMembers(SimNode node) => plan.Groups.SelectMany(group => Newest(group).Members.ToArray())
+        .All(member => member.Node.Value != node.Host.Address || node.Identity.Owns(member.Replica));
+
     private void CheckMajorities(string rule, SimNode[] without, Func<SimNode, bool> counts)
     {
         Observe();

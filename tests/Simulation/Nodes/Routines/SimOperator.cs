@@ -68,7 +68,8 @@ internal sealed class SimOperator : IEventTarget
         _probeUs = _run.World.NowUs + ProbeEveryUs;
         if (_checker.IsAsPlanned())
         {
-            _product.FindStoppable().ForEach(_checker.CheckStop);
+            // A vote that was lost with a disk is missing whether or not its node stops.
+            _product.FindStoppable().FindAll(_checker.OwnsItsMembers).ForEach(_checker.CheckStop);
         }
     }
 
