@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
-using Microsoft.AspNetCore.Connections;
 using Orleans.Serialization.Buffers;
 using Orleans.Serialization.Session;
 
