@@ -10,7 +10,7 @@ namespace TimeMachine.Silo.Tests.Brokers;
 
 /// <summary>The sample bridge between a real node and a real broker. One test does all steps, because the broker starts
 /// slowly.</summary>
-public sealed class RabbitBridgeTests(TutorialNode node) : IClassFixture<TutorialNode>
+public sealed class RabbitBridgeTests(TutorialNode node) : IClassFixture<TutorialNode>, IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private readonly TimeMachineClient _cluster = new(new TimeMachineOptions { Urls = { $"{node.Url}" } });
@@ -36,6 +36,8 @@ public sealed class RabbitBridgeTests(TutorialNode node) : IClassFixture<Tutoria
         await _channel.QueueDeleteAsync("delayed", cancellationToken: Token);
         Assert.True(await bridge.StatusAsync() == 1, bridge.Output);
     }
+
+    public void Dispose() => _cluster.Dispose();
 
     private async Task AMessageWaitsForItsRouteAndItsTimeAsync(ChildProcess bridge)
     {
