@@ -91,5 +91,6 @@ install_test_programs() {
         echo 'not installed: postgresql'
     [ -x /usr/sbin/pgbouncer ] || has pgbouncer || apt_install pgbouncer || echo 'not installed: pgbouncer'
     [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || apt_install rabbitmq-server || echo 'not installed: rabbitmq-server'
+    [ -x /usr/sbin/nginx ] || apt_install nginx || echo 'not installed: nginx'
     python3 -c 'import setuptools' 2> /dev/null || apt_install python3-setuptools || echo 'not installed: setuptools'
 }

@@ -49,7 +49,8 @@ public static class ErrorMessages
         [ErrorCodes.Unauthorized] =
             (401, "The request needs the header 'Authorization: Bearer <key>' with a key that is known."),
         [ErrorCodes.Forbidden] = (403, "The key does not allow this request."),
-        [ErrorCodes.PathNotFound] = (404, "There is nothing at this path; /swagger shows all there is."),
+        [ErrorCodes.PathNotFound] = (404, "There is nothing at this path; /swagger shows all there is. A slash in a "
+            + "name must arrive as %2F, also through a proxy."),
         [ErrorCodes.MethodNotAllowed] = (405, "The path does not support this method."),
         [ErrorCodes.BodyTooLarge] = (413, "The body is longer than its limit."),
         [ErrorCodes.UnsupportedMediaType] = (415, "The media type or encoding of the body is not supported."),

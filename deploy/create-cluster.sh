@@ -138,4 +138,5 @@ echo "$count nodes are ready:"
 for i in "${numbers[@]}"; do
     echo "  node$i  $(rest_url "$i")  log $data/node$i/node.log"
 done
+echo "Console: $(rest_url "${numbers[0]}")/console (sign in with the content of $data/key)"
 echo "Swagger: $(rest_url "${numbers[0]}")/swagger"

@@ -28,6 +28,10 @@ internal static class SwaggerSetup
         - If no response arrives, repeat the request with the same `Idempotency-Key`: the change is made at most once.
         """;
 
+    /// <summary>Sends the page's requests to the level above it, whatever prefix a proxy adds.</summary>
+    private const string KeepPrefix = "function (request) { if (!request.loadSpec) { const url = new URL(request.url); "
+        + "request.url = new URL(`..${url.pathname}${url.search}`, location.href).href; } return request; }";
+
     public static void AddDocument(this IServiceCollection services)
     {
         services.AddEndpointsApiExplorer();
@@ -44,6 +48,7 @@ internal static class SwaggerSetup
         {
             ui.DocumentTitle = Title;
             ui.HeadContent = PageStyle.Html;
+            ui.UseRequestInterceptor(KeepPrefix);
             ui.SwaggerEndpoint($"{Name}/swagger.json", Title);
         }).Add(ExplainNotFound);
     }

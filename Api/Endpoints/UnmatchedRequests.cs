@@ -33,6 +33,14 @@ internal sealed class UnmatchedRequests(IServiceProvider services, ApiMeter mete
 
     public Task RefuseAsync(HttpContext http)
     {
+        // A browser gets the console. This is not an endpoint, because the host may have its own start page.
+        if (http.Request is { Method: "GET", Path.Value: "/" } request
+            && $"{request.Headers.Accept}".Contains("text/html", StringComparison.OrdinalIgnoreCase))
+        {
+            http.Response.Redirect("console/");
+            return Task.CompletedTask;
+        }
+
         var begun = clock.GetTimestamp();
         RequestBody.RemoveServerLimit(http);
         http.Response.WriteProblem(RefusalOf(http));

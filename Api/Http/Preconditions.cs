@@ -80,6 +80,9 @@ internal static class Preconditions
         }
 
         var trimmed = text.AsSpan().Trim();
+
+        // A proxy that compresses a response makes its tag weak. The version is still exact.
+        trimmed = trimmed is ['W', '/', .. var strong] ? strong : trimmed;
         if (trimmed is not ['"', .. var digits, '"']
             || !long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed))
         {

@@ -123,7 +123,7 @@ internal static class BadHeads
     private static IEnumerable<BadRequest> Headers =>
     [
         Header("a version without quotes", Put, "If-Match: 5\r\n", "If-Match"),
-        Header("a weak version", Put, "If-Match: W/\"5\"\r\n", "If-Match"),
+        Header("a weak version without quotes", Put, "If-Match: W/5\r\n", "If-Match"),
         Header("a version that is a word", Put, "If-Match: \"abc\"\r\n", "If-Match"),
         Header("a negative version", Put, "If-Match: \"-1\"\r\n", "If-Match"),
         Header("a version of 2^63", Put, "If-Match: \"9223372036854775808\"\r\n", "If-Match"),

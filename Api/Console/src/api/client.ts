@@ -35,7 +35,9 @@ export async function ok<T>(call: Promise<{ data?: T; error?: unknown; response:
 /** Like ok, but returns null if the object does not exist. */
 export async function okOrNull<T>(call: Parameters<typeof ok<T>>[0]): Promise<T | null> {
   const result = await call;
-  return result.response.status === 404 ? null : ok(Promise.resolve(result));
+  // A proxy's 404, or a wrong path, says nothing about the object.
+  const code = (result.error as Partial<Problem> | undefined)?.code;
+  return result.response.status === 404 && code !== undefined && code !== "E026" ? null : ok(Promise.resolve(result));
 }
 
 export const ifMatch = (version: number) => ({ "If-Match": `"${version}"` });
