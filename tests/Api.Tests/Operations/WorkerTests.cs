@@ -163,6 +163,19 @@ public sealed class WorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_failed_job_expires_without_waiting_for_its_delay()
+    {
+        await SendAsync("PUT", Job, """{"route":"work","delay_ms":60000,"expire_after_ms":5000,"meta":1}""");
+        await SettleAsync(await LeaseAsync(), "retry", ""","delay_ms":90000""");
+
+        await AdvanceAsync(4.99);
+        Assert.Empty(await PullAsync());
+        await AdvanceAsync(0.1);
+
+        Assert.Equal("expired", (string?)(await SendAsync("GET", Job))["state"]);
+    }
+
+    [Fact]
     public async Task A_dead_job_is_reported_to_the_route_of_on_dead()
     {
         await SendAsync("PATCH", Route, """{"on_dead":"alerts"}""");

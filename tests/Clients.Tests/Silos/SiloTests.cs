@@ -95,6 +95,19 @@ public sealed class SiloTests
     }
 
     [Fact]
+    public async Task A_tick_that_keeps_failing_does_not_delay_the_next_one()
+    {
+        await using var silo = await AlarmSilo.StartAsync();
+        await silo.Alarm("a").SetAsync("broken", Hour, Hour);
+        await silo.Server.AdvanceAsync(2 * Hour);
+        silo.Rings.Clear();
+
+        await silo.Server.AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        Assert.NotEmpty(silo.Rings);
+    }
+
+    [Fact]
     public async Task The_latest_missed_tick_is_made_up_and_a_failed_one_is_repeated_until_it_is_removed()
     {
         await using var silo = await AlarmSilo.StartAsync();

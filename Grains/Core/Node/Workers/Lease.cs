@@ -18,6 +18,9 @@ internal sealed class Lease
 
     public required UnixMs Due { get; init; }
 
+    /// <summary>When the job expires; 0 for never.</summary>
+    public required UnixMs ExpiresAt { get; init; }
+
     /// <summary>Counts the job's earlier attempts that failed.</summary>
     public required int FailedCount { get; init; }
 

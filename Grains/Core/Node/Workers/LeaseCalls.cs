@@ -94,7 +94,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
             Outcome = mayRetry ? OutcomeKind.Retry : OutcomeKind.Dead,
             Error = time >= lease?.TimeoutAt ? AttemptError.Timeout : AttemptError.Worker,
             Message = end.Message,
-            Due = mayRetry ? time + (end.DelayMs ?? leases.BackoffMs(lease!)) : default,
+            Due = mayRetry ? leases.RetryTimeOf(lease!, time, end.DelayMs) : default,
         };
     }
 }

@@ -55,9 +55,18 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         DurationMs = (int)Math.Clamp(time - (lease?.SentAt ?? time), 0, int.MaxValue),
     };
 
+    /// <summary>Returns when a failed job is due again. If it expires earlier, it waits only until no claim is
+    /// possible, so that it does not hold back its schedule.</summary>
+    public UnixMs RetryTimeOf(Lease lease, UnixMs time, long? delayMs)
+    {
+        var due = time + (delayMs ?? BackoffMs(lease));
+        var end = lease.ExpiresAt + node.Options.Trigger.ClaimLeadMs + 1;
+        return lease.ExpiresAt != default && end < due ? end : due;
+    }
+
     /// <summary>Draws the backoff after a failure, in ms. A job whose route is gone has none, and ends at once.
     /// </summary>
-    public long BackoffMs(Lease lease) => node.Routes.TryGet(lease.Id.Route, out var route)
+    private long BackoffMs(Lease lease) => node.Routes.TryGet(lease.Id.Route, out var route)
         ? Backoff.DelayMs(route, lease.FailedCount + 1, retryAfterMs: 0, ref _draws)
         : 0;
 
@@ -116,7 +125,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
             if (effect.Kind == JobEffectKind.Claimed && jobs.VNode.Jobs.ClaimOf(effect.Key) is { LeaseMs: > 0 } claim
                 && claim.Number == effect.Claim)
             {
-                Add(applied.Replica, claim, (effect.Salt, effect.Due, effect.FailedCount), now);
+                Add(applied.Replica, claim, (effect.Salt, effect.Due, effect.FailedCount, effect.ExpiresAt), now);
             }
             else if (effect.Kind == JobEffectKind.Settled && _leases.Count > 0
                 && _leases.TryGetValue((applied.Replica.Group, effect.Claim), out var lease))
@@ -138,7 +147,8 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         {
             if (view.IsLease)
             {
-                Add(replica, jobs.VNode.Jobs.ClaimOf(view.Key)!, (view.Salt, view.Due, view.FailedCount), now);
+                var claim = jobs.VNode.Jobs.ClaimOf(view.Key)!;
+                Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now);
             }
         }
     }
@@ -160,7 +170,8 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         }
     }
 
-    private void Add(GroupReplica replica, OpenClaim claim, (ulong Salt, UnixMs Due, int FailedCount) job, MonoMs now)
+    private void Add(
+        GroupReplica replica, OpenClaim claim, (ulong Salt, UnixMs Due, int FailedCount, UnixMs Expiry) job, MonoMs now)
     {
         var sentAt = claim.At > job.Due ? claim.At : job.Due;
         var lease = new Lease
@@ -171,6 +182,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
             Id = new LeaseId(claim.Route, claim.Version, claim.Number, job.Salt),
             Mode = claim.Mode,
             Due = job.Due,
+            ExpiresAt = job.Expiry,
             FailedCount = job.FailedCount,
             SentAt = sentAt,
             TimeoutAt = sentAt + claim.TimeoutMs,
@@ -218,7 +230,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         {
             Outcome = lease.IsAtWorker ? OutcomeKind.Retry : OutcomeKind.Postpone,
             Error = lease.IsAtWorker ? AttemptError.LeaseExpired : AttemptError.LeaderLost,
-            Due = lease.IsAtWorker ? time + BackoffMs(lease) : time,
+            Due = lease.IsAtWorker ? RetryTimeOf(lease, time, delayMs: null) : time,
         };
         Settle(lease.Group, lease, command, call: null, now, output);
     }
