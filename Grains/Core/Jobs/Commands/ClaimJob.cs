@@ -114,7 +114,7 @@ public sealed record ClaimJob : VersionCommand
             LeaseMs = LeaseMs,
             Route = row.Route,
             RowState = row.State,
-            RowCopy = vnode.Jobs.CopyOf(row),
+            RowCopy = LeaseMs > 0 ? vnode.Jobs.CopyOf(row) : null,
         };
         vnode.Jobs.PutClaim(claim, row);
         vnode.Emit(JobEffect.Of(JobEffectKind.Claimed, Key, row) with

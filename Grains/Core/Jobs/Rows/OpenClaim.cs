@@ -46,8 +46,8 @@ internal sealed record OpenClaim
     /// <summary>The state in the job's row, under which the counters have the job. It is not encoded.</summary>
     public JobState RowState { get; init; }
 
-    /// <summary>The job's row, which saves the outcome a read from disk. It is not encoded, and is null once the row or
-    /// the claim has changed.</summary>
+    /// <summary>The row of a worker's job, which saves the outcome a read from disk. It is not encoded, and is null
+    /// once the row or the claim has changed.</summary>
     public byte[]? RowCopy { get; init; }
 
     /// <summary>Returns its part of the content hash. The writer serves as a buffer.</summary>
