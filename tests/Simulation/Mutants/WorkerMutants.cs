@@ -46,7 +46,7 @@ internal static class WorkerMutants
         new("settle-ignores-the-route", "SettleLease.cs", " || row.Route != Route", "") { Rule = Forged },
         new("extend-ignores-the-salt", "Workers/Leases.cs", " && lease.Id == id ?", " ?") { Rule = Forged },
         new("late-done-ends-a-running-attempt", "SettleLease.cs",
-            "base.Apply(vnode) : lost;", "base.Apply(vnode) : (this with { Claim = open.Number }).Apply(vnode);"),
+            "ApplyTo(vnode, row) : lost;", "ApplyTo(vnode, row) : (this with { Claim = open.Number }).Apply(vnode);"),
         new("cancel-hidden-from-the-worker", "LeaseCalls.cs",
             "claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held", "LeaseStatus.Held") { Rule = "lease-cancel" },
         new("lease-renewed-after-the-timeout", "LeaseCalls.cs",
