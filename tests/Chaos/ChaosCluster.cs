@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 
 namespace TimeMachine.Chaos;
@@ -74,8 +76,11 @@ internal sealed class ChaosCluster : IDisposable
 
             await cluster.WaitReadyAsync();
             cluster.FirstStartMs = watch.ElapsedMilliseconds;
-            await cluster.WaitAsync("a share for each node", view => view.IsComplete
-                && view.Nodes.Count == options.Nodes && view.Nodes.All(static node => node.LeaderCount > 0));
+            if (options.WaitsForLeaders)
+            {
+                await cluster.WaitAsync("a share for each node", view => view.IsComplete
+                    && view.Nodes.Count == options.Nodes && view.Nodes.All(static node => node.LeaderCount > 0));
+            }
         }
         catch
         {
@@ -126,6 +131,7 @@ internal sealed class ChaosCluster : IDisposable
     private void Connect()
     {
         var options = new TimeMachineOptions { RetryFor = WaitMax, TryTimeout = TimeSpan.FromSeconds(5) };
+        options.ApiKey = _options.ApiKey;
         _nodes.ForEach(node => options.Urls.Add(node.RestUrl));
         _clients.Add(new TimeMachineClient(options));
     }
@@ -296,9 +302,18 @@ internal sealed class ChaosCluster : IDisposable
                 ["ConnectionString"] = _options.Postgres ?? $"Data Source={SqlFile}",
             },
             ["Webhooks"] = new JsonObject { ["AllowLoopback"] = true },
-            ["Api"] = new JsonObject { ["AllowAnonymous"] = true },
+            ["Api"] = _options.ApiKey is { } key
+                ? new JsonObject { ["Keys"] = new JsonArray(EntryOf(key)) }
+                : new JsonObject { ["AllowAnonymous"] = true },
             ["Node"] = _options.VNodes is { } count ? new JsonObject { ["VNodes"] = count } : [],
         },
+    };
+
+    private static JsonObject EntryOf(string key) => new()
+    {
+        ["Name"] = Id,
+        ["Sha256"] = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key))),
+        ["Scopes"] = new JsonArray("read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"),
     };
 
     private static string SiloPath()

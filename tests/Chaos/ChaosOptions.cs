@@ -60,8 +60,14 @@ internal sealed record ChaosOptions
     /// <summary>The path of <c>TimeMachine.Silo.dll</c>; null for the one that is built with this program.</summary>
     public string? Silo { get; init; }
 
+    /// <summary>The key that the nodes require; null if they allow anonymous requests.</summary>
+    public string? ApiKey { get; init; }
+
     /// <summary>More settings of each node, as arguments.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];
+
+    /// <summary>Whether the start of the cluster also waits until each node leads a vnode.</summary>
+    public bool WaitsForLeaders { get; init; } = true;
 
     /// <summary>One letter for the zone of each node; empty if they have none.</summary>
     public string Zones { get; init; } = "";

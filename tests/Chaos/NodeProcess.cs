@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.IO.Enumeration;
 using System.Runtime.InteropServices;
 
 namespace TimeMachine.Chaos;
@@ -92,6 +93,13 @@ internal sealed class NodeProcess : IDisposable
             return null;
         }
     }
+
+    /// <summary>Returns the bytes of all files in one of the node's directories, without those that disappear while
+    /// they are counted.</summary>
+    public long BytesIn(string name) => new FileSystemEnumerable<long>(
+        Path.Combine(Directory, name),
+        static (ref entry) => entry.IsDirectory ? 0 : entry.Length,
+        new EnumerationOptions { RecurseSubdirectories = true }).Sum();
 
     /// <summary>Kills the process. The supervisor restarts it.</summary>
     public void Kill()

@@ -1,8 +1,10 @@
+using System.Globalization;
 using TimeMachine.Client;
 
 namespace TimeMachine.Benchmarks.Load;
 
-/// <summary>Writes the benchmark's jobs: each has a random id of 32 characters and a meta of about 100 bytes.</summary>
+/// <summary>Writes the benchmark's jobs: each has a random id of 32 characters and a meta of about 100 bytes, which
+/// makes about 200 bytes of JSON.</summary>
 internal static class JobText
 {
     /// <summary>The paused route of jobs that are only stored.</summary>
@@ -18,6 +20,10 @@ internal static class JobText
 
     public static string MetaOf(int number) =>
         $$"""{"n":{{number}},"order":"{{NewId()}}","say":"the payment for this order is overdue"}""";
+
+    /// <summary>Returns the number that was passed to <see cref="MetaOf"/>.</summary>
+    public static int NumberOf(string meta) =>
+        int.Parse(meta.AsSpan()[(meta.IndexOf(':') + 1)..meta.IndexOf(',')], CultureInfo.InvariantCulture);
 
     public static string Of(string route, long triggerMs, int number) =>
         $$"""{"id":"{{NewId()}}","route":"{{route}}","trigger_time":{{triggerMs}},"meta":{{MetaOf(number)}}}""";

@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using TimeMachine.Benchmarks.Load.Workloads;
+
 namespace TimeMachine.Benchmarks.Load;
 
 /// <summary>Measures a cluster of processes from outside. Each round runs all workloads, so that a noisy minute affects
@@ -25,62 +28,57 @@ internal static class LoadBenchmark
 
     private static async Task<LoadReport> MeasureAsync(LoadOptions options, TextWriter progress)
     {
-        var runs = new List<(Workload Workload, WorkloadResult Result)>();
+        var results = new List<WorkloadResult>();
         foreach (var name in options.Workloads.Count > 0 ? options.Workloads : Workload.DefaultNames)
         {
-            var workload = Workload.Find(name)!;
-            if (workload.NeedsOwnCluster && options.Cluster.Count > 0)
+            if (options.Cluster.Count > 0 && Workload.Find(name) is not { NeedsOwnCluster: false })
             {
                 await progress.WriteLineAsync($"{name} is left out: it does not work with --cluster");
                 continue;
             }
 
-            runs.Add((workload, new WorkloadResult(name)));
+            results.Add(new WorkloadResult(name));
         }
 
-        var report = new LoadReport(await RunFacts.ReadAsync(), options, runs.ConvertAll(static run => run.Result));
+        if (options.WarmUpSeconds > 0)
+        {
+            // This optimizes the benchmark's own code, which would otherwise count against a cold cluster.
+            await RawLimits.PostsAsync(options);
+        }
+
+        var report = new LoadReport(await RunFacts.ReadAsync(), options, results);
         for (var round = 1; round <= options.Rounds; round++)
         {
             await progress.WriteLineAsync($"round {round} of {options.Rounds}");
-            using var target = await Target.StartAsync(options);
-            await RunRoundAsync(target, runs, progress);
-            (report with { Options = options with { Rounds = round } }).Save();
+            using var runner = new Round(options);
+            foreach (var result in results)
+            {
+                var watch = Stopwatch.StartNew();
+                await runner.RunAsync(result);
+                await progress.WriteLineAsync($"  {result.Name} took {watch.Elapsed.TotalSeconds:F0} s");
+                (report with { Options = options with { Rounds = round } }).Save();
+            }
         }
 
         return report;
     }
 
-    private static async Task RunRoundAsync(
-        Target target, List<(Workload Workload, WorkloadResult Result)> runs, TextWriter progress)
-    {
-        // Fails at once if a node cannot be reached.
-        await NodeCosts.ReadAsync(target);
-        var nowhere = new UriBuilder(Uri.UriSchemeHttp, target.Options.Listen).Uri;
-        await target.PutRouteAsync(JobText.LaterRoute, nowhere, isPaused: true);
-        var isWarm = target.Options.WarmUpSeconds == 0;
-        foreach (var (workload, result) in runs)
-        {
-            if (!isWarm && workload.Name != Workload.Idle)
-            {
-                await progress.WriteLineAsync("  warm-up");
-                result.Problems.AddRange(await WarmUpAsync(target));
-                isWarm = true;
-            }
-
-            await progress.WriteLineAsync($"  {workload.Name}");
-            await workload.RunAsync(target, result);
-        }
-    }
-
-    /// <summary>Lets the runtime optimize the code of the nodes and of the benchmark.</summary>
-    /// <returns>The problems that occurred.</returns>
-    private static async Task<List<string>> WarmUpAsync(Target target)
+    /// <summary>Lets the runtime optimize the code of the nodes and of the benchmark, once for each cluster.</summary>
+    /// <param name="target">The cluster.</param>
+    /// <param name="next">The result that gets the problems of the warm-up.</param>
+    public static async Task WarmUpAsync(Target target, WorkloadResult next)
     {
         var (seconds, result) = (target.Options.WarmUpSeconds, new WorkloadResult("warm-up"));
+        if (target.IsWarm || seconds == 0)
+        {
+            return;
+        }
+
+        target.IsWarm = true;
         await RawLimits.LivezAsync(target);
         await CreateWorkloads.CreateAsync(target, RawLimits.Clients, TimeSpan.FromSeconds(seconds / 2.0));
         await TriggerWorkloads.TriggerAsync(
             target, result, WarmUpTriggersPerSecond, WarmUpTriggersPerSecond * seconds / 2);
-        return result.Problems.ConvertAll(static problem => $"{problem} during the warm-up");
+        next.Problems.AddRange(result.Problems.Select(static problem => $"{problem} during the warm-up"));
     }
 }

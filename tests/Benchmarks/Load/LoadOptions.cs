@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using TimeMachine.Benchmarks.Load.Goals;
 
 namespace TimeMachine.Benchmarks.Load;
 
@@ -12,9 +13,14 @@ internal sealed record LoadOptions
                                 triggers-1000 triggers-5000 triggers-10000 bulk
                  only if named: triggers-RATE peak kill overload herd pending bulk-tags search
                                 schedules-second schedules-minute schedules-herd schedules-stored
-                                workers workers-backlog
-                 --seconds N    length of each measurement (10)       --rounds N    repeats; medians are shown (5)
+                                workers workers-backlog webhooks-backlog client client-512 cold steady idle-1024 size
+                 other systems: bullmq bullmq-512 bullmq-backlog pg-boss pg-boss-512 pg-boss-backlog etcd
+                 with goals:    bar, or some of its rows: bar-client bar-client-512 bar-rest bar-cold bar-workers
+                                bar-webhooks bar-steady bar-herd bar-schedules bar-idle bar-vnodes bar-kill bar-pg-boss
+                 --seconds N    length of each measurement (60)       --rounds N    repeats; medians are shown (5)
                  --warm-up N    seconds of load before a round (30)   --jobs N      for the workloads that store many
+                 --steady-seconds N  for steady (--seconds, or 600)   --schedules N for schedules-* (--jobs)
+                 --nodes N      of the own cluster, 3 to 9 (3)
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
                  --cluster URL,URL,URL  a running test cluster        --key-file FILE  its API key
@@ -25,7 +31,12 @@ internal sealed record LoadOptions
     /// <summary>The workloads to run, in this order; empty for the default ones.</summary>
     public IReadOnlyList<string> Workloads { get; init; } = [];
 
-    public int Seconds { get; init; } = 10;
+    public int Seconds { get; init; } = 60;
+
+    /// <summary>The length of the workload <c>steady</c>; null for its default.</summary>
+    public int? SteadySeconds { get; init; }
+
+    public int Nodes { get; init; } = 3;
 
     public int WarmUpSeconds { get; init; } = 30;
 
@@ -34,9 +45,15 @@ internal sealed record LoadOptions
     /// <summary>The number of jobs or schedules that a long workload stores; null for its default.</summary>
     public int? Jobs { get; init; }
 
+    /// <summary>The number of schedules that a workload stores; null for its default.</summary>
+    public int? Schedules { get => field ?? Jobs; init; }
+
+    /// <summary>The size of a backlog, and of a herd of jobs.</summary>
+    public int BacklogJobs => Jobs ?? 1_000_000;
+
     public int Kills { get; init; } = 30;
 
-    /// <summary>The REST addresses of a running cluster; empty to start three nodes for each round.</summary>
+    /// <summary>The REST addresses of a running cluster; empty to start nodes for each round.</summary>
     public IReadOnlyList<Uri> Cluster { get; init; } = [];
 
     public string? KeyFile { get; init; }
@@ -53,13 +70,14 @@ internal sealed record LoadOptions
     public static LoadOptions? Parse(IReadOnlyList<string> args)
     {
         List<string> names = [.. args.TakeWhile(static arg => !arg.StartsWith('-'))];
-        var options = new LoadOptions { Workloads = names };
+        var options = new LoadOptions { Workloads = Bar.Expand(names) };
         for (var i = names.Count; i < args.Count && options is not null; i += 2)
         {
             options = i + 1 < args.Count ? options.With(args[i], args[i + 1]) : null;
         }
 
-        return names.TrueForAll(static name => Workload.Find(name) is not null) ? options : null;
+        return options?.Workloads.All(static name => Peer.Find(name) is not null || Workload.Find(name) is not null)
+            == true ? options : null;
     }
 
     private LoadOptions? With(string name, string value)
@@ -67,7 +85,11 @@ internal sealed record LoadOptions
         var number = int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var read) ? read : -1;
         return name switch
         {
-            "--seconds" when number is >= 1 and <= 600 => this with { Seconds = number },
+            "--seconds" when number is >= 1 and <= 600 =>
+                this with { Seconds = number, SteadySeconds = SteadySeconds ?? number },
+            "--steady-seconds" when number is >= 1 and <= 7_200 => this with { SteadySeconds = number },
+            "--nodes" when number is >= 3 and <= 9 => this with { Nodes = number },
+            "--schedules" when number is >= 100 and <= 10_000_000 => this with { Schedules = number },
             "--warm-up" when number is >= 0 and <= 600 => this with { WarmUpSeconds = number },
             "--rounds" when number is >= 1 and <= 100 => this with { Rounds = number },
             "--jobs" when number is >= 1_000 and <= 100_000_000 => this with { Jobs = number },

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using TimeMachine.Benchmarks.Load.Goals;
 
 namespace TimeMachine.Benchmarks.Load;
 
@@ -17,7 +18,7 @@ internal sealed record LoadReport(RunFacts Run, LoadOptions Options, IReadOnlyLi
     {
         var cluster = Options.Cluster.Count > 0
             ? string.Join(", ", Options.Cluster)
-            : $"three nodes of {Options.Silo ?? "the same build"} on the same machine";
+            : $"{Options.Nodes} nodes of {Options.Silo ?? "the same build"} on the same machine, with a key";
         string[] lines =
         [
             $"Benchmark of commit {Run.Commit}, {Run.Date:O}. Machine: {Run.Machine}.",
@@ -33,6 +34,8 @@ internal sealed record LoadReport(RunFacts Run, LoadOptions Options, IReadOnlyLi
                 Text(figure.Values.Min()),
                 Text(figure.Values.Max())))),
             "",
+            .. Bar.ToTable(Workloads),
+            .. Workloads.SelectMany(static result => result.Notes.Select(text => $"Note: {result.Name}: {text}")),
             .. Workloads.SelectMany(static result => result.Problems.Select(text => $"FAILED: {result.Name}: {text}")),
         ];
         return string.Join('\n', lines);
@@ -50,12 +53,13 @@ internal sealed record LoadReport(RunFacts Run, LoadOptions Options, IReadOnlyLi
     }
 
     private static bool IsOfTriggers(WorkloadResult result) =>
-        result.Name == "herd" || result.Name.StartsWith(Workload.TriggersPrefix, StringComparison.Ordinal)
+        result.Name is "herd" or "steady" or "size"
+        || result.Name.StartsWith(Workload.TriggersPrefix, StringComparison.Ordinal)
         || result.Name.StartsWith("schedules-", StringComparison.Ordinal);
 
     private static string Row(string workload, string figure, string median, string lowest, string highest) =>
-        $"| {workload,-14} | {figure,-32} | {median,9} | {lowest,9} | {highest,9} |";
+        $"| {workload,-16} | {figure,-32} | {median,9} | {lowest,9} | {highest,9} |";
 
-    private static string Text(double value) =>
+    public static string Text(double value) =>
         value.ToString(value >= 100 ? "N0" : "G3", CultureInfo.InvariantCulture);
 }

@@ -17,6 +17,9 @@ internal sealed record NodeCosts(
     /// <summary>The time for which garbage collections have stopped the nodes.</summary>
     public double PauseSeconds { get; init; }
 
+    /// <summary>The counters of events that can delay jobs, by the names of their figures.</summary>
+    public Dictionary<string, double> Events { get; init; } = [];
+
     /// <summary>The context switches of all threads, without those that have ended.</summary>
     public double Switches => Threads.Count > 0 ? Threads.Values.Sum() : double.NaN;
 
@@ -35,6 +38,7 @@ internal sealed record NodeCosts(
             nodes.Max(static lines => Sum(lines, Runtime + "process_memory_working_set")))
         {
             PauseSeconds = nodes.Sum(static lines => Sum(lines, Runtime + "gc_pause_time_total")),
+            Events = EventsOf(target, [.. nodes.SelectMany(static lines => lines)]),
         };
     }
 
@@ -64,7 +68,36 @@ internal sealed record NodeCosts(
         ResidentBytesMax)
     {
         PauseSeconds = PauseSeconds - earlier.PauseSeconds,
+        Events = Events.ToDictionary(
+            static counter => counter.Key, counter => counter.Value - earlier.Events.GetValueOrDefault(counter.Key)),
     };
+
+    /// <summary>Adds up the lines of a metric for each value of its first label.</summary>
+    public static IEnumerable<(string Label, double Sum)> ByLabel(string[] lines, string metric) =>
+        from line in lines
+        where line.StartsWith(metric + "{", StringComparison.Ordinal)
+        group line by line.Split('"')[1] into series
+        orderby series.Key
+        select (series.Key, Sum([.. series], metric));
+
+    private static Dictionary<string, double> EventsOf(Target target, string[] lines)
+    {
+        (string, double)[] events =
+        [
+            ("checkpoints", target.Stores?.CheckpointCount ?? double.NaN),
+            ("merges", target.Stores?.MergeCount ?? double.NaN),
+            .. ByLabel(lines, Runtime + "gc_collections_total").Select(static one => ($"GCs of {one.Label}", one.Sum)),
+            ("GC pauses, ms", 1_000 * Sum(lines, Runtime + "gc_pause_time_total")),
+            ("compiling, ms", 1_000 * Sum(lines, Runtime + "jit_compilation_time_total")),
+            .. ByLabel(lines, "timemachine_slow_turns_total")
+                .Select(static one => ($"slow turns: {one.Label}", one.Sum)),
+            .. ByLabel(lines, "timemachine_slow_turn_seconds_total")
+                .Select(static one => ($"slow turns: {one.Label}, ms", 1_000 * one.Sum)),
+            ("benchmark's CPU, ms", Environment.CpuUsage.TotalTime.TotalMilliseconds),
+            ("benchmark's GC pauses, ms", GC.GetTotalPauseDuration().TotalMilliseconds),
+        ];
+        return events.ToDictionary();
+    }
 
     private static double Sum(string[] lines, string prefix) => lines
         .Where(line => line.StartsWith(prefix, StringComparison.Ordinal))

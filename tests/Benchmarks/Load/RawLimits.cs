@@ -14,17 +14,17 @@ internal static class RawLimits
     public static async Task<double> LivezAsync(Target target)
     {
         using var clients = target.Connect(Clients);
-        return (await Loops.ClosedAsync(clients, LengthOf(target), static client => client.SendAsync("GET /livez")))
-            .PerSecond;
+        var length = LengthOf(target.Options);
+        return (await Loops.ClosedAsync(clients, length, static client => client.SendAsync("GET /livez"))).PerSecond;
     }
 
     /// <summary>Returns how many requests per second the recipient accepts from the benchmark itself.</summary>
-    public static async Task<double> PostsAsync(Target target)
+    public static async Task<double> PostsAsync(LoadOptions options)
     {
-        using var recipient = new Recipient(target.Options.Listen, 0);
+        using var recipient = new Recipient(options.Listen, 0);
         using var clients = new RawConnections([recipient.Url], null, Clients);
         var meta = JobText.MetaOf(0);
-        return (await Loops.ClosedAsync(clients, LengthOf(target), client => client.SendAsync("POST /", meta)))
+        return (await Loops.ClosedAsync(clients, LengthOf(options), client => client.SendAsync("POST /", meta)))
             .PerSecond;
     }
 
@@ -47,9 +47,9 @@ internal static class RawLimits
             file.Write(count++ % BlockCount * BlockBytes, block);
             file.Sync();
         }
-        while (watch.Elapsed < LengthOf(target) / 2);
+        while (watch.Elapsed < LengthOf(target.Options) / 2);
         return count / watch.Elapsed.TotalSeconds;
     }
 
-    private static TimeSpan LengthOf(Target target) => TimeSpan.FromSeconds(Math.Min(2, target.Options.Seconds / 3.0));
+    private static TimeSpan LengthOf(LoadOptions options) => TimeSpan.FromSeconds(Math.Min(2, options.Seconds / 3.0));
 }

@@ -34,6 +34,15 @@ internal sealed class Recipient : IDisposable
     /// <summary>The time from each job's trigger time to its first request.</summary>
     public Latencies Lateness { get; } = new();
 
+    /// <summary>The recipient of a herd that is sent at the same time; null if there is none.</summary>
+    public Recipient? Herd { get; set; }
+
+    /// <summary>The lateness of those jobs that were due before the last job of the herd arrived.</summary>
+    public Latencies LatenessBesideHerd { get; } = new();
+
+    /// <summary>When the latest job arrived, in ms since 1970.</summary>
+    public long LastArrivalMs { get; private set; }
+
     public int EarlyCount { get; private set; }
 
     public int RepeatCount { get; private set; }
@@ -109,6 +118,12 @@ internal sealed class Recipient : IDisposable
 
             _arrived[index] = true;
             EarlyCount += lateness < TimeSpan.Zero ? 1 : 0;
+            LastArrivalMs = now.ToUnixTimeMilliseconds();
+            if (Herd is { } herd && (herd.MissingCount > 0 || dueMs <= herd.LastArrivalMs))
+            {
+                LatenessBesideHerd.Record(lateness);
+            }
+
             Lateness.Record(lateness);
         }
     }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using TimeMachine.Chaos;
 using TimeMachine.Client;
 
@@ -12,22 +13,28 @@ internal sealed class Target : IDisposable
     public const string CreateMany = $"{Create}/batch";
     public const int BatchJobs = 1_000;
     public const int BatchClients = 6;
+    private const int KeyLength = 48;
     private readonly HttpClient _http = new();
-    private readonly string? _key;
 
-    private Target(LoadOptions options, ChaosCluster? own, string directory)
+    private Target(LoadOptions options, ChaosCluster? own, string directory, string? key)
     {
-        (Options, Own, Directory) = (options, own, directory);
+        (Options, Own, Directory, Key) = (options, own, directory, key);
+        Stores = own is null ? null : new StoreWatcher(directory);
         Urls = own is null ? options.Cluster : [.. own.Nodes.Select(static node => new Uri(node.RestUrl))];
-
-        // The file has the key alone, or a whole Authorization header.
-        _key = options.KeyFile is { } file ? File.ReadAllText(file).Trim().Split(' ')[^1] : null;
-        var settings = new TimeMachineOptions { ApiKey = _key, Database = Database, RetryFor = Loops.Patience };
+        var settings = new TimeMachineOptions { ApiKey = Key, Database = Database, RetryFor = Loops.Patience };
         Urls.ToList().ForEach(url => settings.Urls.Add(url.AbsoluteUri));
         Client = new TimeMachineClient(settings);
     }
 
     public TimeMachineClient Client { get; }
+
+    public string? Key { get; }
+
+    /// <summary>Counts the checkpoints and merges of the own cluster; null with <c>--cluster</c>.</summary>
+    public StoreWatcher? Stores { get; }
+
+    /// <summary>Whether the warm-up has run.</summary>
+    public bool IsWarm { get; set; }
 
     public LoadOptions Options { get; }
 
@@ -42,16 +49,36 @@ internal sealed class Target : IDisposable
     /// <summary>The length of a measurement.</summary>
     public TimeSpan Length => TimeSpan.FromSeconds(Options.Seconds);
 
-    /// <summary>Starts three nodes on empty disks, unless the options name a cluster.</summary>
-    public static async Task<Target> StartAsync(LoadOptions options)
+    /// <summary>The length of another warm-up, for code that the common one does not run.</summary>
+    public TimeSpan ExtraWarmUp => TimeSpan.FromSeconds(Options.WarmUpSeconds / 3.0);
+
+    /// <summary>Starts nodes that require a key on empty disks, unless the options name a cluster.</summary>
+    /// <param name="options">The command line.</param>
+    /// <param name="adapt">Changes the usual options of the nodes; null to keep them.</param>
+    public static async Task<Target> StartAsync(LoadOptions options, Func<ChaosOptions, ChaosOptions>? adapt)
     {
         var directory = System.IO.Directory.CreateTempSubdirectory("time-machine-load-").FullName;
-        var nodes = new ChaosOptions { Directory = directory, FirstPort = options.FirstPort, Silo = options.Silo };
-        return new Target(options, options.Cluster.Count > 0 ? null : await ChaosCluster.StartAsync(nodes), directory);
+        if (options.Cluster.Count > 0)
+        {
+            // The file has the key alone, or a whole Authorization header.
+            var key = options.KeyFile is { } file ? (await File.ReadAllTextAsync(file)).Trim().Split(' ')[^1] : null;
+            return new Target(options, null, directory, key);
+        }
+
+        var nodes = new ChaosOptions
+        {
+            Directory = directory,
+            FirstPort = options.FirstPort,
+            Silo = options.Silo,
+            Nodes = options.Nodes,
+            ApiKey = RandomNumberGenerator.GetHexString(KeyLength),
+        };
+        var own = await ChaosCluster.StartAsync(adapt?.Invoke(nodes) ?? nodes);
+        return new Target(options, own, directory, nodes.ApiKey);
     }
 
     /// <summary>Returns clients that are spread evenly over the nodes.</summary>
-    public RawConnections Connect(int count) => new(Urls, _key, count);
+    public RawConnections Connect(int count) => new(Urls, Key, count);
 
     public async Task<string[]> ReadMetricsAsync(Uri node) =>
         (await _http.GetStringAsync(new Uri(node, "/metrics"))).Split('\n');
@@ -72,6 +99,7 @@ internal sealed class Target : IDisposable
     {
         Client.Dispose();
         _http.Dispose();
+        Stores?.Dispose();
         Own?.Dispose();
         System.IO.Directory.Delete(Directory, recursive: true);
     }

@@ -1,4 +1,6 @@
 using System.Globalization;
+using TimeMachine.Benchmarks.Load.Workloads;
+using TimeMachine.Chaos;
 
 namespace TimeMachine.Benchmarks.Load;
 
@@ -12,11 +14,26 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
 
     private static readonly Workload[] Named =
     [
-        new(Idle, CreateWorkloads.IdleAsync),
+        new(Idle, CreateWorkloads.IdleAsync) { NeedsWarmUp = false },
+        new("idle-1024", CreateWorkloads.IdleAsync)
+        {
+            NeedsWarmUp = false,
+            NewCluster = static nodes => nodes with { VNodes = 1_024 },
+            EndsCluster = true,
+        },
+        new("cold", CreateWorkloads.ColdAsync)
+        {
+            NeedsWarmUp = false,
+            NewCluster = static nodes => nodes with { WaitsForLeaders = false },
+        },
+        new("size", SizeWorkload.RunAsync) { NewCluster = SizeWorkload.OneNode, EndsCluster = true },
+        new("steady", SteadyWorkload.RunAsync),
+        new("webhooks-backlog", TriggerWorkloads.BacklogAsync),
         new("create-one", CreateWorkloads.OneClientAsync),
         new("create", CreateWorkloads.ManyClientsAsync),
         new("create-open", CreateWorkloads.OpenAsync),
-        new("client", CreateWorkloads.ClientAsync),
+        new("client", static (target, result) => CreateWorkloads.ClientAsync(target, result, 64)),
+        new("client-512", static (target, result) => CreateWorkloads.ClientAsync(target, result, 512)),
         new("orleans", CreateWorkloads.OrleansAsync) { NeedsOwnCluster = true },
         new("bulk", CreateWorkloads.BulkAsync),
         new("bulk-tags", CreateWorkloads.TaggedAsync),
@@ -41,7 +58,15 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
     ];
 
     /// <summary>Whether it needs more of the nodes than their REST addresses.</summary>
-    public bool NeedsOwnCluster { get; init; }
+    public bool NeedsOwnCluster { get => field || NewCluster is not null; init; }
+
+    public bool NeedsWarmUp { get; init; } = true;
+
+    /// <summary>Returns the options of the new cluster that it needs; null if the present cluster will do.</summary>
+    public Func<ChaosOptions, ChaosOptions>? NewCluster { get; init; }
+
+    /// <summary>Whether its cluster is unfit for the following workloads.</summary>
+    public bool EndsCluster { get; init; }
 
     /// <summary>Returns the workload with a name; null if there is none.</summary>
     public static Workload? Find(string name) => name.StartsWith(TriggersPrefix, StringComparison.Ordinal)

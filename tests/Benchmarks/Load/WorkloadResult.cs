@@ -12,6 +12,9 @@ internal sealed class WorkloadResult(string name)
     /// <summary>Broken promises and failed requests. Any of them makes the benchmark fail.</summary>
     public List<string> Problems { get; } = [];
 
+    /// <summary>Remarks for the reader, such as the version of a peer or the reason why it was skipped.</summary>
+    public SortedSet<string> Notes { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The latencies, or the lateness, of all rounds together.</summary>
     [JsonIgnore]
     public Latencies Times { get; } = new();
@@ -56,6 +59,15 @@ internal sealed class WorkloadResult(string name)
         Add("context switches per job", costs.Switches / jobCount);
         Add("allocated bytes per job", costs.AllocatedBytes / jobCount);
         Add("GC pauses per job, us", costs.PauseSeconds * TimeSpan.MicrosecondsPerSecond / jobCount);
+        AddEvents(costs);
+    }
+
+    public void AddEvents(NodeCosts costs)
+    {
+        foreach (var (figure, growth) in costs.Events)
+        {
+            Add(figure, growth);
+        }
     }
 
     public void AddMemory(NodeCosts costs) =>

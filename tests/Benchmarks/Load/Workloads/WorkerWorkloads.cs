@@ -1,16 +1,15 @@
 using System.Diagnostics;
-using System.Globalization;
 using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 
-namespace TimeMachine.Benchmarks.Load;
+namespace TimeMachine.Benchmarks.Load.Workloads;
 
 /// <summary>The workloads in which three .NET workers with an empty handler run the jobs of a pull route.</summary>
 internal static class WorkerWorkloads
 {
     private const string Route = "work";
     private const int PerSecond = 1_000;
-    private const int BacklogJobs = 1_000_000;
+    private const int WarmUpJobsPerSecond = 2_000;
     private const int WorkerCount = 3;
 
     /// <summary>The common warm-up runs no code of workers, so this workload has another one of the same length.
@@ -29,7 +28,18 @@ internal static class WorkerWorkloads
 
     public static async Task BacklogAsync(Target target, WorkloadResult result)
     {
-        var count = target.Options.Jobs ?? BacklogJobs;
+        if (target.Options.WarmUpSeconds > 0)
+        {
+            var warmUp = new WorkloadResult("warm-up");
+            await RunBacklogAsync(target, warmUp, WarmUpJobsPerSecond * target.Options.WarmUpSeconds);
+            result.Problems.AddRange(warmUp.Problems);
+        }
+
+        await RunBacklogAsync(target, result, target.Options.BacklogJobs);
+    }
+
+    private static async Task RunBacklogAsync(Target target, WorkloadResult result, int count)
+    {
         await StoreAsync(target, count, static _ => JobText.NowMs);
         var watch = Stopwatch.StartNew();
         await WorkAsync(target, result, count, slotCount: 1_000, onLast: watch.Stop);
@@ -44,11 +54,10 @@ internal static class WorkerWorkloads
         result.AddTimes(await WorkAsync(target, result, count, slotCount: 64));
     }
 
-    /// <summary>A job's meta is only its number.</summary>
     private static async Task StoreAsync(Target target, int count, Func<int, long> dueMsOf)
     {
         await target.Client.Routes().PutAsync(Route, RouteSpec.ForWorkers);
-        await target.StoreAsync(count, i => JobText.SpecOf(Route, dueMsOf(i), i) with { Meta = $"{i}" });
+        await target.StoreAsync(count, i => JobText.SpecOf(Route, dueMsOf(i), i));
     }
 
     private static async Task<Latencies> WorkAsync(
@@ -56,7 +65,7 @@ internal static class WorkerWorkloads
     {
         var (lateness, seen) = (new Latencies(), new bool[count]);
         var (leftCount, earlyCount, repeatCount) = (count, 0, 0);
-        using var stop = new CancellationTokenSource(Loops.Patience);
+        using var stop = new CancellationTokenSource(target.Length + Loops.Patience);
         var before = await NodeCosts.ReadAsync(target);
         await Task.WhenAll(Enumerable.Range(0, WorkerCount).Select(_ =>
             target.Client.Worker(Route, new WorkerOptions { Slots = slotCount }).RunAsync(HandleAsync, stop.Token)));
@@ -68,7 +77,7 @@ internal static class WorkerWorkloads
 
         async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
         {
-            if (Interlocked.Exchange(ref seen[int.Parse(job.Meta, CultureInfo.InvariantCulture)], true))
+            if (Interlocked.Exchange(ref seen[JobText.NumberOf(job.Meta)], true))
             {
                 Interlocked.Increment(ref repeatCount);
                 return JobResult.Done;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using TimeMachine.Client;
 
-namespace TimeMachine.Benchmarks.Load;
+namespace TimeMachine.Benchmarks.Load.Workloads;
 
 /// <summary>The workloads in which schedules create the jobs.</summary>
 internal static class ScheduleWorkloads
@@ -16,12 +16,12 @@ internal static class ScheduleWorkloads
     private static readonly string[] Zones = ["Europe/Berlin", "America/New_York", "Asia/Tokyo", "Australia/Sydney"];
 
     public static Task EverySecondAsync(Target target, WorkloadResult result) =>
-        MeasureEverySecondAsync(target, result, target.Options.Jobs ?? EverySecondCount);
+        MeasureEverySecondAsync(target, result, target.Options.Schedules ?? EverySecondCount);
 
     /// <summary>Measures schedules that run every second, beside very many that run once a day.</summary>
     public static async Task StoredAsync(Target target, WorkloadResult result)
     {
-        var (count, watch) = (target.Options.Jobs ?? StoredCount, Stopwatch.StartNew());
+        var (count, watch) = (target.Options.Schedules ?? StoredCount, Stopwatch.StartNew());
         await PutAsync(target, count, static i => SpecOf(JobText.LaterRoute, i) with
         {
             Cron = $"{i % 60} {i % MinutesPerDay / 60} * * *",
@@ -36,7 +36,7 @@ internal static class ScheduleWorkloads
     /// <summary>Measures schedules with the same time, which jitter spreads over a minute.</summary>
     public static async Task SameMinuteAsync(Target target, WorkloadResult result)
     {
-        var count = target.Options.Jobs ?? SameMinuteCount;
+        var count = target.Options.Schedules ?? SameMinuteCount;
         var firstMs = await ChooseStartAsync(target, count);
         using var recipient = await PutSameTimeAsync(target, firstMs, count, TimeSpan.FromMinutes(1));
         await MeasureAsync(target, result, firstMs, recipient);
@@ -45,17 +45,13 @@ internal static class ScheduleWorkloads
     /// <summary>Measures the schedules of a healthy route, while very many of another are due at one instant.</summary>
     public static async Task HerdAsync(Target target, WorkloadResult result)
     {
-        var count = target.Options.Jobs ?? SameMinuteCount;
+        var count = target.Options.Schedules ?? SameMinuteCount;
         var firstMs = await ChooseStartAsync(target, count + HealthyCount);
         using var herd = await PutSameTimeAsync(target, firstMs, count, TimeSpan.Zero);
 
         // A schedule with the herd's database and instant would be a part of the herd.
         using var healthy = await PutEverySecondAsync(target, firstMs + 1, HealthyCount);
-        await TriggerWorkloads.WaitForStartAsync(result, firstMs);
-        await TriggerWorkloads.FinishAsync(result, healthy);
-        await TriggerWorkloads.FinishAsync(result, herd);
-        result.AddTimes(healthy.Lateness);
-        result.Add("latest job of the herd, ms", herd.Lateness.MsAt(100));
+        await TriggerWorkloads.MeasureHerdAsync(target, result, firstMs, herd, healthy);
     }
 
     private static async Task MeasureEverySecondAsync(Target target, WorkloadResult result, int count)

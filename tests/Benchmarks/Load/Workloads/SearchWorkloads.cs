@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 
-namespace TimeMachine.Benchmarks.Load;
+namespace TimeMachine.Benchmarks.Load.Workloads;
 
 /// <summary>Measures an operator's questions and a bulk operation in a large database.</summary>
 internal static class SearchWorkloads

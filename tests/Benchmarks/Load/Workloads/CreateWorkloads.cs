@@ -7,11 +7,12 @@ using Orleans.Configuration;
 using TimeMachine.Chaos;
 using TimeMachine.Grains.Interfaces;
 
-namespace TimeMachine.Benchmarks.Load;
+namespace TimeMachine.Benchmarks.Load.Workloads;
 
 /// <summary>The workloads in which no job is due.</summary>
 internal static class CreateWorkloads
 {
+    private const int ColdSeconds = 10;
     private const int OpenPerSecond = 2_000;
     private const int OpenClients = 256;
     private const int OverloadClients = 6_000;
@@ -27,7 +28,19 @@ internal static class CreateWorkloads
         var costs = (await NodeCosts.ReadAsync(target)).Since(before);
         result.Add("CPU of all nodes, % of a core", 100 * costs.CpuSeconds / watch.Elapsed.TotalSeconds);
         result.Add("context switches/s", costs.Switches / watch.Elapsed.TotalSeconds);
+        result.AddEvents(costs);
         result.AddMemory(costs);
+    }
+
+    /// <summary>Compares the first ten seconds of a new cluster with ten seconds after the warm-up.</summary>
+    public static async Task ColdAsync(Target target, WorkloadResult result)
+    {
+        var length = TimeSpan.FromSeconds(Math.Min(ColdSeconds, target.Options.Seconds));
+        var rate = await MeasureAsync(target, result, () => CreateAsync(target, RawLimits.Clients, length));
+        await LoadBenchmark.WarmUpAsync(target, result);
+        var warm = await CreateAsync(target, RawLimits.Clients, length);
+        result.ExpectNone(warm.FailedCount + warm.RefusedCount, "requests were not served");
+        result.AddRatio(rate, "warm creates", warm.PerSecond);
     }
 
     public static async Task OneClientAsync(Target target, WorkloadResult result)
@@ -50,12 +63,12 @@ internal static class CreateWorkloads
         await MeasureAsync(target, result, () => Loops.OpenAsync(clients, target.Length, OpenPerSecond, CreateAsync));
     }
 
-    public static async Task ClientAsync(Target target, WorkloadResult result)
+    public static async Task ClientAsync(Target target, WorkloadResult result, int callerCount)
     {
-        var callers = Enumerable.Repeat(target.Client.Jobs(Target.Collection), RawLimits.Clients).ToList();
+        var callers = Enumerable.Repeat(target.Client.Jobs(Target.Collection), callerCount).ToList();
+        await Loops.ClosedAsync(callers, target.ExtraWarmUp, CreateAsync);
         var livez = await RawLimits.LivezAsync(target);
-        var rate = await MeasureAsync(target, result, () => Loops.ClosedAsync(callers, target.Length, async jobs =>
-            (await jobs.CreateAsync(JobText.LaterSpec())).IsCreated ? 201 : 200));
+        var rate = await MeasureAsync(target, result, () => Loops.ClosedAsync(callers, target.Length, CreateAsync));
         result.AddRatio(rate, "livez", livez);
     }
 
@@ -65,12 +78,13 @@ internal static class CreateWorkloads
         builder.UseOrleansClient(client => client
             .UseStaticClustering([.. target.Urls.Select(
                 static url => new IPEndPoint(IPAddress.Loopback, url.Port + ChaosCluster.GatewayPortOffset))])
+            .UseApiKey(target.Key!)
             .Configure<ClusterOptions>(ids => (ids.ClusterId, ids.ServiceId) = (ChaosCluster.Id, "timemachine")));
         using var host = builder.Build();
         await host.StartAsync();
         var jobs = host.Services.GetRequiredService<IClusterClient>().Jobs(Target.Database, Target.Collection);
         var callers = Enumerable.Repeat(jobs, RawLimits.Clients).ToList();
-        await Loops.ClosedAsync(callers, TimeSpan.FromSeconds(target.Options.WarmUpSeconds / 3.0), CreateAsync);
+        await Loops.ClosedAsync(callers, target.ExtraWarmUp, CreateAsync);
         var livez = await RawLimits.LivezAsync(target);
         var rate = await MeasureAsync(target, result, () => Loops.ClosedAsync(callers, target.Length, CreateAsync));
         result.AddRatio(rate, "livez", livez);
@@ -142,6 +156,9 @@ internal static class CreateWorkloads
     }
 
     private static ValueTask<int> CreateAsync(RawConnection client) => client.SendAsync(Target.Create, JobText.Later());
+
+    private static async ValueTask<int> CreateAsync(Client.JobsClient jobs) =>
+        (await jobs.CreateAsync(JobText.LaterSpec())).IsCreated ? 201 : 200;
 
     private static async ValueTask<int> CreateAsync(IJobsGrain jobs)
     {

@@ -1,14 +1,13 @@
 using System.Diagnostics;
 using TimeMachine.Chaos;
 
-namespace TimeMachine.Benchmarks.Load;
+namespace TimeMachine.Benchmarks.Load.Workloads;
 
 /// <summary>The workloads in which jobs are due. All jobs are stored before the first one is due.</summary>
 internal static class TriggerWorkloads
 {
     private const int UsualPerSecond = 1_000;
     private const int HealthyPerSecond = 100;
-    private const int HerdJobs = 1_000_000;
     private const int PeakLateMsMax = 100;
     private const int PeakSteps = 5;
     private const int KillSeconds = 4;
@@ -26,7 +25,7 @@ internal static class TriggerWorkloads
     /// <summary>Finds the highest rate with a p99 lateness of at most 100 ms, by bisection.</summary>
     public static async Task PeakAsync(Target target, WorkloadResult result)
     {
-        var posts = await RawLimits.PostsAsync(target);
+        var posts = await RawLimits.PostsAsync(target.Options);
         var (held, missed) = (0, (int)(posts / 2));
         for (var step = 0; step < PeakSteps; step++)
         {
@@ -43,15 +42,41 @@ internal static class TriggerWorkloads
     /// <summary>Measures a healthy route while very many jobs of another one become due within a second.</summary>
     public static async Task HerdAsync(Target target, WorkloadResult result)
     {
-        var (herdCount, healthyCount) = (target.Options.Jobs ?? HerdJobs, HealthyPerSecond * target.Options.Seconds);
+        var (herdCount, healthyCount) = (target.Options.BacklogJobs, HealthyPerSecond * target.Options.Seconds);
         var firstMs = await ChooseStartAsync(target, herdCount + healthyCount);
         using var herd = await StoreAsync(target, "herd", firstMs, herdCount, herdCount);
         using var healthy = await StoreAsync(target, "due", firstMs, HealthyPerSecond, healthyCount);
+        await MeasureHerdAsync(target, result, firstMs, herd, healthy);
+    }
+
+    public static async Task MeasureHerdAsync(
+        Target target, WorkloadResult result, long firstMs, Recipient herd, Recipient healthy)
+    {
+        healthy.Herd = herd;
         await WaitForStartAsync(result, firstMs);
+        var before = await NodeCosts.ReadAsync(target);
         await FinishAsync(result, healthy);
         await FinishAsync(result, herd);
         result.AddTimes(healthy.Lateness);
+        result.Add("p99 during the herd, ms", healthy.LatenessBesideHerd.MsAt(99));
         result.Add("latest job of the herd, ms", herd.Lateness.MsAt(100));
+        result.AddCosts((await NodeCosts.ReadAsync(target)).Since(before), herd.Lateness.Count);
+    }
+
+    /// <summary>Measures how fast the due jobs of a paused route are sent once it is resumed.</summary>
+    public static async Task BacklogAsync(Target target, WorkloadResult result)
+    {
+        const string Route = "backlog";
+        var count = target.Options.BacklogJobs;
+        using var recipient = new Recipient(target.Options.Listen, count);
+        await target.PutRouteAsync(Route, recipient.Url, isPaused: true);
+        await target.StoreAsync(count, static i => JobText.SpecOf(Route, JobText.NowMs, i + 1));
+        result.ExpectNone(recipient.Lateness.Count, "jobs of a paused route arrived");
+        var (before, resumedMs) = (await NodeCosts.ReadAsync(target), JobText.NowMs);
+        await target.PutRouteAsync(Route, recipient.Url);
+        await FinishAsync(result, recipient);
+        result.Add("jobs/s", 1_000.0 * recipient.Lateness.Count / (recipient.LastArrivalMs - resumedMs));
+        result.AddCosts((await NodeCosts.ReadAsync(target)).Since(before), count);
     }
 
     public static async Task KillAsync(Target target, WorkloadResult result)
@@ -106,6 +131,8 @@ internal static class TriggerWorkloads
     /// <summary>Waits until shortly before the first job is due, so that the costs include its claim.</summary>
     public static Task WaitForStartAsync(WorkloadResult result, long firstMs)
     {
+        // The garbage of the preparation must not pause the recipient later.
+        GC.Collect();
         var leftMs = firstMs - JobText.NowMs;
         if (leftMs < 0)
         {
