@@ -20,6 +20,15 @@ internal sealed record ChaosOptions
     /// <summary>How long the load lasts in each run, in seconds: 10 to 86,400.</summary>
     public int Seconds { get; init; } = 60;
 
+    /// <summary>How long the run <c>soak</c> lasts, in seconds. The option <c>--seconds</c> sets it, too.</summary>
+    public int SoakSeconds { get; init; } = 7_200;
+
+    /// <summary>The time from one fault to the next in the run <c>soak</c>, in seconds: 5 to 86,400.</summary>
+    public int FaultSeconds { get; init; } = 300;
+
+    /// <summary>Chooses the faults of the run <c>soak</c>.</summary>
+    public int Seed { get; init; } = 1;
+
     /// <summary>How long the database is down in the run <c>sql</c>, in seconds.</summary>
     public int SqlSeconds { get; init; } = 60;
 
@@ -107,7 +116,10 @@ internal sealed record ChaosOptions
             "--nodes" when isNumber && number is >= 3 and <= 9 => this with { Nodes = number },
             "--triggers" when isNumber && number is >= 1 and <= 100_000 => this with { TriggersPerSecond = number },
             "--creates" when isNumber && number is >= 1 and <= 100_000 => this with { CreatesPerSecond = number },
-            "--seconds" when isNumber && number is >= 10 and <= 86_400 => this with { Seconds = number },
+            "--seconds" when isNumber && number is >= 10 and <= 86_400 =>
+                this with { Seconds = number, SoakSeconds = number },
+            "--fault-seconds" when isNumber && number is >= 5 and <= 86_400 => this with { FaultSeconds = number },
+            "--seed" when isNumber => this with { Seed = number },
             "--sql-seconds" when isNumber && number is >= 1 and <= 3_600 => this with { SqlSeconds = number },
             "--jobs" when isNumber && number is >= 10 and <= 1_000_000 => this with { Jobs = number },
             "--away-seconds" when isNumber && number is >= 2 and <= 86_400 => this with { AwaySeconds = number },

@@ -32,6 +32,9 @@ internal sealed class Lateness
            select lateMs,
     ]);
 
+    /// <summary>Collects measured values, in ms.</summary>
+    public static Lateness OfMs(IEnumerable<long> lateMs) => new([.. lateMs.Order()]);
+
     /// <inheritdoc/>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"late p50 {P50Ms} p99 {P99Ms} max {MaxMs} ms");

@@ -3,7 +3,7 @@ using TimeMachine.Chaos;
 const string Usage = """
     dotnet run -c Release --project tests/Chaos -- [RUN]...
         [--nodes N] [--triggers N] [--creates N] [--seconds N] [--sql-seconds N] [--away-seconds N] [--jobs N]
-        [--gap-ms N] [--late-ms N] [--rate-min N] [--first-port P] [--directory D]
+        [--gap-ms N] [--late-ms N] [--rate-min N] [--first-port P] [--directory D] [--fault-seconds N] [--seed N]
         [--silo PATH/TimeMachine.Silo.dll] [--older-silo PATH/TimeMachine.Silo.dll]
         [--postgres CONNECTION --sql-stop COMMAND --sql-start COMMAND]
     Starts a cluster of processes on this machine, puts it under load (1,000 triggers and 500 creates a second), and
@@ -48,7 +48,9 @@ const string Usage = """
     Or it runs
       import   tm job import of 1,000,000 jobs (--jobs) and of a tenth of them on one node, and compares its memory
       manual   each tm and curl command of the user manual, in a cluster of the scripts on ports 22000 to 22999
-    All but none if none is named.
+      soak     two hours (--seconds) of --creates, workers and 100 schedules (--jobs), with a fault every five minutes
+               (--fault-seconds, --seed). Memory, descriptors, disk and lateness must be flat in the second half (Linux)
+    Without a name, all runs but none and soak are performed.
     """;
 
 var names = args.TakeWhile(Runs.All.ContainsKey).Distinct().ToList();
@@ -59,7 +61,7 @@ if (ChaosOptions.Parse(args[args.TakeWhile(Runs.All.ContainsKey).Count()..]) is 
 }
 
 var areGood = true;
-foreach (var name in names.Count > 0 ? names : [.. Runs.All.Keys.Where(static name => name != "none")])
+foreach (var name in names.Count > 0 ? names : [.. Runs.All.Keys.Except(["none", "soak"])])
 {
     areGood &= await Runs.All[name](options, Console.Out);
 }

@@ -1,5 +1,6 @@
 using TimeMachine.Chaos.Imports;
 using TimeMachine.Chaos.Routines;
+using TimeMachine.Chaos.Soak;
 
 namespace TimeMachine.Chaos;
 
@@ -41,6 +42,8 @@ internal static class Runs
                 AloneAsync(options, cluster => new LostMajorityRun(options, cluster, output).RunAsync()),
             [ImportRun.Name] = static (options, output) =>
                 AloneAsync(options with { Nodes = 1 }, cluster => new ImportRun(options, cluster, output).RunAsync()),
+            [SoakRun.Name] = static (options, output) =>
+                AloneAsync(SoakRun.Adapt(options), cluster => new SoakRun(options, cluster, output).RunAsync()),
             [ManualRun.Name] = static (options, output) => ManualRun.RunAsync(options.Directory, output),
             [ClosesRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new ClosesRun(options, cluster, output).RunAsync()),
