@@ -21,6 +21,9 @@ public static partial class Limits
     /// <summary>The maximum number of jobs in a batch.</summary>
     public const int BatchJobsMax = 10_000;
 
+    /// <summary>The maximum number of calls in a gathering.</summary>
+    public const int GatheredCallsMax = 256;
+
     /// <summary>The maximum number of jobs, routes or databases in a page.</summary>
     public const int PageItemsMax = 1_000;
 

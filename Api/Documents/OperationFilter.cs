@@ -22,7 +22,7 @@ internal sealed class OperationFilter : IOperationFilter
         var metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;
         var rules = metadata.OfType<Operation>().Single();
         var tag = metadata.OfType<ITagsMetadata>().Last().Tags[0];
-        var takesKey = rules.IsChange && tag is not ("Cluster" or "Keys");
+        var takesKey = rules.IsChange && !rules.IsGathering && tag is not ("Cluster" or "Keys");
         operation.Description = SchemaFilter.Unwrap(operation.Description);
         operation.Parameters ??= [];
         foreach (var parameter in operation.Parameters.Cast<OpenApiParameter>())
@@ -142,7 +142,18 @@ internal sealed class OperationFilter : IOperationFilter
             body.DocumentedAs ?? rules.BodyType, context.SchemaRepository);
         var json = new OpenApiMediaType { Schema = schema, Example = JsonNode.Parse(body.Example) };
         var content = new Dictionary<string, IOpenApiMediaType> { [MediaType.Json] = json };
-        if (rules.IsBatch)
+        if (rules.IsGathering)
+        {
+            json.Schema = context.SchemaRepository.AddDefinition("Gathering", new OpenApiSchema
+            {
+                Type = JsonSchemaType.Array,
+                Description = "The calls.",
+                Items = schema,
+                MinItems = 1,
+                MaxItems = Limits.GatheredCallsMax,
+            });
+        }
+        else if (rules.IsBatch)
         {
             json.Schema = context.SchemaRepository.AddDefinition("JobBatch", new OpenApiSchema
             {

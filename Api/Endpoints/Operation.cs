@@ -50,6 +50,8 @@ internal sealed class Operation
     /// <summary>Whether the body may also be NDJSON.</summary>
     public bool IsBatch => BodyType == typeof(JobBatchRequest);
 
+    public bool IsGathering => BodyType == typeof(GatheringRequest);
+
     public bool IsChange =>
         Method != HttpMethods.Get && Scope is ApiScope.Write or ApiScope.Admin or ApiScope.ClusterAdmin;
 
@@ -95,5 +97,6 @@ internal sealed class Operation
     /// </summary>
     public object? ReadBody(ReadOnlySpan<byte> body, string? contentType, out ErrorReply? refusal) => IsBatch
         ? JobBatchRequest.Read(body, MediaType.Of(contentType, takesLines: true), out refusal)
+        : IsGathering ? GatheringRequest.Read(body, out refusal)
         : StrictJson.Read(body.IsEmpty && Body!.IsOptional ? "{}"u8 : body, BodyType!, out refusal);
 }

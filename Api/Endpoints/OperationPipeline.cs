@@ -77,7 +77,8 @@ internal sealed partial class OperationPipeline(
         await http.Response.BodyWriter.FlushAsync();
     }
 
-    private ErrorReply ReportFailure(Exception error, Operation operation)
+    /// <summary>Logs an exception of a handler, and returns the error for its client.</summary>
+    public ErrorReply ReportFailure(Exception error, Operation operation)
     {
         // Until an Orleans client has connected, its calls fail with arbitrary exceptions.
         if (Outages.IsOutage(error) || !life.ApplicationStarted.IsCancellationRequested)

@@ -33,8 +33,7 @@ internal static class ResponseWriting
         response.WriteJson(status, new ProblemResponse(error), MediaType.Problem);
         if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
         {
-            var seconds = Math.Max(1, (error.RetryAfterMs + MsPerSecond - 1) / MsPerSecond);
-            response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
+            response.Headers.RetryAfter = RetryAfterSecondsOf(error).ToString(CultureInfo.InvariantCulture);
         }
         else if (status == StatusCodes.Status401Unauthorized)
         {
@@ -47,4 +46,7 @@ internal static class ResponseWriting
             response.Headers.Connection = "close";
         }
     }
+
+    public static long RetryAfterSecondsOf(ErrorReply error) =>
+        Math.Max(1, (error.RetryAfterMs + MsPerSecond - 1) / MsPerSecond);
 }

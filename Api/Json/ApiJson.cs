@@ -38,6 +38,8 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(DatabaseSpecRequest))]
 [JsonSerializable(typeof(DoneResponse))]
 [JsonSerializable(typeof(DrainRequest))]
+[JsonSerializable(typeof(GatheredCallRequest))]
+[JsonSerializable(typeof(GatheredResultsResponse))]
 [JsonSerializable(typeof(GroupPageResponse))]
 [JsonSerializable(typeof(EventPageResponse))]
 [JsonSerializable(typeof(ExtendRequest))]

@@ -21,4 +21,16 @@ public interface IJobCalls
     /// <inheritdoc cref="IJobsGrain.CreateManyAsync"/>
     public Task<BatchReply> CreateManyAsync(
         CollectionName name, ImmutableArray<JobSpec> jobs, RequestOptions? options);
+
+    /// <summary>Starts several calls together. Each has the effect and the reply that it would have alone.</summary>
+    /// <returns>One task for each call, in order.</returns>
+    public IReadOnlyList<Task<JobReply>> BeginEach(CollectionName name, IReadOnlyList<JobCall> calls) =>
+    [
+        .. calls.Select(async call => await (call.CancelId is { } id
+            ? DeleteAsync(name, id, call.Options)
+            : CreateAsync(name, call.Job!, call.Options))),
+    ];
+
+    /// <summary>Returns for each vnode whether this process expects to lead it. Empty outside a node.</summary>
+    public bool[] FindLedVNodes() => [];
 }

@@ -85,6 +85,40 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         return new BatchReply { Jobs = replies.MoveToImmutable() };
     }
 
+    /// <inheritdoc cref="IJobCalls.BeginEach"/>
+    public Task<JobReply>[] BeginEach(IReadOnlyList<JobCall> calls)
+    {
+        var replies = new Task<JobReply>[calls.Count];
+        var requests = new List<KeyedCall>(calls.Count);
+        for (var i = 0; i < calls.Count; i++)
+        {
+            var (job, id, options) = calls[i];
+            var error = (id is null ? RefusalOf(job, options)?.Error : ErrorOf(id, options))
+                ?? (vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null);
+            if (error is not null)
+            {
+                replies[i] = Task.FromResult(new JobReply { Error = error, Id = id ?? job?.Id ?? "" });
+                continue;
+            }
+
+            requests.Add(id is null
+                ? RequestOf(JobRequestKind.Create, job!, options, 0)
+                : ActionOf(JobRequestKind.Cancel, id, options, move: null));
+        }
+
+        var answers = requests.Count == 0 ? [] : vnodes.AskEach(requests);
+        for (var (i, next) = (0, 0); i < replies.Length; i++)
+        {
+            replies[i] ??= ReplyAsync(next++);
+        }
+
+        return replies;
+
+#pragma warning disable VSTHRD003 // This method has started the task.
+        async Task<JobReply> ReplyAsync(int index) => ReplyOf(requests[index], await answers[index]);
+#pragma warning restore VSTHRD003
+    }
+
     /// <inheritdoc cref="IJobsGrain.ListAsync"/>
     public async Task<JobPage> ListAsync(JobQuery query)
     {
@@ -169,14 +203,16 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     };
 
     private async Task<JobReply> ActAsync(
-        JobRequestKind kind, string id, RequestOptions? options, JobMove? move = null)
-    {
-        var error = CollectionErrorOf() ?? NameRules.Check("id", id) ?? RequestRules.Check(options);
-        if (error is not null)
-        {
-            return new JobReply { Error = error, Id = id ?? "" };
-        }
+        JobRequestKind kind, string id, RequestOptions? options, JobMove? move = null) =>
+        ErrorOf(id, options) is { } error
+            ? new JobReply { Error = error, Id = id ?? "" }
+            : await AskAsync(ActionOf(kind, id, options, move));
 
+    private ErrorReply? ErrorOf(string id, RequestOptions? options) =>
+        CollectionErrorOf() ?? NameRules.Check("id", id) ?? RequestRules.Check(options);
+
+    private JobRequest ActionOf(JobRequestKind kind, string id, RequestOptions? options, JobMove? move)
+    {
         var request = new JobRequest
         {
             Kind = kind,
@@ -185,8 +221,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             DelayMs = move?.DelayMs ?? 0,
             IfMatch = RequestIds.IfMatchOf(options),
         };
-        return await AskAsync(
-            request with { RequestId = RequestIdOf(kind, id, options, 0, (ulong)request.Fingerprint()) });
+        return request with { RequestId = RequestIdOf(kind, id, options, 0, (ulong)request.Fingerprint()) };
     }
 
     private async Task<JobReply> AskAsync(KeyedCall request)

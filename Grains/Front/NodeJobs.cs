@@ -24,4 +24,9 @@ internal sealed class NodeJobs(IVNodes vnodes, NodeServiceOptions node, TimeProv
     public Task<BatchReply> CreateManyAsync(
         CollectionName name, ImmutableArray<JobSpec> jobs, RequestOptions? options) =>
         Of(name).CreateManyAsync(jobs, options);
+
+    public IReadOnlyList<Task<JobReply>> BeginEach(CollectionName name, IReadOnlyList<JobCall> calls) =>
+        Of(name).BeginEach(calls);
+
+    public bool[] FindLedVNodes() => vnodes.FindLed();
 }

@@ -25,4 +25,10 @@ internal interface IVNodes
 
     /// <inheritdoc cref="JobRouter.AskAsync(GroupId, GroupCall)"/>
     public Task<JobAnswer> AskAsync(VNodeId vnode, GroupCall call);
+
+    /// <inheritdoc cref="JobRouter.AskEach"/>
+    public List<Task<JobAnswer>> AskEach(List<KeyedCall> calls) => calls.ConvertAll(AskAsync);
+
+    /// <inheritdoc cref="JobRouter.FindLed"/>
+    public bool[] FindLed() => [];
 }

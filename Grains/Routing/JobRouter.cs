@@ -65,27 +65,48 @@ internal sealed partial class JobRouter : IDisposable
     /// request may still take effect, otherwise Unavailable.</returns>
     public Task<JobAnswer> AskAsync(KeyedCall request)
     {
-        var answer = new TaskCompletionSource<JobAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task<JobAnswer> answer;
         List<RouterSend>? sends;
         lock (_gate)
         {
-            var token = ++_lastToken;
-            if (_isClosed)
-            {
-                return Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
-            }
-
-            if (!_intake.TryAdd(token, request, batch: 0, Now))
-            {
-                return _refusals.RefuseAsync(request.PayloadBytes);
-            }
-
-            _requests.Add(token, new OpenRequest(answer, null, 0));
-            sends = Advance();
+            answer = EnqueueAsync(request);
+            sends = _isClosed ? null : Advance();
         }
 
         SendAll(sends);
-        return answer.Task;
+        return answer;
+    }
+
+    /// <summary>Sends single requests in one step, so that they share log entries and messages. Each is admitted and
+    /// answered by itself.</summary>
+    public List<Task<JobAnswer>> AskEach(List<KeyedCall> requests)
+    {
+        var answers = new List<Task<JobAnswer>>(requests.Count);
+        List<RouterSend>? sends;
+        lock (_gate)
+        {
+            foreach (var request in requests)
+            {
+                answers.Add(EnqueueAsync(request));
+
+                // The intake must not mistake the earlier requests of this list for a backlog.
+                _ = !_isClosed && Submit(Now);
+            }
+
+            sends = _isClosed ? null : Advance();
+        }
+
+        SendAll(sends);
+        return answers;
+    }
+
+    /// <summary>Returns for each vnode whether this node is its expected leader.</summary>
+    public bool[] FindLed()
+    {
+        lock (_gate)
+        {
+            return [.. Enumerable.Range(0, VNodeCount).Select(vnode => _leaders.Expected(new VNodeId(vnode)) == _self)];
+        }
     }
 
     /// <summary>Sends a call to a group's leader at once. Its caller limits the number of such calls.</summary>
@@ -230,6 +251,23 @@ internal sealed partial class JobRouter : IDisposable
         }
 
         return request;
+    }
+
+    private Task<JobAnswer> EnqueueAsync(KeyedCall request)
+    {
+        if (_isClosed)
+        {
+            return Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
+        }
+
+        if (!_intake.TryAdd(++_lastToken, request, batch: 0, Now))
+        {
+            return _refusals.RefuseAsync(request.PayloadBytes);
+        }
+
+        var answer = new TaskCompletionSource<JobAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _requests.Add(_lastToken, new OpenRequest(answer, null, 0));
+        return answer.Task;
     }
 
     private void Enqueue(JobBatch batch, int item)

@@ -21,4 +21,8 @@ internal sealed class RoutedVNodes(LocalNode local, LocalRouter router, NodeServ
     public Task<JobAnswer[]> AskAllAsync(IReadOnlyList<KeyedCall> calls) => router.Current!.AskAllAsync(calls);
 
     public Task<JobAnswer> AskAsync(VNodeId vnode, GroupCall call) => router.Current!.AskAsync(GroupId.Of(vnode), call);
+
+    public List<Task<JobAnswer>> AskEach(List<KeyedCall> calls) => router.Current!.AskEach(calls);
+
+    public bool[] FindLed() => router.Current?.FindLed() ?? [];
 }

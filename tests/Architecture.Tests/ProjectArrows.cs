@@ -28,7 +28,7 @@ internal static class ProjectArrows
                 [
                     "Microsoft.Orleans.", "Microsoft.Extensions.", "Npgsql", "Microsoft.Data.Sqlite", "OpenTelemetry.",
                 ]),
-            ["TimeMachine.Client"] = ([], ["Microsoft.Extensions."]),
+            ["TimeMachine.Client"] = ([], ["Microsoft.Extensions.", "System.IO.Hashing"]),
             ["TimeMachine.AspNetCore"] = (["TimeMachine.Client"], []),
             ["TimeMachine.MassTransit"] = (["TimeMachine.Client", "TimeMachine.AspNetCore"], ["MassTransit"]),
             ["TimeMachine.Orleans"] = (["TimeMachine.Client"], ["Microsoft.Orleans."]),

@@ -36,12 +36,20 @@ public sealed class TimeMachineOptions
     /// such as batches, get more time.</summary>
     public TimeSpan TryTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Whether concurrent creates and cancels share requests, and go straight to the nodes that lead their
+    /// jobs. It is true by default. Turn it off if a proxy or a <see cref="Handler"/> must see each call.</summary>
+    public bool Gather { get; set; } = true;
+
     /// <summary>Replaces the HTTP handler, for example to set a proxy or to trust a private certificate authority. It
     /// must not repeat requests. The client does not dispose of it.</summary>
     public HttpMessageHandler? Handler { get; set; }
 
     /// <summary>The clock for timeouts and for the pauses between tries. It has no effect on trigger times.</summary>
     public TimeProvider RetryClock { get; set; } = TimeProvider.System;
+
+    /// <summary>The clock for gathering. Calls must not wait for a <see cref="RetryClock"/> that stands still.
+    /// </summary>
+    internal TimeProvider GatherClock { get; set; } = TimeProvider.System;
 
     /// <summary>The key without the name and the scheme of its header; null for none.</summary>
     internal string? BearerToken => string.IsNullOrWhiteSpace(ApiKey) ? null : ApiKey.Trim().Split(' ')[^1];
@@ -55,6 +63,7 @@ public sealed class TimeMachineOptions
         ApiKey = section[nameof(ApiKey)] ?? ApiKey;
         Database = section[nameof(Database)] ?? Database;
         ReportExceptions = FlagOf(section.GetSection(nameof(ReportExceptions))) ?? ReportExceptions;
+        Gather = FlagOf(section.GetSection(nameof(Gather))) ?? Gather;
         RetryFor = DurationOf(section.GetSection(nameof(RetryFor))) ?? RetryFor;
         TryTimeout = DurationOf(section.GetSection(nameof(TryTimeout))) ?? TryTimeout;
     }

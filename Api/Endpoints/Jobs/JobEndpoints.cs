@@ -1,3 +1,4 @@
+using System.Collections;
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Json;
@@ -5,10 +6,12 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Jobs;
 
 /// <summary>The operations on jobs. The XML comments of handlers appear in the OpenAPI document.</summary>
-internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimeProvider clock)
+internal sealed class JobEndpoints(
+    IGrainFactory grains, IJobCalls calls, OperationPipeline pipeline, ApiMeter meter, TimeProvider clock)
 {
     private const string Collection = "/job/{db}/{collection}";
     private const string Job = Collection + "/{id}";
+    private const string LeadsHeader = "Time-Machine-Leads";
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -17,6 +20,7 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
         api.MapPost(Collection, CreateAsync).WithName("createJob").RequireScope(ApiScope.Write);
         api.MapGet(Collection, ListAsync).WithName("listJobs").RequireScope(ApiScope.Read);
         api.MapPost(Collection + "/batch", CreateManyAsync).WithName("createJobs").RequireScope(ApiScope.Write);
+        api.MapPost(Collection + "/gather", Gather).WithName("gatherCalls").RequireScope(ApiScope.Write);
         api.MapGet(Job, GetAsync).WithName("getJob").RequireScope(ApiScope.Read);
         api.MapPut(Job, PutAsync).WithName("putJob").RequireScope(ApiScope.Write);
         api.MapDelete(Job, DeleteAsync).WithName("deleteJob").RequireScope(ApiScope.Write);
@@ -24,6 +28,12 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
         api.MapPost(Job + "/run", RunAsync).WithName("runJob").RequireScope(ApiScope.Write);
         api.MapPost(Job + "/redrive", RedriveAsync).WithName("redriveJob").RequireScope(ApiScope.Write);
         api.MapPost(Job + "/replay", ReplayAsync).WithName("replayJob").RequireScope(ApiScope.Write);
+    }
+
+    public static JobDeletionResponse DeletionOf(JobReply reply)
+    {
+        var outcome = JsonNamingPolicy.SnakeCaseLower.ConvertName(reply.Deleted.ToString());
+        return new JobDeletionResponse("ok", reply.Id, reply.Version, outcome, reply.AttemptCount);
     }
 
     /// <summary>Create a job</summary>
@@ -40,9 +50,12 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
     [Errors(ErrorCodes.JobExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
     [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
     private async Task<ApiResult<JobChangeResponse>> CreateAsync(
-        string db, string collection, JobSpecRequest body, ApiCall call) =>
-        body.Check(pathId: null, NowMs, out var job)
+        string db, string collection, JobSpecRequest body, ApiCall call, HttpContext http)
+    {
+        ReportLeads(http);
+        return body.Check(pathId: null, NowMs, out var job)
             ?? Changed(await calls.CreateAsync(new(db, collection), job, call.Options));
+    }
 
     /// <summary>List jobs</summary>
     /// <remarks>Returns the jobs of a collection page by page, in a stable order. A page can be shorter than
@@ -105,6 +118,45 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
         return new(new BatchResultsResponse(results), reply.Error);
     }
 
+    /// <summary>Send up to 256 creates and cancels together</summary>
+    /// <remarks>
+    /// The client libraries combine concurrent calls with this operation. Each call has its own idempotency key and
+    /// trace, and gets the response that it would get alone. You can repeat it alone, or in another gathering. The
+    /// header <c>Idempotency-Key</c> is ignored.
+    ///
+    /// The calls run in no particular order. Each result is on a line that starts with <c>{"index":</c>, and is sent
+    /// within 50 ms, even if other calls take longer.
+    /// </remarks>
+    /// <response code="200">One result for each call.</response>
+    [Body(
+        """[{"create":{"delay_ms":5000,"route":"hook","meta":{"order":48}}}]""",
+        DocumentedAs = typeof(GatheredCallRequest))]
+    private GatheringResult Gather(string db, string collection, GatheringRequest body, ApiCall call, HttpContext http)
+    {
+        ReportLeads(http);
+        var (nowMs, replies) = (NowMs, new Task<JobReply>[body.Calls.Count]);
+        var valid = new List<JobCall>(replies.Length);
+        for (var i = 0; i < replies.Length; i++)
+        {
+            if (body.Calls[i].Check(call.Options, nowMs, out var one) is { } refusal)
+            {
+                replies[i] = Task.FromResult(new JobReply { Error = refusal });
+            }
+            else
+            {
+                valid.Add(one);
+            }
+        }
+
+        var begun = calls.BeginEach(new(db, collection), valid);
+        for (var (i, next) = (0, 0); i < replies.Length; i++)
+        {
+            replies[i] ??= begun[next++];
+        }
+
+        return new GatheringResult(body.Calls, replies, pipeline, meter, clock);
+    }
+
     /// <summary>Read a job</summary>
     /// <remarks>Shows the job with every change that was acknowledged before. <c>meta</c> is returned byte for byte. It
     /// is deleted when the job is delivered, cancelled or expired.</remarks>
@@ -153,11 +205,11 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
     [TakesVersion]
     [Errors(ErrorCodes.JobNotFound, ErrorCodes.VersionMismatch, ErrorCodes.Finished, ErrorCodes.TooManyRequests)]
     private async Task<ApiResult<JobDeletionResponse>> DeleteAsync(
-        string db, string collection, string id, ApiCall call)
+        string db, string collection, string id, ApiCall call, HttpContext http)
     {
+        ReportLeads(http);
         var reply = await calls.DeleteAsync(new(db, collection), id, call.Options);
-        var outcome = JsonNamingPolicy.SnakeCaseLower.ConvertName(reply.Deleted.ToString());
-        return new(new JobDeletionResponse("ok", reply.Id, reply.Version, outcome, reply.AttemptCount), reply.Error);
+        return new(DeletionOf(reply), reply.Error);
     }
 
     /// <summary>Change the trigger time of a job</summary>
@@ -208,4 +260,15 @@ internal sealed class JobEndpoints(IGrainFactory grains, IJobCalls calls, TimePr
 
     private static ApiResult<JobChangeResponse> Changed(JobReply reply) =>
         new(new JobChangeResponse(reply), reply.Error, reply.IsNew);
+
+    /// <summary>Names the vnodes that this node leads, if the request asks for them.</summary>
+    private void ReportLeads(HttpContext http)
+    {
+        if (http.Request.Headers.ContainsKey(LeadsHeader) && calls.FindLedVNodes() is { Length: > 0 } leads)
+        {
+            var bits = new byte[(leads.Length + 7) / 8];
+            new BitArray(leads).CopyTo(bits, 0);
+            http.Response.Headers[LeadsHeader] = $"{leads.Length}:{Convert.ToBase64String(bits)}";
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using TimeMachine.Api.Json;
+
 namespace TimeMachine.Api.Endpoints.Jobs;
 
 /// <summary>A page of jobs.</summary>
@@ -36,3 +38,14 @@ internal sealed record AttemptResponse(
 /// <summary>The results of a batch.</summary>
 /// <param name="Results">In the order of the jobs.</param>
 internal sealed record BatchResultsResponse(IEnumerable<BatchResultResponse> Results);
+
+/// <summary>The results of a gathering.</summary>
+/// <param name="Results">One for each call, in any order.</param>
+internal sealed record GatheredResultsResponse(IEnumerable<GatheredResultResponse> Results);
+
+/// <summary>The response that a call of a gathering would have got alone.</summary>
+/// <param name="Index" example="0">The position of the call, from 0.</param>
+/// <param name="Status" example="201">The HTTP status.</param>
+/// <param name="RetryAfter">With 429 and 503: wait this number of seconds before you try again.</param>
+/// <param name="Body">A <c>JobChange</c>, a <c>JobDeletion</c> or a <c>Problem</c>.</param>
+internal sealed record GatheredResultResponse(int Index, int Status, long? RetryAfter, RawJson Body);

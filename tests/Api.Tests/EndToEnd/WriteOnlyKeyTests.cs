@@ -29,6 +29,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
     {
         ["createJob"] = JobChange + " same_content",
         ["createJobs"] = JobChange + " same_content results index",
+        ["gatherCalls"] = JobChange + " same_content results index body outcome attempts",
         ["putJob"] = JobChange,
         ["moveJob"] = JobChange,
         ["runJob"] = JobChange,
@@ -52,6 +53,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
     private static readonly Dictionary<string, string[]> OtherBodies = new()
     {
         ["createJob"] = ["""{"id":"swagger-1","delay_ms":600000,"route":"hook","meta":1}"""],
+        ["gatherCalls"] = ["""[{"create":{"id":"swagger-1","delay_ms":1,"route":"hook"}},{"cancel":"swagger-2"}]"""],
         ["createSchedule"] = ["""{"id":"new","cron":"@yearly","route":"hook","meta":1}"""],
         ["startOperation"] = ["""{"action":"move","by_ms":1,"all":true}"""],
         ["backfillSchedule"] = ["""{"from":"2001-01-01T00:00:00Z","to":"2020-01-01T00:00:00Z"}"""],

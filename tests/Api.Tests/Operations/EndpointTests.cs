@@ -45,7 +45,7 @@ public sealed class EndpointTests
         Assert.NotEmpty(bodies);
         Assert.All(bodies, type => Assert.NotNull(type.GetInterface("IJsonBody`1")));
         Assert.All(
-            bodies.Where(type => type.Name != "JobBatchRequest"),
+            bodies.Where(type => type.Name is not ("JobBatchRequest" or "GatheringRequest")),
             type => Assert.NotNull(type.GetCustomAttribute<DisplayNameAttribute>()));
         Assert.All(
             bodies.SelectMany(type => type.GetProperties()).Where(field => field.IsDefined(typeof(RangeAttribute))),

@@ -29,12 +29,13 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         + " --pause-with-route true";
 
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
-    /// or are for backups with very high offsets.</summary>
+    /// or are for backups with very high offsets. No command makes concurrent calls that could be gathered.
+    /// </summary>
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "patchRoute type", "patchSchedule id",
         "joinCluster raft_address", "restoreBackup offset_verified", "configureCluster shards",
-        "listServers is never sent",
+        "listServers is never sent", "gatherCalls is never sent",
     ];
 
     /// <summary><c>tm work</c> does not end by itself, so <see cref="WorkTests"/> runs it.</summary>

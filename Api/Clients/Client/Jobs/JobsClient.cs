@@ -9,30 +9,36 @@ public sealed class JobsClient
 
     private readonly TimeMachineClient _client;
     private readonly string _path;
+    private readonly JobTarget _target;
 
-    internal JobsClient(TimeMachineClient client, string database, string collection) =>
+    internal JobsClient(TimeMachineClient client, string database, string collection)
+    {
         (_client, _path) = (client, RestPath.Of("job", database, collection));
+        _target = new JobTarget(database, collection, _path, Id: null);
+    }
 
     /// <summary>Creates a job. Succeeds without a change if the same job is already waiting. Fails with E003 if the id
     /// belongs to a different job, or to a finished one.</summary>
     /// <exception cref="JsonException">The meta is not JSON.</exception>
     public Task<JobChange> CreateAsync(
         JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ChangeAsync(WriteOf(HttpMethod.Post, _path, job, options), cancellationToken);
+        ChangeAsync(
+            new(HttpMethod.Post, _path, JsonOf(job)) { Options = options, NeedsRoute = true, Target = Of(job.Id) },
+            cancellationToken);
 
     /// <summary>Creates a job, or replaces one that was not sent yet or is finished. The job must have an id. Fails
     /// with E005 if an attempt has begun.</summary>
     /// <exception cref="JsonException">The meta is not JSON.</exception>
     public Task<JobChange> PutAsync(
         JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ChangeAsync(WriteOf(HttpMethod.Put, PathOf(job?.Id!), job!, options), cancellationToken);
+        ChangeAsync(PutOf(job, options), cancellationToken);
 
     /// <summary>Creates the job, or replaces it unless an attempt is running. The job must have an id.</summary>
     /// <returns><see cref="SetOutcome.TooLate"/> during an attempt of the old job. Nothing was changed then.</returns>
     /// <exception cref="JsonException">The meta is not JSON.</exception>
     public async Task<SetOutcome> SetAsync(JobSpec job, CancellationToken cancellationToken = default)
     {
-        var request = WriteOf(HttpMethod.Put, PathOf(job?.Id!), job!, null) with { IsSet = true };
+        var request = PutOf(job, null) with { IsSet = true };
         long? version = null;
         for (var tryCount = 1; ; tryCount++)
         {
@@ -88,7 +94,7 @@ public sealed class JobsClient
     {
         try
         {
-            var request = new RestRequest(HttpMethod.Delete, PathOf(id)) { Options = options };
+            var request = new RestRequest(HttpMethod.Delete, PathOf(id)) { Options = options, Target = Of(id) };
             return (await FrequentChanges.SendAsync(_client, request, cancellationToken).ConfigureAwait(false))
                 .Read(ClientJson.Default.CancelResponse).Outcome;
         }
@@ -134,17 +140,19 @@ public sealed class JobsClient
         (await FrequentChanges.SendAsync(_client, request, cancellationToken).ConfigureAwait(false))
         .Read(ClientJson.Default.JobChange);
 
+    private JobTarget Of(string? id) => _target with { Id = id };
+
     private string PathOf(string id) => _path + RestPath.Of(id);
 
     private static string JsonOf(JobSpec job)
     {
         // The serializer would replace an invalid character, and so change the id.
-        _ = job.Id is null ? null : RestPath.Of(job.Id);
+        _ = job.Id is null || RestPath.IsName(job.Id) ? null : RestPath.Of(job.Id);
         return JsonSerializer.Serialize(job, ClientJson.Default.JobSpec);
     }
 
-    private static RestRequest WriteOf(HttpMethod method, string path, JobSpec job, ChangeOptions? options) =>
-        new(method, path, JsonOf(job)) { Options = options, NeedsRoute = true };
+    private RestRequest PutOf(JobSpec job, ChangeOptions? options) =>
+        new(HttpMethod.Put, PathOf(job?.Id!), JsonOf(job!)) { Options = options, NeedsRoute = true };
 
     private static CancelOutcome? OutcomeOf(RequestError error) => (error.Code, error.Details?.State) switch
     {

@@ -26,6 +26,7 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(Dictionary<string, string>))]
 [JsonSerializable(typeof(DueCounts))]
 [JsonSerializable(typeof(ExtendBody))]
+[JsonSerializable(typeof(GatheredResult))]
 [JsonSerializable(typeof(GroupCountPage))]
 [JsonSerializable(typeof(JobChange))]
 [JsonSerializable(typeof(JobCount))]

@@ -32,6 +32,21 @@ internal sealed class NodeAddresses(IEnumerable<string> urls, TimeProvider time)
         }
     }
 
+    /// <summary>Chooses a certain node, unless it is avoided.</summary>
+    public bool TryChoose(int node)
+    {
+        lock (_gate)
+        {
+            if (IsAvoided(_nodes[node]))
+            {
+                return false;
+            }
+
+            _nodes[node].AvoidedSince = time.GetTimestamp();
+            return true;
+        }
+    }
+
     /// <summary>Returns a copy that stays with one node, which it draws at random.</summary>
     public NodeAddresses Staying() =>
         new(_nodes.Select(static node => node.Url), time) { Stays = true, _next = Random.Shared.Next(Count) };

@@ -34,10 +34,16 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
     {
         for (var start = TimeSpan.Zero; ;)
         {
-            var node = Nodes.Choose(node => MayTry(node, start));
+            // Repeats are sent alone, so that they do not depend on what made a gathering fail.
+            var gatherer = _failureCount == 0 && request.Target is not null && _key is not null
+                ? connection.Gatherer
+                : null;
+            var node = gatherer?.Leaders.Of(request.Target!, _key!) is { } leader && Nodes.TryChoose(leader)
+                ? leader
+                : Choose(start);
             var sentAt = Elapsed;
-            var (response, error) = await connection.TryAsync(Nodes[node], request, _key, cancellationToken)
-                .ConfigureAwait(false);
+            var (response, error) = await (gatherer?.TryAsync(node, request, _key!, cancellationToken)
+                ?? connection.TryAsync(Nodes[node], request, _key, cancellationToken)).ConfigureAwait(false);
             NoteHealth(node, error, Elapsed - sentAt);
             error ??= request.FindError?.Invoke(response!, _safeUntil is not null);
             if (error is null)
@@ -62,6 +68,8 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
             }
         }
     }
+
+    private int Choose(TimeSpan at) => Nodes.Choose(node => MayTry(node, at));
 
     private bool IsFinal(RequestError error) => !error.IsTransient
         || (error.Code == RequestError.TooManyKeys && request.KeyUse == KeyUse.IfRoom && _uncertain is null);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Http.Headers;
 using System.Text;
 
@@ -15,6 +14,7 @@ internal sealed class RestConnection : IDisposable
     {
         (Time, RetryFor, _tryTimeout) = (options.RetryClock, options.RetryFor, options.TryTimeout);
         Nodes = new NodeAddresses(options.Urls, Time);
+        Gatherer = options.Gather ? new Gatherer(this, options.GatherClock) : null;
         _http = new HttpClient(options.Handler ?? DefaultHandler(), disposeHandler: options.Handler is null)
         {
             Timeout = Timeout.InfiniteTimeSpan,
@@ -27,6 +27,9 @@ internal sealed class RestConnection : IDisposable
     }
 
     public NodeAddresses Nodes { get; }
+
+    /// <summary>Null if gathering is turned off.</summary>
+    public Gatherer? Gatherer { get; }
 
     public TimeProvider Time { get; }
 
@@ -41,15 +44,20 @@ internal sealed class RestConnection : IDisposable
         using var timeout = new CancellationTokenSource(limit, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var message = MessageOf(url, request, key);
+        var completion = request.ReadBody is null
+            ? HttpCompletionOption.ResponseContentRead
+            : HttpCompletionOption.ResponseHeadersRead;
         try
         {
-            using var response = await _http.SendAsync(message, either.Token).ConfigureAwait(false);
-            var body = Encoding.UTF8.GetString(
-                await response.Content.ReadAsByteArrayAsync(either.Token).ConfigureAwait(false));
-            var status = (int)response.StatusCode;
-            return response.IsSuccessStatusCode
-                ? (new RestResponse(status, body, url) { IsOfChange = request.IsChange }, null)
-                : (null, RequestError.Of(status, ProblemOf(body), url) with { RetryAfter = RetryAfterOf(response) });
+            using var response = await _http.SendAsync(message, completion, either.Token).ConfigureAwait(false);
+            if (request.OnLeads is not null && response.Headers.TryGetValues(Leaders.Header, out var leads))
+            {
+                request.OnLeads(leads.First());
+            }
+
+            var body = await ReadAsync(request, response, either.Token).ConfigureAwait(false);
+            return ResultOf(
+                new((int)response.StatusCode, body, url) { IsOfChange = request.IsChange }, RetryAfterOf(response));
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -67,9 +75,32 @@ internal sealed class RestConnection : IDisposable
                 MayHaveTakenEffect = !isUnsent,
             });
         }
+        catch (IOException error) when (request.ReadBody is not null)
+        {
+            return (null, NoResponse(url, error.GetBaseException().Message, error));
+        }
     }
 
     public void Dispose() => _http.Dispose();
+
+    /// <summary>Returns a response if its status means success, or else its error.</summary>
+    public static (RestResponse? Response, RequestError? Error) ResultOf(RestResponse got, TimeSpan? retryAfter) =>
+        got.Status is >= 200 and < 300
+            ? (got, null)
+            : (null, RequestError.Of(got.Status, ProblemOf(got.Body), got.Url) with { RetryAfter = retryAfter });
+
+    private static async ValueTask<string> ReadAsync(
+        RestRequest request, HttpResponseMessage response, CancellationToken token)
+    {
+        if (response.IsSuccessStatusCode && request.ReadBody is { } read)
+        {
+            await read(response.Content, token).ConfigureAwait(false);
+            return "";
+        }
+
+        await response.Content.LoadIntoBufferAsync(ResponseBytesMax, token).ConfigureAwait(false);
+        return Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(token).ConfigureAwait(false));
+    }
 
     private static SocketsHttpHandler DefaultHandler() => new()
     {
@@ -95,16 +126,14 @@ internal sealed class RestConnection : IDisposable
             message.Content = new ByteArrayContent([]);
         }
 
-        var current = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity : null;
-        var traceState = request.Options?.TraceParent is null ? current?.TraceStateString : request.Options.TraceState;
+        var trace = request.Trace;
         Add("Accept", "application/json");
         Add("Idempotency-Key", key);
         Add("If-Match", request.Options?.IfVersion is { } version ? $"\"{version}\"" : null);
         Add("If-None-Match", request.Options is { IfAbsent: true } ? "*" : null);
-        Add("traceparent", request.Options?.TraceParent ?? current?.Id);
-
-        // The state comes from the application's own caller, and must not make the request fail.
-        Add("tracestate", traceState.AsSpan().ContainsAnyExceptInRange(' ', '~') ? null : traceState);
+        Add("traceparent", trace.Parent);
+        Add("tracestate", trace.State);
+        Add(Leaders.Header, request.OnLeads is null ? null : "?");
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
         return message;
 

@@ -32,6 +32,6 @@ public static class RestPath
         target.AsSpan().ContainsAny(Fragile) && target.Split('?')[0] is var path && path.AsSpan().ContainsAny(Fragile)
         && !path.AsSpan().ContainsAnyExceptInRange('!', '~') ? path : null;
 
-    internal static bool IsName(string? name) =>
-        name is not (null or "" or "." or "..") && Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(name)) == name;
+    internal static bool IsName(string? name) => name is not (null or "" or "." or "..")
+        && (Ascii.IsValid(name) || Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(name)) == name);
 }

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace TimeMachine.Client;
 
 /// <summary>A request of the REST interface.</summary>
@@ -35,6 +37,29 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     internal KeyUse KeyUse { get; init; }
 
     internal bool IsChange => Method != HttpMethod.Get;
+
+    /// <summary>The job of a create or a cancel. Only these requests are gathered.</summary>
+    internal JobTarget? Target { get; init; }
+
+    /// <summary>Reads the body of a successful response while it arrives.</summary>
+    internal Func<HttpContent, CancellationToken, Task>? ReadBody { get; init; }
+
+    /// <summary>If it is set, the request asks for <see cref="Leaders.Header"/>, and this gets the value.</summary>
+    internal Action<string>? OnLeads { get; init; }
+
+    /// <summary>The trace of the options, or else that of the current activity.</summary>
+    internal (string? Parent, string? State) Trace
+    {
+        get
+        {
+            var current = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity : null;
+            var state = Options?.TraceParent is null ? current?.TraceStateString : Options.TraceState;
+
+            // The state comes from the application's own caller, and must not make the request fail.
+            state = state.AsSpan().ContainsAnyExceptInRange(' ', '~') ? null : state;
+            return (Options?.TraceParent ?? current?.Id, state);
+        }
+    }
 }
 
 /// <summary>Says whether a change is sent with an idempotency key.</summary>

@@ -433,6 +433,38 @@ class FilterSpec(TypedDict):
     """Only jobs that finished before this time."""
 
 
+class GatheredCall(TypedDict):
+    """One call of a gathering. Set either `create` or `cancel`."""
+    create: NotRequired['JobSpec | None']
+    """The job to create."""
+    cancel: NotRequired['str | None']
+    """The id of the job to cancel. 1 to 256 code points, no control characters, not one or two dots alone."""
+    idempotency_key: NotRequired['str | None']
+    """The `Idempotency-Key` of this call."""
+    traceparent: NotRequired['str | None']
+    """The W3C trace of this call. Default: the trace of the request."""
+    tracestate: NotRequired['str | None']
+    """The W3C state of that trace."""
+
+
+class GatheredResult(TypedDict):
+    """The response that a call of a gathering would have got alone."""
+    index: 'int'
+    """The position of the call, from 0."""
+    status: 'int'
+    """The HTTP status."""
+    retry_after: NotRequired['int | None']
+    """With 429 and 503: wait this number of seconds before you try again."""
+    body: NotRequired['Any']
+    """A `JobChange`, a `JobDeletion` or a `Problem`."""
+
+
+class GatheredResults(TypedDict):
+    """The results of a gathering."""
+    results: 'list[GatheredResult]'
+    """One for each call, in any order."""
+
+
 class Group(TypedDict):
     """A collection or a route, with the number of its jobs."""
     name: 'str'
@@ -1879,6 +1911,9 @@ class WrittenSchedule(TypedDict):
     """The 32 newest ranges in which every time has had its job. A backfill leaves them out."""
 
 
+Gathering: TypeAlias = list[GatheredCall]
+
+
 JobBatch: TypeAlias = list[JobSpec]
 
 
@@ -1941,6 +1976,20 @@ class Api:
             {"db": db, "collection": collection},
             {},
             {"Idempotency-Key": idempotency_key},
+            body))
+
+    def gather_calls(
+        self,
+        db: str,
+        collection: str,
+        body: Gathering,
+    ) -> GatheredResults:
+        """Send up to 256 creates and cancels together"""
+        return cast("GatheredResults", self._send(
+            "POST", "/job/{db}/{collection}/gather",
+            {"db": db, "collection": collection},
+            {},
+            {},
             body))
 
     def get_job(
@@ -2958,6 +3007,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /job/{db}/{collection}": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
+    "POST /job/{db}/{collection}/gather": ["results"],
     "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "collection", "created_at", "db", "expire_after_ms", "finished_at", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "route", "state", "stopped", "tags", "trigger_time", "version", "webhook_id"],
     "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],

@@ -20,6 +20,7 @@ from .responses import items_of, unless
 from .retries import Retries
 from .routes import Routes
 from .schedules import Schedules
+from .tries import JobTarget
 from .values import EventFilter, Fields, JobSearch, ms_of, query_of, to_rest
 from .worker import Handler, WorkerRun
 
@@ -57,6 +58,7 @@ class TimeMachine:
         traceparent: Callable[[], str | None] = lambda: None,
         tracestate: Callable[[], str | None] = lambda: None,
         tls: ssl.SSLContext | None = None,
+        gather: bool = True,
     ) -> None:
         """
         :param urls: The REST addresses of the nodes, or of a load balancer. A text may list several, with commas.
@@ -67,13 +69,14 @@ class TimeMachine:
         :param traceparent: Returns the current W3C trace, which the job's webhook continues.
         :param tracestate: Returns the W3C state of that trace.
         :param tls: The settings for https addresses.
+        :param gather: Whether concurrent calls of schedule and cancel share requests, and go to their jobs' leaders.
         """
         api_key = api_key and api_key.lstrip("\ufeff")
         authorization = f"Bearer {api_key.split()[-1]}" if api_key and api_key.strip() else None
         addresses = [url.strip() for url in (urls.split(",") if isinstance(urls, str) else urls)]
         retries = Retries(
             addresses, lambda: {"Authorization": authorization, "traceparent": traceparent(), "tracestate": tracestate()},
-            retry_for, try_timeout, tls)
+            retry_for, try_timeout, tls, gather)
         self.api = Api(retries.send)
         """All operations of the OpenAPI document, with the same retries and errors as the other methods."""
         self.database = database
@@ -94,7 +97,7 @@ class TimeMachine:
     ) -> JobChange:
         """Creates a job. Succeeds without a change if the same job is waiting. Fails with E003 if the id is taken."""
         job = _job_of(meta, route, id, {"after": after, "at": at, "tags": tags, "mode": mode, "expire_after": expire_after})
-        return self.api.create_job(self.database, collection, job)
+        return self._api_for(collection, id).create_job(self.database, collection, job)
 
     def schedule_many(self, collection: str, jobs: Sequence[JobSpec | Fields]) -> list[BatchResult]:
         """Creates up to 10,000 jobs. Raises a BatchError with all results if some have failed."""
@@ -136,7 +139,7 @@ class TimeMachine:
     def cancel(self, collection: str, id: str) -> CancelOutcome:
         """Cancels a job, and returns whether that was in time."""
         try:
-            return self.api.delete_job(self.database, collection, id)["outcome"]
+            return self._api_for(collection, id).delete_job(self.database, collection, id)["outcome"]
         except TimeMachineError as error:
             if error.code not in ("E002", "E006"):
                 raise
@@ -257,6 +260,11 @@ class TimeMachine:
         hasty = Api(replace(self._retries, retry_for=0.001, try_timeout=2.5).send)
         name = name or f"{socket.gethostname()}-{os.getpid()}"
         WorkerRun(self.api, hasty, self.database, route, handler, slots, name, stop_within).run(stop)
+
+    def _api_for(self, collection: str, id: str | None) -> Api:
+        """Returns operations that are aimed at a job and gathered."""
+        job = JobTarget(self.database, collection, None if id is None else str(id))
+        return Api(partial(self._retries.send, job=job))
 
 
 def _job_of(meta: Any, route: str, id: str | None, options: JobOptions) -> JobSpec:

@@ -1,4 +1,3 @@
-import http.client
 import json
 import math
 import random
@@ -12,6 +11,8 @@ from urllib.parse import quote, urlencode, urlsplit
 
 from .api import RESPONSE_MARKS
 from .errors import TimeMachineError
+from .gatherer import Gatherer
+from .tries import JobTarget, Request, try_once
 from .values import json_of
 
 KEY_LIFETIME = 45
@@ -20,32 +21,19 @@ UNREPEATABLE_PATHS = ("/key", "/key/{id}", "/route/{db}/{id}/test")
 """These operations ignore idempotency keys."""
 CONCLUSIVE_CODES = ("E002", "E003", "E004", "E005", "E006", "E008")
 """A node returns these codes only after it has looked for the key. So no earlier try has succeeded."""
-CONNECT_TIMEOUT = 3
-
-
-@dataclass(frozen=True)
-class Request:
-    method: str
-    target: str
-    headers: dict[str, str]
-    body: bytes | None
-    timeout: float
-    response_marks: Sequence[str]
-    is_repeatable: bool
-    """Whether it is repeated after it may have taken effect."""
-    may_drop_key: bool
-    """Whether it is sent without its key if its job has no room for one."""
 
 
 @dataclass
 class Retries:
-    """Repeats requests on the cluster's nodes. It stays with one node until that node fails. Times are in seconds."""
+    """Repeats requests on the cluster's nodes. Those that are not aimed stay with one node until that node fails.
+    Times are in seconds."""
 
     urls: Sequence[str]
     headers: Callable[[], dict[str, str | None]]
     retry_for: float
     try_timeout: float
     tls: ssl.SSLContext | None
+    gather: bool = True
 
     def __post_init__(self) -> None:
         parts = [urlsplit(url) for url in self.urls]
@@ -54,15 +42,17 @@ class Retries:
         if any(url.scheme == "https" for url in parts):
             self.tls = self.tls or ssl.create_default_context()
         self._node = random.randrange(len(parts))
+        self._gatherer = Gatherer(self.urls, self.tls)
 
     def send(
         self, method: str, template: str, names: dict[str, str], query: dict[str, Any], headers: dict[str, Any], body: Any,
-        *, is_set: bool = False,
+        *, is_set: bool = False, job: JobTarget | None = None,
     ) -> Any:
-        """Sends a request, and returns the body of its response. `template` is its path in the OpenAPI document."""
+        """Sends a request, and returns the body of its response. `template` is its path in the OpenAPI document.
+        With `job`, the first try is aimed at that job and gathered. Repeats are sent alone."""
         request = self._request_of(method, template, names, query, headers, body)
         try:
-            return self._repeat(request)
+            return self._repeat(request, job if self.gather else None)
         except TimeMachineError as error:
             if not _has_no_room_for_key(request, error):
                 raise
@@ -85,17 +75,21 @@ class Retries:
                     raise
         return self._repeat(replace(request, headers=headers, is_repeatable=False))
 
-    def _repeat(self, request: Request) -> Any:
+    def _repeat(self, request: Request, job: JobTarget | None = None) -> Any:
         not_before = [-math.inf] * len(self.urls)
         deadline = time.monotonic() + self.retry_for
         safe_until = math.inf  # Set once a try may have taken effect. A later try could make the change twice.
         lost: TimeMachineError | None = None  # Without a key, a later refusal may be the result of this try.
-        node, failure_count = self._node, 0
+        node, failure_count = self._gatherer.leaders.choose(job, self._node) if job else self._node, 0
         while True:
             sent_at = time.monotonic()
             try:
-                return self._try(self.urls[node], request)
+                if job and failure_count == 0:
+                    return self._gatherer.send(node, job, request)
+                return try_once(self.urls[node], request, self.tls)
             except TimeMachineError as error:
+                if error.status in (None, 502, 503, 504):
+                    self._gatherer.leaders.avoid(node)
                 if request.method != "GET" and error.may_have_taken_effect:
                     safe_until = min(safe_until, sent_at + (KEY_LIFETIME if request.is_repeatable else 0))
                     lost = None if "Idempotency-Key" in request.headers else error
@@ -145,29 +139,6 @@ class Retries:
             # A caller who has chosen the key relies on it for repeats that this client does not see.
             may_drop_key=template.startswith("/job/{db}/{collection}/{id}") and headers.get("Idempotency-Key") is None)
 
-    def _try(self, url: str, request: Request) -> Any:
-        address = urlsplit(url)
-        connection = (http.client.HTTPSConnection(address.netloc, timeout=CONNECT_TIMEOUT, context=self.tls)
-                      if address.scheme == "https" else http.client.HTTPConnection(address.netloc, timeout=CONNECT_TIMEOUT))
-        is_connected = False
-        try:
-            connection.connect()
-            is_connected = True
-            connection.sock.settimeout(request.timeout)
-            connection.request(request.method, address.path.rstrip("/") + request.target, request.body, request.headers)
-            response = connection.getresponse()
-            body = _object_of(response.read())
-        except (OSError, http.client.HTTPException) as cause:
-            error = TimeMachineError(f"{url} did not respond: {cause}")
-            error.may_have_taken_effect = is_connected
-            raise error from cause
-        finally:
-            connection.close()
-        is_of_node = any(body.get(field) == "ok" if field == "status" else field in body for field in request.response_marks)
-        if response.status // 100 == 2 and is_of_node:
-            return body
-        raise _error_of(url, response.status, response.getheader("Retry-After", ""), body)
-
 
 def _has_no_room_for_key(request: Request, error: TimeMachineError) -> bool:
     is_full = error.code == "E009" and "version" in error.details
@@ -180,25 +151,3 @@ def _extra_time_of(template: str, body: Any) -> float:
         return float((body or {}).get("wait_ms") or 5000) / 1000
     is_quick = template.startswith("/job/") or template.endswith(("/extend", "/settle"))
     return 120 if template.endswith(("/batch", "/test", "/backfill")) else 0 if is_quick else 20
-
-
-def _object_of(text: bytes) -> dict[str, Any]:
-    try:
-        body = json.loads(text)
-    except ValueError:
-        return {}  # The caller reports that the response is not from a node.
-    return body if isinstance(body, dict) else {}
-
-
-def _error_of(url: str, status: int, retry_after: str, body: dict[str, Any]) -> TimeMachineError:
-    if isinstance(body.get("code"), str) and "error" in body:
-        error = TimeMachineError(f"{body['error']} ({body['code']})")
-        error.code, error.details = body["code"], body.get("details") or {}
-        error.may_have_taken_effect = error.code == "E017"
-    else:
-        # It comes from a proxy, which may have passed the request on.
-        error = TimeMachineError(
-            f"{url} returned the status {status}, but not a response of a node. Check the address and any proxy.")
-        error.may_have_taken_effect = status // 100 in (2, 5)
-    error.status, error.retry_after = status, int(retry_after) if retry_after.isdecimal() else 0
-    return error

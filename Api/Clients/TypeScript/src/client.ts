@@ -56,7 +56,9 @@ export class TimeMachine {
   /** Creates a job. Succeeds without a change if the same job is waiting. Fails with E003 if the id is taken. */
   async schedule(collection: string, job: WithDates<JobSpec>): Promise<JobChange> {
     const params = { path: { db: this.#db, collection } };
-    return (await this.api.POST('/job/{db}/{collection}', { params, body: toRest(job) })).data!;
+    // openapi-fetch copies job to the request, where Retries reads it.
+    const request = { params, body: toRest<JobSpec>(job), job: { ...params.path, id: job.id } };
+    return (await this.api.POST('/job/{db}/{collection}', request)).data!;
   }
 
   /** Creates up to 10,000 jobs. Throws a BatchError with all results if some have failed. */
@@ -107,7 +109,8 @@ export class TimeMachine {
   /** Cancels a job, and returns whether that was in time. */
   async cancel(collection: string, id: string): Promise<CancelOutcome> {
     try {
-      return (await this.api.DELETE('/job/{db}/{collection}/{id}', this.#job(collection, id))).data!.outcome;
+      const { params } = this.#job(collection, id);
+      return (await this.api.DELETE('/job/{db}/{collection}/{id}', { params, job: params.path })).data!.outcome;
     } catch (error) {
       if (!(error instanceof TimeMachineError) || (error.code !== 'E002' && error.code !== 'E006')) throw error;
       const state = error.details.state as 'delivered' | 'cancelled' | 'expired';

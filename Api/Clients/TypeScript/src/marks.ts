@@ -5,6 +5,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /job/{db}/{collection}": ["created","earlier_attempts","offset","state","trigger_time","version"],
   "GET /job/{db}/{collection}": ["cursor","jobs"],
   "POST /job/{db}/{collection}/batch": ["results"],
+  "POST /job/{db}/{collection}/gather": ["results"],
   "GET /job/{db}/{collection}/{id}": ["attempt_count","attempts","collection","created_at","db","expire_after_ms","finished_at","last_status","lateness_ms","meta","mode","next_attempt_at","nominal_time","route","state","stopped","tags","trigger_time","version","webhook_id"],
   "PUT /job/{db}/{collection}/{id}": ["created","earlier_attempts","offset","state","trigger_time","version"],
   "DELETE /job/{db}/{collection}/{id}": ["attempts","outcome","version"],

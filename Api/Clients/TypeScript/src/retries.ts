@@ -1,5 +1,8 @@
 import { TimeMachineError } from './errors.js';
+import { Gatherer } from './gatherer.js';
 import { responseMarks } from './marks.js';
+import type { JobTarget } from './placement.js';
+import { parse, tryOnce } from './tries.js';
 
 /** The settings of a client. */
 export interface Options {
@@ -19,13 +22,14 @@ export interface Options {
   tracestate?: () => string | undefined;
   /** Whether reads return an integer beyond Number.MAX_SAFE_INTEGER as a bigint, or round it. Default: false. */
   bigints?: boolean;
+  /** Whether concurrent calls of schedule and cancel share requests, and go to their jobs' leaders. Default: true. */
+  gather?: boolean;
   /** Replaces the global fetch. It must not repeat requests. */
   fetch?: typeof fetch;
 }
 
 /** The cluster remembers an idempotency key for a minute. The rest of that minute is left for the last try. */
 const keyLifetimeMs = 45_000;
-const unsentCodes = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT'];
 /** A node returns these codes only after it has looked for the key. So no earlier try has succeeded. */
 const conclusiveCodes = ['E002', 'E003', 'E004', 'E005', 'E006', 'E008'];
 /** These operations ignore idempotency keys. */
@@ -36,11 +40,14 @@ interface Rules {
   isRepeatable: boolean;
   /** Whether it fails at once if its job has no room for its key. */
   mayDropKey?: boolean;
+  /** If it is set, the first try is aimed at this job and gathered. Repeats are sent alone. */
+  job?: JobTarget;
 }
 
-/** Repeats requests on the cluster's nodes. It stays with one node until that node fails. */
+/** Repeats requests on the cluster's nodes. Those that are not aimed stay with one node until that node fails. */
 export class Retries {
   readonly #urls: string[];
+  readonly #gatherer?: Gatherer;
   #node: number;
 
   constructor(private readonly options: Options) {
@@ -49,6 +56,7 @@ export class Retries {
       throw new TypeError('urls must list addresses like http://localhost:8001.');
     }
     this.#node = Math.floor(Math.random() * this.#urls.length);
+    if (options.gather ?? true) this.#gatherer = new Gatherer(this.#urls.length);
   }
 
   /** Sends a request. `template` is its path in the OpenAPI document. Returns only successful responses. */
@@ -57,8 +65,9 @@ export class Retries {
     // A caller who has chosen the key relies on it for repeats that this client does not see.
     const mayDropKey = template.startsWith('/job/{db}/{collection}/{id}') && !request.headers.has('idempotency-key');
     const isRepeatable = !unrepeatablePaths.includes(template);
+    const { job } = request as { job?: JobTarget };
     try {
-      return await this.#repeat(request, template, init, { isRepeatable, mayDropKey });
+      return await this.#repeat(request, template, init, { isRepeatable, mayDropKey, job });
     } catch (error) {
       if (!(mayDropKey && error instanceof TimeMachineError && hasNoRoomForKey(error))) throw error;
       return this.#sendWithoutKey(request, template, init, error.details.version!);
@@ -97,14 +106,20 @@ export class Retries {
     const deadline = performance.now() + retryForMs;
     let safeUntil = Infinity; // Set once a try may have taken effect. A later try could make the change twice.
     let lost: TimeMachineError | undefined; // Without a key, a later refusal may be the result of this try.
-    for (let failureCount = 0, node = this.#node; ; failureCount++) {
+    const marks = responseMarks[`${init.method} ${template}`];
+    const leader = rules.job && this.#gatherer?.leaders.of(rules.job);
+    for (let failureCount = 0, node = leader ?? this.#node; ; failureCount++) {
       const sentAt = performance.now();
-      const error = await this.#try(this.#urls[node] + pathname + search, template, init, timeoutMs, request.signal);
+      const url = this.#urls[node] + pathname + search;
+      const alone = { url, init, timeoutMs, marks, signal: request.signal, fetch: this.options.fetch };
+      const job = failureCount === 0 ? rules.job : undefined;
+      const error = await (job && this.#gatherer ? this.#gatherer.send(node, job, alone) : tryOnce(alone));
       if (error instanceof Response) {
-        this.#node = node;
+        if (node !== leader) this.#node = node;
         return error;
       }
 
+      if ([undefined, 502, 503, 504].includes(error.status)) this.#gatherer?.leaders.avoid(node);
       if (isChange && error.mayHaveTakenEffect) {
         safeUntil = Math.min(safeUntil, rules.isRepeatable ? sentAt + keyLifetimeMs : 0);
         if (!new Headers(init.headers).has('idempotency-key')) lost ??= error;
@@ -144,29 +159,6 @@ export class Retries {
     }
     return { method: request.method, headers, body: request.body ? await request.text() : null, redirect: 'manual' };
   }
-
-  async #try(url: string, template: string, init: RequestInit, timeoutMs: number, caller: AbortSignal) {
-    const timeout = new AbortController();
-    const timer = setTimeout(() => timeout.abort(new Error(`timed out after ${timeoutMs} ms`)), timeoutMs);
-    try {
-      const signal = AbortSignal.any([caller, timeout.signal]);
-      const response = await (this.options.fetch ?? fetch)(url, { ...init, signal });
-      const text = await response.text();
-      const json = parse(text);
-      // An operation that is newer than this client has no marks.
-      const marks = responseMarks[`${init.method} ${template}`];
-      const isOfNode = json && (!marks || marks.some((field) => (field === 'status' ? json.status === 'ok' : field in json)));
-      return response.ok && isOfNode ? new Response(text, response) : errorOf(url, response, json);
-    } catch (cause) {
-      caller.throwIfAborted();
-      const reason = ((cause as Error).cause ?? cause) as Error & { code?: string };
-      const error = new TimeMachineError(`${url} did not respond: ${reason.message || reason.code}`, { cause });
-      error.mayHaveTakenEffect = !unsentCodes.includes(reason.code ?? '');
-      return error;
-    } finally {
-      clearTimeout(timer);
-    }
-  }
 }
 
 function hasNoRoomForKey(error: TimeMachineError): boolean {
@@ -177,30 +169,6 @@ function hasNoRoomForKey(error: TimeMachineError): boolean {
 function extraMsOf(template: string, init: RequestInit): number {
   if (template.endsWith('/pull')) return Number(parse(init.body as string)?.wait_ms ?? 5_000);
   return /\/(batch|test|backfill)$/.test(template) ? 120_000 : /^\/job\/|\/(extend|settle)$/.test(template) ? 0 : 20_000;
-}
-
-/** A response without a code comes from a proxy, which may have passed the request on. */
-function errorOf(url: string, response: Response, json: Record<string, any> | undefined): TimeMachineError {
-  const code = typeof json?.code === 'string' && typeof json.error === 'string' ? json.code : undefined;
-  const error = new TimeMachineError(
-    code ? `${json!.error} (${code})` : `${url} returned the status ${response.status}, but not a response of a node. Check the address and any proxy.`,
-  );
-  const retryAfter = response.headers.get('retry-after') ?? '0';
-  error.retryAfterMs = Math.max(0, Number(retryAfter) * 1_000 || Date.parse(retryAfter) - Date.now() || 0);
-  error.status = response.status;
-  error.code = code;
-  error.details = (code && json!.details) || {};
-  error.mayHaveTakenEffect = code ? code === 'E017' : response.ok || response.status >= 500;
-  return error;
-}
-
-function parse(text: string): Record<string, any> | undefined {
-  try {
-    const json = JSON.parse(text);
-    return typeof json === 'object' && json !== null ? json : undefined;
-  } catch {
-    return undefined; // The caller reports that the response is not from a node.
-  }
 }
 
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {

@@ -52,6 +52,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/job/{db}/{collection}/gather": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send up to 256 creates and cancels together
+         * @description The client libraries combine concurrent calls with this operation. Each call has its own idempotency key and trace, and gets the response that it would get alone. You can repeat it alone, or in another gathering. The header `Idempotency-Key` is ignored.
+         *
+         *     The calls run in no particular order. Each result is on a line that starts with `{"index":`, and is sent within 50 ms, even if other calls take longer.
+         */
+        post: operations["gatherCalls"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/job/{db}/{collection}/{id}": {
         parameters: {
             query?: never;
@@ -1902,6 +1924,48 @@ export interface components {
             /** @description Only jobs that finished before this time. */
             finished_to?: (number | null) | string;
         };
+        /** @description One call of a gathering. Set either `create` or `cancel`. */
+        GatheredCall: {
+            /** @description The job to create. */
+            create?: components["schemas"]["JobSpec"] | null;
+            /** @description The id of the job to cancel. 1 to 256 code points, no control characters, not one or two dots alone. */
+            cancel?: string | null;
+            /** @description The `Idempotency-Key` of this call. */
+            idempotency_key?: string | null;
+            /** @description The W3C trace of this call. Default: the trace of the request. */
+            traceparent?: string | null;
+            /** @description The W3C state of that trace. */
+            tracestate?: string | null;
+        };
+        /** @description The response that a call of a gathering would have got alone. */
+        GatheredResult: {
+            /**
+             * Format: int64
+             * @description The position of the call, from 0.
+             * @example 0
+             */
+            index: number;
+            /**
+             * Format: int64
+             * @description The HTTP status.
+             * @example 201
+             */
+            status: number;
+            /**
+             * Format: int64
+             * @description With 429 and 503: wait this number of seconds before you try again.
+             */
+            retry_after?: number | null;
+            /** @description A `JobChange`, a `JobDeletion` or a `Problem`. */
+            body?: unknown;
+        };
+        /** @description The results of a gathering. */
+        GatheredResults: {
+            /** @description One for each call, in any order. */
+            results: components["schemas"]["GatheredResult"][];
+        };
+        /** @description The calls. */
+        Gathering: components["schemas"]["GatheredCall"][];
         /** @description A collection or a route, with the number of its jobs. */
         Group: {
             /**
@@ -4583,6 +4647,74 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    gatherCalls: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example [
+                 *       {
+                 *         "create": {
+                 *           "delay_ms": 5000,
+                 *           "route": "hook",
+                 *           "meta": {
+                 *             "order": 48
+                 *           }
+                 *         }
+                 *       }
+                 *     ]
+                 */
+                "application/json": components["schemas"]["Gathering"];
+            };
+        };
+        responses: {
+            /** @description One result for each call. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GatheredResults"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

@@ -47,6 +47,11 @@ internal sealed class DotNetApplication(WebApplication app) : IAsyncDisposable
 
     public async Task<JsonNode> CallAsync(JsonNode step)
     {
+        if (step["together"] is JsonArray calls)
+        {
+            return new JsonArray(await Task.WhenAll(calls.Select(one => CallAsync(one!))));
+        }
+
         try
         {
             dynamic call = Begin((string)step["call"]!, [.. step["args"]?.AsArray() ?? []]);

@@ -9,7 +9,9 @@ namespace TimeMachine.Silo.Tests.Clients.Scenarios;
 /// past it. Its result <c>is</c> like a pattern, or it is repeated <c>until</c> then, or it <c>fails</c> with an error
 /// like the pattern. A pattern names only some fields. In it, <c>~text</c> matches a part of a text, and
 /// <c>&gt;name</c> saves a text that later steps use as <c>$name</c>. The pattern <c>some</c> must match one item
-/// of a list. A <c>keyless</c> step is repeated after an unknown outcome, because the client cannot do that.</remarks>
+/// of a list. A <c>keyless</c> step is repeated after an unknown outcome, because the client cannot do that. The calls
+/// of a step with <c>together</c> run at once. It is repeated with a new <c>$round</c> until the node has got a
+/// gathering.</remarks>
 internal sealed class ScenarioRun(
     NodeProbe node, Func<JsonNode, Task<JsonNode>> call, Dictionary<string, string> values)
 {
@@ -27,6 +29,12 @@ internal sealed class ScenarioRun(
         foreach (var template in table.SelectMany(scenario => scenario.Value!.AsArray()))
         {
             var step = values.Aggregate(template!.ToJsonString(), (text, it) => text.Replace("$" + it.Key, it.Value));
+            if (template["together"] is not null)
+            {
+                await RunTogetherAsync(template.GetPath(), step);
+                continue;
+            }
+
             for (var count = template["often"] is null ? 1 : OftenCount; count > 0; count--)
             {
                 await RunAsync(template.GetPath(), JsonNode.Parse(step)!.AsObject());
@@ -47,6 +55,28 @@ internal sealed class ScenarioRun(
             await timer.WaitForNextTickAsync();
         }
     }
+
+    private async Task RunTogetherAsync(string place, string template)
+    {
+        var (before, watch) = (await ReadGatheringCountAsync(), Stopwatch.StartNew());
+        for (var round = 0; await ReadGatheringCountAsync() == before || round == 0; round++)
+        {
+            Assert.True(watch.Elapsed < Patience, $"The calls of {place} were never gathered.");
+            var step = JsonNode.Parse(template.Replace("$round", $"{round}"))!;
+            foreach (var first in step["before"]!.AsArray())
+            {
+                await RunAsync(place, first!.AsObject());
+            }
+
+            var outcomes = await call(step).WaitAsync(Patience);
+            Assert.All(step["together"]!.AsArray(), (one, i) =>
+                Assert.True(IsExpected(one!.AsObject(), outcomes[i]!), $"{one} has ended with {outcomes[i]}"));
+        }
+    }
+
+    private async Task<string?> ReadGatheringCountAsync() => Array.Find(
+        (await node.GetAsync("/metrics")).Text.Split('\n'),
+        line => line.Contains("_count{operation=\"gatherCalls\",status=\"200\"", StringComparison.Ordinal));
 
     private async Task<JsonNode> SendAsync(JsonObject step)
     {

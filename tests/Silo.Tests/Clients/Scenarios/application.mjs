@@ -38,12 +38,15 @@ const recipient = createServer(async (request, response) => {
 await once(recipient, 'listening');
 console.log(`http://127.0.0.1:${recipient.address().port}/`);
 
-for await (const line of createInterface(process.stdin)) {
+async function outcomeOf(step) {
+  if (step.together) return Promise.all(step.together.map(outcomeOf));
   try {
-    console.log(stringifyExact({ result: await run(parseExact(line)) }));
+    return { result: await run(step) };
   } catch (error) {
     if (!(error instanceof TimeMachineError)) throw error;
-    console.log(JSON.stringify({ error: { ...error, message: error.message, may_have_taken_effect: error.mayHaveTakenEffect } }));
+    return { error: { ...error, message: error.message, may_have_taken_effect: error.mayHaveTakenEffect } };
   }
 }
+
+for await (const line of createInterface(process.stdin)) console.log(stringifyExact(await outcomeOf(parseExact(line))));
 process.exit();

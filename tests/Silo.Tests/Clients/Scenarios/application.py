@@ -3,6 +3,7 @@ import json
 import sys
 import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import islice
@@ -52,15 +53,20 @@ def call(name: str, args: list[Any]) -> object:
     return getattr(client, "list_jobs" if method == "list" else method)("things", *args, **named)
 
 
+def outcome_of(step: dict[str, Any]) -> object:
+    if "together" in step:
+        with ThreadPoolExecutor(len(step["together"])) as threads:
+            return list(threads.map(outcome_of, step["together"]))
+    try:
+        result = call(step["call"], step.get("args", []))
+        return {"result": list(islice(result, step.get("take"))) if isinstance(result, Iterator) else result}
+    except TimeMachineError as error:
+        return {"error": {**vars(error), "message": str(error)}}
+
+
 recipient = ThreadingHTTPServer(("127.0.0.1", 0), Recipient)
 threading.Thread(target=recipient.serve_forever, daemon=True).start()
 print(f"http://127.0.0.1:{recipient.server_port}/", flush=True)
 
 for line in sys.stdin:
-    step = json.loads(line, parse_int=value_of)
-    try:
-        result = call(step["call"], step.get("args", []))
-        outcome = {"result": list(islice(result, step.get("take"))) if isinstance(result, Iterator) else result}
-    except TimeMachineError as error:
-        outcome = {"error": {**vars(error), "message": str(error)}}
-    print(json.dumps(outcome), flush=True)
+    print(json.dumps(outcome_of(json.loads(line, parse_int=value_of))), flush=True)

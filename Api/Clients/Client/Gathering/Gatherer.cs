@@ -1,0 +1,155 @@
+namespace TimeMachine.Client;
+
+/// <summary>Combines the first tries of concurrent creates and cancels. A call is sent at once, unless a request for
+/// its collection is under way to its node. It then joins the next request. Thread-safe.</summary>
+internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
+{
+    /// <summary>Calls wait at most this long for the request before them.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>An address that has refused a gathering gets single calls for this time.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new();
+    private readonly long?[] _pausedAt = new long?[connection.Nodes.Count];
+
+    /// <summary>The lanes with a request under way, each with the calls that wait for it.</summary>
+    private readonly Dictionary<Lane, Gathering?> _lanes = [];
+
+    public Leaders Leaders { get; } = new(connection.Nodes.Count, clock);
+
+    /// <inheritdoc cref="RestConnection.TryAsync"/>
+    public async Task<(RestResponse? Response, RequestError? Error)> TryAsync(
+        int node, RestRequest request, string key, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        var (lane, call) = (new Lane(node, request.Target!.CollectionPath), new GatheredCall(request, key));
+        var isFirst = false;
+        if (call.Fits && TryJoin(lane, call, out isFirst))
+        {
+            using var registration = token.UnsafeRegister(
+                static (waiting, cause) => ((GatheredCall)waiting!).TrySetCanceled(cause), call);
+#pragma warning disable VSTHRD003 // The thread pool completes the task, so no context can block it.
+            var result = await call.Task.ConfigureAwait(false);
+#pragma warning restore VSTHRD003
+            if (result is not (null, null))
+            {
+                return result;
+            }
+        }
+
+        var alone = SendAsync(node, request, key, token);
+        if (isFirst)
+        {
+            await ((Task)alone).WaitAsync(Patience, clock, token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            SendNext(lane);
+        }
+
+        return await alone.ConfigureAwait(false);
+    }
+
+    private bool TryJoin(Lane lane, GatheredCall call, out bool isFirst)
+    {
+        lock (_gate)
+        {
+            var isPaused = _pausedAt[lane.Node] is { } since && clock.GetElapsedTime(since) < Pause;
+            isFirst = !isPaused && _lanes.TryAdd(lane, null);
+            if (isPaused || isFirst)
+            {
+                return false;
+            }
+
+            var waiting = _lanes[lane];
+            if (waiting?.TryAdd(call) == true)
+            {
+                return true;
+            }
+
+            // A full gathering would gain nothing by waiting.
+            if (waiting is not null)
+            {
+                Start(lane, waiting, holdsLane: false);
+            }
+
+            return (_lanes[lane] = new Gathering(connection.Nodes[lane.Node])).TryAdd(call);
+        }
+    }
+
+    /// <summary>Sends the calls that wait in a lane, or frees the lane if there are none.</summary>
+    private void SendNext(Lane lane)
+    {
+        lock (_gate)
+        {
+            if (_lanes.Remove(lane, out var waiting) && waiting is not null)
+            {
+                _lanes.Add(lane, null);
+                Start(lane, waiting, holdsLane: true);
+            }
+        }
+    }
+
+    /// <summary>The request belongs to no single caller, so it must not inherit a caller's trace or context.</summary>
+    private void Start(Lane lane, Gathering gathering, bool holdsLane) =>
+        ThreadPool.UnsafeQueueUserWorkItem(state => _ = RunAsync(lane, gathering, holdsLane), null);
+
+    private async Task RunAsync(Lane lane, Gathering gathering, bool holdsLane)
+    {
+        var sent = SendAsync(lane, gathering);
+        if (holdsLane)
+        {
+            await sent.WaitAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // The callers that just got their results run first, so that their next calls can join.
+            await Task.Yield();
+            SendNext(lane);
+        }
+    }
+
+    private async Task SendAsync(Lane lane, Gathering gathering)
+    {
+        try
+        {
+            if (gathering.ToRequest(lane.Path) is { } request)
+            {
+                var (_, error) = await SendAsync(lane.Node, request, null, CancellationToken.None)
+                    .ConfigureAwait(false);
+                EndOpenCalls(lane.Node, gathering, error);
+            }
+        }
+        // Each caller gets the exception that it would have got alone, such as one of its own HTTP handler.
+        catch (Exception error)
+        {
+            gathering.Throw(error);
+        }
+    }
+
+    private void EndOpenCalls(int node, Gathering gathering, RequestError? error)
+    {
+        if (!gathering.IsOpen)
+        {
+            return;
+        }
+
+        // An older node, or a proxy, does not support the operation.
+        if (error is not { IsTransient: true })
+        {
+            lock (_gate)
+            {
+                _pausedAt[node] = clock.GetTimestamp();
+            }
+        }
+
+        error ??= new() { Message = $"{connection.Nodes[node]} sent no result.", MayHaveTakenEffect = true };
+        gathering.End(error.IsTransient || error.MayHaveTakenEffect ? error : null);
+    }
+
+    private Task<(RestResponse? Response, RequestError? Error)> SendAsync(
+        int node, RestRequest request, string? key, CancellationToken token)
+    {
+        request = Leaders.TryBeginRefresh(node) ? request with { OnLeads = Leaders.ReaderOf(node) } : request;
+        return connection.TryAsync(connection.Nodes[node], request, key, token);
+    }
+
+    private readonly record struct Lane(int Node, string Path);
+}

@@ -1,0 +1,121 @@
+"""Run with: python3 -m unittest"""
+import io
+import json
+import threading
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from itertools import count
+from pathlib import Path
+from unittest import mock
+
+from time_machine_client import TimeMachine, TimeMachineError
+from time_machine_client.gatherer import Gatherer
+from time_machine_client.placement import vnode_of
+from time_machine_client.tries import error_of
+
+PATIENCE = 300
+
+
+def schedule(client, job_id, meta=1):
+    return client.schedule("c", meta, id=job_id, route="hook", after=timedelta())["id"]
+
+
+def line_of(index, job_id):
+    return json.dumps({"index": index, "status": 201, "body": {"id": job_id}}).encode() + b",\n"
+
+
+def succeeds(calls):
+    return io.BytesIO(b"".join(line_of(index, call["create"]["id"]) for index, call in enumerate(calls)))
+
+
+class GathererTests(unittest.TestCase):
+    def replace_network(self, send):
+        for module in ("gatherer", "retries"):
+            self.enterContext(mock.patch(f"time_machine_client.{module}.try_once", send))
+
+    def schedule_all(self, ids, respond, meta=1, **options):
+        """Starts each call when the one before it waits or was sent. Responses come only after the last call."""
+        self.gatherings, self.keys = [], []
+        arrived, may_respond, join = threading.Semaphore(0), threading.Event(), Gatherer._join
+
+        def send(_url, request, _tls):
+            body = json.loads(request.body)
+            if request.read_body:
+                self.gatherings.append(body)
+                return request.read_body(respond(body))
+            self.keys.append(request.headers["Idempotency-Key"])
+            arrived.release()
+            may_respond.wait(PATIENCE)
+            return body
+
+        self.replace_network(send)
+        self.enterContext(mock.patch("time_machine_client.gatherer.PATIENCE_SECONDS", PATIENCE))
+        self.enterContext(mock.patch.object(Gatherer, "_join", lambda *args: (join(*args), arrived.release())[0]))
+        client = TimeMachine("http://a", **{"retry_for": PATIENCE, **options})
+        threads, results = self.enterContext(ThreadPoolExecutor(len(ids))), []
+        for job_id in ids:
+            results.append(threads.submit(schedule, client, job_id, meta))
+            self.assertTrue(arrived.acquire(timeout=PATIENCE))
+        may_respond.set()
+        return results
+
+    def assert_scheduled(self, ids, respond, **options):
+        results = self.schedule_all(ids, respond, **options)
+        self.assertEqual("".join(result.result(PATIENCE) for result in results), ids)
+
+    def test_the_first_call_goes_alone_and_the_others_share_a_request_with_their_own_traces(self):
+        traces = count()
+        self.assert_scheduled("abc", succeeds, traceparent=lambda: str(next(traces)))
+        self.assertEqual([[call["traceparent"] for call in calls] for calls in self.gatherings], [["1", "2"]])
+
+    def test_a_gathering_has_a_limited_size_and_gathering_can_be_turned_off(self):
+        for meta_bytes, gather, sizes in [(8000, True, [8, 2]), (9000, True, []), (1, False, [])]:
+            self.assert_scheduled("abcdefghijk", succeeds, meta="x" * meta_bytes, gather=gather)
+            self.assertEqual([len(calls) for calls in self.gatherings], sizes)
+
+    def test_after_a_lost_response_each_call_is_repeated_alone_with_its_key(self):
+        for respond in (lambda _: io.BytesIO(b'{"index":0,"sta'), mock.Mock(side_effect=error_of("", 504, "", {}))):
+            self.assert_scheduled("abc", respond)
+            self.assertCountEqual(self.keys[1:], [call["idempotency_key"] for call in self.gatherings[0]])
+
+    def test_an_older_node_gets_single_calls_even_without_retries(self):
+        self.assert_scheduled("abc", mock.Mock(side_effect=error_of("", 405, "", {})), retry_for=0)
+        self.assertEqual((len(self.gatherings), len(self.keys)), (1, 3))
+
+    def test_a_call_ends_while_its_neighbour_still_waits(self):
+        may_finish = threading.Event()
+
+        def lines():
+            yield line_of(1, "c")
+            may_finish.wait(PATIENCE)
+            yield from (line_of(0, "b"), b"")
+
+        _, slow, quick = self.schedule_all("abc", lambda _: mock.Mock(readline=mock.Mock(side_effect=lines())))
+        self.assertEqual((quick.result(PATIENCE), slow.done()), ("c", False))
+        may_finish.set()
+        self.assertEqual(slow.result(PATIENCE), "b")
+
+    def test_jobs_go_to_their_leader_until_it_fails(self):
+        hosts = []
+
+        def send(url, request, _tls):
+            hosts.append(url[-1])
+            if hosts == list("abbb"):
+                raise TimeMachineError("The node is down.")
+            if request.on_headers:
+                request.on_headers(mock.Mock(getheader=lambda *_: "1:AQ==" if url[-1] == "b" else "1:AA=="))
+            return {"id": "a"}
+
+        self.replace_network(send)
+        self.enterContext(mock.patch("random.randrange", return_value=0))
+        self.enterContext(mock.patch("time_machine_client.leaders.time", mock.Mock(monotonic=lambda: 0)))
+        client = TimeMachine("http://a, http://b")
+        for _ in range(5):
+            schedule(client, "a")
+        self.assertEqual("".join(hosts), "abbbaa")
+
+    def test_the_client_finds_the_same_vnode_as_a_node(self):
+        table = Path(__file__).parent / "../../../tests/Silo.Tests/Clients/Scenarios/placements.json"
+        for job in json.loads(table.read_bytes()):
+            self.assertEqual(vnode_of(job["db"], job["collection"], job["id"], job["vnodes"]), job["vnode"])

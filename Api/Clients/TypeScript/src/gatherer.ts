@@ -1,0 +1,160 @@
+import { TimeMachineError } from './errors.js';
+import { parseExact, stringifyExact } from './json.js';
+import { Leaders, leadsHeader } from './leaders.js';
+import type { JobTarget } from './placement.js';
+import { errorOf, tryOnce, type Outcome, type Try } from './tries.js';
+
+const callsMax = 256;
+/** A node reserves memory for bodies up to this size, so batches cannot block them. */
+const bytesMax = 64 * 1024;
+/** Larger calls are sent alone, because they would gain little and delay the others. */
+const callBytesMax = 8 * 1024;
+/** Calls wait at most this long for the request before them. */
+const patienceMs = 10;
+/** An address that has refused a gathering gets single calls for this time. */
+const pauseMs = 60_000;
+const encoder = new TextEncoder();
+
+/** Without an outcome, a call has had no effect, and must be sent alone. */
+type End = (outcome: Outcome | undefined) => void;
+
+/** The calls that wait for a request that is under way. */
+interface Lane {
+  calls: { json: string; end: End; alone: Try }[];
+  bytes: number;
+  timer?: ReturnType<typeof setTimeout>;
+}
+
+/**
+ * Combines the first tries of concurrent creates and cancels. A call is sent at once, unless a request for its
+ * collection is under way to its node. It then joins the next request.
+ */
+export class Gatherer {
+  readonly leaders: Leaders;
+  readonly #lanes = new Map<string, Lane>();
+  readonly #pausedUntil: number[];
+
+  constructor(nodeCount: number) {
+    this.leaders = new Leaders(nodeCount);
+    this.#pausedUntil = new Array<number>(nodeCount).fill(0);
+  }
+
+  async send(node: number, job: JobTarget, alone: Try): Promise<Outcome> {
+    const json = jsonOf(job, alone.init);
+    const bytes = encoder.encode(json).length + 1;
+    if (bytes > callBytesMax || performance.now() < this.#pausedUntil[node]) return this.#try(node, alone);
+
+    const url = gatherPathOf(alone.url, alone.init);
+    const lane = this.#lanes.get(url);
+    if (!lane) return this.#hold(node, url, this.#try(node, alone));
+    if (lane.calls.length === callsMax || lane.bytes + bytes >= bytesMax) {
+      this.#release(node, url, lane);
+      return this.send(node, job, alone);
+    }
+
+    lane.bytes += bytes;
+    lane.timer ??= setTimeout(() => {
+      this.#release(node, url, lane);
+    }, patienceMs);
+    const outcome = await new Promise<Outcome | undefined>((end) => lane.calls.push({ json, end, alone }));
+    return outcome ?? this.#try(node, alone);
+  }
+
+  /** Makes further calls wait for a request. */
+  #hold<T>(node: number, url: string, request: Promise<T>): Promise<T> {
+    const lane: Lane = { calls: [], bytes: 0 };
+    this.#lanes.set(url, lane);
+    return request.finally(() => {
+      this.#release(node, url, lane);
+    });
+  }
+
+  #release(node: number, url: string, lane: Lane): void {
+    if (this.#lanes.get(url) !== lane) return;
+    this.#lanes.delete(url);
+    clearTimeout(lane.timer);
+    if (lane.calls.length > 0) void this.#hold(node, url, this.#sendAll(node, url, lane));
+  }
+
+  async #sendAll(node: number, url: string, { calls }: Lane): Promise<void> {
+    const { alone } = calls[0];
+    const open = new Map(calls.map((call, index) => [index, call.end]));
+    const body = `[${calls.map((call) => call.json).join()}]`;
+    const init = { ...alone.init, method: 'POST', headers: sharedHeadersOf(alone.init), body };
+    const readBody = (response: Response) => readResults(url, response, open);
+    const outcome = await this.#try(node, { ...alone, url, init, signal: undefined, readBody });
+    if (open.size === 0) return;
+
+    const failure = outcome instanceof TimeMachineError ? outcome : undefined;
+    // An older node, or a proxy, does not support the operation.
+    if (!failure?.isTransient) this.#pausedUntil[node] = performance.now() + pauseMs;
+    for (const end of open.values()) {
+      // Each call needs its own error, because its retries change it.
+      const error = new TimeMachineError(failure?.message ?? `${url} sent no result.`, { cause: failure?.cause });
+      Object.assign(error, failure ?? { mayHaveTakenEffect: true });
+      end(error.isTransient || error.mayHaveTakenEffect ? error : undefined);
+    }
+  }
+
+  #try(node: number, request: Try): Promise<Outcome> {
+    if (!this.leaders.beginRefresh(node)) return tryOnce(request);
+    const headers = new Headers(request.init.headers);
+    headers.set(leadsHeader, '?');
+    const onHeaders = (received: Headers) => {
+      this.leaders.read(node, received.get(leadsHeader));
+    };
+    return tryOnce({ ...request, init: { ...request.init, headers }, onHeaders });
+  }
+}
+
+/** Replaces the id in the path of a cancel, or extends the path of a create. */
+function gatherPathOf(path: string, { method }: RequestInit): string {
+  return `${method === 'DELETE' ? path.slice(0, path.lastIndexOf('/')) : path}/gather`;
+}
+
+function jsonOf(job: JobTarget, init: RequestInit): string {
+  const header = (name: string) => (init.headers as Headers).get(name) ?? undefined;
+  const fields = JSON.stringify({
+    idempotency_key: header('idempotency-key'),
+    traceparent: header('traceparent'),
+    tracestate: header('tracestate'),
+  });
+  const id = JSON.stringify(String(job.id));
+  const call = init.method === 'DELETE' ? `"cancel":${id}` : `"create":${init.body as string}`;
+  return `{${call},${fields.slice(1)}`;
+}
+
+function sharedHeadersOf(init: RequestInit): Headers {
+  const headers = new Headers(init.headers);
+  for (const name of ['idempotency-key', 'traceparent', 'tracestate']) headers.delete(name);
+  headers.set('content-type', 'application/json');
+  const path = headers.get('time-machine-path');
+  if (path) headers.set('time-machine-path', gatherPathOf(path, init));
+  return headers;
+}
+
+/** Ends each call as soon as the line with its result arrives. */
+async function readResults(url: string, response: Response, open: Map<number, End>): Promise<void> {
+  // The response of a replaced fetch may lack a web stream.
+  const stream = response.body instanceof ReadableStream ? response.body : new Blob([await response.text()]).stream();
+  const reader = stream.getReader();
+  const decoder = new TextDecoder();
+  let rest = '';
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    const lines = (rest + decoder.decode(part.value, { stream: true })).split('\n');
+    rest = lines.pop() ?? '';
+    for (const line of lines.filter((text) => text.startsWith('{"index":'))) {
+      const { index, status, retry_after = 0, body } = parseExact(line.replace(/,$/, '')) as Result;
+      const own = new Response(stringifyExact(body), { status, headers: { 'retry-after': String(retry_after) } });
+      open.get(index)?.(own.ok ? own : errorOf(url, own, body));
+      open.delete(index);
+    }
+  }
+}
+
+interface Result {
+  index: number;
+  status: number;
+  retry_after?: number;
+  body: Record<string, unknown>;
+}

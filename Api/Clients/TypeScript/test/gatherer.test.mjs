@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { TimeMachine } from '../dist/index.js';
+import { vnodeOf } from '../dist/placement.js';
+
+const jobOf = (id, meta = 1) => ({ id, route: 'hook', delay_ms: 0, meta });
+const lineOf = (call, index) => `${JSON.stringify({ index, status: 201, body: { id: call.create.id } })},\n`;
+const succeeds = (calls) => new Response(calls.map(lineOf).join(''));
+const created = (id, headers) => new Response(JSON.stringify({ id, version: 1 }), { status: 201, headers });
+
+/** Schedules jobs at once. No timer and no response can come between these calls. */
+function scheduleAll(jobs, respond, options = {}) {
+  const seen = { gatherings: [], keys: [] };
+  const fetch = async (url, init) => {
+    await new Promise(setImmediate);
+    const body = JSON.parse(init.body);
+    if (url.endsWith('/gather')) {
+      seen.gatherings.push(body);
+      return respond(body);
+    }
+    seen.keys.push(init.headers.get('idempotency-key'));
+    return created(body.id);
+  };
+  const client = new TimeMachine({ urls: 'http://a', fetch, tryTimeoutMs: 300_000, retryForMs: 300_000, ...options });
+  return { ...seen, client, ids: jobs.map(async (job) => (await client.schedule('c', job)).id) };
+}
+
+const three = ['a', 'b', 'c'].map((id) => jobOf(id));
+
+test('the first call goes alone, and the others share a request with their own traces', async () => {
+  let count = 0;
+  const { ids, gatherings } = scheduleAll(three, succeeds, { traceparent: () => `trace-${count++}` });
+  assert.deepEqual(await Promise.all(ids), ['a', 'b', 'c']);
+  assert.deepEqual(gatherings.map((calls) => calls.map((call) => call.traceparent)), [['trace-1', 'trace-2']]);
+});
+
+test('a gathering has a limited size, and gathering can be turned off', async () => {
+  const cases = [[300, 1, true, [256, 43]], [11, 8_000, true, [8, 2]], [3, 9_000, true, []], [3, 1, false, []]];
+  for (const [length, metaBytes, gather, sizes] of cases) {
+    const jobs = Array.from({ length }, () => jobOf('a', 'x'.repeat(metaBytes)));
+    const { ids, gatherings } = scheduleAll(jobs, succeeds, { gather });
+    await Promise.all(ids);
+    assert.deepEqual(gatherings.map((calls) => calls.length), sizes);
+  }
+});
+
+test('after a lost response, each call is repeated alone with its key', async () => {
+  for (const status of [200, 504]) {
+    const { ids, gatherings, keys } = scheduleAll(three, () => new Response('{"index":0,"sta', { status }));
+    assert.deepEqual(await Promise.all(ids), ['a', 'b', 'c']);
+    assert.deepEqual(keys.slice(1).sort(), gatherings[0].map((call) => call.idempotency_key).sort());
+  }
+});
+
+test('an older node gets single calls, even without retries', async (t) => {
+  t.mock.method(performance, 'now', () => 0);
+  const { ids, gatherings, client } = scheduleAll(three, () => new Response('', { status: 405 }), { retryForMs: 0 });
+  await Promise.all(ids);
+  await Promise.all(three.map((job) => client.schedule('c', job)));
+  assert.equal(gatherings.length, 1);
+});
+
+test('a slow call holds up neither its neighbour nor later calls', async () => {
+  const { readable, writable } = new TextEncoderStream();
+  const body = writable.getWriter();
+  const { ids, client } = scheduleAll(three, (calls) => (calls.length === 2 ? new Response(readable) : succeeds(calls)));
+  await body.write(lineOf({ create: three[2] }, 1));
+  assert.equal(await ids[2], 'c');
+  assert.equal((await client.schedule('c', jobOf('d'))).id, 'd');
+  await body.abort(new Error('The connection broke.'));
+  assert.equal(await ids[1], 'b');
+});
+
+test('jobs go to their leader until it fails', async (t) => {
+  t.mock.method(Math, 'random', () => 0);
+  t.mock.method(performance, 'now', () => 0);
+  let hosts = '';
+  const fetch = async (url) => {
+    hosts += new URL(url).host;
+    if (hosts.length === 4) throw new Error('The node is down.');
+    return created('a', { 'time-machine-leads': hosts.endsWith('b') ? '1:AQ==' : '1:AA==' });
+  };
+  const client = new TimeMachine({ urls: 'http://a, http://b', fetch });
+  for (let i = 0; i < 5; i++) await client.schedule('c', jobOf('a'));
+  assert.equal(hosts, 'abbbaa');
+});
+
+test('the client finds the same vnode as a node', () => {
+  const table = new URL('../../../../tests/Silo.Tests/Clients/Scenarios/placements.json', import.meta.url);
+  for (const job of JSON.parse(readFileSync(table))) assert.equal(vnodeOf(job, job.vnodes), job.vnode);
+  assert.equal(vnodeOf({ db: 'db', collection: 'x'.repeat(999), id: 'a' }, 64), undefined);
+});

@@ -1,0 +1,42 @@
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Endpoints.Jobs;
+
+/// <summary>One call of a gathering. Set either <c>create</c> or <c>cancel</c>.</summary>
+internal sealed class GatheredCallRequest
+{
+    /// <summary>The job to create.</summary>
+    public JobSpecRequest? Create { get; set; }
+
+    /// <summary>The id of the job to cancel.</summary>
+    [Name]
+    public string? Cancel { get; set; }
+
+    /// <summary>The <c>Idempotency-Key</c> of this call.</summary>
+    [MaxLength(Limits.IdempotencyKeyCharsMax)]
+    public string? IdempotencyKey { get; set; }
+
+    /// <summary>The W3C trace of this call. Default: the trace of the request.</summary>
+    public string? Traceparent { get; set; }
+
+    /// <summary>The W3C state of that trace.</summary>
+    public string? Tracestate { get; set; }
+
+    /// <summary>Why the job could not be read; null if it was read, or if the call is a cancel.</summary>
+    internal ErrorReply? Refusal { get; set; }
+
+    /// <summary>Converts the call, and returns why it is invalid, or null.</summary>
+    public ErrorReply? Check(RequestOptions? ofRequest, long nowMs, out JobCall call)
+    {
+        var options = new RequestOptions
+        {
+            IdempotencyKey = IdempotencyKey,
+            TraceParent = Traceparent ?? ofRequest?.TraceParent,
+            TraceState = Traceparent is null ? ofRequest?.TraceState : Tracestate,
+        };
+        JobSpec? job = null;
+        var refusal = RequestRules.Check(options) ?? Refusal ?? Create?.Check(pathId: null, nowMs, out job);
+        call = new JobCall(job, Cancel, options);
+        return refusal;
+    }
+}

@@ -1,0 +1,128 @@
+using System.Buffers;
+using System.Reflection;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Http.Metadata;
+using TimeMachine.Api.Access;
+using TimeMachine.Api.Http;
+using TimeMachine.Api.Json;
+
+namespace TimeMachine.Api.Endpoints.Jobs;
+
+/// <summary>Writes a <see cref="GatheredResultsResponse"/> with one result per line. If some calls are slow, the
+/// results of the others are sent ahead.</summary>
+internal sealed class GatheringResult(
+    List<GatheredCallRequest> calls, Task<JobReply>[] replies, OperationPipeline pipeline, ApiMeter meter,
+    TimeProvider clock) : IResult, IEndpointMetadataProvider
+{
+    /// <summary>Room for a usual result.</summary>
+    private const int ResultBytes = 208;
+
+    /// <summary>A result waits at most this long for the others.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
+
+    private readonly long _begun = clock.GetTimestamp();
+    private readonly ArrayBufferWriter<byte> _lines = new((calls.Count + 2) * ResultBytes);
+    private readonly bool[] _isWritten = new bool[calls.Count];
+    private int _openCount = calls.Count;
+
+    public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) => builder.Metadata.Add(
+        new ProducesResponseTypeMetadata(StatusCodes.Status200OK, typeof(GatheredResultsResponse), [MediaType.Json]));
+
+    public async Task ExecuteAsync(HttpContext httpContext)
+    {
+        var response = httpContext.Response;
+        response.ContentType = MediaType.Json;
+        response.Headers.CacheControl = "no-store";
+        response.Headers.XContentTypeOptions = "nosniff";
+        _lines.Write("{\"results\":[\n"u8);
+        var all = Task.WhenAll((Task[])replies);
+        while (true)
+        {
+            // A call that has thrown is reported in its own result.
+            await all.WaitAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await WriteFinishedAsync(httpContext);
+            if (!response.HasStarted && _openCount == 0)
+            {
+                response.ContentLength = _lines.WrittenCount;
+            }
+            else if (!response.HasStarted)
+            {
+                // Without this header, nginx would hold the first results back.
+                response.Headers["X-Accel-Buffering"] = "no";
+            }
+
+            response.BodyWriter.Write(_lines.WrittenSpan);
+            if (_openCount == 0)
+            {
+                return;
+            }
+
+            _lines.ResetWrittenCount();
+            await response.BodyWriter.FlushAsync();
+        }
+    }
+
+    private async Task WriteFinishedAsync(HttpContext http)
+    {
+        var elapsed = clock.GetElapsedTime(_begun);
+        await using var json = new Utf8JsonWriter(_lines, new JsonWriterOptions { Encoder = ApiJson.Strict.Encoder });
+        for (var i = 0; i < replies.Length; i++)
+        {
+            if (_isWritten[i] || !replies[i].IsCompleted)
+            {
+                continue;
+            }
+
+            var status = Write(json, i, await ReplyOfAsync(i, http));
+            meter.Record(calls[i].Cancel is null ? "createJob" : "deleteJob", status, elapsed);
+            _isWritten[i] = true;
+            _lines.Write(--_openCount > 0 ? ",\n"u8 : "\n]}\n"u8);
+        }
+    }
+
+    private async ValueTask<JobReply> ReplyOfAsync(int index, HttpContext http)
+    {
+        try
+        {
+#pragma warning disable VSTHRD003 // The task is complete.
+            var reply = await replies[index];
+#pragma warning restore VSTHRD003
+            return reply.Error is null
+                || http.Features.GetRequiredFeature<ApiCall>().MayRead((string)http.Request.RouteValues["db"]!)
+                ? reply
+                : reply with { Error = WithoutReadAttribute.Reduce(reply.Error) };
+        }
+        // Whatever failed, the client must learn that this call may have taken effect.
+        catch (Exception error)
+        {
+            var operation = http.GetEndpoint()!.Metadata.GetRequiredMetadata<Operation>();
+            return new JobReply { Error = pipeline.ReportFailure(error, operation) };
+        }
+    }
+
+    /// <returns>The status of the call.</returns>
+    private int Write(Utf8JsonWriter json, int index, JobReply reply)
+    {
+        var isCreate = calls[index].Cancel is null;
+        var status = reply.Error is not null ? Refusals.StatusOf(reply.Error)
+            : isCreate && reply.IsNew ? StatusCodes.Status201Created
+            : StatusCodes.Status200OK;
+        json.WriteStartObject();
+        json.WriteNumber("index"u8, index);
+        json.WriteNumber("status"u8, status);
+        if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
+        {
+            json.WriteNumber("retry_after"u8, ResponseWriting.RetryAfterSecondsOf(reply.Error!));
+        }
+
+        json.WritePropertyName("body"u8);
+        object body = reply.Error is not null ? new ProblemResponse(reply.Error)
+            : isCreate ? new JobChangeResponse(reply)
+            : JobEndpoints.DeletionOf(reply);
+        JsonSerializer.Serialize(json, body, body.GetType(), ApiJson.Strict);
+        json.WriteEndObject();
+        json.Flush();
+        json.Reset();
+        return status;
+    }
+}

@@ -1,0 +1,193 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.IO.Pipelines;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Time.Testing;
+
+namespace TimeMachine.Clients.Tests.Client;
+
+/// <summary>Each test begins with a cancel that gets no response. Further calls wait for it until the clock moves.
+/// </summary>
+public sealed class GatheringTests : IAsyncLifetime
+{
+    private static readonly JobSpec Job = new() { Route = "hook", Meta = "1", Delay = TimeSpan.FromDays(1) };
+    private readonly FakeTimeProvider _clock = new();
+    private TimeMachineTestServer _cluster = null!;
+    private TimeMachineClient _client = null!;
+
+    private Network Wire { get; } = new();
+
+    private JobsClient Jobs => _client.Jobs("c");
+
+    public async ValueTask InitializeAsync()
+    {
+        _cluster = await TimeMachineTestServer.StartAsync();
+        await _cluster.Client.Routes().PutAsync("hook", new RouteSpec { WebhookUrl = "https://shop.example/hook" });
+        Connect(gathers: true);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _client.Dispose();
+        Wire.Dispose();
+        await _cluster.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Concurrent_calls_share_a_request_and_keep_their_results_and_traces()
+    {
+        var (bad, cancel) = (Jobs.CreateAsync(Job with { Route = "none" }), Jobs.CancelAsync("\"é"));
+        using var activity = new Activity("checkout").Start();
+        var good = Jobs.CreateAsync(Job with { Id = "a" });
+
+        _clock.Advance(Gatherer.Patience);
+
+        Assert.Equal(("a", CancelOutcome.NotFound), ((await good).Id, await cancel));
+        Assert.Equal("E010", (await Assert.ThrowsAsync<TimeMachineException>(() => bad)).Code);
+        var calls = Assert.Single(Wire.Gatherings);
+        Assert.Equal([null, null, activity.Id], calls.Select(call => (string?)call!["traceparent"]));
+    }
+
+    [Fact]
+    public async Task A_call_that_is_cancelled_while_it_waits_is_not_sent()
+    {
+        using var stop = new CancellationTokenSource();
+        var (dropped, kept) = (Jobs.CreateAsync(Job, null, stop.Token), Jobs.CreateAsync(Job));
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => dropped);
+        _clock.Advance(Gatherer.Patience);
+
+        Assert.Equal((await kept).Id, Assert.Single(await Jobs.ListAsync().ToListAsync()).Id);
+    }
+
+    [Fact]
+    public async Task Lone_large_and_conditional_calls_do_not_wait()
+    {
+        await _client.Jobs("other").CreateAsync(Job);
+        await _client.Jobs("other").CreateAsync(Job);
+        await Jobs.CreateAsync(Job with { Meta = $"\"{new string('x', 9_000)}\"" });
+        await Jobs.CancelAsync("a", new() { IdempotencyKey = "a\"b" });
+        await Record.ExceptionAsync(() => Jobs.CancelAsync("a", new() { IfVersion = 1 }));
+
+        Assert.Empty(Wire.Gatherings);
+    }
+
+    [Fact]
+    public async Task Gathering_can_be_turned_off()
+    {
+        _client.Dispose();
+        Connect(gathers: false);
+
+        await CreateAsync(3);
+
+        Assert.Empty(Wire.Gatherings);
+    }
+
+    [Theory]
+    [InlineData(1, 300, 256)]
+    [InlineData(8_000, 10, 8)]
+    public async Task A_gathering_has_a_limited_size(int metaBytes, int count, int largest)
+    {
+        await CreateAsync(count, Job with { Meta = $"\"{new string('x', metaBytes)}\"" });
+
+        Assert.Equal([count - largest, largest], Wire.Gatherings.Select(calls => calls.Count).Order());
+    }
+
+    [Theory]
+    [InlineData(504, "The proxy has timed out.")]
+    [InlineData(200, "{\"results\":[\n{\"index\":0,\"sta")]
+    [InlineData(200, "{\"index\":nonsense\n")]
+    public async Task After_a_lost_response_each_job_exists_once(int status, string body)
+    {
+        (Wire.Response, Wire.Forwards) = (ScriptedNodes.Responds(status, body), true);
+
+        var changes = await CreateAsync(3);
+
+        var stored = await Jobs.ListAsync().Select(job => job.Id).ToListAsync();
+        Assert.Equal(changes.Select(change => change.Id).Order(), stored.Order());
+    }
+
+    [Fact]
+    public async Task An_older_node_gets_single_calls()
+    {
+        Wire.Response = ScriptedNodes.Refuses(405, "E027");
+
+        await CreateAsync(3);
+        await CreateAsync(3);
+
+        Assert.Equal((1, 6), (Wire.Gatherings.Count, await Jobs.ListAsync().CountAsync()));
+    }
+
+    [Fact]
+    public async Task A_call_ends_while_its_neighbour_still_waits()
+    {
+        var body = new Pipe();
+        Wire.Response = () => new() { Content = new StreamContent(body.Reader.AsStream()) };
+        var (slow, quick) = (Jobs.CreateAsync(Job), Jobs.CreateAsync(Job));
+        var line = $$"""{"index":1,"status":201,"body":{{ScriptedNodes.Change}}},""";
+
+        _clock.Advance(Gatherer.Patience);
+        await body.Writer.WriteAsync(Encoding.UTF8.GetBytes(line + "\n"));
+
+        Assert.Equal(("a", false), ((await quick).Id, slow.IsCompleted));
+        await body.Writer.CompleteAsync(new IOException("The connection broke."));
+        Assert.True((await slow).IsCreated);
+    }
+
+    private Task<JobChange[]> CreateAsync(int count, JobSpec? job = null)
+    {
+        var all = Task.WhenAll(Enumerable.Range(0, count).Select(_ => Jobs.CreateAsync(job ?? Job)));
+        _clock.Advance(Gatherer.Patience);
+        return all;
+    }
+
+    private void Connect(bool gathers)
+    {
+        var patience = TimeSpan.FromMinutes(5);
+        _client = new(new()
+        {
+            Urls = { _cluster.Url },
+            Handler = Wire,
+            Gather = gathers,
+            GatherClock = _clock,
+            RetryFor = patience,
+            TryTimeout = patience,
+        });
+        _ = Jobs.CancelAsync("hangs");
+    }
+
+    private sealed class Network() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        public ConcurrentQueue<JsonArray> Gatherings { get; } = [];
+
+        /// <summary>Replaces the response to a gathering.</summary>
+        public Func<HttpResponseMessage>? Response { get; set; }
+
+        /// <summary>Whether such a gathering still reaches the node.</summary>
+        public bool Forwards { get; set; }
+
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var name = request.RequestUri!.Segments[^1];
+            if (name == "hangs")
+            {
+                await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+            }
+            else if (name == "gather")
+            {
+                var body = await request.Content!.ReadAsStringAsync(cancellationToken);
+                Gatherings.Enqueue(JsonNode.Parse(body)!.AsArray());
+                if (Response is not null)
+                {
+                    using var lost = Forwards ? await base.SendAsync(request, cancellationToken) : null;
+                    return Response();
+                }
+            }
+
+            return await base.SendAsync(request, cancellationToken);
+        }
+    }
+}
