@@ -20,7 +20,7 @@ internal sealed record LoadOptions
                  --seconds N    length of each measurement (60)       --rounds N    repeats; medians are shown (5)
                  --warm-up N    seconds of load before a round (30)   --jobs N      for the workloads that store many
                  --steady-seconds N  for steady (--seconds, or 600)   --schedules N for schedules-* (--jobs)
-                 --nodes N      of the own cluster, 3 to 9 (3)
+                 --nodes N      of the own cluster, 3 to 9 (3)        --expect-nodes no  for a --silo of 0.1.0
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
                  --cluster URL,URL,URL  a running test cluster        --key-file FILE  its API key
@@ -37,6 +37,10 @@ internal sealed record LoadOptions
     public int? SteadySeconds { get; init; }
 
     public int Nodes { get; init; } = 3;
+
+    /// <summary>Whether the new cluster waits for all of its nodes, as that of create-cluster.sh does. Release 0.1.0
+    /// does not have that setting.</summary>
+    public bool ExpectsNodes { get; init; } = true;
 
     public int WarmUpSeconds { get; init; } = 30;
 
@@ -89,6 +93,7 @@ internal sealed record LoadOptions
                 this with { Seconds = number, SteadySeconds = SteadySeconds ?? number },
             "--steady-seconds" when number is >= 1 and <= 7_200 => this with { SteadySeconds = number },
             "--nodes" when number is >= 3 and <= 9 => this with { Nodes = number },
+            "--expect-nodes" when value is "yes" or "no" => this with { ExpectsNodes = value == "yes" },
             "--schedules" when number is >= 100 and <= 10_000_000 => this with { Schedules = number },
             "--warm-up" when number is >= 0 and <= 600 => this with { WarmUpSeconds = number },
             "--rounds" when number is >= 1 and <= 100 => this with { Rounds = number },

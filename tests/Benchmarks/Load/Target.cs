@@ -72,6 +72,7 @@ internal sealed class Target : IDisposable
             Silo = options.Silo,
             Nodes = options.Nodes,
             ApiKey = RandomNumberGenerator.GetHexString(KeyLength),
+            Settings = options.ExpectsNodes ? [$"--Node:ExpectedNodes={options.Nodes}"] : [],
         };
         var own = await ChaosCluster.StartAsync(adapt?.Invoke(nodes) ?? nodes);
         return new Target(options, own, directory, nodes.ApiKey);
