@@ -54,7 +54,7 @@ public sealed partial class NodeHost
             until: isFinished => isFinished || isOver());
     }
 
-    private Func<bool> StartTimeLimit(TimeSpan limit, CancellationToken token)
+    internal Func<bool> StartTimeLimit(TimeSpan limit, CancellationToken token)
     {
         var begun = _time.GetTimestamp();
         return () => _time.GetElapsedTime(begun) >= limit || token.IsCancellationRequested;

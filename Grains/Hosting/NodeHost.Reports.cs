@@ -1,4 +1,3 @@
-using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
@@ -14,9 +13,6 @@ public sealed partial class NodeHost
     /// <summary>Returns whether the node has lost its log, and how far its disk was written.</summary>
     internal Task<(bool IsLogLost, DiskMark Mark)> ReadStateAsync() =>
         AskLoopAsync(static loop => (loop.IsLogLost, loop.Mark));
-
-    /// <inheritdoc cref="NodeReports.LeadsSystem"/>
-    internal Task<bool> LeadsSystemAsync() => AskLoopAsync(NodeReports.LeadsSystem);
 
     /// <summary>Returns the admitted nodes, or null unless this node leads the system group; and its time.</summary>
     internal Task<(AdmittedNodes? Admitted, MonoMs Now)> ReadAdmittedAsync() =>
@@ -42,17 +38,4 @@ public sealed partial class NodeHost
     /// <summary>Takes the excerpts for a query. They are not copied, so this is fast.</summary>
     internal Task<List<ReplicaChanges>> TakeChangesAsync(ChangeQuery query) =>
         AskLoopAsync(loop => loop.Core.ReadChanges(query.CopyPositions(), query.CopySources(), loop.Now));
-
-    /// <summary>Returns the routes of the system group if this node leads it; otherwise null.</summary>
-    internal Task<RouteTable?> CopyRoutesIfLeadingAsync() => AskLoopAsync<RouteTable?>(static loop =>
-    {
-        if (!NodeReports.LeadsSystem(loop))
-        {
-            return null;
-        }
-
-        var routes = new RouteTable();
-        routes.Follow(loop.Core.SystemMachine!.Routes);
-        return routes;
-    });
 }

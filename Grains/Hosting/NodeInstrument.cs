@@ -25,6 +25,8 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
             loop => loop.Core.Engine.Groups.Count(raft => raft.Role == RaftRole.Leader && !raft.Group.IsSystem)),
         new("replicas", "Replicas of vnodes that the node has.",
             loop => loop.Core.Replicas.Count(replica => !replica.Group.IsSystem)),
+        new("quiet_replicas", "Replicas on the node that are idle, and need no heartbeats.",
+            loop => loop.Core.Engine.QuietCount),
         new("damaged_vnodes", "Vnodes whose replica on the node is damaged or lost, and not replaced yet.",
             loop => loop.DamagedCount),
         new("disk_errors_total", "File operations that failed, and that the node repeats.",

@@ -15,9 +15,9 @@ internal sealed partial class EncryptionLoop(RouteSeal seal, TimeProvider time, 
     public async Task RunAsync(NodeHost host, CancellationToken stopping)
     {
         var stale = new StaleRoutes(seal);
-        using var timer = new PeriodicTimer(EncryptEvery, time);
-        while (await timer.WaitForNextTickAsync(stopping))
+        while (true)
         {
+            await Task.Delay(EncryptEvery, time, stopping);
             try
             {
                 await EncryptNextAsync(host, stale, stopping);
@@ -31,11 +31,7 @@ internal sealed partial class EncryptionLoop(RouteSeal seal, TimeProvider time, 
 
     private async Task EncryptNextAsync(NodeHost host, StaleRoutes stale, CancellationToken stopping)
     {
-        if (await host.CopyRoutesIfLeadingAsync() is not { } routes)
-        {
-            return;
-        }
-
+        var routes = await host.WaitForLedRoutesAsync(stale.CleanRevision).WaitAsync(stopping);
         var count = 0;
         foreach (var command in stale.Next(routes))
         {

@@ -22,32 +22,36 @@ internal sealed partial class KeeperLoop(
     ILogger<KeeperLoop> log) : IBackgroundLoop
 {
     private const int OrdersAtOnceMax = 16;
+    private static readonly TimeSpan RestMax = TimeSpan.FromMilliseconds(Keeper.RestMsMax);
+
     private readonly KeeperLog _log = new(time, log);
     private readonly Keeper _keeper =
         new(new ReconcilerOptions(), BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
     public async Task RunAsync(NodeHost host, CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Pause(), time);
-        while (await timer.WaitForNextTickAsync(stopping))
+        while (true)
         {
+            await host.WaitUntilLeadingAsync().WaitAsync(stopping);
+            var before = ReadVersions();
             var isLeading = await TryRoundAsync(host, stopping);
-            timer.Period = isLeading ? Pause() : pace.PauseOf(TimeSpan.FromMilliseconds(Keeper.CalmPauseMs));
+            var pause = TimeSpan.FromMilliseconds(isLeading ? _keeper.PauseMs : Keeper.CalmPauseMs);
+            await Task.Delay(pace.PauseOf(pause), time, stopping);
+            if (isLeading && _keeper.MayRest)
+            {
+                await host.WaitWhileQuietAsync(RestMax, () => ReadVersions() != before).WaitAsync(stopping);
+            }
         }
     }
 
-    private TimeSpan Pause() => pace.PauseOf(TimeSpan.FromMilliseconds(_keeper.PauseMs));
+    private (long Plan, long Membership, FeatureLevel Level) ReadVersions() =>
+        (local.Plan!.Revision, local.Membership.CurrentSnapshot.Version.Value, local.Level);
 
     /// <summary>Returns whether a round was completed.</summary>
     private async Task<bool> TryRoundAsync(NodeHost host, CancellationToken stopping)
     {
         try
         {
-            if (!await host.LeadsSystemAsync())
-            {
-                return false;
-            }
-
             var plan = local.Plan!;
             var reports = await survey.ReportsAsync(plan);
             if (await host.ReadAdmittedAsync() is not ({ } admitted, var now))

@@ -11,10 +11,18 @@ internal sealed class StaleRoutes(RouteSeal seal)
     private const int RoutesPerTurn = 100;
     private RouteKey _from;
 
+    /// <summary>The revision at which the present pass began; null once the pass has found a stale route.</summary>
+    private CommandNumber? _passRevision;
+
+    /// <summary>The revision at which a whole pass found nothing to encrypt; null if the last pass did.</summary>
+    public CommandNumber? CleanRevision { get; private set; }
+
     /// <summary>Returns commands that re-encrypt the stale routes of the next page. A command is refused if its route
     /// has changed in the meantime.</summary>
     public List<PatchRoute> Next(RouteTable routes)
     {
+        _passRevision = _from == default ? routes.Revision : _passRevision;
+
         // Reads one extra route, which starts the next page.
         var page = routes.ListFrom(_from, RoutesPerTurn + 1);
         _from = page.Count > RoutesPerTurn ? page[RoutesPerTurn].Key : default;
@@ -32,6 +40,8 @@ internal sealed class StaleRoutes(RouteSeal seal)
             }
         }
 
+        _passRevision = commands.Count > 0 ? null : _passRevision;
+        CleanRevision = _from == default ? _passRevision : CleanRevision;
         return commands;
     }
 }

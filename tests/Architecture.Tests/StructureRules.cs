@@ -13,7 +13,7 @@ internal static class StructureRules
     /// The number is its own limit.</summary>
     public static readonly IReadOnlyDictionary<string, int> LargeClasses = new Dictionary<string, int>
     {
-        ["RaftCore"] = 1_600,
+        ["RaftCore"] = 1_650,
         ["MultiRaft"] = 1_700,
         ["NodeLog"] = 1_200,
         ["NodeLoop"] = 1_500,

@@ -13,6 +13,9 @@ public sealed class Keeper(ReconcilerOptions options, ulong seed)
     /// <summary>The usual time between two rounds.</summary>
     public const int CalmPauseMs = 500;
 
+    /// <summary>The longest time between two rounds while <see cref="MayRest"/> is true.</summary>
+    public const int RestMsMax = 5_000;
+
     /// <summary>How long a round waits for a node's report. A report that arrives later is missing.</summary>
     public const int ReportWaitMs = 1_000;
 
@@ -20,6 +23,7 @@ public sealed class Keeper(ReconcilerOptions options, ulong seed)
     private const int QuickRounds = 10;
 
     private const int QuickPauseMs = 50;
+    private const int EmptyRoundsBeforeRest = 30;
 
     /// <summary>Lower serials are reserved for the replicas that form the cluster.</summary>
     private const uint FirstSerial = 1u << 20;
@@ -29,9 +33,14 @@ public sealed class Keeper(ReconcilerOptions options, ulong seed)
     private ClusterReports _previous = new([]);
     private SplitMix64 _serials = new(seed);
     private int _quickRoundsLeft;
+    private long _emptyRounds;
 
     /// <summary>The time between this round and the next one.</summary>
     public int PauseMs => _quickRoundsLeft > 0 ? QuickPauseMs : CalmPauseMs;
+
+    /// <summary>Whether many rounds in a row found all nodes fit to lead, and gave no order. The next round may then
+    /// wait until a vnode wakes, or the plan or the membership changes.</summary>
+    public bool MayRest => _emptyRounds >= EmptyRoundsBeforeRest;
 
     /// <summary>Decides one round.</summary>
     /// <param name="plan">The intended state.</param>
@@ -59,6 +68,8 @@ public sealed class Keeper(ReconcilerOptions options, ulong seed)
 
         orders.Leftovers.AddRange(LeftoversOf(trusted));
         orders.Replaced.AddRange(ReplacedOf(plan, trusted));
+        var areAllFit = plan.Nodes.All(node => !node.IsIn || trusted.Of(node.Node) is { MayLead: true });
+        _emptyRounds = areAllFit && orders.IsEmpty ? _emptyRounds + 1 : 0;
         _previous = trusted;
         _quickRoundsLeft = Math.Max(0, _quickRoundsLeft - 1);
         return orders;

@@ -21,6 +21,9 @@ public sealed record KeeperOrders
 
     /// <summary>The old rows that nodes should delete, because their groups are complete on other nodes.</summary>
     public List<(NodeId Node, GroupId Group)> Replaced { get; } = [];
+
+    public bool IsEmpty => FirstLevel is null
+        && Admissions.Count + Retirements.Count + Steps.Count + Leftovers.Count + Replaced.Count == 0;
 }
 
 /// <summary>A disk that may act as a node.</summary>

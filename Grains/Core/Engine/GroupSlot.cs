@@ -13,6 +13,18 @@ internal sealed class GroupSlot(RaftCore core)
     /// <summary>Whether a read or a call of Beat waits for a heartbeat round that has not begun.</summary>
     public bool WantsRound { get; set; }
 
+    /// <summary>The position in <see cref="QuietGroups.Awake"/>; null while the replica is quiet.</summary>
+    public int? AwakeIndex { get; set; }
+
+    /// <summary>The leader's node while the replica follows quietly; otherwise null.</summary>
+    public QuietPair? QuietLeader { get; set; }
+
+    /// <summary>The other members' nodes while the replica leads quietly.</summary>
+    public List<QuietPair> QuietFollowers { get; } = [];
+
+    /// <summary>When a quiet leader's node sent the first pulse that named the group.</summary>
+    public MonoMs QuietSince { get; set; }
+
     /// <summary>The last index that a durable checkpoint covers.</summary>
     public LogIndex Checkpoint { get; set; }
 

@@ -207,12 +207,24 @@ public sealed partial class MultiRaft
             return ErrorCode.VersionTooOld;
         }
 
-        Link(header.From).OnHeader(header, _session, now);
+        var link = Link(header.From);
+        if (header.Session != link.PeerSession)
+        {
+            _quiet.OnRestart(link);
+        }
+
+        link.OnHeader(header, _session, now);
         _readings.Add(new ClockReading(header.From, header.DueNow, header.WallNow));
         var body = batch[PeerBatchHeader.Bytes..^PeerBatchHeader.TrailerBytes];
         var position = 0;
         while (position < body.Length)
         {
+            if (Level >= FeatureLevel.Pulses && Pulse.TryRead(body, ref position, out var pulse))
+            {
+                _quiet.Receive(link, pulse, now);
+                continue;
+            }
+
             if (!RaftMessageCodec.TryRead(body, ref position, out var message))
             {
                 return ErrorCode.MalformedFormat;

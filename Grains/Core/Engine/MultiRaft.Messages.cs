@@ -65,6 +65,7 @@ public sealed partial class MultiRaft
                 FillData(link, output, turn);
                 FlushLane(link, Lane.Data, output, turn);
                 FlushLane(link, Lane.Control, output, turn);
+                link.DeferredBytes = 0;
             }
         }
     }

@@ -167,7 +167,7 @@ public sealed partial class MultiRaft
 
     private void RetrySnapshots(MonoMs now)
     {
-        foreach (var slot in _open)
+        foreach (var slot in _quiet.Awake)
         {
             if (slot.Transfers.Count == 0)
             {

@@ -7,6 +7,9 @@ public readonly record struct TurnContext(MonoMs Now, UnixMs DueNow, UnixMs Wall
 
 public sealed partial class MultiRaft
 {
+    /// <summary>While the log has room, a compaction visits the awake groups, and this many of all in turn.</summary>
+    private const int CompactedInTurn = 64;
+
     private readonly RaftReady _ready = new();
 
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
@@ -84,8 +87,9 @@ public sealed partial class MultiRaft
             return;
         }
 
+        _quiet.Tick(_linkOrder, now);
         var earliest = now + _options.Raft.ElectionMaxMs;
-        foreach (var slot in _open)
+        foreach (var slot in _quiet.Awake)
         {
             if (slot.Core.NextDeadline <= now)
             {
@@ -114,7 +118,12 @@ public sealed partial class MultiRaft
 
         _nextHeartbeat = now + _options.Raft.HeartbeatMs;
         RetrySnapshots(now);
-        foreach (var slot in _open)
+        if (Level >= FeatureLevel.Pulses)
+        {
+            _quiet.Beat(_linkOrder, now);
+        }
+
+        foreach (var slot in _quiet.Awake)
         {
             if (slot.Core.Role == RaftRole.Leader)
             {
@@ -136,7 +145,7 @@ public sealed partial class MultiRaft
             if (slot.WantsRound && !slot.Core.IsRoundOpen)
             {
                 slot.WantsRound = false;
-                slot.Core.Heartbeat(now);
+                slot.Core.Heartbeat(now, isEarly: true);
             }
         }
     }
@@ -230,16 +239,27 @@ public sealed partial class MultiRaft
 
         _nextCompaction = now + _options.CompactionMs;
         var hasRoom = _log.HasRoomForPeers;
-        foreach (var slot in _open)
+        foreach (var slot in _quiet.Awake)
         {
-            ReleaseEntries(slot, hasRoom, now);
-            var kept = _log.FirstKept(slot.Core.Group);
-            if (kept > slot.Core.Log.FirstIndex)
-            {
-                slot.Core.CompactThrough(kept - 1);
-                Recount(slot);
-                Touch(slot);
-            }
+            Compact(slot, hasRoom, now);
+        }
+
+        for (var left = hasRoom ? Math.Min(CompactedInTurn, _open.Count) : _open.Count; left > 0; left--)
+        {
+            _compactedLast = (_compactedLast + 1) % _open.Count;
+            Compact(_open[_compactedLast], hasRoom, now);
+        }
+    }
+
+    private void Compact(GroupSlot slot, bool hasRoom, MonoMs now)
+    {
+        ReleaseEntries(slot, hasRoom, now);
+        var kept = _log.FirstKept(slot.Core.Group);
+        if (kept > slot.Core.Log.FirstIndex)
+        {
+            slot.Core.CompactThrough(kept - 1);
+            Recount(slot);
+            Touch(slot);
         }
     }
 

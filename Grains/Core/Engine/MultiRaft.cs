@@ -16,6 +16,7 @@ public sealed partial class MultiRaft
     private readonly NodeLog _log;
     private readonly PayloadArena _arena = new();
     private readonly ulong _session;
+    private readonly QuietGroups _quiet;
     private readonly List<GroupSlot> _open = [];
     private readonly List<RaftCore> _cores = [];
     private readonly Dictionary<NodeId, PeerLink> _links = [];
@@ -32,6 +33,7 @@ public sealed partial class MultiRaft
     private MonoMs _earliestDeadline;
     private MonoMs _nextHeartbeat;
     private MonoMs _nextCompaction;
+    private int _compactedLast;
 
     /// <summary>Creates an engine without groups.</summary>
     /// <param name="options">Limits and timeouts.</param>
@@ -49,6 +51,7 @@ public sealed partial class MultiRaft
         _dead = [.. deadReplicas];
         _seeds = new SplitMix64(seed);
         _session = _seeds.Next() | 1;
+        _quiet = new QuietGroups(options.Raft, _session, Slot, Link);
     }
 
     public NodeId Self { get; }
@@ -60,6 +63,12 @@ public sealed partial class MultiRaft
 
     /// <summary>The open groups, in the order in which they were opened.</summary>
     public IReadOnlyList<RaftCore> Groups => _cores;
+
+    /// <summary>The number of open groups that have no timer and send no heartbeats.</summary>
+    public int QuietCount => _open.Count - _quiet.Awake.Count;
+
+    /// <summary>Whether all open vnodes are quiet. The system group often wakes to confirm permits.</summary>
+    public bool AreVNodesQuiet => _quiet.Awake is [] or [{ Core.Group.IsSystem: true }];
 
     /// <summary>Returns the group's RaftCore, or null if the group is not open on this node.</summary>
     public RaftCore? Find(GroupId group) => Slot(group)?.Core;
@@ -98,6 +107,7 @@ public sealed partial class MultiRaft
 
         _slots[start.Group.Value] = slot;
         _open.Add(slot);
+        _quiet.Add(slot);
         _cores.Add(slot.Core);
         _log.SetCheckpoint(start.Group, start.Applied);
         RaiseGeneration(start.Group, slot.Core.Term.Generation, now);
@@ -147,6 +157,7 @@ public sealed partial class MultiRaft
 
         _slots[group.Value] = null;
         _open.Remove(slot);
+        _quiet.Close(slot);
         _cores.Remove(slot.Core);
         _touched.Remove(slot);
         _heldBytes -= slot.HeldBytes;
@@ -216,6 +227,7 @@ public sealed partial class MultiRaft
 
     private void Touch(GroupSlot slot)
     {
+        _quiet.Wake(slot);
         if (!slot.IsTouched)
         {
             slot.IsTouched = true;

@@ -13,9 +13,14 @@ internal sealed class PeerLink(NodeId peer)
 
     public ByteWriter Control { get; } = new();
 
+    /// <summary>The size of a response at the start of <see cref="Control"/> that waits for the next batch.</summary>
+    public int DeferredBytes { get; set; }
+
     public ByteWriter Data { get; } = new();
 
     public Queue<RaftMessage> Waiting { get; } = new();
+
+    public QuietPair Quiet { get; } = new();
 
     /// <summary>Data bytes sent in our session.</summary>
     public long SentBytes { get; set; }
@@ -37,7 +42,7 @@ internal sealed class PeerLink(NodeId peer)
     public long UnseenBytes => SentBytes - SeenByPeerBytes;
 
     public bool HasOutgoing(long unseenBytesMax) =>
-        Control.Length > 0 || Data.Length > 0 || (Waiting.Count > 0 && UnseenBytes < unseenBytesMax);
+        Control.Length > DeferredBytes || Data.Length > 0 || (Waiting.Count > 0 && UnseenBytes < unseenBytesMax);
 
     public void OnHeader(in PeerBatchHeader header, ulong ourSession, MonoMs now)
     {

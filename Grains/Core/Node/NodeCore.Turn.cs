@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Node;
 /// <content>Runs a turn, and passes on messages and committed entries.</content>
 public sealed partial class NodeCore
 {
-    /// <summary>The search for due checkpoints visits all replicas, so most turns skip it.</summary>
+    /// <summary>The search for due checkpoints visits all changed replicas, so most turns skip it.</summary>
     private const int CheckpointSearchMs = 100;
 
     private MonoMs _nextCheckpointSearch;

@@ -91,6 +91,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A job can be replaced on the condition that it still waits. Below this level that is refused.</summary>
     public static readonly FeatureLevel Edits = new(3);
 
+    /// <summary>Idle groups share one pulse for each pair of nodes. Below this level each sends heartbeats.</summary>
+    public static readonly FeatureLevel Pulses = new(3);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(3);
 

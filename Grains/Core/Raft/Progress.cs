@@ -17,6 +17,8 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
 {
     private readonly InFlightWindow _inFlight = new();
     private (long Round, MonoMs SentAt)? _timed;
+    private NodeContact? _contact;
+    private MonoMs _sharedSince;
 
     public ReplicaId Replica { get; } = member.Replica;
 
@@ -34,14 +36,14 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
     public LogIndex? Applied { get; private set; }
 
     /// <summary>When the peer's last response was processed; initially the time of creation.</summary>
-    public MonoMs HeardAt { get; set; } = now;
+    public MonoMs HeardAt { get => Pulsed?.AnsweredAt ?? field; set; } = now;
 
     /// <summary>The highest heartbeat round of this term that the peer answered.</summary>
     public long Round { get; private set; }
 
     /// <summary>The send time of a heartbeat that the peer answered. The time of receipt would be wrong, because a
     /// response may be read late. Initially the start of the election, if the peer voted for this leader.</summary>
-    public MonoMs FollowedAt { get; set; } = new(long.MinValue);
+    public MonoMs FollowedAt { get => Pulsed?.SentAt ?? field; set; } = new(long.MinValue);
 
     /// <summary>Whether a probe is in flight. Appends pause until the peer answers it or a heartbeat.</summary>
     public bool IsProbing { get; private set; }
@@ -62,6 +64,24 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
     public long InFlightBytes => _inFlight.Bytes;
 
     public int InFlightCount => _inFlight.Count;
+
+    /// <summary>The contact with the peer's node, if it has answered a pulse that named this group.</summary>
+    private NodeContact? Pulsed => _contact is not null && _contact.SentAt >= _sharedSince ? _contact : null;
+
+    /// <summary>Whether the peer has stored and applied the log, which ends at <paramref name="last"/>.</summary>
+    public bool HasApplied(LogIndex last) => State == ProgressState.Replicate && Match == last && Applied == last;
+
+    public void Share(NodeContact contact, MonoMs now) => (_contact, _sharedSince) = (contact, now);
+
+    public void EndSharing()
+    {
+        if (Pulsed is { } contact)
+        {
+            (HeardAt, FollowedAt) = (contact.AnsweredAt, contact.SentAt);
+        }
+
+        _contact = null;
+    }
 
     public void BecomeProbe(LogIndex next)
     {

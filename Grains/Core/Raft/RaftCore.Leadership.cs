@@ -26,8 +26,8 @@ public sealed partial class RaftCore
         Role == RaftRole.Leader && QuorumHeardAt(now) >= now - _options.ElectionMinMs;
 
     /// <summary>Sends a round of heartbeats to all members. Call it every <see cref="RaftOptions.HeartbeatMs"/>, or
-    /// earlier to confirm reads sooner.</summary>
-    public void Heartbeat(MonoMs now)
+    /// earlier to confirm reads sooner. An early round leaves out learners that have applied all entries.</summary>
+    public void Heartbeat(MonoMs now, bool isEarly = false)
     {
         if (Role != RaftRole.Leader)
         {
@@ -38,6 +38,11 @@ public sealed partial class RaftCore
         _round++;
         foreach (var peer in _peers)
         {
+            if (isEarly && !peer.IsVoter && peer.HasApplied(Log.LastIndex))
+            {
+                continue;
+            }
+
             // A peer may trust the commit index only as far as its log is known to match.
             var commit = Lower(peer.Match, CommitIndex);
             peer.OnRoundSent(_round, now);
@@ -91,7 +96,7 @@ public sealed partial class RaftCore
         }
 
         _quorumCheckAt = now + _options.ElectionMinMs;
-        _round = 0;
+        (_round, _roundAtWake) = (0, 0);
         _uncommittedBytes = PayloadBytes(CommitIndex + 1, Log.LastIndex);
         _firstOfTerm = AppendOwn(EntryKind.Empty, default);
     }

@@ -36,6 +36,24 @@ public sealed class KeeperTests
     }
 
     [Fact]
+    public void The_keeper_rests_after_many_empty_rounds_until_a_report_is_missing()
+    {
+        _reports[1] = _reports[1] with { Replicas = [ALeader(GroupId.System)] };
+        Array.ForEach([1, 2, 3], node => _reports[node] = _reports[node] with { MayLead = true });
+        for (var round = 0; round < 30; round++)
+        {
+            Assert.False(_keeper.MayRest);
+            AssertNone(Decide());
+        }
+
+        Assert.True(_keeper.MayRest);
+        _reports.Remove(3);
+        Decide();
+
+        Assert.False(_keeper.MayRest);
+    }
+
+    [Fact]
     public void Missing_reports_cause_no_order()
     {
         _reports.Remove(2);

@@ -15,12 +15,12 @@ internal sealed class EngineNode
     private readonly Queue<long> _unsynced = [];
     private readonly Queue<LogOperation> _toPrepare = [];
 
-    public EngineNode(int node, EngineOptions options, LogOptions? log = null)
+    public EngineNode(int node, EngineOptions options, LogOptions? log = null, ulong? seed = null)
     {
         LogOptions = log ?? SmallLog;
         _disk = new TestDisk(LogOptions.SegmentBytes);
         Engine = new MultiRaft(
-            options, new NodeId(node), LogRecovery.Recover(LogOptions, [], default).Log!, [], (ulong)node);
+            options, new NodeId(node), LogRecovery.Recover(LogOptions, [], default).Log!, [], seed ?? (ulong)node);
         Prepare(default);
     }
 

@@ -133,6 +133,11 @@ public sealed class SnapshotFlowTests : IDisposable
         var body = batch.AsMemory(PeerBatchHeader.Bytes..^PeerBatchHeader.TrailerBytes);
         for (var position = 0; to.Value == 2 && position < body.Length;)
         {
+            if (Pulse.TryRead(body, ref position, out _))
+            {
+                continue;
+            }
+
             Assert.True(RaftMessageCodec.TryRead(body, ref position, out var message));
             if (message.Kind != RaftMessageKind.InstallSnapshot)
             {

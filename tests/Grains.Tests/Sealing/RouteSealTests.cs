@@ -110,6 +110,21 @@ public sealed class RouteSealTests
         }
     }
 
+    [Fact]
+    public void The_scan_ends_only_after_a_pass_without_a_stale_route()
+    {
+        var (seal, routes) = (new RouteSeal([Second, First]), new RouteTable());
+        var stale = new StaleRoutes(seal);
+        routes.Put(new RouteSeal([First]).Seal(ARoute()) with { Revision = new CommandNumber(1) });
+        stale.Next(routes);
+        Assert.Null(stale.CleanRevision);
+
+        routes.Put(seal.Seal(ARoute()) with { Revision = new CommandNumber(2) });
+        stale.Next(routes);
+
+        Assert.Equal(routes.Revision, stale.CleanRevision);
+    }
+
     private static Route ARoute(string id = "hook") => new()
     {
         Key = RouteKey.Of("shop", id),

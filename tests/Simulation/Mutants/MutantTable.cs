@@ -7,6 +7,7 @@ public static class MutantTable
     public static IReadOnlyList<Mutant> All { get; } =
     [
         .. RaftMutants.All,
+        .. QuietMutants.All,
         .. LogMutants.All,
         .. DiskMutants.All,
         .. DeletionMutants.All,

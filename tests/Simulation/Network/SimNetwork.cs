@@ -35,6 +35,9 @@ public sealed partial class SimNetwork
     /// <summary>All hosts, in the order of adding.</summary>
     public IReadOnlyList<SimHost> Hosts => _hosts;
 
+    /// <summary>Called for each message with its sender, its receiver and its size in bytes.</summary>
+    public Action<int, int, int>? Sending { get; set; }
+
     /// <summary>Adds a host; start it by <see cref="SimHost.StartAfter"/>.</summary>
     /// <param name="address">A node's number, or a client's or recipient's address of the caller's choice.</param>
     /// <param name="process">What runs there.</param>
@@ -78,6 +81,7 @@ public sealed partial class SimNetwork
         }
 
         _world.Count(NetworkCounters.Sent);
+        Sending?.Invoke(from.Address, to, bytes.Length);
         ref var link = ref LinkOf(from.Address, to);
         var draws = _world.Draws.Network;
         if (link.Cuts > 0)

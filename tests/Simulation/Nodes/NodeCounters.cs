@@ -6,6 +6,7 @@ namespace TimeMachine.Simulation.Nodes;
 internal static class NodeCounters
 {
     public static readonly Counter Elections = Counter.Total("elections");
+    public static readonly Counter Pulses = Counter.Reach("pulses and their responses");
     public static readonly Counter Snapshots = Counter.Total("snapshots");
     public static readonly Counter Checkpoints = Counter.Total("checkpoints");
     public static readonly Counter MembershipChanges = Counter.Total("membership changes");

@@ -315,6 +315,12 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         var position = 0;
         while (position < body.Length)
         {
+            if (Pulse.TryRead(body, ref position, out _))
+            {
+                _run.World.Count(NodeCounters.Pulses);
+                continue;
+            }
+
             var isRead = RaftMessageCodec.TryRead(body, ref position, out var message);
             Invariant.Require(isRead);
             _observer.Floods.Sent(message);

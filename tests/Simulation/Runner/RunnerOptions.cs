@@ -13,6 +13,7 @@ public sealed record RunnerOptions
           --seed S                     run one seed with a readable trace
           --mutants [--seeds N]        switch each deliberate bug on; each is to be caught within N seeds (500)
           --mutant NAMES [--seeds N]   the same for one, or several with commas between
+          --sizes                      print what a node needs in idle clusters of 3, 9 and 64 nodes
           --kernel                     run the kernel's own toy cluster instead of the real one
           --mixed                      begin every run with nodes of two versions; else one run in four does
           --routines                   let an operator perform a routine in every run; else one run in six has one
@@ -36,6 +37,9 @@ public sealed record RunnerOptions
 
     /// <summary>Whether mutants are run instead of seeds.</summary>
     public bool RunsMutants { get; init; }
+
+    /// <summary>Whether clusters of several sizes are measured instead of seeds.</summary>
+    public bool MeasuresSizes { get; init; }
 
     /// <summary>The mutants to run, with commas between; null for all.</summary>
     public string? MutantName { get; init; }
@@ -81,11 +85,12 @@ public sealed record RunnerOptions
             var name = args[i];
             var value = i + 1 < args.Count ? args[i + 1] : "";
             if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs" or "--routines"
-                or "--workers" or "--disasters")
+                or "--workers" or "--disasters" or "--sizes")
             {
                 options = name switch
                 {
                     "--kernel" => options with { IsKernelOnly = true },
+                    "--sizes" => options with { MeasuresSizes = true },
                     "--files" => options with { HasFiles = true },
                     "--mixed" => options with { IsMixed = true },
                     "--small-logs" => options with { HasSmallLogs = true },

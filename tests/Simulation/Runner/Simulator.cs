@@ -35,6 +35,11 @@ public static class Simulator
         }
 
         CounterCatalog.LoadFrom(typeof(Simulator).Assembly);
+        if (options.MeasuresSizes)
+        {
+            return ClusterSizes.Print(print) ? 0 : 1;
+        }
+
         if (options.RunsMutants)
         {
             return RunMutants(options, print);

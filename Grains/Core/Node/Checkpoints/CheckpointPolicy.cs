@@ -15,7 +15,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>The pause before an early checkpoint, as a multiple of the duration of the last checkpoint.</summary>
     private const int PauseFactor = 19;
 
-    private readonly List<Progress> _groups = [];
+    /// <summary>The groups that may need a checkpoint. A search never visits the others.</summary>
+    private readonly List<Progress> _changed = [];
+
     private readonly Dictionary<GroupId, Progress> _byGroup = [];
     private MonoMs _pauseEnd;
     private int _running;
@@ -41,31 +43,25 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     private bool IsOverBudget => _freshBytes + _endingBytes >= options.FreshBytesMax;
 
     /// <summary>Starts tracking a group whose last checkpoint is at <paramref name="checkpoint"/>.</summary>
-    public void Add(GroupId group, LogIndex checkpoint)
-    {
-        _groups.Add(new Progress(group, checkpoint));
-        _byGroup[group] = _groups[^1];
-    }
+    public void Add(GroupId group, LogIndex checkpoint) => _byGroup[group] = new Progress(group, checkpoint);
 
     /// <summary>Stops tracking a group. Does nothing if the group is unknown.</summary>
     public void Remove(GroupId group)
     {
-        var at = _groups.FindIndex(progress => progress.Group == group);
-        if (at >= 0)
+        if (_byGroup.Remove(group, out var progress))
         {
-            SetFresh(_groups[at], 0);
-            SetEnding(_groups[at], 0);
-            SetFailed(_groups[at], false);
-            _running -= _groups[at].IsRunning ? 1 : 0;
-            _groups.RemoveAt(at);
-            _byGroup.Remove(group);
+            SetFresh(progress, 0);
+            SetEnding(progress, 0);
+            SetFailed(progress, false);
+            _running -= progress.IsRunning ? 1 : 0;
+            _changed.Remove(progress);
         }
     }
 
     /// <summary>Records a group's last applied index and the memory of its rows that no checkpoint covers.</summary>
     public void OnApplied(GroupId group, LogIndex applied, long freshBytes, MonoMs now)
     {
-        var progress = Find(group);
+        var progress = NoteChange(group);
         SetFresh(progress, freshBytes);
         progress.DirtySince ??= applied > progress.Checkpoint ? now : null;
         progress.Applied = applied;
@@ -73,7 +69,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     }
 
     /// <summary>Makes a checkpoint due until one includes the given entry, regardless of the thresholds.</summary>
-    public void Hasten(GroupId group, LogIndex applied) => (Find(group).Wanted, HasNews) = (applied, true);
+    public void Hasten(GroupId group, LogIndex applied) => (NoteChange(group).Wanted, HasNews) = (applied, true);
 
     /// <summary>Records the end of a checkpoint. It counts as failed if the index has not advanced.</summary>
     public void OnEnded(GroupId group, LogIndex checkpoint, MonoMs now)
@@ -94,6 +90,11 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         progress.NotBefore = isDone ? now : now + options.RetryMs;
         progress.Checkpoint = isDone ? checkpoint : progress.Checkpoint;
         progress.DirtySince = progress.Applied > progress.Checkpoint ? now : null;
+        if (progress is { DirtySince: null, FreshBytes: 0 } && progress.Wanted <= progress.Checkpoint)
+        {
+            progress.HasChanged = false;
+            _changed.Remove(progress);
+        }
     }
 
     /// <summary>Blocks checkpoints during a snapshot installation; see <see cref="NodeCore.BeginInstall"/>.</summary>
@@ -128,7 +129,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     {
         var isHalfFull = IsHalfFull;
         Progress? first = null;
-        foreach (var progress in _groups)
+        foreach (var progress in _changed)
         {
             if (progress.IsFree(now) && (isHalfFull ? progress.FreshBytes > 0 : IsDue(progress, now))
                 && (first is null || Weight(progress, isHalfFull) > Weight(first, isHalfFull)))
@@ -150,7 +151,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
         Progress? first = null;
         var earlyMs = options.AgeMsMax / EarlyPart;
-        foreach (var progress in _groups)
+        foreach (var progress in _changed)
         {
             if (progress.IsFree(now) && progress.DirtySince is { } since && now - since >= earlyMs
                 && (first is null || since < first.DirtySince))
@@ -165,7 +166,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>The pause is short enough for each replica to get its turn before its age limit.</summary>
     private MonoMs EndOfPause(MonoMs begunAt, MonoMs now)
     {
-        var turnMs = (options.AgeMsMax - (options.AgeMsMax / EarlyPart)) / _groups.Count;
+        var turnMs = (options.AgeMsMax - (options.AgeMsMax / EarlyPart)) / _byGroup.Count;
         return begunAt + Math.Min((1 + PauseFactor) * (now - begunAt), turnMs);
     }
 
@@ -196,6 +197,18 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         progress.HasFailed = hasFailed;
     }
 
+    private Progress NoteChange(GroupId group)
+    {
+        var progress = Find(group);
+        if (!progress.HasChanged)
+        {
+            progress.HasChanged = true;
+            _changed.Add(progress);
+        }
+
+        return progress;
+    }
+
     private Progress Find(GroupId group)
     {
         var progress = _byGroup.GetValueOrDefault(group);
@@ -218,6 +231,8 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         public MonoMs NotBefore { get; set; }
 
         public MonoMs BegunAt { get; set; }
+
+        public bool HasChanged { get; set; }
 
         public bool IsRunning { get; set; }
 

@@ -12,6 +12,7 @@ internal sealed class Handovers(NodeContext node) : Duty
 {
     private const int FitnessCheckMs = 200;
     private MonoMs _nextFitnessCheck;
+    private bool _wasFit = true;
 
     /// <summary>Called with the group and its term when a handover begins.</summary>
     public Action<GroupId, Term>? Observer { get; set; }
@@ -61,6 +62,13 @@ internal sealed class Handovers(NodeContext node) : Duty
     private void LeadOnlyWhenFit(MonoMs now)
     {
         var mayLead = MayLead(now);
+        if (mayLead && _wasFit)
+        {
+            // A new replica may campaign from its start, so there is nothing to change.
+            return;
+        }
+
+        _wasFit = mayLead;
         foreach (var replica in node.Replicas.InOrder)
         {
             var core = node.Engine.Find(replica.Group)!;

@@ -14,6 +14,9 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     private readonly SchedulePlanner _planner = new(node.Options.TimeZones);
     private readonly Dictionary<GroupId, ScheduleRounds> _led = [];
 
+    /// <summary>The led vnodes that had schedules at some time in this term. Rounds never visit the others.</summary>
+    private readonly List<GroupReplica> _scheduling = [];
+
     /// <summary>All commands of a round have the same token.</summary>
     private readonly Awaited<ScheduleRounds> _openRounds = new();
 
@@ -34,11 +37,12 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
         }
 
         (_nextRoundAt, _routesSeen, _planner.Level) = (MonoMs.Never, node.Routes.Revision, node.Engine.Level);
-        var (replicas, left, first) = (node.Replicas.InOrder, SchedulesPerTurn, _firstPlanned);
+        var (replicas, left, first) = (_scheduling, SchedulesPerTurn, _firstPlanned);
         for (var i = 0; i < replicas.Count; i++)
         {
             var replica = replicas[(first + i) % replicas.Count];
-            if (!_led.TryGetValue(replica.Group, out var rounds) || rounds.TrySleep())
+            var rounds = _led[replica.Group];
+            if (rounds.TrySleep())
             {
                 continue;
             }
@@ -56,7 +60,9 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
     public override void OnApplied(in AppliedEntry applied, MonoMs now)
     {
-        if (applied.IsArmed && _led.TryGetValue(applied.Replica.Group, out var rounds) && rounds.HasNews)
+        if (applied.IsArmed && (_led.TryGetValue(applied.Replica.Group, out var rounds)
+            ? rounds.HasNews
+            : TryBegin(applied.Replica)))
         {
             _nextRoundAt = now;
         }
@@ -64,15 +70,14 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
     public override void OnLeading(GroupReplica replica, RaftCore core, MonoMs now)
     {
-        if (replica.Machine is JobStateMachine jobs)
+        End(replica);
+        if (TryBegin(replica))
         {
-            _led[replica.Group] = new ScheduleRounds(jobs, _planner, node.Routes);
             _nextRoundAt = now;
         }
     }
 
-    public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) =>
-        _led.Remove(replica.Group);
+    public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) => End(replica);
 
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
@@ -82,6 +87,26 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
         {
             _openRounds.Remove(token);
             _nextRoundAt = now;
+        }
+    }
+
+    private bool TryBegin(GroupReplica replica)
+    {
+        if (replica.Machine is not JobStateMachine { ScheduleCount: > 0 } jobs)
+        {
+            return false;
+        }
+
+        _led.Add(replica.Group, new ScheduleRounds(jobs, _planner, node.Routes));
+        _scheduling.Add(replica);
+        return true;
+    }
+
+    private void End(GroupReplica replica)
+    {
+        if (_led.Remove(replica.Group))
+        {
+            _scheduling.Remove(replica);
         }
     }
 
@@ -107,8 +132,9 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
         }
         catch (RowsDamagedException)
         {
+            // This removes the vnode from the list that the caller visits, so the caller may skip another one.
             node.Replicas.MarkDamaged(replica, now, output);
-            return MonoMs.Never;
+            return now;
         }
 
         return rounds.TrySleep() ? MonoMs.Never : rounds.NextRound(now, time);

@@ -1,0 +1,20 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Deliberate bugs of quiet groups.</summary>
+internal static class QuietMutants
+{
+    private const string Quiet = "QuietGroups.cs";
+
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("quiet-follower-ignores-silence", Quiet, "WakeMissing(link.Quiet.Followed, default);", "",
+            "The leader's node is down, and no follower campaigns."),
+        new("quiet-leader-ignores-silence", Quiet, "if (link.Quiet.UnansweredSince <= silentSince)",
+            "if (link.Quiet.UnansweredSince > now)", "A leader that is cut off does not step down."),
+        new("quiet-with-a-lagging-follower", "RaftCore.Quiet.cs",
+            "isSettled &= peer.Round == _round && peer.HasApplied(Log.LastIndex);", "_ = peer;",
+            "A follower that has missed the last entries never gets them."),
+        new("pulse-below-its-level", "MultiRaft.Turn.cs",
+            "if (Level >= FeatureLevel.Pulses)", "if (Level >= FeatureLevel.First)"),
+    ];
+}
