@@ -64,10 +64,13 @@ public sealed class NodeMachineTests : IDisposable
         Assert.Equal(JobState.Scheduled, _cluster.Get(0, "a").State);
         Assert.Equal(ErrorCode.None, _cluster.Create(1, "b", delayMs: 3_600_000).Code);
         _cluster.Start(1);
-        _cluster.RunUntil(() => MachineCluster.Groups.All(group =>
-            _cluster[1].Core.Find(group)!.Point.Index == _cluster.LeaderOf(group)?.Core.Find(group)!.Point.Index));
+
+        // A leader's confirmation may expire between the wait and the assertion, so the test remembers the leaders.
+        var leaders = new Dictionary<GroupId, MachineNode?>();
+        _cluster.RunUntil(() => MachineCluster.Groups.All(group => _cluster[1].Core.Find(group)!.Point.Index
+            == (leaders[group] = _cluster.LeaderOf(group))?.Core.Find(group)!.Point.Index));
         Assert.All(MachineCluster.Groups, group => Assert.Equal(
-            _cluster.LeaderOf(group)!.Core.Find(group)!.Machine.ContentHash,
+            leaders[group]!.Core.Find(group)!.Machine.ContentHash,
             _cluster[1].Core.Find(group)!.Machine.ContentHash));
     }
 

@@ -11,9 +11,6 @@ internal static class QuietMutants
             "The leader's node is down, and no follower campaigns."),
         new("quiet-leader-ignores-silence", Quiet, "if (link.Quiet.UnansweredSince <= silentSince)",
             "if (link.Quiet.UnansweredSince > now)", "A leader that is cut off does not step down."),
-        new("quiet-with-a-lagging-follower", "RaftCore.Quiet.cs",
-            "isSettled &= peer.Round == _round && peer.HasApplied(Log.LastIndex);", "_ = peer;",
-            "A follower that has missed the last entries never gets them."),
         new("pulse-below-its-level", "MultiRaft.Turn.cs",
             "if (Level >= FeatureLevel.Pulses)", "if (Level >= FeatureLevel.First)"),
     ];

@@ -59,6 +59,23 @@ public sealed partial class SimNode
         }
     }
 
+    /// <summary>Checks, after a turn, that the election timer of a follower runs if its leader's node is silent.
+    /// </summary>
+    private void CheckElectionTimers(NodeCore core)
+    {
+        var before = Now - _run.Swarm.ElectionMinMs - _run.Swarm.HeartbeatMs;
+        for (var i = 0; i < core.Engine.Groups.Count; i++)
+        {
+            var raft = core.Engine.Groups[i];
+            if (raft.Role == RaftRole.Follower && raft.NextDeadline < Now - _run.Swarm.HeartbeatMs
+                && raft.Configuration.TryGet(raft.Leader, out var leader)
+                && _clockHeardAt.TryGetValue(leader.Node, out var heardAt) && heardAt < before)
+            {
+                _run.World.Violate("election-timer", $"node {Id} waits for node {leader.Node} in group {raft.Group}");
+            }
+        }
+    }
+
     /// <summary>Checks that the rows of an opened store match the state machine's content hash.</summary>
     private void CheckStore(NodeCore core, GroupId group)
     {

@@ -172,6 +172,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
                 break;
             case LoopStep.Advanced:
                 NoteClocks(output);
+                CheckElectionTimers(_core!);
                 NoteProposals(_core!);
                 ObserveTouched(_core!, output.Engine);
                 break;
