@@ -6,12 +6,10 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from itertools import count
-from pathlib import Path
 from unittest import mock
 
-from time_machine_client import TimeMachine, TimeMachineError
+from time_machine_client import TimeMachine
 from time_machine_client.gatherer import Gatherer
-from time_machine_client.placement import vnode_of
 from time_machine_client.tries import error_of
 
 PATIENCE = 300
@@ -95,27 +93,3 @@ class GathererTests(unittest.TestCase):
         self.assertEqual((quick.result(PATIENCE), slow.done()), ("c", False))
         may_finish.set()
         self.assertEqual(slow.result(PATIENCE), "b")
-
-    def test_jobs_go_to_their_leader_until_it_fails(self):
-        hosts = []
-
-        def send(url, request, _tls):
-            hosts.append(url[-1])
-            if hosts == list("abbb"):
-                raise TimeMachineError("The node is down.")
-            if request.on_headers:
-                request.on_headers(mock.Mock(getheader=lambda *_: "1:AQ==" if url[-1] == "b" else "1:AA=="))
-            return {"id": "a"}
-
-        self.replace_network(send)
-        self.enterContext(mock.patch("random.randrange", return_value=0))
-        self.enterContext(mock.patch("time_machine_client.leaders.time", mock.Mock(monotonic=lambda: 0)))
-        client = TimeMachine("http://a, http://b")
-        for _ in range(5):
-            schedule(client, "a")
-        self.assertEqual("".join(hosts), "abbbaa")
-
-    def test_the_client_finds_the_same_vnode_as_a_node(self):
-        table = Path(__file__).parent / "../../../tests/Silo.Tests/Clients/Scenarios/placements.json"
-        for job in json.loads(table.read_bytes()):
-            self.assertEqual(vnode_of(job["db"], job["collection"], job["id"], job["vnodes"]), job["vnode"])

@@ -20,7 +20,6 @@ from .responses import items_of, unless
 from .retries import Retries
 from .routes import Routes
 from .schedules import Schedules
-from .tries import JobTarget
 from .values import EventFilter, Fields, JobSearch, ms_of, query_of, to_rest
 from .worker import Handler, WorkerRun
 
@@ -69,18 +68,19 @@ class TimeMachine:
         :param traceparent: Returns the current W3C trace, which the job's webhook continues.
         :param tracestate: Returns the W3C state of that trace.
         :param tls: The settings for https addresses.
-        :param gather: Whether concurrent calls of schedule and cancel share requests, and go to their jobs' leaders.
+        :param gather: Whether concurrent calls of schedule and cancel share requests.
         """
         api_key = api_key and api_key.lstrip("\ufeff")
         authorization = f"Bearer {api_key.split()[-1]}" if api_key and api_key.strip() else None
         addresses = [url.strip() for url in (urls.split(",") if isinstance(urls, str) else urls)]
         retries = Retries(
             addresses, lambda: {"Authorization": authorization, "traceparent": traceparent(), "tracestate": tracestate()},
-            retry_for, try_timeout, tls, gather)
+            retry_for, try_timeout, tls)
         self.api = Api(retries.send)
         """All operations of the OpenAPI document, with the same retries and errors as the other methods."""
         self.database = database
         self._retries = retries
+        self._gathered = Api(partial(retries.send, may_gather=gather))
 
     def schedule(
         self,
@@ -97,7 +97,7 @@ class TimeMachine:
     ) -> JobChange:
         """Creates a job. Succeeds without a change if the same job is waiting. Fails with E003 if the id is taken."""
         job = _job_of(meta, route, id, {"after": after, "at": at, "tags": tags, "mode": mode, "expire_after": expire_after})
-        return self._api_for(collection, id).create_job(self.database, collection, job)
+        return self._gathered.create_job(self.database, collection, job)
 
     def schedule_many(self, collection: str, jobs: Sequence[JobSpec | Fields]) -> list[BatchResult]:
         """Creates up to 10,000 jobs. Raises a BatchError with all results if some have failed."""
@@ -139,7 +139,7 @@ class TimeMachine:
     def cancel(self, collection: str, id: str) -> CancelOutcome:
         """Cancels a job, and returns whether that was in time."""
         try:
-            return self._api_for(collection, id).delete_job(self.database, collection, id)["outcome"]
+            return self._gathered.delete_job(self.database, collection, id)["outcome"]
         except TimeMachineError as error:
             if error.code not in ("E002", "E006"):
                 raise
@@ -260,11 +260,6 @@ class TimeMachine:
         hasty = Api(replace(self._retries, retry_for=0.001, try_timeout=2.5).send)
         name = name or f"{socket.gethostname()}-{os.getpid()}"
         WorkerRun(self.api, hasty, self.database, route, handler, slots, name, stop_within).run(stop)
-
-    def _api_for(self, collection: str, id: str | None) -> Api:
-        """Returns operations that are aimed at a job and gathered."""
-        job = JobTarget(self.database, collection, None if id is None else str(id))
-        return Api(partial(self._retries.send, job=job))
 
 
 def _job_of(meta: Any, route: str, id: str | None, options: JobOptions) -> JobSpec:

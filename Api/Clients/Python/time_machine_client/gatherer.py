@@ -10,10 +10,10 @@ from concurrent.futures import Future
 from dataclasses import dataclass, field, replace
 from http.client import HTTPResponse
 from typing import Any
+from urllib.parse import unquote
 
 from .errors import TimeMachineError
-from .leaders import LEADS_HEADER, Leaders
-from .tries import JobTarget, Request, error_of, object_of, try_once
+from .tries import Request, error_of, object_of, try_once
 
 CALLS_MAX = 256
 BYTES_MAX = 64 * 1024
@@ -47,14 +47,13 @@ class Gatherer:
     its collection is under way to its node. It then joins the next request."""
 
     def __init__(self, urls: Sequence[str], tls: ssl.SSLContext | None) -> None:
-        self.leaders = Leaders(len(urls))
         self._urls, self._tls = urls, tls
         self._lock = threading.Lock()
         self._turns: dict[tuple[int, int, str], _Turn] = {}
         self._paused_until = [-math.inf] * len(urls)
 
-    def send(self, node: int, job: JobTarget, request: Request) -> dict[str, Any]:
-        text = _json_of(job, request)
+    def send(self, node: int, request: Request) -> dict[str, Any]:
+        text = _json_of(request)
         if len(text) > CALL_BYTES_MAX or time.monotonic() < self._paused_until[node]:
             return self._try(node, request)
 
@@ -116,11 +115,6 @@ class Gatherer:
         turn.ended.set()
 
     def _try(self, node: int, request: Request) -> dict[str, Any]:
-        if self.leaders.begin_refresh(node):
-            request = replace(
-                request,
-                headers={**request.headers, LEADS_HEADER: "?"},
-                on_headers=lambda response: self.leaders.read(node, response.getheader(LEADS_HEADER, "")))
         return try_once(self._urls[node], request, self._tls)
 
 
@@ -128,9 +122,12 @@ def _gather_path_of(request: Request) -> str:
     return (request.target.rpartition("/")[0] if request.method == "DELETE" else request.target) + "/gather"
 
 
-def _json_of(job: JobTarget, request: Request) -> bytes:
+def _json_of(request: Request) -> bytes:
     fields = json.dumps({FIELDS[name]: value for name, value in request.headers.items() if name in FIELDS})
-    call = b'{"create":' + request.body if request.body else b'{"cancel":' + json.dumps(job.id).encode()
+    if request.body:
+        call = b'{"create":' + request.body
+    else:
+        call = b'{"cancel":' + json.dumps(unquote(request.target.rpartition("/")[2])).encode()
     return call + b"," + fields[1:].encode()
 
 

@@ -12,7 +12,7 @@ from urllib.parse import quote, urlencode, urlsplit
 from .api import RESPONSE_MARKS
 from .errors import TimeMachineError
 from .gatherer import Gatherer
-from .tries import JobTarget, Request, try_once
+from .tries import Request, try_once
 from .values import json_of
 
 KEY_LIFETIME = 45
@@ -25,15 +25,13 @@ CONCLUSIVE_CODES = ("E002", "E003", "E004", "E005", "E006", "E008")
 
 @dataclass
 class Retries:
-    """Repeats requests on the cluster's nodes. Those that are not aimed stay with one node until that node fails.
-    Times are in seconds."""
+    """Repeats requests on the cluster's nodes. It stays with one node until that node fails. Times are in seconds."""
 
     urls: Sequence[str]
     headers: Callable[[], dict[str, str | None]]
     retry_for: float
     try_timeout: float
     tls: ssl.SSLContext | None
-    gather: bool = True
 
     def __post_init__(self) -> None:
         parts = [urlsplit(url) for url in self.urls]
@@ -46,13 +44,13 @@ class Retries:
 
     def send(
         self, method: str, template: str, names: dict[str, str], query: dict[str, Any], headers: dict[str, Any], body: Any,
-        *, is_set: bool = False, job: JobTarget | None = None,
+        *, is_set: bool = False, may_gather: bool = False,
     ) -> Any:
         """Sends a request, and returns the body of its response. `template` is its path in the OpenAPI document.
-        With `job`, the first try is aimed at that job and gathered. Repeats are sent alone."""
+        With `may_gather`, the first try may be gathered. Repeats are sent alone."""
         request = self._request_of(method, template, names, query, headers, body)
         try:
-            return self._repeat(request, job if self.gather else None)
+            return self._repeat(request, may_gather)
         except TimeMachineError as error:
             if not _has_no_room_for_key(request, error):
                 raise
@@ -75,21 +73,19 @@ class Retries:
                     raise
         return self._repeat(replace(request, headers=headers, is_repeatable=False))
 
-    def _repeat(self, request: Request, job: JobTarget | None = None) -> Any:
+    def _repeat(self, request: Request, may_gather: bool = False) -> Any:
         not_before = [-math.inf] * len(self.urls)
         deadline = time.monotonic() + self.retry_for
         safe_until = math.inf  # Set once a try may have taken effect. A later try could make the change twice.
         lost: TimeMachineError | None = None  # Without a key, a later refusal may be the result of this try.
-        node, failure_count = self._gatherer.leaders.choose(job, self._node) if job else self._node, 0
+        node, failure_count = self._node, 0
         while True:
             sent_at = time.monotonic()
             try:
-                if job and failure_count == 0:
-                    return self._gatherer.send(node, job, request)
+                if may_gather and failure_count == 0:
+                    return self._gatherer.send(node, request)
                 return try_once(self.urls[node], request, self.tls)
             except TimeMachineError as error:
-                if error.status in (None, 502, 503, 504):
-                    self._gatherer.leaders.avoid(node)
                 if request.method != "GET" and error.may_have_taken_effect:
                     safe_until = min(safe_until, sent_at + (KEY_LIFETIME if request.is_repeatable else 0))
                     lost = None if "Idempotency-Key" in request.headers else error

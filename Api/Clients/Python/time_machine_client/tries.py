@@ -12,15 +12,6 @@ CONNECT_TIMEOUT = 3
 
 
 @dataclass(frozen=True)
-class JobTarget:
-    """The job of a create or a cancel. Without an id, the cluster chooses one."""
-
-    database: str
-    collection: str
-    id: str | None
-
-
-@dataclass(frozen=True)
 class Request:
     method: str
     target: str
@@ -32,7 +23,6 @@ class Request:
     """Whether it is repeated after it may have taken effect."""
     may_drop_key: bool
     """Whether it is sent without its key if its job has no room for one."""
-    on_headers: Callable[[http.client.HTTPResponse], None] | None = None
     read_body: Callable[[http.client.HTTPResponse], None] | None = None
     """Reads the body of a successful response while it arrives."""
 
@@ -49,8 +39,6 @@ def try_once(url: str, request: Request, tls: ssl.SSLContext | None) -> dict[str
         connection.sock.settimeout(request.timeout)
         connection.request(request.method, address.path.rstrip("/") + request.target, request.body, request.headers)
         response = connection.getresponse()
-        if request.on_headers:
-            request.on_headers(response)
         if request.read_body and response.status == http.HTTPStatus.OK:
             request.read_body(response)
             return {}

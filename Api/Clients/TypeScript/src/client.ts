@@ -56,8 +56,8 @@ export class TimeMachine {
   /** Creates a job. Succeeds without a change if the same job is waiting. Fails with E003 if the id is taken. */
   async schedule(collection: string, job: WithDates<JobSpec>): Promise<JobChange> {
     const params = { path: { db: this.#db, collection } };
-    // openapi-fetch copies job to the request, where Retries reads it.
-    const request = { params, body: toRest<JobSpec>(job), job: { ...params.path, id: job.id } };
+    // openapi-fetch copies mayGather to the request, where Retries reads it.
+    const request = { params, body: toRest<JobSpec>(job), mayGather: true };
     return (await this.api.POST('/job/{db}/{collection}', request)).data!;
   }
 
@@ -110,7 +110,7 @@ export class TimeMachine {
   async cancel(collection: string, id: string): Promise<CancelOutcome> {
     try {
       const { params } = this.#job(collection, id);
-      return (await this.api.DELETE('/job/{db}/{collection}/{id}', { params, job: params.path })).data!.outcome;
+      return (await this.api.DELETE('/job/{db}/{collection}/{id}', { params, mayGather: true })).data!.outcome;
     } catch (error) {
       if (!(error instanceof TimeMachineError) || (error.code !== 'E002' && error.code !== 'E006')) throw error;
       const state = error.details.state as 'delivered' | 'cancelled' | 'expired';

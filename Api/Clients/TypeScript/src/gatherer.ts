@@ -1,7 +1,5 @@
 import { TimeMachineError } from './errors.js';
 import { parseExact, stringifyExact } from './json.js';
-import { Leaders, leadsHeader } from './leaders.js';
-import type { JobTarget } from './placement.js';
 import { errorOf, tryOnce, type Outcome, type Try } from './tries.js';
 
 const callsMax = 256;
@@ -30,26 +28,24 @@ interface Lane {
  * collection is under way to its node. It then joins the next request.
  */
 export class Gatherer {
-  readonly leaders: Leaders;
   readonly #lanes = new Map<string, Lane>();
   readonly #pausedUntil: number[];
 
   constructor(nodeCount: number) {
-    this.leaders = new Leaders(nodeCount);
     this.#pausedUntil = new Array<number>(nodeCount).fill(0);
   }
 
-  async send(node: number, job: JobTarget, alone: Try): Promise<Outcome> {
-    const json = jsonOf(job, alone.init);
+  async send(node: number, alone: Try): Promise<Outcome> {
+    const json = jsonOf(alone);
     const bytes = encoder.encode(json).length + 1;
-    if (bytes > callBytesMax || performance.now() < this.#pausedUntil[node]) return this.#try(node, alone);
+    if (bytes > callBytesMax || performance.now() < this.#pausedUntil[node]) return tryOnce(alone);
 
     const url = gatherPathOf(alone.url, alone.init);
     const lane = this.#lanes.get(url);
-    if (!lane) return this.#hold(node, url, this.#try(node, alone));
+    if (!lane) return this.#hold(node, url, tryOnce(alone));
     if (lane.calls.length === callsMax || lane.bytes + bytes >= bytesMax) {
       this.#release(node, url, lane);
-      return this.send(node, job, alone);
+      return this.send(node, alone);
     }
 
     lane.bytes += bytes;
@@ -57,7 +53,7 @@ export class Gatherer {
       this.#release(node, url, lane);
     }, patienceMs);
     const outcome = await new Promise<Outcome | undefined>((end) => lane.calls.push({ json, end, alone }));
-    return outcome ?? this.#try(node, alone);
+    return outcome ?? tryOnce(alone);
   }
 
   /** Makes further calls wait for a request. */
@@ -82,7 +78,7 @@ export class Gatherer {
     const body = `[${calls.map((call) => call.json).join()}]`;
     const init = { ...alone.init, method: 'POST', headers: sharedHeadersOf(alone.init), body };
     const readBody = (response: Response) => readResults(url, response, open);
-    const outcome = await this.#try(node, { ...alone, url, init, signal: undefined, readBody });
+    const outcome = await tryOnce({ ...alone, url, init, signal: undefined, readBody });
     if (open.size === 0) return;
 
     const failure = outcome instanceof TimeMachineError ? outcome : undefined;
@@ -95,16 +91,6 @@ export class Gatherer {
       end(error.isTransient || error.mayHaveTakenEffect ? error : undefined);
     }
   }
-
-  #try(node: number, request: Try): Promise<Outcome> {
-    if (!this.leaders.beginRefresh(node)) return tryOnce(request);
-    const headers = new Headers(request.init.headers);
-    headers.set(leadsHeader, '?');
-    const onHeaders = (received: Headers) => {
-      this.leaders.read(node, received.get(leadsHeader));
-    };
-    return tryOnce({ ...request, init: { ...request.init, headers }, onHeaders });
-  }
 }
 
 /** Replaces the id in the path of a cancel, or extends the path of a create. */
@@ -112,15 +98,16 @@ function gatherPathOf(path: string, { method }: RequestInit): string {
   return `${method === 'DELETE' ? path.slice(0, path.lastIndexOf('/')) : path}/gather`;
 }
 
-function jsonOf(job: JobTarget, init: RequestInit): string {
+function jsonOf({ url, init }: Try): string {
   const header = (name: string) => (init.headers as Headers).get(name) ?? undefined;
   const fields = JSON.stringify({
     idempotency_key: header('idempotency-key'),
     traceparent: header('traceparent'),
     tracestate: header('tracestate'),
   });
-  const id = JSON.stringify(String(job.id));
-  const call = init.method === 'DELETE' ? `"cancel":${id}` : `"create":${init.body as string}`;
+  const call = init.method === 'DELETE'
+    ? `"cancel":${JSON.stringify(decodeURIComponent(url.slice(url.lastIndexOf('/') + 1)))}`
+    : `"create":${init.body as string}`;
   return `{${call},${fields.slice(1)}`;
 }
 

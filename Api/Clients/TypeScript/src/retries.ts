@@ -1,7 +1,6 @@
 import { TimeMachineError } from './errors.js';
 import { Gatherer } from './gatherer.js';
 import { responseMarks } from './marks.js';
-import type { JobTarget } from './placement.js';
 import { parse, tryOnce } from './tries.js';
 
 /** The settings of a client. */
@@ -22,7 +21,7 @@ export interface Options {
   tracestate?: () => string | undefined;
   /** Whether reads return an integer beyond Number.MAX_SAFE_INTEGER as a bigint, or round it. Default: false. */
   bigints?: boolean;
-  /** Whether concurrent calls of schedule and cancel share requests, and go to their jobs' leaders. Default: true. */
+  /** Whether concurrent calls of schedule and cancel share requests. Default: true. */
   gather?: boolean;
   /** Replaces the global fetch. It must not repeat requests. */
   fetch?: typeof fetch;
@@ -40,11 +39,11 @@ interface Rules {
   isRepeatable: boolean;
   /** Whether it fails at once if its job has no room for its key. */
   mayDropKey?: boolean;
-  /** If it is set, the first try is aimed at this job and gathered. Repeats are sent alone. */
-  job?: JobTarget;
+  /** Whether the first try may be gathered. Repeats are sent alone. */
+  mayGather?: boolean;
 }
 
-/** Repeats requests on the cluster's nodes. Those that are not aimed stay with one node until that node fails. */
+/** Repeats requests on the cluster's nodes. It stays with one node until that node fails. */
 export class Retries {
   readonly #urls: string[];
   readonly #gatherer?: Gatherer;
@@ -65,9 +64,8 @@ export class Retries {
     // A caller who has chosen the key relies on it for repeats that this client does not see.
     const mayDropKey = template.startsWith('/job/{db}/{collection}/{id}') && !request.headers.has('idempotency-key');
     const isRepeatable = !unrepeatablePaths.includes(template);
-    const { job } = request as { job?: JobTarget };
     try {
-      return await this.#repeat(request, template, init, { isRepeatable, mayDropKey, job });
+      return await this.#repeat(request, template, init, { isRepeatable, mayDropKey, mayGather: 'mayGather' in request });
     } catch (error) {
       if (!(mayDropKey && error instanceof TimeMachineError && hasNoRoomForKey(error))) throw error;
       return this.#sendWithoutKey(request, template, init, error.details.version!);
@@ -107,19 +105,17 @@ export class Retries {
     let safeUntil = Infinity; // Set once a try may have taken effect. A later try could make the change twice.
     let lost: TimeMachineError | undefined; // Without a key, a later refusal may be the result of this try.
     const marks = responseMarks[`${init.method} ${template}`];
-    const leader = rules.job && this.#gatherer?.leaders.of(rules.job);
-    for (let failureCount = 0, node = leader ?? this.#node; ; failureCount++) {
+    for (let failureCount = 0, node = this.#node; ; failureCount++) {
       const sentAt = performance.now();
       const url = this.#urls[node] + pathname + search;
       const alone = { url, init, timeoutMs, marks, signal: request.signal, fetch: this.options.fetch };
-      const job = failureCount === 0 ? rules.job : undefined;
-      const error = await (job && this.#gatherer ? this.#gatherer.send(node, job, alone) : tryOnce(alone));
+      const gatherer = rules.mayGather && failureCount === 0 ? this.#gatherer : undefined;
+      const error = await (gatherer?.send(node, alone) ?? tryOnce(alone));
       if (error instanceof Response) {
-        if (node !== leader) this.#node = node;
+        this.#node = node;
         return error;
       }
 
-      if ([undefined, 502, 503, 504].includes(error.status)) this.#gatherer?.leaders.avoid(node);
       if (isChange && error.mayHaveTakenEffect) {
         safeUntil = Math.min(safeUntil, rules.isRepeatable ? sentAt + keyLifetimeMs : 0);
         if (!new Headers(init.headers).has('idempotency-key')) lost ??= error;

@@ -14,7 +14,6 @@ export interface Try {
   marks?: readonly string[];
   signal?: AbortSignal;
   fetch?: typeof fetch;
-  onHeaders?: (headers: Headers) => void;
   /** Reads the body of a successful response while it arrives. */
   readBody?: (response: Response) => Promise<void>;
 }
@@ -29,7 +28,6 @@ export async function tryOnce(request: Try): Promise<Outcome> {
   try {
     const signal = request.signal ? AbortSignal.any([request.signal, timeout.signal]) : timeout.signal;
     const response = await (request.fetch ?? fetch)(url, { ...init, signal });
-    request.onHeaders?.(response.headers);
     if (response.ok && request.readBody) {
       await request.readBody(response);
       return response;

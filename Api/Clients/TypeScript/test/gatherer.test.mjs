@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { TimeMachine } from '../dist/index.js';
-import { vnodeOf } from '../dist/placement.js';
 
 const jobOf = (id, meta = 1) => ({ id, route: 'hook', delay_ms: 0, meta });
 const lineOf = (call, index) => `${JSON.stringify({ index, status: 201, body: { id: call.create.id } })},\n`;
 const succeeds = (calls) => new Response(calls.map(lineOf).join(''));
-const created = (id, headers) => new Response(JSON.stringify({ id, version: 1 }), { status: 201, headers });
+const created = (id) => new Response(JSON.stringify({ id, version: 1 }), { status: 201 });
 
 /** Schedules jobs at once. No timer and no response can come between these calls. */
 function scheduleAll(jobs, respond, options = {}) {
@@ -70,24 +68,4 @@ test('a slow call holds up neither its neighbour nor later calls', async () => {
   assert.equal((await client.schedule('c', jobOf('d'))).id, 'd');
   await body.abort(new Error('The connection broke.'));
   assert.equal(await ids[1], 'b');
-});
-
-test('jobs go to their leader until it fails', async (t) => {
-  t.mock.method(Math, 'random', () => 0);
-  t.mock.method(performance, 'now', () => 0);
-  let hosts = '';
-  const fetch = async (url) => {
-    hosts += new URL(url).host;
-    if (hosts.length === 4) throw new Error('The node is down.');
-    return created('a', { 'time-machine-leads': hosts.endsWith('b') ? '1:AQ==' : '1:AA==' });
-  };
-  const client = new TimeMachine({ urls: 'http://a, http://b', fetch });
-  for (let i = 0; i < 5; i++) await client.schedule('c', jobOf('a'));
-  assert.equal(hosts, 'abbbaa');
-});
-
-test('the client finds the same vnode as a node', () => {
-  const table = new URL('../../../../tests/Silo.Tests/Clients/Scenarios/placements.json', import.meta.url);
-  for (const job of JSON.parse(readFileSync(table))) assert.equal(vnodeOf(job, job.vnodes), job.vnode);
-  assert.equal(vnodeOf({ db: 'db', collection: 'x'.repeat(999), id: 'a' }, 64), undefined);
 });

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using TimeMachine.Core.Routing;
 using TimeMachine.Silo.Tests.Documents;
 using TimeMachine.Silo.Tests.Hosting;
 
@@ -33,18 +32,6 @@ public sealed class ScenarioTests(TutorialNode node) : IClassFixture<TutorialNod
     {
         Programs.Require("python3");
         return RunScriptAsync("python3", "application.py");
-    }
-
-    /// <summary>The tests of the TypeScript and Python clients read the same table.</summary>
-    [Fact]
-    public void The_table_of_placements_has_the_vnodes_that_a_node_computes()
-    {
-        var jobs = JsonNode.Parse(File.ReadAllText(Path.Combine(ScenarioRun.Folder, "placements.json")))!.AsArray();
-
-        Assert.NotEmpty(jobs);
-        Assert.All(jobs, job => Assert.Equal(
-            ShardMap.VNodeOf($"{job!["db"]}", $"{job["collection"]}", $"{job["id"]}", (int)job["vnodes"]!).Value,
-            (int)job["vnode"]!));
     }
 
     private async Task RunScriptAsync(string program, string script)
