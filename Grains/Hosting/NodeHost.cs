@@ -6,6 +6,7 @@ using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Metrics;
 using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Hosting;
@@ -58,6 +59,8 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
 
     /// <inheritdoc cref="NodeMachine.SyncCount"/>
     public long SyncCount => _machine.SyncCount;
+
+    internal SlowTurns SlowTurns => _machine.SlowTurns;
 
     /// <summary>Passes a call to this node's replica of a group.</summary>
     /// <returns>The answer, once the call is served or refused.</returns>

@@ -5,6 +5,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Metrics;
 using TimeMachine.Storage;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.Legacy;
@@ -40,6 +41,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private long _syncCount;
     private int _inlineWriteCount;
     private volatile bool _mayOutcomesWait;
+    private MonoMs _turnDueAt = MonoMs.Never;
+    private TimeSpan _paused = GC.GetTotalPauseDuration();
 
     /// <summary>Recovers the node from its disks. <paramref name="fail"/> is called on any thread for a fatal error,
     /// such as a failed sync, and must end the process.</summary>
@@ -87,6 +90,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     /// <summary>How often the log was synced. Thread-safe.</summary>
     public long SyncCount => Interlocked.Read(ref _syncCount);
 
+    internal SlowTurns SlowTurns { get; } = new();
+
     /// <summary>Queues an action for the node's thread. Thread-safe.</summary>
     public void Post(Action input) => Post(_inputs, _ => input());
 
@@ -109,6 +114,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     /// <summary>Runs one iteration of the event loop.</summary>
     public void Turn()
     {
+        var begun = Loop.Now;
         _inlineWriteCount = 0;
 
         // Sync reports go first: replicas on other nodes wait for them.
@@ -122,7 +128,11 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
             input(Loop);
         }
 
-        Loop.Turn();
+        // The inputs have written late jobs. Jobs that have waited for their time get a separate budget.
+        _inlineWriteCount = 0;
+        var (inputsMs, times, paused) = (Loop.Now - begun, Loop.Turn(), GC.GetTotalPauseDuration());
+        SlowTurns.Add(Math.Max(0, begun - _turnDueAt), inputsMs, times, (long)(paused - _paused).TotalMilliseconds);
+        (_turnDueAt, _paused) = (MonoMs.Never, paused);
     }
 
     public void OnSynced(long batch)
@@ -219,7 +229,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         _news.Reset();
         if (!HasInputs && !Loop.HasWork)
         {
-            _news.Wait(_clock.Until(now + waitMs));
+            _turnDueAt = now + waitMs;
+            _news.Wait(_clock.Until(_turnDueAt));
         }
     }
 }

@@ -68,6 +68,10 @@ internal sealed class NodeMetrics
     {
         Counter("log_syncs_total", "Syncs of the node's log.", _ => host.SyncCount);
         Gauge("unlinked_peers", "Running nodes to which this node has no peer link.", _ => peers.UnlinkedCount);
+        SlowCounter("slow_turns_total", "Turns that took more than 5 ms, by cause.",
+            cause => host.SlowTurns.CountOf(cause));
+        SlowCounter("slow_turn_seconds_total", "Duration of the turns that took more than 5 ms, by cause.",
+            cause => host.SlowTurns.MsOf(cause) / MsPerSecond);
     }
 
     /// <summary>Publishes a new sample; <paramref name="routes"/> has all routes that exist.</summary>
@@ -130,4 +134,11 @@ internal sealed class NodeMetrics
 
     private void Counter(string name, string description, Func<NodeFigures, long> read) =>
         _meter.CreateObservableCounter(name, () => read(_figures), description: description);
+
+    private void SlowCounter(string name, string description, Func<SlowCause, double> read) =>
+        _meter.CreateObservableCounter(
+            name,
+            () => Enum.GetValues<SlowCause>().Select(cause => new Measurement<double>(
+                read(cause), new KeyValuePair<string, object?>("cause", cause.ToString().ToLowerInvariant()))),
+            description: description);
 }

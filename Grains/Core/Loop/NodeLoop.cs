@@ -111,7 +111,7 @@ public sealed partial class NodeLoop : IDisposable
     public void OnPrepared(int slot, bool isPrepared) => Core.Engine.OnPrepared(slot, isPrepared, Now);
 
     /// <summary>Runs one iteration of the event loop.</summary>
-    public void Turn()
+    public TurnTimes Turn()
     {
         var (mono, wall) = _clock.Sample();
         Core.Sample(mono, wall);
@@ -127,21 +127,29 @@ public sealed partial class NodeLoop : IDisposable
         }
 
         _observer.OnStep(LoopStep.Sent, _output);
+        var planned = Now;
         Apply(engine);
         _observer.OnStep(LoopStep.Applied, _output);
         LoseDamaged();
         Answer();
         _observer.OnStep(LoopStep.Answered, _output);
+        var applied = Now;
         ReadForPeers(engine);
         TakeSnapshots(engine);
-        engine.ReplicasWanted.ForEach(TakeWanted);
+        foreach (var wanted in engine.ReplicasWanted)
+        {
+            TakeWanted(wanted);
+        }
+
         BeginCheckpoints();
         MaintainStores();
+        var stored = Now;
         Send();
 
         // A replica that was lost in this turn may have had open calls.
         Answer();
         _output.Clear();
+        return new TurnTimes(planned - mono, applied - planned, stored - applied, Now - stored);
     }
 
     /// <summary>Closes the stores and snapshots. All background work must have ended.</summary>
