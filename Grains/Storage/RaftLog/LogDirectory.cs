@@ -15,7 +15,12 @@ public sealed class LogDirectory : IDisposable
     private const string Suffix = ".log";
     private const string Unfinished = ".new";
     private const string Aside = "set-aside-";
-    private const int ZeroBytes = 2 << 20;
+    private const int ZeroSyncBytes = 2 << 20;
+
+    /// <summary>Linux caches a file in units as large as its writes, and each sync of the log visits a whole unit.
+    /// </summary>
+    private const int ZeroBytes = 32 * 1024;
+
     private readonly IFileSystem _files;
     private readonly string _path;
     private readonly int _segmentBytes;
@@ -201,14 +206,17 @@ public sealed class LogDirectory : IDisposable
         }
     }
 
-    /// <summary>Syncs after each step. One large sync would delay the log's own syncs, and so all jobs.</summary>
+    /// <summary>Syncs in steps. One large sync would delay the log's own syncs, and so all jobs.</summary>
     private void WriteZeros(IStorageFile file)
     {
         var zeros = new byte[Math.Min(ZeroBytes, _segmentBytes)];
         for (var offset = 0; offset < _segmentBytes; offset += zeros.Length)
         {
             file.Write(offset, zeros.AsSpan(0, Math.Min(zeros.Length, _segmentBytes - offset)));
-            file.Sync();
+            if ((offset + zeros.Length) % ZeroSyncBytes == 0 || offset + zeros.Length >= _segmentBytes)
+            {
+                file.Sync();
+            }
         }
     }
 
