@@ -42,6 +42,9 @@ public sealed class DatabaseTable
     /// <summary>Returns a database's record, or a record with no limits set if none is stored.</summary>
     public Database Of(string name) => _entries.GetValueOrDefault(name).Record ?? new Database { Name = name };
 
+    /// <summary>Like <see cref="Of"/>, but returns null instead of allocating an empty record.</summary>
+    internal Database? Find(string name) => _entries.GetValueOrDefault(name).Record;
+
     /// <summary>Returns the databases that have a record or a route, by name. A missing record is returned as in
     /// <see cref="Of"/>.</summary>
     public IReadOnlyList<Database> List()

@@ -37,7 +37,7 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     /// <exception cref="InvariantViolationException">A part is empty, too long, or has a zero byte.</exception>
     public static JobKey Of(string database, string collection, string id)
     {
-        var text = string.Concat(database, "\0", collection) + "\0" + id;
+        var text = string.Concat(database, "\0", collection, "\0", id);
         var isValid = TryDecode(System.Text.Encoding.UTF8.GetBytes(text), out var key);
         Invariant.Require(isValid);
         return key;
@@ -83,6 +83,13 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
     public static bool operator <=(JobKey left, JobKey right) => left.CompareTo(right) <= 0;
 
     public static bool operator >=(JobKey left, JobKey right) => left.CompareTo(right) >= 0;
+
+    /// <summary>Returns the key of another id in the same collection. The id must be a valid part.</summary>
+    internal JobKey WithId(ReadOnlySpan<byte> id)
+    {
+        Invariant.Require(IsPart(id.Length) && !id.Contains((byte)0));
+        return new JobKey([.. Bytes[..(Bytes.LastIndexOf((byte)0) + 1)], .. id]);
+    }
 
     private static bool IsPart(int length) => length is > 0 and <= PartBytesMax;
 

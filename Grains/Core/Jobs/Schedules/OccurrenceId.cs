@@ -29,6 +29,14 @@ public static class OccurrenceId
     internal static bool IsScheduleKey(JobKey key) =>
         key.PartBytes(2) is { Length: <= JobKey.PartBytesMax - NameCharsMax - 3 } id && !id.ContainsAny("{}"u8);
 
-    internal static JobKey KeyOf(JobKey schedule, string name) =>
-        JobKey.Of(schedule.Database, schedule.Collection, Of(schedule.Id, name));
+    internal static JobKey KeyOf(JobKey schedule, string name)
+    {
+        var own = schedule.PartBytes(2);
+        Span<byte> id = stackalloc byte[own.Length + "{}@".Length + System.Text.Encoding.UTF8.GetByteCount(name)];
+        id[0] = (byte)'{';
+        own.CopyTo(id[1..]);
+        "}@"u8.CopyTo(id[(1 + own.Length)..]);
+        System.Text.Encoding.UTF8.GetBytes(name, id[(own.Length + "{}@".Length)..]);
+        return schedule.WithId(id);
+    }
 }

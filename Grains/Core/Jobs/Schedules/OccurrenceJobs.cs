@@ -18,7 +18,7 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
             return;
         }
 
-        var key = JobKey.Of(job.Database, job.Collection, id);
+        var key = job.WithId(System.Text.Encoding.UTF8.GetBytes(id));
         if (vnode.Schedules.Find(key) is not { State: not ScheduleState.Deleted } row)
         {
             return;

@@ -196,7 +196,7 @@ internal sealed class DatabaseUsage(
 
     private DatabaseUse LimitOf(string name)
     {
-        var record = routes.Databases.Of(name);
-        return new DatabaseUse(record.JobsMax ?? defaults.JobsMax, record.JobBytesMax ?? defaults.JobBytesMax);
+        var record = routes.Databases.Find(name);
+        return new DatabaseUse(record?.JobsMax ?? defaults.JobsMax, record?.JobBytesMax ?? defaults.JobBytesMax);
     }
 }

@@ -14,6 +14,9 @@ internal sealed class DatabaseLanes
     /// <summary>How many turns the database has used in advance.</summary>
     public int Debt { get; set; }
 
+    /// <summary>Makes empty lanes behave like new ones.</summary>
+    public void Reset() => (Debt, _isBatchNext) = (0, false);
+
     public void Add(in QueuedRequest request)
     {
         Count++;

@@ -7,6 +7,9 @@ public sealed class WaitingRequests
     private readonly Dictionary<string, DatabaseLanes> _databases = new(StringComparer.Ordinal);
     private readonly Queue<string> _turns = new();
 
+    /// <summary>Empty lanes for reuse. Most requests leave at once, so each would need new ones.</summary>
+    private DatabaseLanes? _spare;
+
     public int Count { get; private set; }
 
     /// <summary>Appends a request to its batch, or to the single requests of its database.</summary>
@@ -15,7 +18,7 @@ public sealed class WaitingRequests
         var database = request.Database;
         if (!_databases.TryGetValue(database, out var lanes))
         {
-            lanes = new DatabaseLanes();
+            (lanes, _spare) = (_spare ?? new DatabaseLanes(), null);
             _databases.Add(database, lanes);
             _turns.Enqueue(database);
         }
@@ -46,6 +49,8 @@ public sealed class WaitingRequests
             else
             {
                 _databases.Remove(database);
+                lanes.Reset();
+                _spare = lanes;
             }
 
             if (isTaken)

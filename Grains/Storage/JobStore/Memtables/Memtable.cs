@@ -35,14 +35,14 @@ internal sealed class Memtable
     /// <summary>Enumerates a range in key order. The memtable must not change meanwhile.</summary>
     public IEnumerable<RawRow> Read(KeyRange range)
     {
-        var rests = new PriorityQueue<ArraySegment<Address>, Address>(_keys);
+        var newest = _unsorted.FindAll(key => range.Contains(_keys[key])).ToArray();
+        var rests = new PriorityQueue<ArraySegment<Address>, Address>(_runs.Count + newest.Length, _keys);
         foreach (var run in _runs)
         {
             Enqueue(new ArraySegment<Address>(run)[CountBelow(run, range.From)..]);
         }
 
         // Each unsorted key counts as a run. Most scans end after a few rows, so this is cheaper than sorting.
-        var newest = _unsorted.FindAll(key => range.Contains(_keys[key])).ToArray();
         for (var index = 0; index < newest.Length; index++)
         {
             Enqueue(new ArraySegment<Address>(newest, index, 1));
