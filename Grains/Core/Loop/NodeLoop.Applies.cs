@@ -3,7 +3,7 @@ using TimeMachine.Core.Engine;
 namespace TimeMachine.Core.Loop;
 
 /// <content>Applies committed entries to the state machines. A turn applies a limited number, so that a backlog does
-/// not delay heartbeats.</content>
+/// not delay heartbeats. It stops early when a webhook is due.</content>
 public sealed partial class NodeLoop
 {
     private const int AppliedEntriesMax = 256;
@@ -29,6 +29,10 @@ public sealed partial class NodeLoop
         while (entriesLeft > 0 && bytesLeft > 0 && MayApply)
         {
             ApplySlice(_toApply.Take(), ref entriesLeft, ref bytesLeft);
+            if (IsWriteDue)
+            {
+                return;
+            }
         }
     }
 

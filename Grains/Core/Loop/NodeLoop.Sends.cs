@@ -7,6 +7,8 @@ public sealed partial class NodeLoop
 {
     private readonly PriorityQueue<IWriteRequest, long> _waitingToWrite = new();
 
+    private bool IsWriteDue => _waitingToWrite.TryPeek(out _, out var at) && at <= Now.Value;
+
     /// <summary>Decides whether a connected attempt may write. The answer may come in a later turn.</summary>
     public void AskToWrite(IWriteRequest request)
     {
@@ -32,7 +34,7 @@ public sealed partial class NodeLoop
         }
 
         _outlets.Record(_output.WorkerAttempts);
-        while (_waitingToWrite.TryPeek(out _, out var at) && at <= Now.Value)
+        while (IsWriteDue)
         {
             AskToWrite(_waitingToWrite.Dequeue());
         }

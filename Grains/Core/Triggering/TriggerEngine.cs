@@ -85,6 +85,9 @@ public sealed class TriggerEngine
     /// <summary>The timers of claims in memory, including stale ones.</summary>
     internal int ClaimTimerCount => _claims.TimerCount;
 
+    /// <inheritdoc cref="HerdPace.OpenMax"/>
+    internal long HerdOpenMax => _queues.Pace.OpenMax;
+
     /// <summary>Queues the due jobs, admits them and proposes their claims. Clears and fills the output.</summary>
     public void Advance(MonoMs now, TriggerOutput output)
     {

@@ -72,10 +72,10 @@ public sealed record TriggerOptions
 
     /// <summary>The maximum number of jobs that one turn of the node's thread takes from the wheel. Admission starts no
     /// further round in a turn that has made this many claims.</summary>
-    public int TurnJobsMax { get; init; } = 4_000;
+    public int TurnJobsMax { get; init; } = 1_000;
 
     /// <summary>Once a turn of the node's thread has read this many rows, scans wait for the next turn.</summary>
-    public int TurnRowsMax { get; init; } = 4_000;
+    public int TurnRowsMax { get; init; } = 500;
 
     /// <summary>How early a job may be claimed, in ms. The state machine refuses earlier claims.</summary>
     public int ClaimLeadMs { get; init; } = 32;
@@ -86,6 +86,9 @@ public sealed record TriggerOptions
 
     /// <summary>The maximum number of claims that a route makes before the next route has its turn.</summary>
     public int RouteQuantum { get; init; } = 64;
+
+    /// <summary>The smallest <see cref="HerdPace.OpenMax"/>.</summary>
+    public int HerdCommandsMin { get; init; } = 24;
 
     /// <summary>A request must be written within this time after its claim was proposed, in ms. The permits of limited
     /// routes rely on this.</summary>

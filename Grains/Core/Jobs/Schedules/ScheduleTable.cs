@@ -83,9 +83,9 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     }
 
     /// <summary>Finds the <paramref name="rowsMax"/> most urgent schedules that are awake at a time. During a herd, it
-    /// adds up to as many that have a later wake time or another database. The two kinds alternate in the result, so a
-    /// caller that stops early serves both.</summary>
-    public List<JobKey> FindAwake(UnixMs time, int rowsMax)
+    /// adds up to <paramref name="passingMax"/> that have a later wake time or another database. The two kinds
+    /// alternate in the result, so a caller that stops early serves both.</summary>
+    public List<JobKey> FindAwake(UnixMs time, int rowsMax, int passingMax)
     {
         var end = WakeKey(default, time + 1);
         var rows = ReadFromFloor(FirstPageRows);
@@ -98,7 +98,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         var isFull = awake.Count == rowsMax;
         if (isFull || (rows.Count == 2 * rowsMax && IsBelow(rows[^1].Key.Span, end)))
         {
-            var passing = ReadPassing(AfterDatabase(isFull ? awake[^1] : rows[^1]), time, rowsMax, isFull);
+            var passing = ReadPassing(AfterDatabase(isFull ? awake[^1] : rows[^1]), time, passingMax, isFull);
             for (var i = 0; i < passing.Count; i++)
             {
                 awake.Insert(Math.Min((2 * i) + 1, awake.Count), passing[i]);

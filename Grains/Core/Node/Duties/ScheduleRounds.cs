@@ -10,15 +10,15 @@ namespace TimeMachine.Core.Node;
 /// lost, and reads the index again. So no schedule is kept in memory, and a lost command needs no handling.</remarks>
 internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner planner, RouteTable routes)
 {
+    /// <summary>A round is short, because a schedule that wakes during it must wait for its end.</summary>
+    public const int RowsMax = 32;
+
     /// <summary>Rounds begin at multiples of this time on the due clock, in ms, so that vnodes share their syncs.
     /// </summary>
     private const int StepMs = 48;
 
     /// <summary>The longest sleep of a vnode with schedules, in ms. The due clock may jump meanwhile.</summary>
     private const int SleepMsMax = 4 * StepMs;
-
-    /// <summary>A round is short, because a schedule that wakes during it must wait for its end.</summary>
-    private const int RowsMax = 32;
 
     /// <summary>A command is small, but its job has a copy of the meta. This bounds what a round writes.</summary>
     private const int MetaBytesMax = 1024 * 1024;
@@ -37,6 +37,9 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
     /// <summary>The number of commands whose results are unknown.</summary>
     public int OpenCount { get; private set; }
+
+    /// <summary>Whether the last round was full, so that more schedules are probably awake.</summary>
+    public bool HasHerd { get; private set; }
 
     /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
     public bool HasNews => OpenCount == 0 && vnode.NextWake is { } wake && !(_wakeSeen <= wake);
@@ -70,9 +73,10 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
     /// <summary>Plans a round. The caller proposes each command, and reports its result.</summary>
     /// <returns>The commands, each with the size of the job that it may create.</returns>
-    public List<(AdvanceSchedule Command, DatabaseUse Growth)> Plan(MonoMs now, UnixMs time)
+    public List<(AdvanceSchedule Command, DatabaseUse Growth)> Plan(MonoMs now, UnixMs time, int rowsMax = RowsMax)
     {
-        var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, RowsMax) : [];
+        var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, rowsMax, passingMax: RowsMax) : [];
+        HasHerd = keys.Count >= rowsMax;
         if (NeedsRetime && now >= _nextRetime)
         {
             _nextRetime = now + StepMs;

@@ -11,6 +11,15 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     /// <summary>After this many schedules, the other vnodes wait for the next turn.</summary>
     private const int SchedulesPerTurn = 256;
 
+    /// <summary>The vnodes divide this many schedules among their rounds. They take turns in a herd, and each must get
+    /// its turn within <see cref="ScheduleRow.LeadMs"/>.</summary>
+    private const int RotationRows = 128;
+
+    private const int RoundRowsMin = 8;
+
+    /// <summary>Open rounds hold a herd back for at most this long, because their vnodes may lack a majority.</summary>
+    private const int HerdWaitMsMax = 20;
+
     private readonly SchedulePlanner _planner = new(node.Options.TimeZones);
     private readonly Dictionary<GroupId, ScheduleRounds> _led = [];
 
@@ -22,6 +31,8 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
     private MonoMs _nextRoundAt = MonoMs.Never;
     private int _firstPlanned;
+    private int _openCount;
+    private MonoMs _herdWaitsUntil;
     private CommandNumber _routesSeen;
 
     /// <summary>A change of the routes may release held schedules.</summary>
@@ -38,6 +49,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
         (_nextRoundAt, _routesSeen, _planner.Level) = (MonoMs.Never, node.Routes.Revision, node.Engine.Level);
         var (replicas, left, first) = (_scheduling, SchedulesPerTurn, _firstPlanned);
+        var isHerdWaiting = false;
         for (var i = 0; i < replicas.Count; i++)
         {
             var replica = replicas[(first + i) % replicas.Count];
@@ -49,8 +61,16 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
             if (left <= 0)
             {
-                (_nextRoundAt, _firstPlanned) = (now, (first + i) % replicas.Count);
+                (_nextRoundAt, _firstPlanned) = (now, isHerdWaiting ? _firstPlanned : (first + i) % replicas.Count);
                 return;
+            }
+
+            if (rounds.HasHerd && _openCount >= node.Trigger.HerdOpenMax && now < _herdWaitsUntil)
+            {
+                // The end of any round brings the next turn, and the first vnode that had to wait begins it.
+                _firstPlanned = isHerdWaiting ? _firstPlanned : (first + i) % replicas.Count;
+                (isHerdWaiting, _nextRoundAt) = (true, MonoMs.Min(_nextRoundAt, _herdWaitsUntil));
+                continue;
             }
 
             var next = RunRound(replica, rounds, ref left, now, output);
@@ -82,6 +102,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
         var rounds = _openRounds[token];
+        _openCount--;
         rounds.OnAnswer(answer.Code, now);
         if (rounds.OpenCount == 0)
         {
@@ -142,12 +163,15 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
     private int ProposeRound(GroupReplica replica, ScheduleRounds rounds, UnixMs time, MonoMs now, NodeOutput output)
     {
-        var planned = rounds.Plan(now, time);
+        var rowsMax = Math.Clamp(RotationRows / _led.Count, RoundRowsMin, ScheduleRounds.RowsMax);
+        var planned = rounds.Plan(now, time, rowsMax);
         if (planned.Count == 0)
         {
             return 0;
         }
 
+        _openCount += planned.Count;
+        _herdWaitsUntil = rounds.HasHerd ? now + HerdWaitMsMax : _herdWaitsUntil;
         var waiter = new Waiter(this, _openRounds.Add(rounds));
         foreach (var (command, growth) in planned)
         {

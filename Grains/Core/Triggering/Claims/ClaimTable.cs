@@ -21,6 +21,19 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
     {
         claim.Slots = ClaimSlots.NodeAndGate;
         claim.Pool = queues.Shares.Take(claim.Queue!);
+        claim.Queue!.ProposedCount++;
+    }
+
+    /// <summary>Makes a proposed claim ready to be sent.</summary>
+    public void OnCommitted(ClaimRecord claim)
+    {
+        claim.Stage = ClaimStage.Ready;
+        claim.Queue!.ProposedCount--;
+        queues.Pace.OnCommitted(context.Options.SendWithinMs - (claim.SendDeadline - context.Now));
+        if (claim.Queue.IsYielding)
+        {
+            queues.Unblock(claim.Queue);
+        }
     }
 
     /// <summary>Frees the claim's slot in its route's limits, unless its response is still arriving.</summary>
@@ -50,6 +63,8 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         claim.Slots = ClaimSlots.None;
         var queue = claim.Queue!;
         queues.Shares.Free(queue, claim.Pool);
+        queue.ProposedCount -= claim.Stage == ClaimStage.Proposed ? 1 : 0;
+        Invariant.Require(queue.ProposedCount >= 0 && queue.ProposedCount <= queue.ClaimCount);
         if (claim.IsLong)
         {
             queue.Standing.OnLongClaimEnded(claim.HasResponse, context.Now);

@@ -287,7 +287,7 @@ internal sealed class OpenClaims
             _table.Settle(inherited);
         }
 
-        claim.Stage = ClaimStage.Ready;
+        _table.OnCommitted(claim);
         claim.Number = effect.Claim;
         claim.TriggerTime = effect.TriggerTime;
         claim.Salt = effect.Salt;

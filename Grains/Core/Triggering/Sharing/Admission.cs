@@ -152,10 +152,14 @@ internal sealed class Admission(
         }
 
         var reason = FindObstacle(queue, out var route);
+        var (lateMs, comingCount) = (job.Group.Clock.Now - job.Due, due.Waiting.Count - due.Waiting.QueuedCount);
+        queue.IsYielding = reason == LateReason.None && queues.Pace.MustYield(queue, lateMs, comingCount);
+        reason = queue.IsYielding ? LateReason.RouteLimit : reason;
         if (reason == LateReason.None && context.Gate.TryReserve(route, context.Now))
         {
             (queue.WaitsFor, queue.BlockedSince) = (reason, null);
             _claimsLeft--;
+            queues.Pace.OnAdmitted(queue, lateMs);
             claims.Propose(id, route);
             return true;
         }

@@ -1,0 +1,53 @@
+namespace TimeMachine.Core.Triggering;
+
+/// <summary>Keeps a herd from filling the log, which all routes share.</summary>
+/// <remarks>On a busy node, a commit takes as long as all commands that are ahead of it. So a route that is behind has
+/// only a few uncommitted claims while another route has jobs that can still be on time.</remarks>
+internal sealed class HerdPace(TriggerContext context)
+{
+    /// <summary>A route is behind if its next job is this late.</summary>
+    private const int BehindMs = 50;
+
+    /// <summary>How long a route is expected to have more jobs after one was claimed on time.</summary>
+    private const int ActiveMs = 1_000;
+
+    /// <summary>The limit grows in proportion if even the fastest commit takes longer than this.</summary>
+    private const int QuickCommitMs = 3;
+
+    private const int PeriodMs = 60_000;
+
+    private (RouteQueue? Queue, MonoMs Until) _punctual;
+
+    /// <summary>The shortest commits of the current and the previous period; null for a period without one.</summary>
+    private (long? Now, long? Before) _fastestMs;
+    private MonoMs _periodEnd;
+
+    /// <summary>The most uncommitted commands of a herd. Slow disks or links raise it, because a busy route could
+    /// otherwise never catch up.</summary>
+    public long OpenMax { get; private set; } = context.Options.HerdCommandsMin;
+
+    /// <summary>Returns whether a route must wait for the commit of its earlier claims.</summary>
+    /// <param name="queue">The route.</param>
+    /// <param name="lateMs">The lateness of its next job.</param>
+    /// <param name="comingCount">The node's jobs in memory that are not due yet.</param>
+    public bool MustYield(RouteQueue queue, long lateMs, int comingCount) =>
+        lateMs >= BehindMs && queue.ProposedCount >= OpenMax
+        && (comingCount > queue.PendingCount - queue.Jobs.Count
+            || (_punctual.Queue != queue && context.Now < _punctual.Until));
+
+    public void OnAdmitted(RouteQueue queue, long lateMs) =>
+        _punctual = lateMs < BehindMs ? (queue, context.Now + ActiveMs) : _punctual;
+
+    /// <summary>Records the time from the proposal of a claim until it was applied.</summary>
+    public void OnCommitted(long durationMs)
+    {
+        if (context.Now >= _periodEnd)
+        {
+            (_fastestMs, _periodEnd) = ((null, _fastestMs.Now), context.Now + PeriodMs);
+        }
+
+        _fastestMs.Now = Math.Min(durationMs, _fastestMs.Now ?? durationMs);
+        var fastestMs = Math.Min(_fastestMs.Now.Value, _fastestMs.Before ?? durationMs);
+        OpenMax = context.Options.HerdCommandsMin * Math.Max(fastestMs, QuickCommitMs) / QuickCommitMs;
+    }
+}
