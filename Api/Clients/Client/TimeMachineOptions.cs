@@ -37,8 +37,9 @@ public sealed class TimeMachineOptions
     public TimeSpan TryTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether concurrent creates and cancels share requests, and go straight to the nodes that lead their
-    /// jobs. It is true by default. Turn it off if a proxy or a <see cref="Handler"/> must see each call.</summary>
-    public bool Gather { get; set; } = true;
+    /// jobs. By default, this is true unless there is a <see cref="Handler"/>, which may need to see each call in its
+    /// caller's context.</summary>
+    public bool? Gather { get; set; }
 
     /// <summary>Replaces the HTTP handler, for example to set a proxy or to trust a private certificate authority. It
     /// must not repeat requests. The client does not dispose of it.</summary>

@@ -14,14 +14,14 @@ internal sealed class GatheringResult(
     List<GatheredCallRequest> calls, Task<JobReply>[] replies, OperationPipeline pipeline, ApiMeter meter,
     TimeProvider clock) : IResult, IEndpointMetadataProvider
 {
-    /// <summary>Room for a usual result.</summary>
+    /// <summary>Room for a usual result. It is allocated late, so that waiting calls hold little memory.</summary>
     private const int ResultBytes = 208;
 
     /// <summary>A result waits at most this long for the others.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
 
     private readonly long _begun = clock.GetTimestamp();
-    private readonly ArrayBufferWriter<byte> _lines = new((calls.Count + 2) * ResultBytes);
+    private readonly ArrayBufferWriter<byte> _lines = new();
     private readonly bool[] _isWritten = new bool[calls.Count];
     private int _openCount = calls.Count;
 
@@ -40,6 +40,7 @@ internal sealed class GatheringResult(
         {
             // A call that has thrown is reported in its own result.
             await all.WaitAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _lines.GetSpan(all.IsCompleted ? (_openCount + 2) * ResultBytes : 0);
             await WriteFinishedAsync(httpContext);
             if (!response.HasStarted && _openCount == 0)
             {

@@ -74,11 +74,13 @@ public sealed class GatheringTests : IAsyncLifetime
         Assert.Empty(Wire.Gatherings);
     }
 
-    [Fact]
-    public async Task Gathering_can_be_turned_off()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(null)]
+    public async Task A_custom_handler_sees_each_call_unless_gathering_is_turned_on(bool? gathers)
     {
         _client.Dispose();
-        Connect(gathers: false);
+        Connect(gathers);
 
         await CreateAsync(3);
 
@@ -143,7 +145,7 @@ public sealed class GatheringTests : IAsyncLifetime
         return all;
     }
 
-    private void Connect(bool gathers)
+    private void Connect(bool? gathers)
     {
         var patience = TimeSpan.FromMinutes(5);
         _client = new(new()

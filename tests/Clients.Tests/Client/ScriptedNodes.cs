@@ -30,6 +30,7 @@ internal sealed class ScriptedNodes(params Func<HttpResponseMessage>[] script) :
         Urls = { "http://a", "http://b/proxy/" },
         ApiKey = "Authorization: Bearer the-key\n",
         Handler = this,
+        Gather = true,
         RetryClock = Time,
         RetryFor = TimeSpan.FromSeconds(retryForSeconds),
         TryTimeout = SkippingTime.Timeouts,

@@ -14,7 +14,7 @@ internal sealed class RestConnection : IDisposable
     {
         (Time, RetryFor, _tryTimeout) = (options.RetryClock, options.RetryFor, options.TryTimeout);
         Nodes = new NodeAddresses(options.Urls, Time);
-        Gatherer = options.Gather ? new Gatherer(this, options.GatherClock) : null;
+        Gatherer = (options.Gather ?? options.Handler is null) ? new Gatherer(this, options.GatherClock) : null;
         _http = new HttpClient(options.Handler ?? DefaultHandler(), disposeHandler: options.Handler is null)
         {
             Timeout = Timeout.InfiniteTimeSpan,

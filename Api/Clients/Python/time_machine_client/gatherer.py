@@ -48,9 +48,14 @@ class Gatherer:
 
     def __init__(self, urls: Sequence[str], tls: ssl.SSLContext | None) -> None:
         self._urls, self._tls = urls, tls
-        self._lock = threading.Lock()
+        self._locks: dict[int, threading.Lock] = {}
         self._turns: dict[tuple[int, int, str], _Turn] = {}
         self._paused_until = [-math.inf] * len(urls)
+
+    @property
+    def _lock(self) -> threading.Lock:
+        """A forked process needs a new lock, because a thread of its parent may have held the old one."""
+        return self._locks.setdefault(os.getpid(), threading.Lock())
 
     def send(self, node: int, request: Request) -> dict[str, Any]:
         text = _json_of(request)

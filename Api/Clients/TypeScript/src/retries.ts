@@ -21,7 +21,7 @@ export interface Options {
   tracestate?: () => string | undefined;
   /** Whether reads return an integer beyond Number.MAX_SAFE_INTEGER as a bigint, or round it. Default: false. */
   bigints?: boolean;
-  /** Whether concurrent calls of schedule and cancel share requests. Default: true. */
+  /** Whether concurrent calls of schedule and cancel share requests. Default: true, unless `fetch` is set. */
   gather?: boolean;
   /** Replaces the global fetch. It must not repeat requests. */
   fetch?: typeof fetch;
@@ -55,7 +55,7 @@ export class Retries {
       throw new TypeError('urls must list addresses like http://localhost:8001.');
     }
     this.#node = Math.floor(Math.random() * this.#urls.length);
-    if (options.gather ?? true) this.#gatherer = new Gatherer(this.#urls.length);
+    if (options.gather ?? !options.fetch) this.#gatherer = new Gatherer(this.#urls.length);
   }
 
   /** Sends a request. `template` is its path in the OpenAPI document. Returns only successful responses. */

@@ -20,7 +20,8 @@ function scheduleAll(jobs, respond, options = {}) {
     seen.keys.push(init.headers.get('idempotency-key'));
     return created(body.id);
   };
-  const client = new TimeMachine({ urls: 'http://a', fetch, tryTimeoutMs: 300_000, retryForMs: 300_000, ...options });
+  const limits = { tryTimeoutMs: 300_000, retryForMs: 300_000 };
+  const client = new TimeMachine({ urls: 'http://a', fetch, gather: true, ...limits, ...options });
   return { ...seen, client, ids: jobs.map(async (job) => (await client.schedule('c', job)).id) };
 }
 
