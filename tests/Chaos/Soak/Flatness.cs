@@ -2,7 +2,8 @@ namespace TimeMachine.Chaos.Soak;
 
 /// <summary>Judges whether anything grows in the second half of a run.</summary>
 /// <remarks>It compares the medians of the last two quarters, because each fault causes a peak. A quantity that grows
-/// steadily from zero rises by 40 % between them, so each tolerance is below that.</remarks>
+/// steadily from zero rises by 40 % between them, so each tolerance is below that. Memory does not start at zero: at
+/// 500 MiB, a run of two hours misses a leak of less than 130 MiB an hour.</remarks>
 internal static class Flatness
 {
     private const int SamplesMin = 8;

@@ -12,6 +12,11 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
     /// <summary>A run that is too short for this many samples takes more than one a minute.</summary>
     private const int SamplesMin = 20;
 
+    /// <summary>A fault repeats only the attempts that one node had open, for webhooks and for workers.</summary>
+    private const int RepeatsPerFaultMax = 512;
+
+    private const int UsualP99MsMax = 100;
+
     private readonly SoakLedger _ledger = new();
     private readonly Report _report = new(Name);
     private readonly List<SoakSample> _samples = [];
@@ -58,6 +63,11 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
         _report.Say($"{_ledger.ArrivedCount:N0} jobs arrived in {options.SoakSeconds} s with seed {options.Seed}, "
             + $"and {_ledger.RepeatCount:N0} deliveries were repeats");
         _report.Require(_ledger.Broken());
+        var faultCount = (options.SoakSeconds / options.FaultSeconds) + 1;
+        _report.Require(_ledger.RepeatCount <= faultCount * RepeatsPerFaultMax, "too many jobs were repeated");
+        _report.Require(
+            2 * _samples.Count(static sample => sample.P99Ms > UsualP99MsMax) <= _samples.Count,
+            $"most samples have a p99 above {UsualP99MsMax} ms");
         _report.Require(cluster.Nodes.Sum(static node => node.Ends) == faults.EndCount, "a process ended by itself");
         Flatness.Judge(_samples, _report);
         return await _report.WriteAsync(output);
