@@ -65,6 +65,9 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
 
     public int InFlightCount => _inFlight.Count;
 
+    /// <summary>The response to a pulse may wait for one heartbeat interval.</summary>
+    public int DeferredBeatCount => _contact is null ? 0 : 1;
+
     /// <summary>The contact with the peer's node, if it has answered a pulse that named this group.</summary>
     private NodeContact? Pulsed => _contact is not null && _contact.SentAt >= _sharedSince ? _contact : null;
 

@@ -75,7 +75,7 @@ public sealed partial class RaftCore
         Role == RaftRole.Leader
         && (replica == Self
             || (Find(replica) is { } peer && peer.Match.Value > 0
-                && now - peer.HeardAt <= HeartbeatsHeard * _options.HeartbeatMs));
+                && now - peer.HeardAt <= (HeartbeatsHeard + peer.DeferredBeatCount) * _options.HeartbeatMs));
 
     /// <summary>Makes the peers match the configuration. New members begin in the probe state.</summary>
     private void FollowConfiguration(MonoMs now)
