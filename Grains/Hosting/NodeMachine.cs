@@ -42,7 +42,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private int _inlineWriteCount;
     private volatile bool _mayOutcomesWait;
     private MonoMs _turnDueAt = MonoMs.Never;
-    private TimeSpan _paused = GC.GetTotalPauseDuration();
+    private long _pausedMs;
 
     /// <summary>Recovers the node from its disks. <paramref name="fail"/> is called on any thread for a fatal error,
     /// such as a failed sync, and must end the process.</summary>
@@ -114,7 +114,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     /// <summary>Runs one iteration of the event loop.</summary>
     public void Turn()
     {
-        var begun = Loop.Now;
+        var (begun, pausedBefore) = (Loop.Now, PausedMs);
+        var lateMs = Math.Max(0, begun - _turnDueAt);
         _inlineWriteCount = 0;
 
         // Sync reports go first: replicas on other nodes wait for them.
@@ -130,9 +131,11 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 
         // The inputs have written late jobs. Jobs that have waited for their time get a separate budget.
         _inlineWriteCount = 0;
-        var (inputsMs, times, paused) = (Loop.Now - begun, Loop.Turn(), GC.GetTotalPauseDuration());
-        SlowTurns.Add(Math.Max(0, begun - _turnDueAt), inputsMs, times, (long)(paused - _paused).TotalMilliseconds);
-        (_turnDueAt, _paused) = (MonoMs.Never, paused);
+        var (inputsMs, times, paused) = (Loop.Now - begun, Loop.Turn(), PausedMs);
+
+        // A collection during the sleep matters only if it has delayed this turn.
+        SlowTurns.Add(lateMs, inputsMs, times, paused - pausedBefore + Math.Min(lateMs, pausedBefore - _pausedMs));
+        (_turnDueAt, _pausedMs) = (MonoMs.Never, paused);
     }
 
     public void OnSynced(long batch)
@@ -215,6 +218,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         _checkpoints.Dispose();
         _disk.EndWriting();
     }
+
+    private static long PausedMs => (long)GC.GetTotalPauseDuration().TotalMilliseconds;
 
     private bool HasInputs => !_inputs.IsEmpty || !_logInputs.IsEmpty;
 

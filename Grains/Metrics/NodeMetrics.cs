@@ -129,6 +129,7 @@ internal sealed class NodeMetrics
         LateReason.Clock => "clock",
         LateReason.Log => "log",
         LateReason.NoWorker => "no_worker",
+        LateReason.Herd => "herd",
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "no name"),
     };
 

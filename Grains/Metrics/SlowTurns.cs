@@ -17,7 +17,7 @@ internal sealed class SlowTurns
     /// <param name="lateMs">How long after its planned time the turn began.</param>
     /// <param name="inputsMs">The time for the queued inputs.</param>
     /// <param name="loop">The times of the other parts.</param>
-    /// <param name="pausedMs">The collector's pauses since the previous turn. The other times include them.</param>
+    /// <param name="pausedMs">The collector's pauses within those times.</param>
     public void Add(long lateMs, long inputsMs, in TurnTimes loop, long pausedMs)
     {
         var totalMs = lateMs + inputsMs + loop.PlanningMs + loop.ApplyMs + loop.StorageMs + loop.SendsMs;

@@ -7,7 +7,7 @@ public sealed class LateJobs
     internal const int LateAfterMs = 1_000;
 
     private const int HeldMax = 1_000;
-    private readonly Figure[] _figures = new Figure[(int)LateReason.NoWorker + 1];
+    private readonly Figure[] _figures = new Figure[(int)LateReason.Herd + 1];
     private readonly List<HeldRoute> _held = [];
 
     /// <summary>The number of held routes, including those that <see cref="Held"/> omits.</summary>

@@ -35,4 +35,7 @@ public enum LateReason : byte
 
     /// <summary>No worker of its pull route has a free slot, or none is connected.</summary>
     NoWorker = 10,
+
+    /// <summary>Its route is behind, and leaves room in the log for other routes.</summary>
+    Herd = 11,
 }

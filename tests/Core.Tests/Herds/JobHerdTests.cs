@@ -35,7 +35,7 @@ public sealed class JobHerdTests
     [Fact]
     public void A_herd_gives_way_to_a_route_whose_jobs_are_due_when_they_are_created()
     {
-        foreach (var at in Enumerable.Range(0, 10).Select(static i => DueMs + 60 + (i * 400)))
+        foreach (var at in Enumerable.Range(0, 10).Select(static i => DueMs - 100 + (i * 400)))
         {
             _rig.At(at, () => _rig.Create("now" + at, at, "other"));
         }
@@ -55,10 +55,10 @@ public sealed class JobHerdTests
     [Fact]
     public void Slow_commits_raise_the_limit_so_that_a_route_can_catch_up()
     {
-        _rig.CommitMs = static () => 12;
+        _rig.CommitMs = static () => 15;
         _rig.Create("soon", 30_000, "other");
 
-        Assert.InRange(MostUncommitted(), 4 * Limit, 5 * Limit);
+        Assert.InRange(MostUncommitted(), 3 * Limit, 4 * Limit);
     }
 
     [Fact]
@@ -70,6 +70,17 @@ public sealed class JobHerdTests
         _rig.RunTo(5_000);
 
         Assert.Equal(HerdCount, _rig.Arrivals.Count);
+    }
+
+    [Fact]
+    public void Claims_that_are_stuck_do_not_stop_the_route()
+    {
+        _rig.CommitMs = () => _rig.Now is > DueMs + 100 and < DueMs + 105 ? 60_000 : 2;
+        _rig.Create("soon", 30_000, "other");
+
+        _rig.RunTo(5_000);
+
+        Assert.InRange(_rig.Arrivals.Count, HerdCount - Limit, HerdCount - 1);
     }
 
     /// <summary>Runs until the whole herd has arrived.</summary>

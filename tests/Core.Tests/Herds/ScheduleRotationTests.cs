@@ -56,7 +56,7 @@ public sealed class ScheduleRotationTests
     public void Rounds_that_never_end_do_not_stop_the_other_vnodes()
     {
         Node.IsApplyHeld = true;
-        _world.Run(300);
+        _world.Run(120);
 
         Assert.All(_groups, group =>
             Assert.True(Node.Core.Engine.Find(group)!.Log.LastIndex > Node.Core.Find(group)!.Point.Index));

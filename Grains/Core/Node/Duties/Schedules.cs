@@ -2,6 +2,7 @@ using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
+using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
@@ -11,14 +12,11 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     /// <summary>After this many schedules, the other vnodes wait for the next turn.</summary>
     private const int SchedulesPerTurn = 256;
 
-    /// <summary>The vnodes divide this many schedules among their rounds. They take turns in a herd, and each must get
-    /// its turn within <see cref="ScheduleRow.LeadMs"/>.</summary>
+    /// <summary>The vnodes divide this many schedules among their rounds. They take turns in a herd, and other
+    /// schedules are late if a rotation takes longer than <see cref="ScheduleRow.LeadMs"/>.</summary>
     private const int RotationRows = 128;
 
     private const int RoundRowsMin = 8;
-
-    /// <summary>Open rounds hold a herd back for at most this long, because their vnodes may lack a majority.</summary>
-    private const int HerdWaitMsMax = 20;
 
     private readonly SchedulePlanner _planner = new(node.Options.TimeZones);
     private readonly Dictionary<GroupId, ScheduleRounds> _led = [];
@@ -27,12 +25,11 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     private readonly List<GroupReplica> _scheduling = [];
 
     /// <summary>All commands of a round have the same token.</summary>
-    private readonly Awaited<ScheduleRounds> _openRounds = new();
+    private readonly Awaited<(ScheduleRounds Rounds, MonoMs ProposedAt)> _openRounds = new();
+    private readonly RecentCommands _uncommitted = new();
 
     private MonoMs _nextRoundAt = MonoMs.Never;
     private int _firstPlanned;
-    private int _openCount;
-    private MonoMs _herdWaitsUntil;
     private CommandNumber _routesSeen;
 
     /// <summary>A change of the routes may release held schedules.</summary>
@@ -65,11 +62,11 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
                 return;
             }
 
-            if (rounds.HasHerd && _openCount >= node.Trigger.HerdOpenMax && now < _herdWaitsUntil)
+            if (rounds.HasHerd && _uncommitted.CountAt(now) >= node.Trigger.HerdOpenMax)
             {
                 // The end of any round brings the next turn, and the first vnode that had to wait begins it.
                 _firstPlanned = isHerdWaiting ? _firstPlanned : (first + i) % replicas.Count;
-                (isHerdWaiting, _nextRoundAt) = (true, MonoMs.Min(_nextRoundAt, _herdWaitsUntil));
+                (isHerdWaiting, _nextRoundAt) = (true, MonoMs.Min(_nextRoundAt, now + RecentCommands.CountedMs));
                 continue;
             }
 
@@ -101,8 +98,8 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
-        var rounds = _openRounds[token];
-        _openCount--;
+        var (rounds, proposedAt) = _openRounds[token];
+        _uncommitted.Remove(proposedAt);
         rounds.OnAnswer(answer.Code, now);
         if (rounds.OpenCount == 0)
         {
@@ -170,9 +167,8 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
             return 0;
         }
 
-        _openCount += planned.Count;
-        _herdWaitsUntil = rounds.HasHerd ? now + HerdWaitMsMax : _herdWaitsUntil;
-        var waiter = new Waiter(this, _openRounds.Add(rounds));
+        _uncommitted.Add(planned.Count, now);
+        var waiter = new Waiter(this, _openRounds.Add((rounds, now)));
         foreach (var (command, growth) in planned)
         {
             var reserved = default(Reservation);

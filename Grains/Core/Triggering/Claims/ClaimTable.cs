@@ -21,16 +21,16 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
     {
         claim.Slots = ClaimSlots.NodeAndGate;
         claim.Pool = queues.Shares.Take(claim.Queue!);
-        claim.Queue!.ProposedCount++;
+        claim.Queue!.Uncommitted.Add(1, context.Now);
     }
 
     /// <summary>Makes a proposed claim ready to be sent.</summary>
     public void OnCommitted(ClaimRecord claim)
     {
         claim.Stage = ClaimStage.Ready;
-        claim.Queue!.ProposedCount--;
-        queues.Pace.OnCommitted(context.Options.SendWithinMs - (claim.SendDeadline - context.Now));
-        if (claim.Queue.IsYielding)
+        claim.Queue!.Uncommitted.Remove(ProposalTimeOf(claim));
+        queues.Pace.OnCommitted(context.Now - ProposalTimeOf(claim));
+        if (claim.Queue.WaitsFor == LateReason.Herd)
         {
             queues.Unblock(claim.Queue);
         }
@@ -63,8 +63,6 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         claim.Slots = ClaimSlots.None;
         var queue = claim.Queue!;
         queues.Shares.Free(queue, claim.Pool);
-        queue.ProposedCount -= claim.Stage == ClaimStage.Proposed ? 1 : 0;
-        Invariant.Require(queue.ProposedCount >= 0 && queue.ProposedCount <= queue.ClaimCount);
         if (claim.IsLong)
         {
             queue.Standing.OnLongClaimEnded(claim.HasResponse, context.Now);
@@ -124,6 +122,8 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
 
         return null;
     }
+
+    private MonoMs ProposalTimeOf(ClaimRecord claim) => claim.SendDeadline - context.Options.SendWithinMs;
 
     private static bool IsStale(ClaimRecord claim, long timerAt) => claim.TimerAt.Value != timerAt;
 

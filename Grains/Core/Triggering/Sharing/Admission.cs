@@ -153,8 +153,8 @@ internal sealed class Admission(
 
         var reason = FindObstacle(queue, out var route);
         var (lateMs, comingCount) = (job.Group.Clock.Now - job.Due, due.Waiting.Count - due.Waiting.QueuedCount);
-        queue.IsYielding = reason == LateReason.None && queues.Pace.MustYield(queue, lateMs, comingCount);
-        reason = queue.IsYielding ? LateReason.RouteLimit : reason;
+        var mustYield = reason == LateReason.None && queues.Pace.MustYield(queue, lateMs, comingCount);
+        reason = mustYield ? LateReason.Herd : reason;
         if (reason == LateReason.None && context.Gate.TryReserve(route, context.Now))
         {
             (queue.WaitsFor, queue.BlockedSince) = (reason, null);
@@ -210,6 +210,7 @@ internal sealed class Admission(
         var retryMs = reason switch
         {
             LateReason.None => context.Gate.RetryAfterMs(queue.Key, context.Now),
+            LateReason.Herd => RecentCommands.CountedMs,
             LateReason.Held when queue.Window.HeldForMs(context.Now) is var heldMs and > 0 =>
                 Math.Min(heldMs, Options.BlockedRetryMs),
             _ => Options.BlockedRetryMs,

@@ -12,11 +12,15 @@ internal sealed class HerdPace(TriggerContext context)
     private const int ActiveMs = 1_000;
 
     /// <summary>The limit grows in proportion if even the fastest commit takes longer than this.</summary>
-    private const int QuickCommitMs = 3;
+    private const int QuickCommitMs = 5;
 
-    private const int PeriodMs = 60_000;
+    private const int PeriodMs = 1_000;
 
+    /// <summary>The route of the last claim that was on time. It may be a herd that has just begun.</summary>
     private (RouteQueue? Queue, MonoMs Until) _punctual;
+
+    /// <summary>Until when the punctual route before that one counts as active.</summary>
+    private MonoMs _otherUntil;
 
     /// <summary>The shortest commits of the current and the previous period; null for a period without one.</summary>
     private (long? Now, long? Before) _fastestMs;
@@ -31,12 +35,17 @@ internal sealed class HerdPace(TriggerContext context)
     /// <param name="lateMs">The lateness of its next job.</param>
     /// <param name="comingCount">The node's jobs in memory that are not due yet.</param>
     public bool MustYield(RouteQueue queue, long lateMs, int comingCount) =>
-        lateMs >= BehindMs && queue.ProposedCount >= OpenMax
+        lateMs >= BehindMs && queue.Uncommitted.CountAt(context.Now) >= OpenMax
         && (comingCount > queue.PendingCount - queue.Jobs.Count
-            || (_punctual.Queue != queue && context.Now < _punctual.Until));
+            || context.Now < OthersActiveUntil(queue));
 
-    public void OnAdmitted(RouteQueue queue, long lateMs) =>
-        _punctual = lateMs < BehindMs ? (queue, context.Now + ActiveMs) : _punctual;
+    public void OnAdmitted(RouteQueue queue, long lateMs)
+    {
+        if (lateMs < BehindMs)
+        {
+            (_otherUntil, _punctual) = (OthersActiveUntil(queue), (queue, context.Now + ActiveMs));
+        }
+    }
 
     /// <summary>Records the time from the proposal of a claim until it was applied.</summary>
     public void OnCommitted(long durationMs)
@@ -50,4 +59,6 @@ internal sealed class HerdPace(TriggerContext context)
         var fastestMs = Math.Min(_fastestMs.Now.Value, _fastestMs.Before ?? durationMs);
         OpenMax = context.Options.HerdCommandsMin * Math.Max(fastestMs, QuickCommitMs) / QuickCommitMs;
     }
+
+    private MonoMs OthersActiveUntil(RouteQueue queue) => _punctual.Queue == queue ? _otherUntil : _punctual.Until;
 }

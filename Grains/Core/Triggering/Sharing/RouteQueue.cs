@@ -57,11 +57,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>The number of the route's claims that hold a slot of the node.</summary>
     public int ClaimCount { get; set; }
 
-    /// <summary>How many of those claims are not committed yet.</summary>
-    public int ProposedCount { get; set; }
-
-    /// <summary>Whether <see cref="HerdPace"/> has refused the route's last try to admit a job.</summary>
-    public bool IsYielding { get; set; }
+    public RecentCommands Uncommitted { get; } = new();
 
     public RouteStanding Standing { get; } = new(options);
 
