@@ -126,7 +126,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
         echo '<Solution>{{ProjectOf("Client")}}{{(ours == "Client" ? "" : ProjectOf(ours))}}</Solution>' > p.slnx
         dotnet pack p.slnx -c {{Programs.Configuration}} --no-build --disable-build-servers -m:1 -o packages
         dotnet build {{name}}.csproj --source "$PWD/packages" --packages cache -o out --disable-build-servers \
-            {{(other is null ? "" : "--source \"${NUGET_PACKAGES:-$HOME/.nuget/packages}\"")}} -p:RunAnalyzers=false
+            --source "${NUGET_PACKAGES:-$HOME/.nuget/packages}" -p:RunAnalyzers=false
         """);
 
     private static string ProjectOf(string client) =>
