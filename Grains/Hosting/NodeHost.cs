@@ -6,7 +6,6 @@ using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
-using TimeMachine.Grains.Metrics;
 using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Hosting;

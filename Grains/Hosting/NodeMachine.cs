@@ -5,7 +5,6 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.Triggering;
-using TimeMachine.Grains.Metrics;
 using TimeMachine.Storage;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.Legacy;

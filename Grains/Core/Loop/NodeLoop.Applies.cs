@@ -29,7 +29,7 @@ public sealed partial class NodeLoop
         while (entriesLeft > 0 && bytesLeft > 0 && MayApply)
         {
             ApplySlice(_toApply.Take(), ref entriesLeft, ref bytesLeft);
-            if (IsWriteDue)
+            if (_attempts.IsWriteDue)
             {
                 return;
             }

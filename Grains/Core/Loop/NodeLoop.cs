@@ -21,6 +21,7 @@ public sealed partial class NodeLoop : IDisposable
     private readonly ILoopOutlets _outlets;
     private readonly INodeObserver _observer;
     private readonly NodeOutput _output = new();
+    private readonly AttemptStarts _attempts;
 
     /// <summary>Recovers the node from its disks.</summary>
     /// <exception cref="System.IO.InvalidDataException">The disk belongs to another node, or holds data that cannot be
@@ -40,6 +41,7 @@ public sealed partial class NodeLoop : IDisposable
         {
             Identity = ReadIdentity();
             Core = Recover();
+            _attempts = new AttemptStarts(Core, _clock, _outlets);
             _lostAtStart.ForEach(lost => DeleteOnceEnded(lost.Group, lost.Replica));
             FormIfNew();
             NodeRecovery.RaiseGenerations(this, options.Generations);
@@ -74,14 +76,10 @@ public sealed partial class NodeLoop : IDisposable
     public bool HasWork => MayApply || Core.HasWork(Now);
 
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
-    public MonoMs NextDeadline
-    {
-        get
-        {
-            var next = Core.NextDeadline(Now);
-            return _waitingToWrite.TryPeek(out _, out var at) && at < next.Value ? new MonoMs(at) : next;
-        }
-    }
+    public MonoMs NextDeadline => MonoMs.Min(Core.NextDeadline(Now), _attempts.NextDeadline);
+
+    /// <inheritdoc cref="AttemptStarts.AskToWrite"/>
+    public void AskToWrite(IWriteRequest request) => _attempts.AskToWrite(request);
 
     /// <summary>Handles a client's call. The response goes to <see cref="ILoopOutlets.Answer"/> with
     /// <paramref name="token"/>, which must be unused.</summary>
@@ -144,7 +142,7 @@ public sealed partial class NodeLoop : IDisposable
         BeginCheckpoints();
         MaintainStores();
         var stored = Now;
-        Send();
+        _attempts.Send(_output);
 
         // A replica that was lost in this turn may have had open calls.
         Answer();

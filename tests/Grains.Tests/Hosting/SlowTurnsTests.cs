@@ -1,5 +1,5 @@
 using TimeMachine.Core.Loop;
-using TimeMachine.Grains.Metrics;
+using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Tests.Hosting;
 

@@ -1,4 +1,4 @@
-namespace TimeMachine.Grains.Metrics;
+namespace TimeMachine.Grains.Hosting;
 
 /// <summary>The part of a slow turn that took longest. The names are the values of a metric's label.</summary>
 internal enum SlowCause

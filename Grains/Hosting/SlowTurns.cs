@@ -1,6 +1,6 @@
 using TimeMachine.Core.Loop;
 
-namespace TimeMachine.Grains.Metrics;
+namespace TimeMachine.Grains.Hosting;
 
 /// <summary>Counts the turns that took more than 5 ms, by cause. Any thread may read the totals.</summary>
 internal sealed class SlowTurns
