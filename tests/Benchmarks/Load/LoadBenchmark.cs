@@ -15,11 +15,12 @@ internal static class LoadBenchmark
     {
         try
         {
+            Directory.CreateDirectory(options.OutputDirectory);
             var report = await MeasureAsync(options, output);
             await output.WriteLineAsync($"\n{report.ToTable()}\nTable, JSON and plots: {options.OutputDirectory}.");
             return report.Workloads.Any(static result => result.Problems.Count > 0) ? 1 : 0;
         }
-        catch (Exception error) when (error is HttpRequestException or TimeoutException)
+        catch (Exception error) when (error is HttpRequestException or TimeoutException or IOException)
         {
             await output.WriteLineAsync($"The benchmark cannot continue: {error.Message}");
             return 1;
