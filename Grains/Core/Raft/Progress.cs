@@ -19,6 +19,7 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
     private (long Round, MonoMs SentAt)? _timed;
     private NodeContact? _contact;
     private MonoMs _sharedSince;
+    private MonoMs? _heardAtWake;
 
     public ReplicaId Replica { get; } = member.Replica;
 
@@ -65,8 +66,9 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
 
     public int InFlightCount => _inFlight.Count;
 
-    /// <summary>The response to a pulse may wait for one heartbeat interval.</summary>
-    public int DeferredBeatCount => _contact is null ? 0 : 1;
+    /// <summary>The response to a pulse may wait for one heartbeat interval. That also holds after a wake, until the
+    /// peer responds again.</summary>
+    public int DeferredBeatCount => _contact is not null || HeardAt == _heardAtWake ? 1 : 0;
 
     /// <summary>The contact with the peer's node, if it has answered a pulse that named this group.</summary>
     private NodeContact? Pulsed => _contact is not null && _contact.SentAt >= _sharedSince ? _contact : null;
@@ -83,6 +85,7 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
             (HeardAt, FollowedAt) = (contact.AnsweredAt, contact.SentAt);
         }
 
+        _heardAtWake = _contact is null ? _heardAtWake : HeardAt;
         _contact = null;
     }
 

@@ -44,6 +44,24 @@ public sealed class QuietTests
     }
 
     [Fact]
+    public void Waking_does_not_change_whether_a_follower_is_heard()
+    {
+        _cluster.IsCut = (from, _) => from == 3;
+        var last = _cluster.Now;
+        while (On(1).IsHeard(On(3).Self, last + 1))
+        {
+            last += 1;
+        }
+
+        _cluster[1].Propose(Group, [1], out _);
+        _cluster.Run(1);
+
+        Assert.Equal(All - 1, _cluster[1].QuietCount);
+        Assert.True(On(1).IsHeard(On(3).Self, last));
+        Assert.False(On(1).IsHeard(On(3).Self, last + 1));
+    }
+
+    [Fact]
     public void Below_the_level_every_group_sends_heartbeats()
     {
         var older = new QuietCluster(new FeatureLevel(2));
