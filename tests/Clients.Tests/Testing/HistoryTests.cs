@@ -110,16 +110,16 @@ public sealed class HistoryTests : IAsyncLifetime
     [Fact]
     public async Task A_job_of_a_worker_is_kept_and_its_report_may_be_repeated()
     {
-        await SendAsync("PUT", "/route/shop/work", """{"type":"pull","keep_delivered":true}""");
-        await SendAsync("PUT", Jobs + "a", """{"delay_ms":0,"route":"work","meta":7}""");
-        var lease = (await SendAsync("POST", "/route/shop/work/pull", "{}"))["jobs"]![0]!["lease"];
+        await SendAsync("PUT", "/route/shop/tasks", """{"type":"pull","keep_delivered":true}""");
+        await SendAsync("PUT", Jobs + "a", """{"delay_ms":0,"route":"tasks","meta":7}""");
+        var lease = (await SendAsync("POST", "/route/shop/tasks/pull", "{}"))["jobs"]![0]!["lease"];
         await _cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
         var report = $$"""{"jobs":[{"lease":"{{lease}}","outcome":"done"}]}""";
 
-        await SendAsync("POST", "/route/shop/work/settle", report);
+        await SendAsync("POST", "/route/shop/tasks/settle", report);
         var job = await SendAsync("GET", Jobs + "a");
         await _cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
-        await SendAsync("POST", "/route/shop/work/settle", report);
+        await SendAsync("POST", "/route/shop/tasks/settle", report);
 
         Assert.Equal(("delivered", 7), ((string?)job["state"], (int)job["meta"]!));
         Assert.Equal($"{job}", $"{await SendAsync("GET", Jobs + "a")}");
