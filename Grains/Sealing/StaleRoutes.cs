@@ -14,7 +14,7 @@ internal sealed class StaleRoutes(RouteSeal seal)
     /// <summary>The revision at which the present pass began; null once the pass has found a stale route.</summary>
     private CommandNumber? _passRevision;
 
-    /// <summary>The revision at which a whole pass found nothing to encrypt; null if the last pass did.</summary>
+    /// <summary>The revision at which a whole pass found nothing to encrypt; null if it found a route.</summary>
     public CommandNumber? CleanRevision { get; private set; }
 
     /// <summary>Returns commands that re-encrypt the stale routes of the next page. A command is refused if its route

@@ -22,7 +22,7 @@ internal sealed class GatheredCallRequest
     /// <summary>The W3C state of that trace.</summary>
     public string? Tracestate { get; set; }
 
-    /// <summary>Why the job could not be read; null if it was read, or if the call is a cancel.</summary>
+    /// <summary>Explains why the job is invalid. It is null for a valid job and for a cancel.</summary>
     internal ErrorReply? Refusal { get; set; }
 
     /// <summary>Converts the call, and returns why it is invalid, or null.</summary>

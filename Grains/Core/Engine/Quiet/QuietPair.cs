@@ -2,7 +2,7 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>The quiet groups that this node shares with one peer.</summary>
+/// <summary>Tracks the quiet groups that this node shares with one peer.</summary>
 internal sealed class QuietPair
 {
     /// <summary>The quiet groups that this node leads, and that have a member on the peer.</summary>
