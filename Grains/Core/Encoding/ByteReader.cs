@@ -64,39 +64,22 @@ public ref struct ByteReader(ReadOnlySpan<byte> bytes)
     /// <summary>Reads a LEB128 number. Fails if it exceeds 64 bits or is not in its shortest encoding.</summary>
     public ulong VarU64()
     {
-        const int BytesMax = 10;
-        var rest = _bytes.Slice(Position, Math.Min(Remaining, BytesMax));
-        if (BinaryPrimitives.TryReadUInt64LittleEndian(rest, out var word)
-            && VarIntWord.LengthOf(word) is <= sizeof(ulong) and var count && (rest[count - 1] != 0 | count == 1))
+        if (!Failed && BinaryPrimitives.TryReadUInt64LittleEndian(_bytes[Position..], out var word)
+            && VarIntWord.LengthOf(word) is <= sizeof(ulong) and var count
+            && ((byte)(word >> (8 * (count - 1))) != 0 | count == 1))
         {
             Position += count;
             return VarIntWord.Decode(word, count);
         }
 
-        ulong value = 0;
-        for (var index = 0; index < rest.Length; index++)
-        {
-            var part = rest[index];
-            value |= (ulong)(part & 0x7F) << (7 * index);
-            if (part < 0x80)
-            {
-                var isOverflow = index == BytesMax - 1 && part > 1;
-                var isPadded = index > 0 && part == 0;
-                Position += index + 1;
-                Failed = isOverflow || isPadded;
-                return Failed ? 0 : value;
-            }
-        }
-
-        Position += rest.Length;
-        Fail();
-        return 0;
+        return VarU64ByByte();
     }
 
     /// <summary>Reads a LEB128 number. Fails if it exceeds <paramref name="max"/>.</summary>
     public int VarInt(int max = int.MaxValue)
     {
-        var value = VarU64();
+        // Most counts and lengths have one byte.
+        var value = Remaining > 0 && _bytes[Position] < 0x80 ? _bytes[Position++] : VarU64();
         if (value > (ulong)max)
         {
             Fail();
@@ -118,6 +101,30 @@ public ref struct ByteReader(ReadOnlySpan<byte> bytes)
 
     /// <summary>Reads a length of at most <paramref name="max"/> and that many bytes.</summary>
     public ReadOnlySpan<byte> Bytes(int max = int.MaxValue) => Raw(VarInt(max));
+
+    private ulong VarU64ByByte()
+    {
+        const int BytesMax = 10;
+        var rest = _bytes.Slice(Position, Math.Min(Remaining, BytesMax));
+        ulong value = 0;
+        for (var index = 0; index < rest.Length; index++)
+        {
+            var part = rest[index];
+            value |= (ulong)(part & 0x7F) << (7 * index);
+            if (part < 0x80)
+            {
+                var isOverflow = index == BytesMax - 1 && part > 1;
+                var isPadded = index > 0 && part == 0;
+                Position += index + 1;
+                Failed = isOverflow || isPadded;
+                return Failed ? 0 : value;
+            }
+        }
+
+        Position += rest.Length;
+        Fail();
+        return 0;
+    }
 
     private bool Take(int count, out ReadOnlySpan<byte> span)
     {

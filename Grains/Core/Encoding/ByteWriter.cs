@@ -86,7 +86,14 @@ public sealed class ByteWriter
     public void VarInt(int value)
     {
         Invariant.Require(value >= 0);
-        VarU64((ulong)value);
+        if (value < 0x80)
+        {
+            U8((byte)value);
+        }
+        else
+        {
+            VarU64((ulong)value);
+        }
     }
 
     /// <summary>Writes a signed number in 1 to 10 bytes (zig-zag). Values near zero are short.</summary>

@@ -70,7 +70,7 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
 
     public int CompareTo(JobKey other) => Bytes.SequenceCompareTo(other.Bytes);
 
-    public override string ToString() => IsEmpty ? "-" : $"{Database}/{Collection}/{Id}";
+    public override string ToString() => IsEmpty ? "-" : System.Text.Encoding.UTF8.GetString(Bytes).Replace('\0', '/');
 
     public static bool operator ==(JobKey left, JobKey right) => left.Equals(right);
 

@@ -25,6 +25,10 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     private UInt128 _claimsHash;
     private long _liveBytes;
 
+    /// <summary>The row that was found last, with its bytes. Most commands replace it, and need not encode it again.
+    /// </summary>
+    private (JobRow? Row, ReadOnlyMemory<byte> Value) _found;
+
     public DatabaseCounts Databases { get; } = new();
 
     public JobIndex Index { get; } = new(store);
@@ -64,7 +68,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     {
         if (_claims.TryGetValue(key, out var claim))
         {
-            return Decode(claim.RowCopy ?? ValueAt(claim.Place, key));
+            return DecodeFound(claim.RowCopy ?? ValueAt(claim.Place, key));
         }
 
         if (!store.TryGet(RowKeys.WriteJob(_keyWriter, key), out var value))
@@ -72,7 +76,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
             return null;
         }
 
-        var row = Decode(JobPlace.TryRead(value.Span, out var place) ? ValueAt(place, key) : value);
+        var row = DecodeFound(JobPlace.TryRead(value.Span, out var place) ? ValueAt(place, key) : value);
         return IsGone(row) ? null : row;
     }
 
@@ -301,7 +305,13 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     }
 
     private JobRow? FindAt(JobPlace place, JobKey key) =>
-        store.TryGet(place.WriteKey(_keyWriter, key), out var value) ? Decode(value) : null;
+        store.TryGet(place.WriteKey(_keyWriter, key), out var value) ? DecodeFound(value) : null;
+
+    private JobRow DecodeFound(ReadOnlyMemory<byte> value)
+    {
+        _found = (Decode(value), value);
+        return _found.Row;
+    }
 
     private void OnChange(JobKey key, JobRow? old, JobRow? next)
     {
@@ -314,6 +324,11 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
     private ReadOnlySpan<byte> Encode(JobRow row)
     {
+        if (ReferenceEquals(row, _found.Row))
+        {
+            return _found.Value.Span;
+        }
+
         _rowWriter.Clear();
         row.Write(_rowWriter);
         return _rowWriter.Written;

@@ -43,8 +43,12 @@ internal static class RowKeys
         [space, .. Part(database), .. Part(collection)];
 
     /// <summary>Returns a name in UTF-8 and a zero byte, or nothing for an empty name.</summary>
-    public static byte[] Part(string name) =>
-        name.Length == 0 ? [] : [.. System.Text.Encoding.UTF8.GetBytes(name), 0];
+    public static byte[] Part(string name)
+    {
+        var bytes = name.Length == 0 ? [] : new byte[System.Text.Encoding.UTF8.GetByteCount(name) + 1];
+        System.Text.Encoding.UTF8.GetBytes(name, bytes);
+        return bytes;
+    }
 
     /// <summary>Returns the first key after all keys with a prefix.</summary>
     public static byte[] After(byte[] prefix)

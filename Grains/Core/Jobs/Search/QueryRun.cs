@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs.Search;
@@ -145,12 +146,19 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
     }
 
     /// <summary>Deleted counters form empty groups. They are not returned, but a page may end at one.</summary>
-    private static QueryResult ResultOf(List<(byte[] Name, long[] Counts)> groups, int count) => new()
+    private static QueryResult ResultOf(List<(byte[] Name, long[] Counts)> groups, int count)
     {
-        Groups = groups.GetRange(0, count).FindAll(static group => Array.Exists(group.Counts, static jobs => jobs != 0))
-            .ConvertAll(static group => new CountedGroup(TextOf(group.Name), group.Counts)),
-        GroupsReached = count < groups.Count ? TextOf(groups[count - 1].Name) : "",
-    };
+        var counted = new List<CountedGroup>(count);
+        foreach (var (name, counts) in CollectionsMarshal.AsSpan(groups)[..count])
+        {
+            if (counts.ContainsAnyExcept(0))
+            {
+                counted.Add(new CountedGroup(TextOf(name), counts));
+            }
+        }
+
+        return new() { Groups = counted, GroupsReached = count < groups.Count ? TextOf(groups[count - 1].Name) : "" };
+    }
 
     private static string TextOf(byte[] name) => System.Text.Encoding.UTF8.GetString(name);
 

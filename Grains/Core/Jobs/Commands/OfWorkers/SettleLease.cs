@@ -6,22 +6,25 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// job's state, or is TooLate if the lease no longer counts. A repeat changes nothing.</summary>
 public sealed record SettleLease : RecordOutcome
 {
+    private RouteKey _route;
+    private ulong _salt;
+
     public override JobCommandKind Kind => JobCommandKind.SettleLease;
 
     public override FeatureLevel LevelNeeded => FeatureLevel.Pull;
 
     /// <summary>The route for which the worker has presented the lease. It must be the job's.</summary>
-    public RouteKey Route { get; init; }
+    public RouteKey Route { get => _route; init => _route = value; }
 
     /// <summary>The job's salt. It keeps a guessed lease, or one of another cluster, from matching.</summary>
-    public ulong Salt { get; init; }
+    public ulong Salt { get => _salt; init => _salt = value; }
 
-    internal static SettleLease Read(in CommandHead head, ref ByteReader reader) =>
-        Read<SettleLease>(head, ref reader) with
-        {
-            Route = reader.Route(),
-            Salt = reader.U64(),
-        };
+    internal static SettleLease Read(in CommandHead head, ref ByteReader reader)
+    {
+        var command = Read<SettleLease>(head, ref reader);
+        (command._route, command._salt) = (reader.Route(), reader.U64());
+        return command;
+    }
 
     private protected override void WriteFields(ByteWriter writer)
     {
