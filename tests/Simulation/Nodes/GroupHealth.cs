@@ -130,7 +130,13 @@ public sealed class GroupHealth : IEventTarget
         _nodes[node - 1].IsHealthy && IsLinked(node, NodeSetup.FirstClient)
         && !FirstStart.IsWaiting(_run.Swarm.ExpectedNodes, _nodes[node - 1].Core!.Engine.Level)
         && _nodes[node - 1].Core!.Engine.Find(group) is { } raft
-        && configuration.TryGet(raft.Self, out var member) && member.Kind == MemberKind.Voter;
+        && configuration.TryGet(raft.Self, out var member) && member.Kind == MemberKind.Voter
+        && !(_nodes[node - 1].WritesSnapshotSlowly && NeedsSnapshot(raft));
+
+    /// <summary>Such a voter can acknowledge nothing until its disk has written the snapshot. A slow one takes half a
+    /// minute for the vnodes of a herd.</summary>
+    private bool NeedsSnapshot(RaftCore raft) =>
+        _nodes.Any(node => node.Core?.Engine.Find(raft.Group)?.Log.SnapshotIndex > raft.Log.LastIndex);
 
     private Majority? Find(GroupId group, Configuration configuration)
     {

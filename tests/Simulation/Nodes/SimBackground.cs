@@ -29,6 +29,10 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     /// <summary>Whether background work is running.</summary>
     public bool IsWorking { get; private set; }
 
+    /// <summary>Whether a slow disk is writing a part of a snapshot.</summary>
+    public bool WritesSnapshotSlowly => _snapshots.Work.Count > 0
+        && (run.Swarm.CheckpointDisk.IsSlow || IsSlow(BackgroundLane.Snapshots, run.World));
+
     /// <inheritdoc/>
     public void Run(BackgroundLane lane, Action work)
     {

@@ -64,7 +64,13 @@ public sealed partial class SimNode
     private void CheckElectionTimers(NodeCore core)
     {
         var before = Now - _run.Swarm.ElectionMinMs - _run.Swarm.HeartbeatMs;
-        for (var i = 0; i < core.Engine.Groups.Count; i++)
+        var isAnySilent = false;
+        foreach (var lastAt in _clockHeardAt.Values)
+        {
+            isAnySilent |= lastAt < before;
+        }
+
+        for (var i = 0; isAnySilent && i < core.Engine.Groups.Count; i++)
         {
             var raft = core.Engine.Groups[i];
             if (raft.Role == RaftRole.Follower && raft.NextDeadline < Now - _run.Swarm.HeartbeatMs

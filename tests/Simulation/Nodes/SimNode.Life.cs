@@ -188,6 +188,8 @@ public sealed partial class SimNode
     public void OnInstalled(in ChunkArrival snapshot)
     {
         _run.World.Count(NodeCounters.Snapshots);
+        var bytes = snapshot.Offset + snapshot.Bytes.Length;
+        _run.World.Trace($"node {Id} installs {bytes} bytes of group {snapshot.Group} at {snapshot.Index}");
         var hash = _core!.Find(snapshot.Group)!.Machine.ContentHash;
         if (!_run.Swarm.LosesMajority)
         {

@@ -55,6 +55,9 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         && !Host.CheckpointDisk.IsFull && Host.CheckpointDisk.StalledUntilUs <= _run.World.NowUs
         && !Host.DiskErrors.IsOn;
 
+    /// <inheritdoc cref="SimBackground.WritesSnapshotSlowly"/>
+    public bool WritesSnapshotSlowly => _background.WritesSnapshotSlowly;
+
     /// <summary>The machine.</summary>
     public SimHost Host { get; set; } = null!;
 
@@ -173,7 +176,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             case LoopStep.Advanced:
                 NoteClocks(output);
                 CheckElectionTimers(_core!);
-                NoteProposals(_core!);
+                NoteProposals(_core!, output.Engine);
                 ObserveTouched(_core!, output.Engine);
                 break;
             case LoopStep.Sent:
@@ -256,13 +259,11 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         return new AppendedRecords(core.Engine.Log.LastAppended(group), new HardFact(term, vote, commit));
     }
 
-    private void NoteProposals(NodeCore core)
+    private void NoteProposals(NodeCore core, EngineOutput engine)
     {
-        var groups = core.Engine.Groups;
-        for (var i = 0; i < groups.Count; i++)
+        foreach (var group in engine.Touched)
         {
-            var raft = groups[i];
-            if (raft.Role == RaftRole.Leader)
+            if (core.Engine.Find(group) is { Role: RaftRole.Leader } raft)
             {
                 _observer.Jobs.Proposals.Note(raft.Group, raft.Term, raft.Log.LastIndex, _run.World.NowUs);
             }

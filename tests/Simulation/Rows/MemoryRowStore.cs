@@ -3,12 +3,13 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Simulation.Rows;
 
-/// <summary>Rows in memory, as a sorted list of blocks. A copy is cheap and shares only immutable bytes.</summary>
+/// <summary>Rows in memory, as a sorted list of blocks. Copies share a block until one of them changes it.
+/// </summary>
 public sealed class MemoryRowStore : IRowStore
 {
     private const int BlockRowsMax = 64;
     private const int HintCount = 16;
-    private readonly List<List<Row>> _blocks = [];
+    private readonly List<Block> _blocks = [];
 
     /// <summary>The position of the last search, by the key's first byte. Many searches repeat it or ask for the next
     /// row. It may be stale.</summary>
@@ -36,16 +37,16 @@ public sealed class MemoryRowStore : IRowStore
         var isThere = TryFind(key, out var block, out var row);
         if (isThere)
         {
-            _blocks[block][row] = _blocks[block][row] with { Value = value.ToArray() };
+            Own(block)[row] = _blocks[block][row] with { Value = value.ToArray() };
             return;
         }
 
         if (_blocks.Count == 0)
         {
-            _blocks.Add([]);
+            _blocks.Add(new Block([]));
         }
 
-        _blocks[block].Insert(row, new Row(key.ToArray(), value.ToArray()));
+        Own(block).Insert(row, new Row(key.ToArray(), value.ToArray()));
         Count++;
         SplitIfFull(block);
     }
@@ -57,7 +58,7 @@ public sealed class MemoryRowStore : IRowStore
             return;
         }
 
-        _blocks[block].RemoveAt(row);
+        Own(block).RemoveAt(row);
         Count--;
         if (_blocks[block].Count == 0)
         {
@@ -94,24 +95,26 @@ public sealed class MemoryRowStore : IRowStore
     public MemoryRowStore Clone()
     {
         var clone = new MemoryRowStore { Count = Count };
-        foreach (var block in _blocks)
-        {
-            clone._blocks.Add([.. block]);
-        }
-
+        _blocks.ForEach(static block => block.IsShared = true);
+        clone._blocks.AddRange(_blocks);
         return clone;
     }
 
     /// <summary>Removes the rows that match a filter, as a merge does on disk.</summary>
     public void Purge(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>, bool> isCondemned)
     {
-        foreach (var block in _blocks)
+        Predicate<Row> matches = row => isCondemned(row.Key, row.Value);
+        for (var block = 0; block < _blocks.Count; block++)
         {
-            Count -= block.RemoveAll(row => isCondemned(row.Key, row.Value));
+            Count -= _blocks[block].Exists(matches) ? Own(block).RemoveAll(matches) : 0;
         }
 
         _blocks.RemoveAll(block => block.Count == 0);
     }
+
+    /// <summary>Returns a block that may be changed.</summary>
+    private Block Own(int block) =>
+        _blocks[block].IsShared ? _blocks[block] = new Block(_blocks[block]) : _blocks[block];
 
     /// <summary>Finds the position of a key, or the position where it would be inserted.</summary>
     private bool TryFind(ReadOnlySpan<byte> key, out int block, out int row)
@@ -171,10 +174,18 @@ public sealed class MemoryRowStore : IRowStore
         if (rows.Count > BlockRowsMax)
         {
             var half = rows.Count / 2;
-            _blocks.Insert(block + 1, rows.GetRange(half, rows.Count - half));
+            _blocks.Insert(block + 1, new Block(rows[half..]));
             rows.RemoveRange(half, rows.Count - half);
         }
     }
 
     private readonly record struct Row(byte[] Key, byte[] Value);
+
+    private sealed class Block : List<Row>
+    {
+        public Block(List<Row> rows)
+            : base(BlockRowsMax + 1) => AddRange(rows);
+
+        public bool IsShared { get; set; }
+    }
 }
