@@ -16,11 +16,15 @@ public sealed class GroupHealth : IEventTarget
     /// <summary>If the pause between two failed writes is longer, a write in between might have succeeded.</summary>
     private const long PauseUsMax = 5_000_000;
 
+    /// <summary>A slow disk takes half a minute for the snapshots of a herd. A full log can cause a second round.
+    /// </summary>
+    private const long ExcusedUsMax = 60_000_000;
+
     private readonly SimRun _run;
     private readonly IReadOnlyList<SimNode> _nodes;
     private readonly HungLeaders _hungLeaders;
     private readonly Dictionary<GroupId, Majority> _majorities = [];
-    private readonly Dictionary<GroupId, (long SinceUs, long LastUs)> _unanswered = [];
+    private readonly Dictionary<GroupId, (long SinceUs, long LastUs, long ExcusedUs)> _unanswered = [];
 
     /// <summary>Creates the checker and schedules its first check.</summary>
     /// <param name="run">The run.</param>
@@ -77,10 +81,10 @@ public sealed class GroupHealth : IEventTarget
 
         var nowUs = _run.World.NowUs;
         var isInRow = _unanswered.TryGetValue(group, out var before) && askedUs - before.LastUs <= PauseUsMax;
-        var sinceUs = isInRow ? before.SinceUs : askedUs;
-        _unanswered[group] = (sinceUs, nowUs);
+        var (sinceUs, excusedUs) = isInRow ? (before.SinceUs, before.ExcusedUs) : (askedUs, 0);
+        _unanswered[group] = (sinceUs, nowUs, excusedUs);
         if (_majorities.GetValueOrDefault(group) is { } majority && KnowsRoutes(majority)
-            && nowUs - Math.Max(sinceUs, majority.SinceUs) > AnswerUsMax)
+            && nowUs - Math.Max(sinceUs, majority.SinceUs) > AnswerUsMax + excusedUs)
         {
             _run.World.Violate("write-unanswered", $"group {group} answered no write for "
                 + $"{(nowUs - sinceUs) / 1_000} ms, the last got {code}; nodes {string.Join(' ', majority.Nodes)} are "
@@ -111,6 +115,7 @@ public sealed class GroupHealth : IEventTarget
             && IsHealthy(majority, group, configuration);
         if (isSame)
         {
+            ExcuseSnapshots(group, replicas);
             return;
         }
 
@@ -118,6 +123,18 @@ public sealed class GroupHealth : IEventTarget
         if (configuration is not null && Find(group, configuration) is { } found)
         {
             _majorities.Add(group, found);
+        }
+    }
+
+    /// <summary>A voter that needs a snapshot can acknowledge nothing while its slow disk writes snapshots.</summary>
+    private void ExcuseSnapshots(GroupId group, List<RaftCore> replicas)
+    {
+        if (_unanswered.TryGetValue(group, out var wait)
+            && replicas.Find(static raft => raft.Role == RaftRole.Leader) is { } leader
+            && _majorities[group].Nodes.Select(life => _nodes[life.Node - 1]).Any(node =>
+                node.WritesSnapshotSlowly && node.Core!.Engine.Find(group)!.Log.LastIndex < leader.Log.SnapshotIndex))
+        {
+            _unanswered[group] = wait with { ExcusedUs = Math.Min(wait.ExcusedUs + EveryUs, ExcusedUsMax) };
         }
     }
 
@@ -130,13 +147,7 @@ public sealed class GroupHealth : IEventTarget
         _nodes[node - 1].IsHealthy && IsLinked(node, NodeSetup.FirstClient)
         && !FirstStart.IsWaiting(_run.Swarm.ExpectedNodes, _nodes[node - 1].Core!.Engine.Level)
         && _nodes[node - 1].Core!.Engine.Find(group) is { } raft
-        && configuration.TryGet(raft.Self, out var member) && member.Kind == MemberKind.Voter
-        && !(_nodes[node - 1].WritesSnapshotSlowly && NeedsSnapshot(raft));
-
-    /// <summary>Such a voter can acknowledge nothing until its disk has written the snapshot. A slow one takes half a
-    /// minute for the vnodes of a herd.</summary>
-    private bool NeedsSnapshot(RaftCore raft) =>
-        _nodes.Any(node => node.Core?.Engine.Find(raft.Group)?.Log.SnapshotIndex > raft.Log.LastIndex);
+        && configuration.TryGet(raft.Self, out var member) && member.Kind == MemberKind.Voter;
 
     private Majority? Find(GroupId group, Configuration configuration)
     {

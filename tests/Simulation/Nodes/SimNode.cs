@@ -176,7 +176,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             case LoopStep.Advanced:
                 NoteClocks(output);
                 CheckElectionTimers(_core!);
-                NoteProposals(_core!, output.Engine);
+                NoteProposals(_core!);
                 ObserveTouched(_core!, output.Engine);
                 break;
             case LoopStep.Sent:
@@ -259,11 +259,13 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         return new AppendedRecords(core.Engine.Log.LastAppended(group), new HardFact(term, vote, commit));
     }
 
-    private void NoteProposals(NodeCore core, EngineOutput engine)
+    private void NoteProposals(NodeCore core)
     {
-        foreach (var group in engine.Touched)
+        var groups = core.Engine.Groups;
+        for (var i = 0; i < groups.Count; i++)
         {
-            if (core.Engine.Find(group) is { Role: RaftRole.Leader } raft)
+            var raft = groups[i];
+            if (raft.Role == RaftRole.Leader)
             {
                 _observer.Jobs.Proposals.Note(raft.Group, raft.Term, raft.Log.LastIndex, _run.World.NowUs);
             }
