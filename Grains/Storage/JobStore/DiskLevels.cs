@@ -9,8 +9,8 @@ using DiskRows = ZoneTree.Segments.IDiskSegment<System.Memory<byte>, System.Memo
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>
-/// Holds the segments of one tree and decides which of them to merge. Each segment is several times larger than all
-/// newer ones together, so a row is rewritten a few times on each level, not by every checkpoint (ADR 0027).
+/// Holds the segments of one tree and decides which of them to merge. An old segment is several times larger than
+/// all newer ones, so a row is rewritten a few times on each level, not by every checkpoint (ADR 0027).
 /// </summary>
 /// <remarks>A flush merges the memtables into the top segment, ZoneTree's "disk segment". Once that segment is large
 /// enough, it joins ZoneTree's "bottom segments". A compaction merges the newest bottom segments.</remarks>
@@ -114,7 +114,8 @@ internal sealed class DiskLevels
         var (count, newerBytes) = (0, 0L);
         foreach (var (index, segment) in _segments.Skip(TopCount).Take(countMax).Index())
         {
-            count = index > 0 && segment.Bytes <= SizeRatio * newerBytes ? index + 1 : count;
+            var isDue = index + 1 >= _options.MergeSegmentsMin && segment.Bytes <= SizeRatio * newerBytes;
+            count = isDue ? index + 1 : count;
             newerBytes += segment.Bytes;
         }
 

@@ -15,6 +15,11 @@ public sealed class JobStoreOptions
     [Range(1, 65_536)]
     public int SegmentKibMin { get; set; } = 512;
 
+    /// <summary>A merge waits until it can combine this many segments, unless they are mostly garbage: 2 to 6. A higher
+    /// value rewrites rows less often, but keeps more files open.</summary>
+    [Range(2, 6)]
+    public int MergeSegmentsMin { get; set; } = 4;
+
     /// <summary>The step of the sparse index: one key in this many rows is kept in memory, 16 to 65,536.</summary>
     [Range(16, 65_536)]
     public int SparseStep { get; set; } = 512;

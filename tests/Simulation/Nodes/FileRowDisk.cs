@@ -19,6 +19,7 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
     {
         BlockKib = 4,
         SegmentKibMin = 2,
+        MergeSegmentsMin = 2,
         SparseStep = 16,
     };
 

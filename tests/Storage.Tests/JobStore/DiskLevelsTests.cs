@@ -12,7 +12,8 @@ namespace TimeMachine.Storage.Tests.JobStore;
 public sealed class DiskLevelsTests : IDisposable
 {
     private const string Directory = "/store/rows";
-    private static readonly JobStoreOptions Options = new() { SegmentKibMin = 1, SparseStep = 16, FilterKibMax = 4 };
+    private static readonly JobStoreOptions Options =
+        new() { SegmentKibMin = 1, MergeSegmentsMin = 2, SparseStep = 16, FilterKibMax = 4 };
     private readonly SimFileSystem _disk = new();
     private RowTree _tree;
 
@@ -54,6 +55,22 @@ public sealed class DiskLevelsTests : IDisposable
         Fill(100);
 
         Assert.ProperSuperset(before, _disk.Files(Directory).ToHashSet());
+    }
+
+    [Fact]
+    public void By_default_a_merge_waits_for_four_segments()
+    {
+        _tree.Dispose();
+        _tree = RowTree.Open(_disk, Directory, new JobStoreOptions { SegmentKibMin = 1 });
+        var counts = new List<int>();
+
+        for (var round = 0; round < 5; round++)
+        {
+            Fill(100);
+            counts.Add(_tree.SegmentCount);
+        }
+
+        Assert.Equal([1, 2, 3, 1, 2], counts);
     }
 
     [Fact]

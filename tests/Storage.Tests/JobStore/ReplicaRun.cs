@@ -14,7 +14,8 @@ internal sealed class ReplicaRun : IDisposable
     public const string Directory = "/data/store/1-7";
 
     /// <summary>Small segments, so that a few rows make several levels.</summary>
-    public static readonly JobStoreOptions SmallOptions = new() { SegmentKibMin = 2, SparseStep = 16 };
+    public static readonly JobStoreOptions SmallOptions =
+        new() { SegmentKibMin = 2, MergeSegmentsMin = 2, SparseStep = 16 };
 
     private readonly ApplyOutput _output = new();
     private readonly GroupReplica _replica;
