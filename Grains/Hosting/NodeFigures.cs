@@ -40,6 +40,9 @@ internal sealed record NodeFigures
     /// <summary>Unfinished jobs of the vnodes that this node leads, by database.</summary>
     public IReadOnlyList<KeyValuePair<string, long>> Pending { get; init; } = [];
 
+    /// <inheritdoc cref="TriggerEngine.LeasesByRoute"/>
+    public IReadOnlyList<KeyValuePair<RouteKey, int>> Leases { get; init; } = [];
+
     /// <summary>Jobs that became dead or unknown since the previous sample, by route.</summary>
     public IReadOnlyDictionary<RouteKey, UndeliveredCounts> Undelivered { get; init; } =
         new Dictionary<RouteKey, UndeliveredCounts>();

@@ -55,6 +55,7 @@ public sealed partial class NodeHost
             Held = late.Held,
             AllHeld = late.HeldRoutes == 0 ? [] : trigger.ListHeld(),
             Pending = PendingOf(core, databases),
+            Leases = [.. trigger.LeasesByRoute],
             Undelivered = undelivered,
             AcceptedSentAt = troubled.Concat(undelivered.Keys).Concat(late.Held.Select(held => held.Route))
                 .Distinct().Where(route => core.Routes.TryGet(route, out _))

@@ -14,6 +14,7 @@ internal sealed class RouteMetrics
     private volatile RouteTable _routes = new();
     private volatile HashSet<RouteKey> _held = [];
     private volatile IReadOnlyList<KeyValuePair<string, long>> _pending = [];
+    private volatile Dictionary<RouteTally, long> _leases = [];
 
     public RouteMetrics(Meter meter, int routesMax, TimeProvider time)
     {
@@ -41,6 +42,10 @@ internal sealed class RouteMetrics
             MeasureWorkers,
             description: "Workers of the pull route that have called this node in the last 30 s.");
         meter.CreateObservableGauge(
+            "route_leases",
+            MeasureLeases,
+            description: "Jobs of the pull route that workers hold, in the vnodes that the node leads.");
+        meter.CreateObservableGauge(
             "jobs_pending", MeasurePending, description: "Unfinished jobs of the vnodes that the node leads.");
     }
 
@@ -65,6 +70,8 @@ internal sealed class RouteMetrics
         _tallies.Follow(routes);
         _held = figures.Held.Select(static held => held.Route).ToHashSet();
         _pending = figures.Pending;
+        _leases = figures.Leases
+            .AggregateBy(route => _tallies.Of(route.Key), 0L, static (sum, route) => sum + route.Value).ToDictionary();
         foreach (var (route, counts) in figures.Undelivered)
         {
             _tallies.Of(route).Add(counts);
@@ -106,6 +113,13 @@ internal sealed class RouteMetrics
                 yield return new Measurement<long>(Workers.Of(key).Count, tally.Database, tally.Route);
             }
         }
+    }
+
+    private IEnumerable<Measurement<long>> MeasureLeases()
+    {
+        var leases = _leases;
+        return _tallies.All.Where(route => IsPull(route.Key)).Select(static route => route.Value).Union(leases.Keys)
+            .Select(tally => new Measurement<long>(leases.GetValueOrDefault(tally), tally.Database, tally.Route));
     }
 
     private bool IsPull(RouteKey key) => _routes.TryGet(key, out var route) && route.IsPull;

@@ -138,7 +138,7 @@ internal sealed class RouteUse(RouteKey key)
         HeldRate = 0;
     }
 
-    /// <summary>Releases units that are neither leased nor in use, and returns whether there were any.</summary>
+    /// <summary>Releases units that are neither granted nor in use, and returns whether there were any.</summary>
     public bool Shrink()
     {
         var slots = Math.Max(Slots, Math.Min(HeldSlots, InUse));

@@ -72,6 +72,9 @@ public sealed class TriggerEngine
     /// <inheritdoc cref="PullRoutes.LeaseCount"/>
     public int LeaseCount => Pull.LeaseCount;
 
+    /// <inheritdoc cref="PullRoutes.LeasesByRoute"/>
+    public IReadOnlyDictionary<RouteKey, int> LeasesByRoute => Pull.LeasesByRoute;
+
     /// <summary>Whether this node has a claim from an earlier term whose outcome is not applied yet. An outcome stops
     /// counting after <see cref="TriggerOptions.ForwardTries"/>.</summary>
     public bool HasOpenHere => _claims.Deposed.HasOpenHere;

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering.Claims;
 using TimeMachine.Core.Triggering.Due;
@@ -11,6 +12,8 @@ internal readonly record struct Supply(int Count, UnixMs OldestDue);
 /// slots for which they are claimed.</summary>
 internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, WaitingJobs waiting, OpenClaims claims)
 {
+    private readonly Dictionary<RouteKey, int> _leases = [];
+
     /// <inheritdoc cref="RouteQueues.Supplied"/>
     public HashSet<RouteKey> Supplied => queues.Supplied;
 
@@ -65,6 +68,18 @@ internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, Wai
     /// <summary>The number of jobs that workers hold in the vnodes that this node leads.</summary>
     public int LeaseCount => queues.Shares.LeaseCount;
 
+    /// <summary>The number of jobs that workers hold, for each route that has any.</summary>
+    public IReadOnlyDictionary<RouteKey, int> LeasesByRoute => _leases;
+
     /// <summary>Counts a lease against the budget of its route's database.</summary>
-    public void AddLeases(RouteKey route, int change) => queues.Shares.AddLeases(queues.Of(route).Database, change);
+    public void AddLeases(RouteKey route, int change)
+    {
+        queues.Shares.AddLeases(queues.Of(route).Database, change);
+        ref var count = ref CollectionsMarshal.GetValueRefOrAddDefault(_leases, route, out _);
+        count += change;
+        if (count == 0)
+        {
+            _leases.Remove(route);
+        }
+    }
 }

@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+using TimeMachine.Client;
+using TimeMachine.Silo.Tests.Documents;
+using TimeMachine.Silo.Tests.Hosting;
+
+namespace TimeMachine.Silo.Tests.Monitoring;
+
+public sealed class WorkerMetricsTests(TutorialNode node) : IClassFixture<TutorialNode>
+{
+    [Fact]
+    public async Task A_route_counts_a_job_as_running_from_its_pull_until_its_report()
+    {
+        var patience = TimeSpan.FromMinutes(5);
+        using var probe = new NodeProbe($"{node.Url}");
+        using var client = new TimeMachineClient(
+            new TimeMachineOptions { Urls = { $"{node.Url}" }, RetryFor = patience, TryTimeout = patience });
+        await SendAsync(HttpMethod.Put, "/route/shop/idle", """{"type":"pull"}""");
+        await SendAsync(HttpMethod.Put, "/route/shop/busy", """{"type":"pull","lease_ms":300000}""");
+        await SendAsync(HttpMethod.Put, "/job/shop/orders/a", """{"route":"busy","delay_ms":0,"meta":1}""");
+
+        var pulled = await SendAsync(HttpMethod.Post, "/route/shop/busy/pull", """{"wait_ms":20000}""");
+
+        await AssertBecomesAsync("busy", 1);
+        await AssertBecomesAsync("idle", 0);
+        var report = $$"""{"jobs":[{"lease":"{{pulled["jobs"]![0]!["lease"]}}","outcome":"done"}]}""";
+        await SendAsync(HttpMethod.Post, "/route/shop/busy/settle", report);
+        await AssertBecomesAsync("busy", 0);
+
+        async Task<JsonNode> SendAsync(HttpMethod method, string path, string body) => JsonNode.Parse(
+            (await client.SendAsync(new RestRequest(method, path, body), TestContext.Current.CancellationToken)).Body)!;
+
+        Task AssertBecomesAsync(string route, int count) => probe.WaitForAsync(
+            "/metrics", static () => false, $$"""timemachine_route_leases{db="shop",route="{{route}}"} {{count}}""");
+    }
+}
