@@ -11,7 +11,7 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
     private const string Route = "work";
     private const int WorkerCount = 4;
     private const int KillCount = 10;
-    private const int EndMsMax = 180_000;
+    private const int EndMsMax = 300_000;
     private static readonly TimeSpan JobTime = TimeSpan.FromMinutes(2);
     private readonly RunClock _clock = new();
     private readonly RunJobs _jobs = new(cluster, Name);
@@ -112,8 +112,8 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
     private ToolProcess StartWorker() => new(
     [
         "work", RunJobs.Database, Route, "--url", string.Join(',', cluster.Nodes.Select(static node => node.RestUrl)),
-        "--slots", $"{SlotCount}", "--", "sh", "-c", """exec flock -n -E 65 "$0/$TM_JOB_ID.lock" sleep 20""",
-        options.Directory,
+        "--slots", $"{SlotCount}", "--", "sh", "-c", """exec flock -n -E 65 "$0/$TM_JOB_ID.lock" sleep "$1" """,
+        options.Directory, $"{JobTime.TotalSeconds}",
     ]);
 
     private async Task JudgeAsync(Report report)

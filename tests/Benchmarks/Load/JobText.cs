@@ -21,9 +21,10 @@ internal static class JobText
     public static string MetaOf(int number) =>
         $$"""{"n":{{number}},"order":"{{NewId()}}","say":"the payment for this order is overdue"}""";
 
-    /// <summary>Returns the number that was passed to <see cref="MetaOf"/>.</summary>
-    public static int NumberOf(string meta) =>
-        int.Parse(meta.AsSpan()[(meta.IndexOf(':') + 1)..meta.IndexOf(',')], CultureInfo.InvariantCulture);
+    /// <summary>Returns the number that was passed to <see cref="MetaOf"/>, or that is the whole meta.</summary>
+    public static int NumberOf(string meta) => int.Parse(
+        meta[0] == '{' ? meta.AsSpan()[(meta.IndexOf(':') + 1)..meta.IndexOf(',')] : meta,
+        CultureInfo.InvariantCulture);
 
     public static string Of(string route, long triggerMs, int number) =>
         $$"""{"id":"{{NewId()}}","route":"{{route}}","trigger_time":{{triggerMs}},"meta":{{MetaOf(number)}}}""";

@@ -45,6 +45,7 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
         new("kill", TriggerWorkloads.KillAsync) { NeedsOwnCluster = true },
         new("workers", WorkerWorkloads.SteadyAsync),
         new("workers-backlog", WorkerWorkloads.BacklogAsync),
+        new("workers-empty", WorkerWorkloads.EmptyBacklogAsync),
         new("schedules-second", ScheduleWorkloads.EverySecondAsync),
         new("schedules-minute", ScheduleWorkloads.SameMinuteAsync),
         new("schedules-herd", ScheduleWorkloads.HerdAsync),

@@ -22,6 +22,9 @@ internal sealed class LostMajorityRun(ChaosOptions options, ChaosCluster cluster
     /// <summary>Longer than the margin of the report, so that the report must keep the first jobs.</summary>
     private const int PauseMs = 3_000;
 
+    /// <summary>The creates last until the disks are destroyed. Their last jobs become due after that.</summary>
+    private const int LoadSeconds = 12;
+
     private static readonly string[] Directories = ["data", "raft"];
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
@@ -34,15 +37,20 @@ internal sealed class LostMajorityRun(ChaosOptions options, ChaosCluster cluster
         var (ledger, due) = (new Ledger(_clock), new Ledger(_clock));
         await using var recipient = await AnswerRecipient.StartAsync(job =>
         {
+            ledger.NoteArrival(job);
             due.NoteArrival(job);
             return Task.FromResult(RecipientAnswer.Accepted);
         });
         await _jobs.PutRouteAsync(Name, recipient.Url);
         await StoreAsync('a', DayMs, ledger);
+        var load = new Load(options with { Seconds = LoadSeconds }, _jobs, ledger);
+        await load.RouteToAsync(recipient.Url);
+        var creates = load.CreateAsync();
         await _clock.WaitAsync(_clock.NowMs + PauseMs);
         await StoreAsync('b', DayMs, ledger);
         await cluster.Nodes[0].StopAsync();
-        await StoreAsync('c', DayMs, ledger);
+        await StoreAsync('l', DayMs, ledger);
+        await creates;
 
         await SwapDisksAsync([.. cluster.Nodes.Skip(1)], to: "-old", from: null);
         cluster.Nodes[0].StartAgain();
@@ -50,6 +58,9 @@ internal sealed class LostMajorityRun(ChaosOptions options, ChaosCluster cluster
         await RecoverAsync(report);
         var kept = await ListAsync();
         JudgeReport(report, ledger, kept);
+        var owed = kept.Select(id => ledger[id]).Where(job => job.TriggerMs <= _clock.NowMs).ToList();
+        await _clock.WaitAsync(() => owed.TrueForAll(static job => job.Arrivals.Count > 0), WaitMsMax);
+        _report.Require(owed.TrueForAll(static job => job.Arrivals.Count > 0), "kept jobs did not come");
 
         // If both disks returned at once, the recovered vnodes would lose their majority again.
         foreach (var node in cluster.Nodes.Skip(1))

@@ -52,6 +52,26 @@ public sealed class SiloTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task With_both_providers_a_reminder_outlives_its_failed_ticks_until_it_is_removed(bool isOurs)
+    {
+        await using var silo = await AlarmSilo.StartAsync(isOurs);
+        var (alarm, began) = (silo.Alarm("a"), silo.Server.Time.GetUtcNow().UtcDateTime);
+        await alarm.SetAsync("broken", TimeSpan.Zero, Hour / 60);
+
+        while (silo.Rings.DistinctBy(ring => ring.Status.CurrentTickTime.Minute).Count() < 3)
+        {
+            await silo.Server.AdvanceAsync(Hour / 600);
+            Assert.Equal(["broken"], await alarm.ListAsync());
+        }
+
+        await alarm.ClearAsync("broken");
+        Assert.Empty(await alarm.ListAsync());
+        Assert.All(silo.Rings, ring => Assert.Equal(("a: broken", began), (ring.Text, ring.Status.FirstTickTime)));
+    }
+
+    [Theory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(5_000)]

@@ -26,21 +26,28 @@ internal static class WorkerWorkloads
         await RunSteadyAsync(target, result, target.Options.Seconds);
     }
 
-    public static async Task BacklogAsync(Target target, WorkloadResult result)
+    public static Task BacklogAsync(Target target, WorkloadResult result) =>
+        BacklogAsync(target, result, JobText.MetaOf);
+
+    /// <summary>The meta is only the number by which the handler recognizes the job.</summary>
+    public static Task EmptyBacklogAsync(Target target, WorkloadResult result) =>
+        BacklogAsync(target, result, static number => $"{number}");
+
+    private static async Task BacklogAsync(Target target, WorkloadResult result, Func<int, string> metaOf)
     {
         if (target.Options.WarmUpSeconds > 0)
         {
             var warmUp = new WorkloadResult("warm-up");
-            await RunBacklogAsync(target, warmUp, WarmUpJobsPerSecond * target.Options.WarmUpSeconds);
+            await RunBacklogAsync(target, warmUp, WarmUpJobsPerSecond * target.Options.WarmUpSeconds, metaOf);
             result.Problems.AddRange(warmUp.Problems);
         }
 
-        await RunBacklogAsync(target, result, target.Options.BacklogJobs);
+        await RunBacklogAsync(target, result, target.Options.BacklogJobs, metaOf);
     }
 
-    private static async Task RunBacklogAsync(Target target, WorkloadResult result, int count)
+    private static async Task RunBacklogAsync(Target target, WorkloadResult result, int count, Func<int, string> metaOf)
     {
-        await StoreAsync(target, count, static _ => JobText.NowMs);
+        await StoreAsync(target, count, static _ => JobText.NowMs, metaOf);
         var watch = Stopwatch.StartNew();
         await WorkAsync(target, result, count, slotCount: 1_000, onLast: watch.Stop);
         result.Add("jobs/s", count / watch.Elapsed.TotalSeconds);
@@ -50,14 +57,14 @@ internal static class WorkerWorkloads
     {
         var count = PerSecond * seconds;
         var firstMs = await TriggerWorkloads.ChooseStartAsync(target, count);
-        await StoreAsync(target, count, i => firstMs + (i * 1_000L / PerSecond));
+        await StoreAsync(target, count, i => firstMs + (i * 1_000L / PerSecond), JobText.MetaOf);
         result.AddTimes(await WorkAsync(target, result, count, slotCount: 64));
     }
 
-    private static async Task StoreAsync(Target target, int count, Func<int, long> dueMsOf)
+    private static async Task StoreAsync(Target target, int count, Func<int, long> dueMsOf, Func<int, string> metaOf)
     {
         await target.Client.Routes().PutAsync(Route, RouteSpec.ForWorkers);
-        await target.StoreAsync(count, i => JobText.SpecOf(Route, dueMsOf(i), i));
+        await target.StoreAsync(count, i => JobText.SpecOf(Route, dueMsOf(i), i) with { Meta = metaOf(i) });
     }
 
     private static async Task<Latencies> WorkAsync(
