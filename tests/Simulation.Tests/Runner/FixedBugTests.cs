@@ -37,6 +37,7 @@ public sealed class FixedBugTests
         (9198, "a leader's refusals do not count as silence after tries to a dead node"),
         (500677, "the parts of a snapshot do not wait for heartbeats"),
         (1000306, "a group gets more time while its voter's slow disk writes snapshots"),
+        (1200526, "no disk is destroyed while the replicas of a returned log may still be removed"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>

@@ -19,6 +19,9 @@ public sealed partial class SimLogDisk
     /// <summary>Whether the log was ever replaced, even if it was brought back.</summary>
     public bool WasReplaced { get; private set; }
 
+    /// <summary>When the log was last brought back, in microseconds; null if it never was.</summary>
+    public long? BackAtUs { get; private set; }
+
     /// <summary>Whether a fault changed what was durable, so that the node may have lost a part of its log.</summary>
     public bool IsTouched { get; private set; }
 
@@ -53,6 +56,7 @@ public sealed partial class SimLogDisk
         Unmount();
         Fill(_original);
         (_original, IsReplaced, IsTouched) = (null, false, _wasTouched);
+        BackAtUs = _world.NowUs;
         _world.Trace($"node {Address}: the log is back");
     }
 

@@ -6,6 +6,10 @@ namespace TimeMachine.Simulation.Nodes;
 /// <content>The driver's interface to the nemesis.</content>
 public sealed partial class ClusterDriver
 {
+    /// <summary>The keeper may remove the replicas of a missing log for this long after the log is back. Another lost
+    /// disk in that time would be the second of a group, which needs an operator.</summary>
+    private const long RemovalUsMax = 10_000_000;
+
     /// <summary>Whether all faults are over.</summary>
     public bool IsCalm { get; private set; }
 
@@ -151,6 +155,7 @@ public sealed partial class ClusterDriver
     private int WholeWithout(GroupId group, Configuration known, int node) => Voters(known).Count(voter =>
         voter.Node.Value != node && _nodes[voter.Node.Value - 1] is { } holder && holder.HasItsDisk
         && !holder.Host.CheckpointDisk.IsEmpty
+        && (_run.World.NowUs - holder.Host.LogDisk.BackAtUs) is null or > RemovalUsMax
         && holder.Identity.Owns(voter.Replica)
         && !holder.Lost.Contains((group, voter.Replica))
         && !holder.MayHaveLost(group));
