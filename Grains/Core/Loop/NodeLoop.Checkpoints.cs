@@ -120,6 +120,7 @@ public sealed partial class NodeLoop
 
         _maintainAt = Now + MaintainEveryMs;
         RevertAgain();
+        NoteLogAgain();
         DeleteReplaced();
         foreach (var store in _stores.Values)
         {

@@ -110,7 +110,17 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Runs in the background. If disk space or file descriptors run out, the next sync retries.</summary>
+    /// <summary>Repeats a note that has failed. An idle node has no sync that would do so.</summary>
+    private void NoteLogAgain()
+    {
+        if (_hasNoteFailed)
+        {
+            _hasNoteFailed = false;
+            NoteLog(Core.Engine.Log.SyncedBatch);
+        }
+    }
+
+    /// <summary>Runs in the background. It fails if disk space or file descriptors run out.</summary>
     private void WriteNote(NodeIdentity noted)
     {
         try
@@ -126,7 +136,7 @@ public sealed partial class NodeLoop
         {
             _background.Post(() =>
             {
-                _isNoting = false;
+                (_isNoting, _hasNoteFailed) = (false, true);
                 NoteDiskError(GroupId.System, failure);
             });
         }

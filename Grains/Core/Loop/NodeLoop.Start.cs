@@ -24,6 +24,7 @@ public sealed partial class NodeLoop
     private readonly Dictionary<GroupId, ReplicaId> _stopped = [];
     private long _formedBy;
     private bool _isNoting;
+    private bool _hasNoteFailed;
 
     /// <summary>Reads the identity; an empty disk gets a new one. A disk that lost its identity may hold the only copy
     /// of some data, so it stays unchanged.</summary>

@@ -18,6 +18,8 @@ internal sealed class MemoryNodeDisk : INodeDisk
 
     public bool HasData => _log.SlotCount > 0;
 
+    public bool FailsIdentity { get; set; }
+
     /// <summary>Finishes the writes of the last turn.</summary>
     public void Complete(NodeLoop loop)
     {
@@ -41,7 +43,8 @@ internal sealed class MemoryNodeDisk : INodeDisk
         return _identity;
     }
 
-    public void WriteIdentity(NodeIdentity identity) => _identity = identity;
+    public void WriteIdentity(NodeIdentity identity) =>
+        _identity = FailsIdentity ? throw new IOException("Too many open files") : identity;
 
     public ILogImages ReadLog() => new Images(_log.Images());
 

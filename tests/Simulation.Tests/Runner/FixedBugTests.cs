@@ -38,6 +38,7 @@ public sealed class FixedBugTests
         (500677, "the parts of a snapshot do not wait for heartbeats"),
         (1000306, "a group gets more time while its voter's slow disk writes snapshots"),
         (1200526, "no disk is destroyed while the replicas of a returned log may still be removed"),
+        (1300114, "an idle node repeats a failed note of its log's epoch"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>

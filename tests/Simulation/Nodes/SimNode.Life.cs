@@ -201,7 +201,7 @@ public sealed partial class SimNode
     internal void NoteNewLog() => _observer.Raft.LogBegun(Id);
 
     /// <summary>Checks that the identity records the log's progress. Otherwise the next start would not notice a lost
-    /// log. A note that failed is repeated after the next sync of the log.</summary>
+    /// log.</summary>
     internal void CheckEpochNoted()
     {
         var isHanging = Math.Max(Host.CheckpointDisk.StalledUntilUs, Host.LogDisk.StalledUntilUs) > _run.World.NowUs;
