@@ -6,7 +6,7 @@ namespace TimeMachine.Grains.Activities;
 /// </summary>
 internal sealed class WorkerRoster(TimeProvider time)
 {
-    /// <summary>Further workers of a route are served, but not listed.</summary>
+    /// <summary>A route lists only the workers that have called last.</summary>
     public const int NamesMax = 100;
 
     /// <summary>Longer than a pull waits, so an idle worker stays listed.</summary>
@@ -27,10 +27,10 @@ internal sealed class WorkerRoster(TimeProvider time)
                 _seenAt.Add(route, names = []);
             }
 
-            worker ??= "unnamed";
-            if (names.Count < NamesMax || names.ContainsKey(worker))
+            names[worker ?? "unnamed"] = time.GetTimestamp();
+            if (names.Count > NamesMax)
             {
-                names[worker] = time.GetTimestamp();
+                names.Remove(names.MinBy(static name => name.Value).Key);
             }
         }
     }
