@@ -84,9 +84,13 @@ internal sealed class MaintenanceCommands(Session session)
     private int Show(StopStatus check, bool isGood)
     {
         var vnodes = check.EndangeredVNodes.Count > 0 ? $" Vnodes: {string.Join(' ', check.EndangeredVNodes)}." : "";
-        session.Output.WriteResult(
-            check.MayStop ? $"{Node} may be stopped: {check.Reason}." : $"Without {Node}, {check.Reason}.{vnodes}",
-            check.Json);
+        var advice = isGood ? "You have accepted this outage."
+            : check.IsOutageUnavoidable ? "Waiting does not help. Use may-stop --accept-outage to allow the outage."
+            : "Do not stop it now.";
+        var text = check.MayStop
+            ? $"{Node} may be stopped: {check.Reason}."
+            : $"Without {Node}, {check.Reason}.{vnodes} {advice}";
+        session.Output.WriteResult(text, check.Json);
         return isGood ? ExitStatus.Done : ExitStatus.Refused;
     }
 
