@@ -54,7 +54,7 @@ public sealed class SiloTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task With_both_providers_a_reminder_outlives_its_failed_ticks_until_it_is_removed(bool isOurs)
+    public async Task With_both_providers_a_reminder_outlives_its_failed_ticks(bool isOurs)
     {
         await using var silo = await AlarmSilo.StartAsync(isOurs);
         var (alarm, began) = (silo.Alarm("a"), silo.Server.Time.GetUtcNow().UtcDateTime);
@@ -64,6 +64,7 @@ public sealed class SiloTests
         {
             await silo.Server.AdvanceAsync(Hour / 600);
             Assert.Equal(["broken"], await alarm.ListAsync());
+            Assert.True(silo.Server.Time.GetUtcNow() < began.AddDays(7), "The reminder has stopped.");
         }
 
         await alarm.ClearAsync("broken");
