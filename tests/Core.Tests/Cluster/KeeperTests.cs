@@ -133,6 +133,16 @@ public sealed class KeeperTests
         Assert.Equal([_plan.Nodes[3]], Decide().Retirements);
     }
 
+    [Fact]
+    public void A_node_without_replicas_is_not_retired_while_no_leader_of_the_system_group_reports()
+    {
+        _admitted[Left] = _admitted[Left] with { IsRetired = false };
+        _reports[1] = _reports[1] with { Replicas = [ALeader(VNode)] };
+
+        Assert.Empty(Departures.GroupsHolding(Left, 1, new ClusterReports(_reports.Values)));
+        Assert.Empty(Decide().Retirements);
+    }
+
     [Theory]
     [InlineData(true, 700, true)]
     [InlineData(false, 599_999, false)]

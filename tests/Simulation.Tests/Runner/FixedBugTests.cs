@@ -39,6 +39,7 @@ public sealed class FixedBugTests
         (1000306, "a group gets more time while its voter's slow disk writes snapshots"),
         (1200526, "no disk is destroyed while the replicas of a returned log may still be removed"),
         (1300114, "an idle node repeats a failed note of its log's epoch"),
+        (1300232, "a leaving node is retired only if the leader of the system group has reported"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>

@@ -30,7 +30,9 @@ public static class Departures
             var retires = node.IsIn
                 ? isAway && MayHeal(plan, admitted, reports)
                 : isAway || GroupsHolding(node.Node, plan.Target.VNodeCount, reports).Count == 0;
-            if (retires)
+
+            // A leaving node can be added to the system group again, and report no replica until it has created one.
+            if (retires && (isAway || reports.LeaderOf(GroupId.System) is not null))
             {
                 yield return node;
             }
