@@ -110,7 +110,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Repeats a note that has failed. An idle node has no sync that would do so.</summary>
+    /// <summary>Retries a failed write of the identity, because an idle node may not sync again.</summary>
     private void NoteLogAgain()
     {
         if (_hasNoteFailed)

@@ -21,7 +21,7 @@ internal static class JobText
     public static string MetaOf(int number) =>
         $$"""{"n":{{number}},"order":"{{NewId()}}","say":"the payment for this order is overdue"}""";
 
-    /// <summary>Returns the number that was passed to <see cref="MetaOf"/>, or that is the whole meta.</summary>
+    /// <summary>Reads a job's number from its meta: a plain number, or a result of <see cref="MetaOf"/>.</summary>
     public static int NumberOf(string meta) => int.Parse(
         meta[0] == '{' ? meta.AsSpan()[(meta.IndexOf(':') + 1)..meta.IndexOf(',')] : meta,
         CultureInfo.InvariantCulture);

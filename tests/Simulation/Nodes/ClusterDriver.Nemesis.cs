@@ -6,8 +6,8 @@ namespace TimeMachine.Simulation.Nodes;
 /// <content>The driver's interface to the nemesis.</content>
 public sealed partial class ClusterDriver
 {
-    /// <summary>The keeper may remove the replicas of a missing log for this long after the log is back. Another lost
-    /// disk in that time would be the second of a group, which needs an operator.</summary>
+    /// <summary>After a missing log returns, the keeper may still remove its replicas for this long. If another disk
+    /// failed in that time, a group could lose its majority.</summary>
     private const long RemovalUsMax = 10_000_000;
 
     /// <summary>Whether all faults are over.</summary>

@@ -16,8 +16,8 @@ public sealed class GroupHealth : IEventTarget
     /// <summary>If the pause between two failed writes is longer, a write in between might have succeeded.</summary>
     private const long PauseUsMax = 5_000_000;
 
-    /// <summary>A slow disk takes half a minute for the snapshots of a herd. A full log can cause a second round.
-    /// </summary>
+    /// <summary>A slow disk needs 30 s to write the snapshots after a herd. If the leader's log fills up meanwhile,
+    /// the leader has to send new ones.</summary>
     private const long ExcusedUsMax = 60_000_000;
 
     private readonly SimRun _run;

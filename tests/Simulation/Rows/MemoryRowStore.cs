@@ -3,7 +3,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Simulation.Rows;
 
-/// <summary>Rows in memory, as a sorted list of blocks. Copies share a block until one of them changes it.
+/// <summary>Keeps rows in memory, in a sorted list of blocks. Copies share a block until one of them changes it.
 /// </summary>
 public sealed class MemoryRowStore : IRowStore
 {

@@ -31,7 +31,7 @@ public static class Departures
                 ? isAway && MayHeal(plan, admitted, reports)
                 : isAway || GroupsHolding(node.Node, plan.Target.VNodeCount, reports).Count == 0;
 
-            // A leaving node can be added to the system group again, and report no replica until it has created one.
+            // The node's own report is no proof: it may have rejoined the system group, and have no replica yet.
             if (retires && (isAway || reports.LeaderOf(GroupId.System) is not null))
             {
                 yield return node;

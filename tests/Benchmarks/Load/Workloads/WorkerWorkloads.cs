@@ -29,7 +29,7 @@ internal static class WorkerWorkloads
     public static Task BacklogAsync(Target target, WorkloadResult result) =>
         BacklogAsync(target, result, JobText.MetaOf);
 
-    /// <summary>The meta is only the number by which the handler recognizes the job.</summary>
+    /// <summary>Runs a backlog in which each meta contains only the job's number.</summary>
     public static Task EmptyBacklogAsync(Target target, WorkloadResult result) =>
         BacklogAsync(target, result, static number => $"{number}");
 
