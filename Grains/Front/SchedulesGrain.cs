@@ -24,6 +24,10 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
     /// <summary>A patch that has lost against this many other changes is refused as overloaded.</summary>
     private const int PatchTriesMax = 32;
 
+    /// <summary>A caller's "now" may be ahead of this node's clock. Up to this difference, a backfill ends at the
+    /// node's time instead of being refused.</summary>
+    private const long BackfillAheadMsMax = 60_000;
+
     /// <summary>After this time a backfill sends no further run, because its caller's timeout follows soon.</summary>
     private static readonly TimeSpan BackfillTimeMax = TimeSpan.FromSeconds(100);
 
@@ -128,8 +132,10 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
 
     public async Task<BackfillReply> BackfillAsync(string id, ScheduleRange range)
     {
-        var invalid = ScheduleRules.Check(range)
-            ?? (range.ToMs > Now.Value ? InvalidField.Because("to", "must not be in the future") : Check(id, null));
+        var now = Now.Value;
+        var invalid = ScheduleRules.Check(range) ?? (range.ToMs > now + BackfillAheadMsMax
+            ? InvalidField.Because("to", "must not be in the future")
+            : Check(id, null));
         if (invalid is not null)
         {
             return new BackfillReply { Error = invalid };
@@ -141,7 +147,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
             return new BackfillReply { Error = ErrorOf(found) };
         }
 
-        var (row, times) = (view.Row, new TimeRange(new UnixMs(range.FromMs), new UnixMs(range.ToMs)));
+        var row = view.Row;
+        var times = new TimeRange(new UnixMs(range.FromMs), new UnixMs(Math.Min(range.ToMs, now)));
         var commands = Timeline.Of(row.Definition.Timetable, zones, row.CreatedAt) is { } timeline
             ? BackfillSchedule.For(view.Key, row, timeline, times, Limits.BackfillTimesMax + 1)
             : null;

@@ -119,6 +119,31 @@ public sealed class ScheduleTests : IAsyncLifetime
         Assert.Equal((8, 8), (Sent.Count, Sent.Distinct().Count()));
     }
 
+    [Theory]
+    [InlineData(-2_000, 1, 3)]
+    [InlineData(-2_000, 60_000, 3)]
+    [InlineData(1_000, 60_000, 0)]
+    public async Task A_backfill_from_a_clock_that_is_ahead_creates_only_past_times(int fromMs, int toMs, int count)
+    {
+        await Schedules.PutAsync(Hourly with { Cron = "* * * * * *" });
+        await Schedules.PauseAsync("s");
+
+        var result = await Schedules.BackfillAsync("s", Start.AddMilliseconds(fromMs), Start.AddMilliseconds(toMs));
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+
+        Assert.Equal((new BackfillResult(count, 0), count), (result, Sent.Count));
+    }
+
+    [Fact]
+    public async Task A_backfill_that_ends_more_than_a_minute_ahead_is_refused()
+    {
+        await Schedules.PutAsync(Hourly);
+
+        var backfill = Schedules.BackfillAsync("s", Start.AddHours(-1), Start.AddMilliseconds(60_001));
+
+        Assert.Equal("E001", await CodeOfAsync(backfill));
+    }
+
     [Fact]
     public async Task An_interval_with_a_count_and_jitter_keeps_its_distance_and_finishes()
     {
