@@ -16,7 +16,8 @@ namespace TimeMachine.Storage.JobStore;
 /// enough, it joins ZoneTree's "bottom segments". A compaction merges the newest bottom segments.</remarks>
 internal sealed class DiskLevels
 {
-    /// <summary>A segment is merged with all newer ones once it is at most this many times their size.</summary>
+    /// <summary>A segment is merged with all newer ones once it is at most this many times their size, and the
+    /// merge has <see cref="JobStoreOptions.MergeSegmentsMin"/> segments.</summary>
     private const int SizeRatio = 3;
 
     /// <summary>All segments are merged once they are this many times larger than the jobs.</summary>
@@ -87,10 +88,11 @@ internal sealed class DiskLevels
 
         Retry(Commit);
         var bottomCount = _segments.Length - TopCount;
-        var count = isMostlyGarbage ? bottomCount : CountToCompact(bottomCount);
+        var count = isMostlyGarbage ? bottomCount : CountToCompact(_options.MergeSegmentsMin, bottomCount);
         while (count > 0 && !TryCompact(floors, count) && _isCommitted)
         {
-            count = CountToCompact(count - 1);
+            // The disk is short of space, so even the smallest merge is worth its cost.
+            count = CountToCompact(countMin: 2, count - 1);
         }
     }
 
@@ -109,12 +111,12 @@ internal sealed class DiskLevels
         }
     }
 
-    private int CountToCompact(int countMax)
+    private int CountToCompact(int countMin, int countMax)
     {
         var (count, newerBytes) = (0, 0L);
         foreach (var (index, segment) in _segments.Skip(TopCount).Take(countMax).Index())
         {
-            var isDue = index + 1 >= _options.MergeSegmentsMin && segment.Bytes <= SizeRatio * newerBytes;
+            var isDue = index + 1 >= countMin && segment.Bytes <= SizeRatio * newerBytes;
             count = isDue ? index + 1 : count;
             newerBytes += segment.Bytes;
         }

@@ -15,8 +15,8 @@ public sealed class JobStoreOptions
     [Range(1, 65_536)]
     public int SegmentKibMin { get; set; } = 512;
 
-    /// <summary>A merge waits until it can combine this many segments, unless they are mostly garbage: 2 to 6. A higher
-    /// value rewrites rows less often, but keeps more files open.</summary>
+    /// <summary>A merge waits until it can combine this many segments, unless they are mostly garbage or the disk is
+    /// nearly full: 2 to 6. A higher value rewrites rows less often, but keeps more files open.</summary>
     [Range(2, 6)]
     public int MergeSegmentsMin { get; set; } = 4;
 

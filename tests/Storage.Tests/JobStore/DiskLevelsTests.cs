@@ -12,16 +12,20 @@ namespace TimeMachine.Storage.Tests.JobStore;
 public sealed class DiskLevelsTests : IDisposable
 {
     private const string Directory = "/store/rows";
-    private static readonly JobStoreOptions Options =
-        new() { SegmentKibMin = 1, MergeSegmentsMin = 2, SparseStep = 16, FilterKibMax = 4 };
+    private static readonly JobStoreOptions Options = OptionsOf(mergeSegmentsMin: 2);
     private readonly SimFileSystem _disk = new();
+    private JobStoreOptions _options = Options;
     private RowTree _tree;
 
     public DiskLevelsTests() => _tree = RowTree.Open(_disk, Directory, Options);
 
-    [Fact]
-    public void Reads_agree_with_a_table_in_memory_through_merges_and_restarts()
+    [Theory]
+    [InlineData(2, 6)]
+    [InlineData(4, 12)]
+    public void Reads_agree_with_a_table_in_memory_through_merges_and_restarts(int mergeSegmentsMin, int segmentsMax)
     {
+        _options = OptionsOf(mergeSegmentsMin);
+        Restart();
         var (model, draw, segmentsMost) = (new MemoryRowStore(), new SplitMix64(3), 0);
         for (var round = 0; round < 300; round++)
         {
@@ -43,7 +47,7 @@ public sealed class DiskLevelsTests : IDisposable
             }
         }
 
-        Assert.InRange(segmentsMost, 4, 6);
+        Assert.InRange(segmentsMost, 4, segmentsMax);
     }
 
     [Fact]
@@ -60,8 +64,8 @@ public sealed class DiskLevelsTests : IDisposable
     [Fact]
     public void By_default_a_merge_waits_for_four_segments()
     {
-        _tree.Dispose();
-        _tree = RowTree.Open(_disk, Directory, new JobStoreOptions { SegmentKibMin = 1 });
+        _options = new JobStoreOptions { SegmentKibMin = 1 };
+        Restart();
         var counts = new List<int>();
 
         for (var round = 0; round < 5; round++)
@@ -192,6 +196,23 @@ public sealed class DiskLevelsTests : IDisposable
     }
 
     [Fact]
+    public void A_disk_without_room_for_a_full_merge_gets_one_of_two_segments()
+    {
+        _options = new JobStoreOptions { SegmentKibMin = 1 };
+        Restart();
+        Fill(10_000);
+        _disk.CapacityBytes = 3 * _disk.UsedBytes / 2;
+
+        for (var number = 0; number < 2; number++)
+        {
+            _tree.Delete(KeyOf(number));
+            Checkpoint(jobBytes: 0);
+        }
+
+        Assert.Equal(2, _tree.SegmentCount);
+    }
+
+    [Fact]
     public async Task Reads_find_every_row_while_another_thread_merges()
     {
         for (var count = 1; count <= 300; count++)
@@ -263,9 +284,12 @@ public sealed class DiskLevelsTests : IDisposable
         _tree.Merge(floors, jobBytes);
     }
 
+    private static JobStoreOptions OptionsOf(int mergeSegmentsMin) =>
+        new() { SegmentKibMin = 1, MergeSegmentsMin = mergeSegmentsMin, SparseStep = 16, FilterKibMax = 4 };
+
     private void Restart()
     {
         _tree.Dispose();
-        _tree = RowTree.Open(_disk, Directory, Options);
+        _tree = RowTree.Open(_disk, Directory, _options);
     }
 }
