@@ -15,11 +15,11 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
     private const string Root = "/store";
     private const int CutOperationsMax = 80;
     private static readonly MemoryRowStore Elsewhere = new();
-    private static readonly JobStoreOptions Options = new()
+    private readonly JobStoreOptions _options = new()
     {
         BlockKib = 4,
         SegmentKibMin = 2,
-        MergeSegmentsMin = 2,
+        MergeSegmentsMin = 2 + (int)(seed % 5),
         SparseStep = 16,
     };
 
@@ -30,7 +30,7 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
     /// <inheritdoc/>
     public bool IsCheckedWhenOpened => true;
 
-    private RowDisk Disk => new(_files, Root, Options);
+    private RowDisk Disk => new(_files, Root, _options);
 
     /// <inheritdoc/>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List() => Disk.List();

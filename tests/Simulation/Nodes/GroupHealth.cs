@@ -16,8 +16,8 @@ public sealed class GroupHealth : IEventTarget
     /// <summary>If the pause between two failed writes is longer, a write in between might have succeeded.</summary>
     private const long PauseUsMax = 5_000_000;
 
-    /// <summary>A slow disk needs 30 s to write the snapshots after a herd. If the leader's log fills up meanwhile,
-    /// the leader has to send new ones.</summary>
+    /// <summary>A replica that fell behind during a herd needs snapshots, which a slow disk writes in 30 s. If the
+    /// leader's log fills up meanwhile, the leader has to send new ones.</summary>
     private const long ExcusedUsMax = 60_000_000;
 
     private readonly SimRun _run;
@@ -119,7 +119,13 @@ public sealed class GroupHealth : IEventTarget
             return;
         }
 
+        // The time limit starts again with the next majority, and so does the allowance for its snapshots.
         _majorities.Remove(group);
+        if (_unanswered.TryGetValue(group, out var wait))
+        {
+            _unanswered[group] = wait with { ExcusedUs = 0 };
+        }
+
         if (configuration is not null && Find(group, configuration) is { } found)
         {
             _majorities.Add(group, found);
