@@ -18,11 +18,16 @@ public sealed class WorkerMetricsTests(TutorialNode node) : IClassFixture<Tutori
         await SendAsync(HttpMethod.Put, "/route/shop/busy", """{"type":"pull","lease_ms":300000}""");
         await SendAsync(HttpMethod.Put, "/job/shop/orders/a", """{"route":"busy","delay_ms":0,"meta":1}""");
 
-        var pulled = await SendAsync(HttpMethod.Post, "/route/shop/busy/pull", """{"wait_ms":20000}""");
+        var jobs = new JsonArray();
+        for (var poll = 0; poll < 15 && jobs.Count == 0; poll++)
+        {
+            var pulled = await SendAsync(HttpMethod.Post, "/route/shop/busy/pull", """{"wait_ms":20000}""");
+            jobs = pulled["jobs"]!.AsArray();
+        }
 
         await AssertBecomesAsync("busy", 1);
         await AssertBecomesAsync("idle", 0);
-        var report = $$"""{"jobs":[{"lease":"{{pulled["jobs"]![0]!["lease"]}}","outcome":"done"}]}""";
+        var report = $$"""{"jobs":[{"lease":"{{Assert.Single(jobs)!["lease"]}}","outcome":"done"}]}""";
         await SendAsync(HttpMethod.Post, "/route/shop/busy/settle", report);
         await AssertBecomesAsync("busy", 0);
 
