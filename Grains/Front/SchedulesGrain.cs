@@ -134,7 +134,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
     {
         var now = Now.Value;
         var invalid = ScheduleRules.Check(range) ?? (range.ToMs > now + BackfillAheadMsMax
-            ? InvalidField.Because("to", "must not be in the future")
+            ? InvalidField.Because("to", "must not be more than a minute in the future")
             : Check(id, null));
         if (invalid is not null)
         {
