@@ -10,7 +10,7 @@ internal sealed class ClusterWait(Session session, TimeMachineClient client, Tim
     /// <summary>No progress is printed during this time.</summary>
     public TimeSpan QuietFor { get; init; }
 
-    public static string SummaryOf(ClusterStatus cluster) => CountsOf(cluster)
+    public static string SummaryOf(ClusterStatus cluster) => CountsOf(cluster) + AbsencesOf(cluster)
         + (cluster.ReplicasWanted < cluster.ReplicaTarget
             ? $"; WARNING: too few nodes, so each has {cluster.ReplicasWanted} of {cluster.ReplicaTarget} replicas"
             : "");
@@ -29,6 +29,8 @@ internal sealed class ClusterWait(Session session, TimeMachineClient client, Tim
             var (cluster, state) = await ReadAsync();
             if (cluster is { IsComplete: true } && isReached(cluster))
             {
+                // Otherwise the last line could be a temporary error.
+                session.Note(printed == begun ? null : "  " + state);
                 return ExitStatus.Done;
             }
 
@@ -58,6 +60,14 @@ internal sealed class ClusterWait(Session session, TimeMachineClient client, Tim
         {
             return (null, failure.Message);
         }
+    }
+
+    /// <summary>A replica stays a member while its node is down, so the counts include it.</summary>
+    private static string AbsencesOf(ClusterStatus cluster)
+    {
+        var absent = cluster.Nodes.Where(static node => !node.IsAlive).Select(static node => node.Name).ToHashSet();
+        var count = cluster.VNodes.Count(vnode => vnode.Replicas.Any(replica => absent.Contains(replica.Node)));
+        return count == 0 ? "" : $"; WARNING: {count} with a replica on a node that does not respond";
     }
 
     private static string CountsOf(ClusterStatus cluster) =>
