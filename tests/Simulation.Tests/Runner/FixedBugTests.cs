@@ -40,6 +40,7 @@ public sealed class FixedBugTests
         (1200526, "no disk is destroyed while the replicas of a returned log may still be removed"),
         (1300114, "an idle node repeats a failed note of its log's epoch"),
         (1300232, "a leaving node is retired only if the leader of the system group has reported"),
+        (1600747, "a write that began during a slow snapshot keeps its allowance after the group has answered"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>

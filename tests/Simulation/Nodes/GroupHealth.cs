@@ -24,7 +24,11 @@ public sealed class GroupHealth : IEventTarget
     private readonly IReadOnlyList<SimNode> _nodes;
     private readonly HungLeaders _hungLeaders;
     private readonly Dictionary<GroupId, Majority> _majorities = [];
-    private readonly Dictionary<GroupId, (long SinceUs, long LastUs, long ExcusedUs)> _unanswered = [];
+    private readonly Dictionary<GroupId, (long SinceUs, long LastUs)> _unanswered = [];
+
+    /// <summary>The checks at which a group waited for a snapshot. They outlast the group's next answer, because a
+    /// write from that time may still be open.</summary>
+    private readonly List<(GroupId Group, long AtUs)> _snapshotWaits = [];
 
     /// <summary>Creates the checker and schedules its first check.</summary>
     /// <param name="run">The run.</param>
@@ -81,10 +85,10 @@ public sealed class GroupHealth : IEventTarget
 
         var nowUs = _run.World.NowUs;
         var isInRow = _unanswered.TryGetValue(group, out var before) && askedUs - before.LastUs <= PauseUsMax;
-        var (sinceUs, excusedUs) = isInRow ? (before.SinceUs, before.ExcusedUs) : (askedUs, 0);
-        _unanswered[group] = (sinceUs, nowUs, excusedUs);
+        var sinceUs = isInRow ? before.SinceUs : askedUs;
+        _unanswered[group] = (sinceUs, nowUs);
         if (_majorities.GetValueOrDefault(group) is { } majority && KnowsRoutes(majority)
-            && nowUs - Math.Max(sinceUs, majority.SinceUs) > AnswerUsMax + excusedUs)
+            && UnexcusedUs(group, Math.Max(sinceUs, majority.SinceUs)) > AnswerUsMax)
         {
             _run.World.Violate("write-unanswered", $"group {group} answered no write for "
                 + $"{(nowUs - sinceUs) / 1_000} ms, the last got {code}; nodes {string.Join(' ', majority.Nodes)} are "
@@ -119,13 +123,7 @@ public sealed class GroupHealth : IEventTarget
             return;
         }
 
-        // The time limit starts again with the next majority, and so does the allowance for its snapshots.
         _majorities.Remove(group);
-        if (_unanswered.TryGetValue(group, out var wait))
-        {
-            _unanswered[group] = wait with { ExcusedUs = 0 };
-        }
-
         if (configuration is not null && Find(group, configuration) is { } found)
         {
             _majorities.Add(group, found);
@@ -135,13 +133,19 @@ public sealed class GroupHealth : IEventTarget
     /// <summary>A voter that needs a snapshot can acknowledge nothing while its slow disk writes snapshots.</summary>
     private void ExcuseSnapshots(GroupId group, List<RaftCore> replicas)
     {
-        if (_unanswered.TryGetValue(group, out var wait)
-            && replicas.Find(static raft => raft.Role == RaftRole.Leader) is { } leader
+        if (replicas.Find(static raft => raft.Role == RaftRole.Leader) is { } leader
             && _majorities[group].Nodes.Select(life => _nodes[life.Node - 1]).Any(node =>
                 node.WritesSnapshotSlowly && node.Core!.Engine.Find(group)!.Log.LastIndex < leader.Log.SnapshotIndex))
         {
-            _unanswered[group] = wait with { ExcusedUs = Math.Min(wait.ExcusedUs + EveryUs, ExcusedUsMax) };
+            _snapshotWaits.Add((group, _run.World.NowUs));
         }
+    }
+
+    /// <summary>Returns the time since a moment, less the time that the group has waited for snapshots.</summary>
+    private long UnexcusedUs(GroupId group, long sinceUs)
+    {
+        var waitCount = _snapshotWaits.Count(wait => wait.Group == group && wait.AtUs > sinceUs);
+        return _run.World.NowUs - sinceUs - Math.Min(waitCount * EveryUs, ExcusedUsMax);
     }
 
     private bool IsHealthy(Majority majority, GroupId group, Configuration configuration) =>
