@@ -161,13 +161,9 @@ public sealed class RowTree : IRowStore, IDisposable
     {
         for (var frozen = _frozen; _passedCount < frozen.Length; _passedCount++)
         {
-            foreach (var (key, stored) in frozen[_passedCount].Read(KeyRange.All))
-            {
-                _tree.Upsert(in key, in stored);
-            }
+            Pass(frozen[_passedCount]);
         }
 
-        _tree.Maintenance.MoveMutableSegmentForward();
         try
         {
             _levels.Merge(floors, jobBytes);
@@ -201,6 +197,25 @@ public sealed class RowTree : IRowStore, IDisposable
 
     /// <summary>Closes the files. Rows that were not merged are only in the Raft log.</summary>
     public void Dispose() => _tree.Dispose();
+
+    /// <remarks>ZoneTree's mutable segment dates from the last merge, so the collector has promoted it. Even as garbage,
+    /// it would keep all its rows alive until a full collection, and each pause would copy them. So it gets only the
+    /// first row, and a new segment gets the rest.</remarks>
+    private void Pass(Memtable memtable)
+    {
+        var isFirst = true;
+        foreach (var (key, stored) in memtable.Read(KeyRange.All))
+        {
+            _tree.Upsert(in key, in stored);
+            if (isFirst)
+            {
+                _tree.Maintenance.MoveMutableSegmentForward();
+                isFirst = false;
+            }
+        }
+
+        _tree.Maintenance.MoveMutableSegmentForward();
+    }
 
     private void FreezeActive()
     {

@@ -1,33 +1,32 @@
 using System.Runtime.InteropServices;
-using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs.Changes;
 
 /// <summary>Consecutive changes of one replica, as bytes. Millions of objects would slow down the garbage collector.
 /// </summary>
 /// <remarks>Written bytes never change, and a chunk is never reused. So other threads may read them.</remarks>
-internal sealed class ChangeChunk(ChangeHistory owner, MonoMs begun, int capacityBytes)
+internal sealed class ChangeChunk(ChangeHistory owner, MonoMs begun, byte[] bytes)
 {
     /// <summary>The usual capacity. It is small, because each replica has a chunk that is partly empty.</summary>
     public const int UsualBytes = 4 * 1024;
 
-    private readonly ByteWriter _writer = new(capacityBytes);
+    private int _length;
 
     public ChangeHistory Owner => owner;
 
     public MonoMs Begun => begun;
 
-    public int CapacityBytes { get; } = capacityBytes;
+    public int CapacityBytes => bytes.Length;
 
     /// <summary>The position after the last change.</summary>
     public ChangePosition End { get; private set; }
 
-    public ReadOnlyMemory<byte> Written => _writer.WrittenMemory;
+    public ReadOnlyMemory<byte> Written => bytes.AsMemory(0, _length);
 
     public static int BytesOf(in JobChange change) =>
         ChangeHeader.Bytes + change.Key.Bytes.Length + change.Route.Bytes.Length + change.Tags.Bytes.Length;
 
-    public bool HasRoomFor(in JobChange change) => _writer.Length + BytesOf(change) <= CapacityBytes;
+    public bool HasRoomFor(in JobChange change) => _length + BytesOf(change) <= CapacityBytes;
 
     /// <summary>Appends a change in the form that <see cref="ChangeExcerpt"/> reads.</summary>
     public void Add(ChangePosition position, in JobChange change)
@@ -43,10 +42,17 @@ internal sealed class ChangeChunk(ChangeHistory owner, MonoMs begun, int capacit
             State = change.State,
             IsDeleted = change.IsDeleted,
         };
-        MemoryMarshal.Write(_writer.Reserve(ChangeHeader.Bytes), in header);
-        _writer.Raw(change.Key.Bytes);
-        _writer.Raw(change.Route.Bytes);
-        _writer.Raw(change.Tags.Bytes);
+        MemoryMarshal.Write(bytes.AsSpan(_length), in header);
+        _length += ChangeHeader.Bytes;
+        Append(change.Key.Bytes);
+        Append(change.Route.Bytes);
+        Append(change.Tags.Bytes);
         End = position.Next;
+    }
+
+    private void Append(ReadOnlySpan<byte> part)
+    {
+        part.CopyTo(bytes.AsSpan(_length));
+        _length += part.Length;
     }
 }

@@ -60,12 +60,15 @@ public sealed class ChangeHistory(ChangeMemory memory, LogIndex applied)
 
     private ChangeChunk ChunkFor(in JobChange change, MonoMs now)
     {
-        if (_chunks.Last?.Value is { } last && last.HasRoomFor(change) && now - last.Begun < ChangeMemory.ChunkOpenMs)
+        var open = _chunks.Last?.Value is { } last && now - last.Begun < ChangeMemory.ChunkOpenMs ? last : null;
+        if (open is not null && open.HasRoomFor(change))
         {
-            return last;
+            return open;
         }
 
-        var chunk = new ChangeChunk(this, now, Math.Max(ChangeChunk.UsualBytes, ChangeChunk.BytesOf(change)));
+        // A busy replica fills many chunks. Unless they are pinned, two collections copy each while all threads wait.
+        var bytes = Math.Max(ChangeChunk.UsualBytes, ChangeChunk.BytesOf(change));
+        var chunk = new ChangeChunk(this, now, GC.AllocateArray<byte>(bytes, pinned: open is not null));
         _chunks.AddLast(chunk);
         memory.Add(chunk);
         return chunk;

@@ -6,7 +6,7 @@ namespace TimeMachine.Storage.JobStore;
 /// so the garbage collector does not track them individually.</summary>
 internal sealed class RowMemory
 {
-    /// <summary>Small enough to stay out of the large object heap, which only a full collection frees.</summary>
+    /// <summary>Small, because each replica has two blocks that are partly empty.</summary>
     private const int BlockBytes = 32 * 1024;
 
     /// <summary>Larger rows get a separate block, because they would waste the rest of a shared one.</summary>
@@ -48,7 +48,8 @@ internal sealed class RowMemory
 
     private int AddBlock(int bytes)
     {
-        _blocks.Add(GC.AllocateUninitializedArray<byte>(bytes));
+        // A block lives until the next checkpoint. Unless it is pinned, two collections copy it while all threads wait.
+        _blocks.Add(GC.AllocateUninitializedArray<byte>(bytes, pinned: true));
         return _blocks.Count - 1;
     }
 
