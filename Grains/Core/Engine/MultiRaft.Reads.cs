@@ -14,13 +14,16 @@ public sealed partial class MultiRaft
     {
         foreach (var read in _ready.EntryReads)
         {
-            _waitingReads.RemoveAll(waiting => waiting.Slot == slot && waiting.Read.Peer == read.Peer);
+            DropWaitingRead(slot, read.Peer);
             if (!TryRequestRead(slot.Core, read, output))
             {
                 _waitingReads.Add((slot, read));
             }
         }
     }
+
+    private void DropWaitingRead(GroupSlot slot, ReplicaId peer) =>
+        _waitingReads.RemoveAll(waiting => waiting.Slot == slot && waiting.Read.Peer == peer);
 
     /// <summary>Retries waiting reads after a sync, which gives rewritten entries their new locations.</summary>
     private void RequestWaitingReads(EngineOutput output)

@@ -149,6 +149,6 @@ internal readonly partial struct OldJobRules
     {
         var (requests, now) = (row.Requests.Requests, vnode.Clock.Now);
         return [.. requests.Where((request, i) =>
-            now - request.Time <= RequestAgeMs || requests.Length - 1 - i < RequestsNewerMin)];
+            now - request.Time <= RequestAgeMs || requests.Count - 1 - i < RequestsNewerMin)];
     }
 }

@@ -67,7 +67,7 @@ internal sealed record JobRow
 
     public IReadOnlyList<AttemptRecord> Attempts { get; init; } = [];
 
-    public RequestMemory Requests { get; init; } = RequestMemory.Empty;
+    public RequestMemory Requests { get; init; }
 
     public RouteKey Route => Content.Route;
 
@@ -154,8 +154,8 @@ internal sealed record JobRow
         }
     }
 
-    /// <summary>Decodes a row; null if it is malformed or of a newer version. The meta is a slice of the value.
-    /// </summary>
+    /// <summary>Decodes a row; null if it is malformed or of a newer version. The meta and the requests are slices
+    /// of the value.</summary>
     public static JobRow? Decode(ReadOnlyMemory<byte> value)
     {
         var reader = new ByteReader(value.Span);
@@ -184,7 +184,7 @@ internal sealed record JobRow
             LatenessMs = reader.VarI64(),
             LastClaim = reader.Number(),
             Attempts = reader.Attempts(),
-            Requests = RequestMemory.Read(ref reader),
+            Requests = RequestMemory.Read(value, ref reader),
         };
         if (reader.Remaining == 0)
         {

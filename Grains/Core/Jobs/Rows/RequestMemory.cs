@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
@@ -12,32 +13,38 @@ internal readonly record struct ForgottenRequests(ulong Process, ulong Sequence,
 /// <remarks>Requests with a client's idempotency key stay for at least a minute. Requests with an id that a node drew
 /// stay while its router may repeat them. The oldest of these are dropped first, so a job can be changed any number of
 /// times. They leave a high-water mark, so that a later repeat is refused as unknown.</remarks>
-internal sealed class RequestMemory
+internal readonly record struct RequestMemory
 {
     private const int StoredMax = 2_048;
 
     /// <summary>The most processes with a mark. The oldest mark is dropped first.</summary>
     private const int MarksMax = 64;
 
-    private RequestMemory(RememberedRequest[] requests, ForgottenRequests[] forgotten) =>
-        (Requests, Forgotten) = (requests, forgotten);
+    private const int UsualRequestBytes = 48;
 
-    public static RequestMemory Empty { get; } = new([], []);
+    /// <summary>The stored form; empty if nothing is remembered. Most commands only copy it to the next row.</summary>
+    private readonly ReadOnlyMemory<byte> _bytes;
 
-    /// <summary>The requests, oldest first.</summary>
-    public RememberedRequest[] Requests { get; }
+    private RequestMemory(ReadOnlyMemory<byte> bytes) => _bytes = bytes;
 
-    private ForgottenRequests[] Forgotten { get; }
+    public static RequestMemory Empty => default;
+
+    /// <summary>Decodes the requests, oldest first.</summary>
+    public List<RememberedRequest> Requests => Decode().Requests;
+
+    private ReadOnlySpan<byte> Bytes => _bytes.IsEmpty ? [0, 0] : _bytes.Span;
 
     /// <summary>Returns a memory of these requests, oldest first, that has forgotten none.</summary>
-    public static RequestMemory Of(RememberedRequest[] requests) => requests.Length == 0 ? Empty : new(requests, []);
+    public static RequestMemory Of(ReadOnlySpan<RememberedRequest> requests) => Encode(requests, []);
 
     /// <summary>Returns the first answer to a request, or null if the request is new. Returns a refusal if its key came
     /// with other content, or if it may have been answered and forgotten.</summary>
     public JobAnswer? AnswerTo(RequestId id)
     {
-        foreach (var request in Requests)
+        var reader = new ByteReader(Bytes);
+        for (var count = reader.VarInt(); count > 0; count--)
         {
+            var request = ReadRequest(ref reader);
             if (request.Id == id)
             {
                 return request.Answer;
@@ -49,18 +56,18 @@ internal sealed class RequestMemory
             }
         }
 
-        return id.IsDrawn && MayBeForgotten(id) ? new JobAnswer(ErrorCode.OutcomeUnknown) : null;
+        return id.IsDrawn && MayBeForgotten(id, ref reader) ? new JobAnswer(ErrorCode.OutcomeUnknown) : null;
     }
 
     /// <summary>Returns whether it holds the maximum number of requests with a client's key.</summary>
     public bool IsFull(MonoMs now, JobOptions options, int reserve)
     {
-        var (named, kept) = (0, 0);
-        for (var i = Requests.Length - 1; i >= 0; i--)
+        var (requests, named, kept) = (Requests, 0, 0);
+        for (var i = requests.Count - 1; i >= 0; i--)
         {
-            if (!Requests[i].Id.IsDrawn)
+            if (!requests[i].Id.IsDrawn)
             {
-                kept += IsKept(Requests[i], named++, now, options) ? 1 : 0;
+                kept += IsKept(requests[i], named++, now, options) ? 1 : 0;
             }
         }
 
@@ -69,19 +76,19 @@ internal sealed class RequestMemory
 
     /// <summary>Adds a request, and drops old ones.</summary>
     public RequestMemory With(RequestId id, MonoMs now, JobAnswer answer, JobOptions options) =>
-        this == Empty && id != RequestId.None
-            ? new RequestMemory([new RememberedRequest(id, now, answer)], [])
+        _bytes.IsEmpty && id != RequestId.None
+            ? Of([new RememberedRequest(id, now, answer)])
             : PruneAndAdd(id, now, answer, options);
 
     private RequestMemory PruneAndAdd(RequestId id, MonoMs now, JobAnswer answer, JobOptions options)
     {
-        var kept = new List<RememberedRequest>(Requests.Length + 1);
-        var marks = new List<ForgottenRequests>(Forgotten);
+        var (requests, marks) = Decode();
+        var kept = new List<RememberedRequest>(requests.Count + 1);
         marks.RemoveAll(mark => now - mark.Time > options.MarkAgeMs);
         var (named, drawn) = (0, 0);
-        for (var i = Requests.Length - 1; i >= 0; i--)
+        for (var i = requests.Count - 1; i >= 0; i--)
         {
-            var request = Requests[i];
+            var request = requests[i];
             var newer = request.Id.IsDrawn ? drawn++ : named++;
             if (IsKept(request, newer, now, options))
             {
@@ -100,70 +107,99 @@ internal sealed class RequestMemory
         }
 
         marks.RemoveRange(0, Math.Max(0, marks.Count - MarksMax));
-        return new RequestMemory([.. kept], [.. marks]);
+        return Encode(CollectionsMarshal.AsSpan(kept), CollectionsMarshal.AsSpan(marks));
     }
 
     /// <summary>Converts the memory for a vnode with another log clock. All requests count as new.</summary>
     public RequestMemory At(MonoMs now, JobOptions options)
     {
         var countMax = options.RequestsMax + JobOptions.CancelsReserve + options.DrawnMax;
-        var requests = new List<RememberedRequest>(Requests.Length);
-        for (var i = Math.Max(0, Requests.Length - countMax); i < Requests.Length; i++)
-        {
-            requests.Add(Requests[i] with { Time = now });
-        }
-
-        var forgotten = new List<ForgottenRequests>(Forgotten.Length);
-        foreach (var mark in Forgotten)
-        {
-            forgotten.Add(mark with { Time = now });
-        }
-
-        return requests.Count + forgotten.Count == 0 ? Empty : new RequestMemory([.. requests], [.. forgotten]);
+        var (requests, marks) = Decode();
+        requests.RemoveRange(0, Math.Max(0, requests.Count - countMax));
+        return Encode(
+            [.. requests.ConvertAll(request => request with { Time = now })],
+            [.. marks.ConvertAll(mark => mark with { Time = now })]);
     }
 
-    public void Write(ByteWriter writer)
+    public void Write(ByteWriter writer) => writer.Raw(Bytes);
+
+    /// <summary>Checks the stored form. The result is a slice of <paramref name="value"/>, which the reader reads.
+    /// </summary>
+    public static RequestMemory Read(ReadOnlyMemory<byte> value, ref ByteReader reader)
     {
-        writer.VarInt(Requests.Length);
-        foreach (var request in Requests)
+        var start = reader.Position;
+        var requestCount = reader.VarInt(StoredMax);
+        for (var i = 0; i < requestCount && !reader.Failed; i++)
+        {
+            ReadRequest(ref reader);
+        }
+
+        var markCount = reader.VarInt(MarksMax);
+        for (var i = 0; i < markCount && !reader.Failed; i++)
+        {
+            ReadMark(ref reader);
+        }
+
+        return requestCount + markCount == 0 || reader.Failed ? Empty : new(value[start..reader.Position]);
+    }
+
+    private static RememberedRequest ReadRequest(ref ByteReader reader) =>
+        new(new RequestId(reader.U128()), new MonoMs(reader.VarI64()), JobAnswer.ReadKept(ref reader));
+
+    private static ForgottenRequests ReadMark(ref ByteReader reader) =>
+        new(reader.U64(), reader.VarU64(), new MonoMs(reader.VarI64()));
+
+    private static RequestMemory Encode(ReadOnlySpan<RememberedRequest> requests, ReadOnlySpan<ForgottenRequests> marks)
+    {
+        if (requests.IsEmpty && marks.IsEmpty)
+        {
+            return Empty;
+        }
+
+        var writer = new ByteWriter(UsualRequestBytes * (requests.Length + marks.Length));
+        writer.VarInt(requests.Length);
+        foreach (ref readonly var request in requests)
         {
             writer.U128(request.Id.Value);
             writer.VarI64(request.Time.Value);
             request.Answer.WriteKept(writer);
         }
 
-        writer.VarInt(Forgotten.Length);
-        foreach (var mark in Forgotten)
+        writer.VarInt(marks.Length);
+        foreach (var mark in marks)
         {
             writer.U64(mark.Process);
             writer.VarU64(mark.Sequence);
             writer.VarI64(mark.Time.Value);
         }
+
+        return new RequestMemory(writer.WrittenMemory);
     }
 
-    public static RequestMemory Read(ref ByteReader reader)
+    private (List<RememberedRequest> Requests, List<ForgottenRequests> Marks) Decode()
     {
-        var requests = new RememberedRequest[reader.VarInt(StoredMax)];
-        for (var i = 0; i < requests.Length && !reader.Failed; i++)
+        var reader = new ByteReader(Bytes);
+        var requestCount = reader.VarInt();
+        var (requests, marks) = (new List<RememberedRequest>(requestCount), new List<ForgottenRequests>());
+        while (requests.Count < requestCount)
         {
-            requests[i] = new RememberedRequest(
-                new RequestId(reader.U128()), new MonoMs(reader.VarI64()), JobAnswer.ReadKept(ref reader));
+            requests.Add(ReadRequest(ref reader));
         }
 
-        var markCount = reader.VarInt(MarksMax);
-        var marks = markCount == 0 ? [] : new ForgottenRequests[markCount];
-        for (var i = 0; i < marks.Length && !reader.Failed; i++)
+        for (var count = reader.VarInt(); count > 0; count--)
         {
-            marks[i] = new ForgottenRequests(reader.U64(), reader.VarU64(), new MonoMs(reader.VarI64()));
+            marks.Add(ReadMark(ref reader));
         }
 
-        return requests.Length + marks.Length == 0 ? Empty : new RequestMemory(requests, marks);
+        return (requests, marks);
     }
 
-    private bool MayBeForgotten(RequestId id)
+    /// <summary>Searches the marks, at which <paramref name="reader"/> stands.</summary>
+    private static bool MayBeForgotten(RequestId id, ref ByteReader reader)
     {
-        foreach (var mark in Forgotten)
+        for (var count = reader.VarInt(); count > 0; count--)
         {
+            var mark = ReadMark(ref reader);
             if (mark.Process == id.Process)
             {
                 return id.Sequence <= mark.Sequence;

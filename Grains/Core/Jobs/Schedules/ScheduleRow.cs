@@ -122,15 +122,15 @@ public sealed record ScheduleRow
 
     internal NewestOccurrence? Newest { get; init; }
 
-    internal RequestMemory Requests { get; init; } = RequestMemory.Empty;
+    internal RequestMemory Requests { get; init; }
 
     /// <summary>Returns the part of an occurrence's id that follows the @.</summary>
     public string NameOf(Occurrence occurrence) => ZoneChanges == 0 || occurrence.Kind == OccurrenceKind.Utc
         ? occurrence.Name
         : occurrence.Name + "~z" + ZoneChanges.ToString(NumberFormatInfo.InvariantInfo);
 
-    /// <summary>Decodes a row; null if it is malformed or of a newer version. The meta is a slice of the value.
-    /// </summary>
+    /// <summary>Decodes a row; null if it is malformed or of a newer version. The meta and the requests are slices
+    /// of the value.</summary>
     public static ScheduleRow? Decode(ReadOnlyMemory<byte> value)
     {
         var reader = new ByteReader(value.Span);
@@ -170,7 +170,7 @@ public sealed record ScheduleRow
                     TimetableCursor.Read(ref reader),
                     FilledRange.Read(ref reader))
                 : null,
-            Requests = RequestMemory.Read(ref reader),
+            Requests = RequestMemory.Read(value, ref reader),
         };
         return reader.AtEnd ? row : null;
     }
