@@ -14,6 +14,9 @@ internal static class RequestIds
     private static readonly ulong Process = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
     private static ulong _sequence;
 
+    [ThreadStatic]
+    private static ByteWriter? _writer;
+
     /// <summary>Returns the required version: -1 if the target must not exist, null for any version.</summary>
     public static CommandNumber? IfMatchOf(RequestOptions? options) => options switch
     {
@@ -35,24 +38,38 @@ internal static class RequestIds
             return RequestId.Drawn(Process, Interlocked.Increment(ref _sequence));
         }
 
-        var writer = new ByteWriter();
+        var writer = ClearedWriter();
         writer.U64(content);
         writer.VarI64(options.VersionsHash ?? IfMatchOf(options)?.Value ?? long.MinValue);
-        return RequestId.Of(
-            BinaryPrimitives.ReadUInt64LittleEndian(HashOf(key, item, names)), XxHash64.HashToUInt64(writer.Written));
+        var contentHash = XxHash64.HashToUInt64(writer.Written);
+        return RequestId.Of(BinaryPrimitives.ReadUInt64LittleEndian(HashOf(key, item, names)), contentHash);
     }
 
     /// <summary>Hashes a key and its target to 128 bits. All nodes and versions must get the same result.</summary>
     public static byte[] HashOf(string key, int item, params ReadOnlySpan<string> names)
     {
-        var writer = new ByteWriter();
-        writer.Bytes(Encoding.UTF8.GetBytes(key));
+        var writer = ClearedWriter();
+        Write(writer, key);
         foreach (var name in names)
         {
-            writer.Bytes(Encoding.UTF8.GetBytes(name));
+            Write(writer, name);
         }
 
         writer.VarInt(item);
         return XxHash128.Hash(writer.Written);
+    }
+
+    private static ByteWriter ClearedWriter()
+    {
+        _writer ??= new ByteWriter();
+        _writer.Clear();
+        return _writer;
+    }
+
+    private static void Write(ByteWriter writer, string text)
+    {
+        var byteCount = Encoding.UTF8.GetByteCount(text);
+        writer.VarInt(byteCount);
+        Encoding.UTF8.GetBytes(text, writer.Reserve(byteCount));
     }
 }
