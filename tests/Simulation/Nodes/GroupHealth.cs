@@ -111,15 +111,23 @@ public sealed class GroupHealth : IEventTarget
     private void Look(GroupId group)
     {
         // New members count as soon as a change is begun, and the change may need one that cannot be reached.
-        var replicas = _nodes.Select(node => node.Core?.Engine.Find(group)).OfType<RaftCore>().ToList();
-        var newest = replicas.MaxBy(static raft => raft.ConfigurationIndex);
-        var isCommitted = newest is not null && replicas.Exists(raft => raft.CommitIndex >= newest.ConfigurationIndex);
-        var configuration = isCommitted ? newest!.Configuration : null;
+        var (newest, leader, committed) = (default(RaftCore), default(RaftCore), default(LogIndex));
+        for (var i = 0; i < _nodes.Count; i++)
+        {
+            if (_nodes[i].Core?.Engine.Find(group) is { } raft)
+            {
+                newest = newest is null || raft.ConfigurationIndex > newest.ConfigurationIndex ? raft : newest;
+                leader ??= raft.Role == RaftRole.Leader ? raft : null;
+                committed = raft.CommitIndex > committed ? raft.CommitIndex : committed;
+            }
+        }
+
+        var configuration = newest is not null && committed >= newest.ConfigurationIndex ? newest.Configuration : null;
         var isSame = configuration is not null && _majorities.TryGetValue(group, out var majority)
             && IsHealthy(majority, group, configuration);
         if (isSame)
         {
-            ExcuseSnapshots(group, replicas);
+            ExcuseSnapshots(group, leader);
             return;
         }
 
@@ -131,13 +139,17 @@ public sealed class GroupHealth : IEventTarget
     }
 
     /// <summary>A voter that needs a snapshot can acknowledge nothing while its slow disk writes snapshots.</summary>
-    private void ExcuseSnapshots(GroupId group, List<RaftCore> replicas)
+    private void ExcuseSnapshots(GroupId group, RaftCore? leader)
     {
-        if (replicas.Find(static raft => raft.Role == RaftRole.Leader) is { } leader
-            && _majorities[group].Nodes.Select(life => _nodes[life.Node - 1]).Any(node =>
-                node.WritesSnapshotSlowly && node.Core!.Engine.Find(group)!.Log.LastIndex < leader.Log.SnapshotIndex))
+        foreach (var (number, _) in _majorities[group].Nodes)
         {
-            _snapshotWaits.Add((group, _run.World.NowUs));
+            var node = _nodes[number - 1];
+            if (leader is not null && node.WritesSnapshotSlowly
+                && node.Core!.Engine.Find(group)!.Log.LastIndex < leader.Log.SnapshotIndex)
+            {
+                _snapshotWaits.Add((group, _run.World.NowUs));
+                return;
+            }
         }
     }
 
@@ -148,10 +160,20 @@ public sealed class GroupHealth : IEventTarget
         return _run.World.NowUs - sinceUs - Math.Min(waitCount * EveryUs, ExcusedUsMax);
     }
 
-    private bool IsHealthy(Majority majority, GroupId group, Configuration configuration) =>
-        majority.Nodes.Count > configuration.VoterCount / 2 && majority.Nodes.All(life =>
-            LifeOf(life.Node) == life.Life && IsHealthy(life.Node, group, configuration)
-            && majority.Nodes.All(other => IsLinked(life.Node, other.Node)));
+    private bool IsHealthy(Majority majority, GroupId group, Configuration configuration)
+    {
+        var isHealthy = majority.Nodes.Count > configuration.VoterCount / 2;
+        foreach (var (node, life) in majority.Nodes)
+        {
+            isHealthy = isHealthy && LifeOf(node) == life && IsHealthy(node, group, configuration);
+            foreach (var (other, _) in majority.Nodes)
+            {
+                isHealthy = isHealthy && (other <= node || IsLinked(node, other));
+            }
+        }
+
+        return isHealthy;
+    }
 
     private bool IsHealthy(int node, GroupId group, Configuration configuration) =>
         _nodes[node - 1].IsHealthy && IsLinked(node, NodeSetup.FirstClient)
@@ -183,5 +205,5 @@ public sealed class GroupHealth : IEventTarget
     private bool IsLinked(int left, int right) => left == right
         || (_run.Network.IsSound(left, right) && _run.Network.IsSound(right, left));
 
-    private sealed record Majority(IReadOnlyList<(int Node, int Life)> Nodes, long SinceUs);
+    private sealed record Majority(List<(int Node, int Life)> Nodes, long SinceUs);
 }

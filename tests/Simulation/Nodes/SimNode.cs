@@ -32,6 +32,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     private readonly Dictionary<GroupId, ReplicaWatch> _watches = [];
     private readonly Dictionary<ReplicaId, ReplicaWatch> _endedWatches = [];
     private readonly Action _turnAll;
+    private readonly Func<GroupId, AppendedRecords?> _appendedOf;
     private NodeLoop? _loop;
     private NodeCore? _core;
     private int _incarnation;
@@ -43,6 +44,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         _plan = plan;
         _observer = observer;
         _turnAll = () => TurnAll(_loop!);
+        _appendedOf = group => AppendedOf(_core!, group);
         Meter = new TurnMeter(run.World.Violate);
     }
 
@@ -276,7 +278,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     {
         foreach (var batch in engine.Logs)
         {
-            ObserveSealed(core, batch.Number);
+            _observer.Raft.BatchSealed(Id, batch.Number, _appendedOf);
         }
 
         foreach (var group in engine.Touched)
@@ -295,9 +297,6 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             }
         }
     }
-
-    private void ObserveSealed(NodeCore core, long batch) =>
-        _observer.Raft.BatchSealed(Id, batch, group => AppendedOf(core, group));
 
     private static bool HasChange(in RaftMessage message)
     {

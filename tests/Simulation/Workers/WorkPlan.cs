@@ -1,5 +1,6 @@
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Simulation.Checkers.Search;
 
 namespace TimeMachine.Simulation.Workers;
 
@@ -40,7 +41,7 @@ public static class WorkPlan
         [RouteOf("again", DeliveryMode.AtLeastOnce), RouteOf("once", DeliveryMode.AtMostOnce)];
 
     /// <summary>Returns whether a job belongs to a pull route.</summary>
-    public static bool Has(JobKey key) => !key.IsEmpty && key.Database == Database;
+    public static bool Has(JobKey key) => JobOracle.IsOf(key, Database);
 
     private static Route RouteOf(string id, DeliveryMode mode) => new()
     {

@@ -83,7 +83,7 @@ public sealed partial class RaftChecker
     public void BatchSealed(NodeId node, long batch, Func<GroupId, AppendedRecords?>? appendedOf = null)
     {
         var writes = WritesOf(node);
-        var (written, open) = (new List<PendingWrite>(), new List<PendingWrite>());
+        var (written, open) = (new List<PendingWrite>(writes.Open.Count), writes.Spare);
         foreach (var write in writes.Open)
         {
             var appended = appendedOf?.Invoke(write.Replica.Group);
@@ -107,7 +107,8 @@ public sealed partial class RaftChecker
         }
 
         writes.Sealed.Enqueue((batch, written));
-        writes.Open = open;
+        writes.Open.Clear();
+        (writes.Open, writes.Spare) = (open, writes.Open);
     }
 
     /// <summary>
@@ -344,6 +345,8 @@ public sealed partial class RaftChecker
     private sealed class NodeWrites
     {
         public List<PendingWrite> Open { get; set; } = [];
+
+        public List<PendingWrite> Spare { get; set; } = [];
 
         public Queue<(long Batch, List<PendingWrite> Writes)> Sealed { get; } = new();
     }

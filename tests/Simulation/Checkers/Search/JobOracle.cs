@@ -14,10 +14,14 @@ public static class JobOracle
         && job.Due >= filter.Due.From && job.Due < filter.Due.To
         && (filter.Finished == TimeWindow.Always
             || (IsFinished(job) && job.EndedAt >= filter.Finished.From && job.EndedAt < filter.Finished.To))
-        && job.Key.Database == filter.Database
+        && IsOf(job.Key, filter.Database)
         && (filter.Collection.Length == 0 || job.Key.Collection == filter.Collection)
         && (filter.IdPrefix.Length == 0 || job.Key.Id.StartsWith(filter.IdPrefix, StringComparison.Ordinal))
         && (filter.Tags.IsEmpty || filter.Tags.ToPairs().TrueForAll(job.Content.Tags.ToPairs().Contains));
+
+    /// <summary>Returns whether a key belongs to a database. The names in a simulation are ASCII.</summary>
+    public static bool IsOf(JobKey key, string database) => key.Bytes.Length > database.Length
+        && key.Bytes[database.Length] == 0 && System.Text.Ascii.Equals(key.Bytes[..database.Length], database);
 
     /// <summary>Sorts unfinished jobs by due time, followed by finished jobs with the newest first.</summary>
     public static IEnumerable<JobView> InOrder(IEnumerable<JobView> jobs) => jobs

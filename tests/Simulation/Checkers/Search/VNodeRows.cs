@@ -19,6 +19,7 @@ public sealed class VNodeRows
     private readonly ApplyOutput _output = new();
     private readonly Dictionary<JobKey, JobView> _jobs = [];
     private readonly List<(LogIndex Index, JobKey Key)> _changes = [];
+    private readonly HashSet<JobKey> _read = [];
 
     /// <summary>Makes the rows of a vnode whose log is empty.</summary>
     public VNodeRows(GroupId group) => (Group, Machine) = (group, JobStateMachine.Load(_store, Options));
@@ -45,6 +46,7 @@ public sealed class VNodeRows
         var floors = Machine.PurgeFilter;
         _output.Clear();
         LastChanges.Clear();
+        _read.Clear();
         Machine.Apply(
             Machine.Applied + 1, term, payload.IsEmpty ? EntryKind.Empty : EntryKind.Commands, payload, _output);
         foreach (var command in commands)
@@ -108,7 +110,12 @@ public sealed class VNodeRows
 
     private void Read(JobKey key)
     {
-        var (old, job) = (_jobs.GetValueOrDefault(key), key.IsEmpty || WorkPlan.Has(key) ? null : Machine.Get(key));
+        if (key.IsEmpty || WorkPlan.Has(key) || !_read.Add(key))
+        {
+            return;
+        }
+
+        var (old, job) = (_jobs.GetValueOrDefault(key), Machine.Get(key));
         if (JobOracle.IsSame(old, job))
         {
             return;
