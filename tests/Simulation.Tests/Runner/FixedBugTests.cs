@@ -41,6 +41,8 @@ public sealed class FixedBugTests
         (1300114, "an idle node repeats a failed note of its log's epoch"),
         (1300232, "a leaving node is retired only if the leader of the system group has reported"),
         (1600747, "a write that began during a slow snapshot keeps its allowance after the group has answered"),
+        (1700016, "the first job of a run has a meta"),
+        (1700822, "a job that is stored after its time is not late for its worker"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>

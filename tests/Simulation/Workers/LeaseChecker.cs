@@ -30,7 +30,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         switch (command)
         {
             case CreateJob create when answer.IsNew:
-                _jobs.TryAdd(command.Key, new JobRecord(create));
+                _jobs.TryAdd(command.Key, new JobRecord(create, NowUs));
                 break;
             case CancelJob when answer.State == JobState.Cancelled:
                 _jobs[command.Key].State = JobState.Cancelled;
@@ -174,7 +174,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         Require(mostUs >= -options.ClockErrorUs, "early", $"{lease} is handed out {-mostUs / 1_000} ms early");
         if (job is { Work: Work.Punctual, Handed.Count: 1 })
         {
-            var leastUs = lateUs + (options.CommonClock?.RangeUs(NowUs).LeastUs ?? 0);
+            // A create that needed a second try may be stored after its job's time.
+            var leastUs = Math.Min(lateUs + (options.CommonClock?.RangeUs(NowUs).LeastUs ?? 0), NowUs - job.StoredUs);
             Require(leastUs <= PunctualUs, "lease-late", $"{lease} reaches an idle worker after {leastUs / 1_000} ms");
         }
     }
@@ -190,9 +191,11 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         }
     }
 
-    private sealed class JobRecord(CreateJob create)
+    private sealed class JobRecord(CreateJob create, long storedUs)
     {
         public CreateJob Create => create;
+
+        public long StoredUs => storedUs;
 
         public Work Work { get; } = (Work)create.Content.Meta.Span[0];
 

@@ -97,7 +97,8 @@ public sealed class JobDraws(ulong seed, WorkloadOptions options)
             DelayMs = isDelay ? afterMs : null,
             Route = route,
             Mode = _draws.Chance(8, 10) ? (byte)0 : (byte)_draws.Between(1, 2),
-            Tag = _draws.Chance(1, 20) ? _tag : ++_tag,
+            // Tag 0 would give an empty meta, which a node refuses before it reaches a vnode.
+            Tag = _draws.Chance(1, 20) && _tag > 0 ? _tag : ++_tag,
             Tags = options.MayTag() ? QueryDraws.TagsOf(_draws.Next()) : default,
             ExpireAfterMs = _draws.Chance(1, 8) ? _draws.Between(50, 20_000) : 0,
             IfMatch = kind == JobActionKind.Upsert ? Precondition(id) : default,
