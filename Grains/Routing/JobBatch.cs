@@ -15,7 +15,8 @@ internal sealed class JobBatch
     /// <summary>A key's own hash has no secret seed, so a client could choose ids that all collide.</summary>
     private static readonly EqualityComparer<JobKey> SeededKeys = EqualityComparer<JobKey>.Create(
         static (left, right) => left == right,
-        static key => HashCode.Combine(string.GetHashCode(MemoryMarshal.Cast<byte, char>(key.Bytes)), key.Bytes[^1]));
+        static key => HashCode.Combine(
+            string.GetHashCode(MemoryMarshal.Cast<byte, char>(key.Bytes)), key.IsEmpty ? 0 : key.Bytes[^1]));
 
     private readonly HashSet<VNodeId> _away = [];
     private readonly JobAnswer[] _answers;

@@ -22,6 +22,7 @@ public sealed partial class MultiRaft
         }
     }
 
+    // A method of its own, because its closure would otherwise be allocated for every Ready.
     private void DropWaitingRead(GroupSlot slot, ReplicaId peer) =>
         _waitingReads.RemoveAll(waiting => waiting.Slot == slot && waiting.Read.Peer == peer);
 

@@ -159,11 +159,7 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void Merge(PurgeFilter floors = default, long jobBytes = long.MaxValue)
     {
-        for (var frozen = _frozen; _passedCount < frozen.Length; _passedCount++)
-        {
-            Pass(frozen[_passedCount]);
-        }
-
+        PassFrozen();
         try
         {
             _levels.Merge(floors, jobBytes);
@@ -198,19 +194,23 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <summary>Closes the files. Rows that were not merged are only in the Raft log.</summary>
     public void Dispose() => _tree.Dispose();
 
-    /// <remarks>ZoneTree's mutable segment dates from the last merge, so the collector has promoted it. Even as garbage,
-    /// it would keep all its rows alive until a full collection, and each pause would copy them. So it gets only the
+    /// <summary>Passes the frozen memtables to ZoneTree, as read-only segments.</summary>
+    /// <remarks>ZoneTree's mutable segment dates from the last merge, so the collector has promoted it. Even as
+    /// garbage, it would keep its leaves alive until a full collection, and pauses would copy them. So it gets only the
     /// first row, and a new segment gets the rest.</remarks>
-    private void Pass(Memtable memtable)
+    private void PassFrozen()
     {
-        var isFirst = true;
-        foreach (var (key, stored) in memtable.Read(KeyRange.All))
+        var isFirstRow = true;
+        for (var frozen = _frozen; _passedCount < frozen.Length; _passedCount++)
         {
-            _tree.Upsert(in key, in stored);
-            if (isFirst)
+            foreach (var (key, stored) in frozen[_passedCount].Read(KeyRange.All))
             {
-                _tree.Maintenance.MoveMutableSegmentForward();
-                isFirst = false;
+                _tree.Upsert(in key, in stored);
+                if (isFirstRow)
+                {
+                    _tree.Maintenance.MoveMutableSegmentForward();
+                    isFirstRow = false;
+                }
             }
         }
 

@@ -66,7 +66,7 @@ public sealed class ChangeHistory(ChangeMemory memory, LogIndex applied)
             return open;
         }
 
-        // A busy replica fills many chunks. Unless they are pinned, two collections copy each while all threads wait.
+        // A busy replica fills many chunks. Pinning prevents the collector from copying them while all threads wait.
         var bytes = Math.Max(ChangeChunk.UsualBytes, ChangeChunk.BytesOf(change));
         var chunk = new ChangeChunk(this, now, GC.AllocateArray<byte>(bytes, pinned: open is not null));
         _chunks.AddLast(chunk);

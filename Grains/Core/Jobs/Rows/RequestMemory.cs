@@ -62,6 +62,11 @@ internal readonly record struct RequestMemory
     /// <summary>Returns whether it holds the maximum number of requests with a client's key.</summary>
     public bool IsFull(MonoMs now, JobOptions options, int reserve)
     {
+        if (new ByteReader(Bytes).VarInt() < options.RequestsMax + reserve)
+        {
+            return false;
+        }
+
         var (requests, named, kept) = (Requests, 0, 0);
         for (var i = requests.Count - 1; i >= 0; i--)
         {
@@ -123,8 +128,8 @@ internal readonly record struct RequestMemory
 
     public void Write(ByteWriter writer) => writer.Raw(Bytes);
 
-    /// <summary>Checks the stored form. The result is a slice of <paramref name="value"/>, which the reader reads.
-    /// </summary>
+    /// <summary>Checks the stored form. <paramref name="value"/> must be the reader's bytes, and the result is a slice
+    /// of them.</summary>
     public static RequestMemory Read(ReadOnlyMemory<byte> value, ref ByteReader reader)
     {
         var start = reader.Position;
@@ -194,7 +199,7 @@ internal readonly record struct RequestMemory
         return (requests, marks);
     }
 
-    /// <summary>Searches the marks, at which <paramref name="reader"/> stands.</summary>
+    /// <summary>Searches the marks. <paramref name="reader"/> must be just past the requests.</summary>
     private static bool MayBeForgotten(RequestId id, ref ByteReader reader)
     {
         for (var count = reader.VarInt(); count > 0; count--)

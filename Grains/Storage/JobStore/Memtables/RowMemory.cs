@@ -48,8 +48,9 @@ internal sealed class RowMemory
 
     private int AddBlock(int bytes)
     {
-        // A block lives until the next checkpoint. Unless it is pinned, two collections copy it while all threads wait.
-        _blocks.Add(GC.AllocateUninitializedArray<byte>(bytes, pinned: true));
+        // A block lives until the next checkpoint. Pinning prevents the collector from copying it twice, while all
+        // threads wait. The pinned heap is never compacted, so it gets only blocks of one size.
+        _blocks.Add(GC.AllocateUninitializedArray<byte>(bytes, pinned: bytes == BlockBytes));
         return _blocks.Count - 1;
     }
 

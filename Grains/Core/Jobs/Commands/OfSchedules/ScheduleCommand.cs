@@ -92,7 +92,7 @@ public abstract record ScheduleCommand : KeyedCommand
     }
 
     /// <summary>Copies the meta. It can be a slice of the entry, whose memory is reused before the answer is read.
-    /// </summary>
+    /// The requests need no copy, because they are stored bytes or newly encoded.</summary>
     private ScheduleView? ViewOf(ScheduleRow? row)
     {
         if (row is null)
