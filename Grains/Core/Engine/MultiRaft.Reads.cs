@@ -14,17 +14,13 @@ public sealed partial class MultiRaft
     {
         foreach (var read in _ready.EntryReads)
         {
-            DropWaitingRead(slot, read.Peer);
+            _waitingReads.RemoveAll(waiting => waiting.Slot == slot && waiting.Read.Peer == read.Peer);
             if (!TryRequestRead(slot.Core, read, output))
             {
                 _waitingReads.Add((slot, read));
             }
         }
     }
-
-    // A method of its own, because its closure would otherwise be allocated for every Ready.
-    private void DropWaitingRead(GroupSlot slot, ReplicaId peer) =>
-        _waitingReads.RemoveAll(waiting => waiting.Slot == slot && waiting.Read.Peer == peer);
 
     /// <summary>Retries waiting reads after a sync, which gives rewritten entries their new locations.</summary>
     private void RequestWaitingReads(EngineOutput output)
