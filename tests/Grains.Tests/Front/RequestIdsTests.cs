@@ -5,7 +5,7 @@ namespace TimeMachine.Grains.Tests.Front;
 
 public sealed class RequestIdsTests
 {
-    /// <summary>Rows store these hashes, so a repeat is recognized after an upgrade only if they stay.</summary>
+    /// <summary>Rows store these hashes, so a changed hash would hide a repeat after an upgrade.</summary>
     [Theory]
     [InlineData("order-1", 1, 0, "275f242d9036ea06e1c0749346faa46f")]
     [InlineData("größe-€", 1, 300, "f32e58dfed049c26930142dc959b4035")]

@@ -26,8 +26,8 @@ public sealed class GroupHealth : IEventTarget
     private readonly Dictionary<GroupId, Majority> _majorities = [];
     private readonly Dictionary<GroupId, (long SinceUs, long LastUs)> _unanswered = [];
 
-    /// <summary>The checks at which a group waited for a snapshot. They outlast the group's next answer, because a
-    /// write from that time may still be open.</summary>
+    /// <summary>Records when each group was waiting for a snapshot. The records stay after the group answers, because
+    /// a write from that time may still be open.</summary>
     private readonly List<(GroupId Group, long AtUs)> _snapshotWaits = [];
 
     /// <summary>Creates the checker and schedules its first check.</summary>
@@ -153,7 +153,7 @@ public sealed class GroupHealth : IEventTarget
         }
     }
 
-    /// <summary>Returns the time since a moment, less the time that the group has waited for snapshots.</summary>
+    /// <summary>Returns the time that has passed, minus the time that the group has waited for snapshots.</summary>
     private long UnexcusedUs(GroupId group, long sinceUs)
     {
         var waitCount = _snapshotWaits.Count(wait => wait.Group == group && wait.AtUs > sinceUs);

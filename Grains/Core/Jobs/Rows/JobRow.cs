@@ -154,8 +154,8 @@ internal sealed record JobRow
         }
     }
 
-    /// <summary>Decodes a row; null if it is malformed or of a newer version. The meta and the requests are slices
-    /// of the value.</summary>
+    /// <summary>Decodes a row, or returns null if it is malformed or has a newer version. The meta and the requests
+    /// are slices of the value.</summary>
     public static JobRow? Decode(ReadOnlyMemory<byte> value)
     {
         var reader = new ByteReader(value.Span);

@@ -22,7 +22,7 @@ internal readonly record struct RequestMemory
 
     private const int UsualRequestBytes = 48;
 
-    /// <summary>The stored form; empty if nothing is remembered. Most commands only copy it to the next row.</summary>
+    /// <summary>Holds the stored form, which most commands only copy. It is empty if there are no requests.</summary>
     private readonly ReadOnlyMemory<byte> _bytes;
 
     private RequestMemory(ReadOnlyMemory<byte> bytes) => _bytes = bytes;

@@ -129,8 +129,8 @@ public sealed record ScheduleRow
         ? occurrence.Name
         : occurrence.Name + "~z" + ZoneChanges.ToString(NumberFormatInfo.InvariantInfo);
 
-    /// <summary>Decodes a row; null if it is malformed or of a newer version. The meta and the requests are slices
-    /// of the value.</summary>
+    /// <summary>Decodes a row, or returns null if it is malformed or has a newer version. The meta and the requests
+    /// are slices of the value.</summary>
     public static ScheduleRow? Decode(ReadOnlyMemory<byte> value)
     {
         var reader = new ByteReader(value.Span);

@@ -6,7 +6,7 @@ namespace TimeMachine.Storage.JobStore;
 /// so the garbage collector does not track them individually.</summary>
 internal sealed class RowMemory
 {
-    /// <summary>Small, because each replica has two blocks that are partly empty.</summary>
+    /// <summary>Blocks are small, because each replica has two that are partly empty.</summary>
     private const int BlockBytes = 32 * 1024;
 
     /// <summary>Larger rows get a separate block, because they would waste the rest of a shared one.</summary>
@@ -49,7 +49,7 @@ internal sealed class RowMemory
     private int AddBlock(int bytes)
     {
         // A block lives until the next checkpoint. Pinning prevents the collector from copying it twice, while all
-        // threads wait. The pinned heap is never compacted, so it gets only blocks of one size.
+        // threads wait. The pinned heap is never compacted, so only blocks of the usual size are pinned.
         _blocks.Add(GC.AllocateUninitializedArray<byte>(bytes, pinned: bytes == BlockBytes));
         return _blocks.Count - 1;
     }
