@@ -57,7 +57,6 @@ internal sealed class HealthSurvey(
     /// <summary>Returns the problems that the reports do not show. The message is empty if all is well.</summary>
     private HealthProblem[] WarningsOf(ClusterPlan plan) =>
     [
-        new("zones", PlanChange.ZoneWarningOf(plan)),
         new("sql", sql.Warning),
         new("first_start", PlanChange.FirstStartWaitOf(plan, options.Node, local.Level) is { Length: > 0 } wait
             ? $"No job is accepted, because {wait}."

@@ -80,6 +80,36 @@ public sealed class ClusterHealthTests
     }
 
     [Fact]
+    public void Too_few_zones_are_one_problem()
+    {
+        _cluster.NameZones("aab");
+
+        Assert.StartsWith("The nodes are in 2 zone(s)", Assert.Single(Health.Problems).Message);
+    }
+
+    [Theory]
+    [InlineData(0, "124", "")]
+    [InlineData(0, "12345", "")]
+    [InlineData(0, "234", "the system group")]
+    [InlineData(4, "234", "1 vnodes")]
+    [InlineData(4, "1234", "1 vnodes")]
+    public void A_group_with_half_of_its_voters_in_one_zone_is_yellow(int group, string voters, string exposed)
+    {
+        _cluster = new(5);
+        _cluster.NameZones("abbcc");
+        foreach (var each in ReportedCluster.Groups)
+        {
+            for (var node = 1; node <= 5; node++)
+            {
+                _cluster.Add(each, node, isVoter: (each.Value == group ? voters : "135").Contains($"{node}"));
+            }
+        }
+
+        var warning = $"Until replicas have moved, the loss of one zone may stop {exposed}.";
+        Assert.Equal(exposed.Length == 0 ? [] : [warning], Health.Problems.Select(problem => problem.Message));
+    }
+
+    [Fact]
     public void The_worst_problem_decides()
     {
         var health = Health.With([new("mild", "Mild."), new("grave", "Grave.", HealthStatus.Red)]);

@@ -46,6 +46,12 @@ internal sealed class ReportedCluster
 
     public void Replan(int nodeCount) => Plan = PlanOf(nodeCount, Plan.ReplicaTarget, Plan.Target);
 
+    /// <summary>Gives each node the zone of its letter. No replica moves.</summary>
+    public void NameZones(string letters) => Plan = Plan with
+    {
+        Nodes = [.. Plan.Nodes.Select(node => node with { Zone = $"{letters[node.Node.Value - 1]}" })],
+    };
+
     public void ReplaceDisk(int node) => _tags[node] = TagOf(node) + 100;
 
     /// <summary>Gives a node a member, in place of the one that it had.</summary>

@@ -4,7 +4,6 @@ namespace TimeMachine.Simulation.Mutants;
 internal static class RoutineMutants
 {
     private const string Stuck = "routine-stuck";
-    private const string ZoneMajority = "zone-majority";
     private const string TooFewCopies = "too-few-copies";
 
     public static IReadOnlyList<Mutant> All { get; } =
@@ -16,11 +15,16 @@ internal static class RoutineMutants
         new("returned-node-never-admitted", "Cluster/Keeper.cs",
             "!(admitted.IsActive(node.Node) && admitted.KnowsDiskOf(report))", "!admitted.KnowsDiskOf(report)"),
         new("vnodes-placed-without-zones", "ReplicaPlacement.cs",
-            "return share < _shareMax;", "return share <= _shareMax;") { Rule = ZoneMajority },
+            "return share < _shareMax;", "return share <= _shareMax;") { Rule = Stuck },
         new("system-voters-chosen-without-zones", "TargetNodes.cs",
             "VoterCountOf(nodes, view.Zones, votersMax)", "VoterCountOf(nodes, NodeZones.None, votersMax)")
         {
-            Rule = ZoneMajority,
+            Rule = Stuck,
+        },
+        new("health-judges-only-the-planned-zones", "ClusterHealth.cs", "(voters.Count - 1) / 2", "voters.Count")
+        {
+            Also = ("ReplicaPlacement.cs", "return share < _shareMax;", "return share <= _shareMax;"),
+            Rule = "zone-majority",
         },
         new("first-start-ends-with-the-first-node", "FirstStart.cs",
             "planned.Count >= plan.ExpectedNodes && ", "") { Rule = TooFewCopies },

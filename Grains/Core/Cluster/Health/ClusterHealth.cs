@@ -46,7 +46,8 @@ public sealed record ClusterHealth
             NodeCount = nodes.Count,
         };
         var full = nodes.Where(node => reports.Of(node.Node) is { IsStorageFull: true });
-        return health.With(health.FindProblems(plan, [.. full.Select(static node => node.Name)]));
+        var problems = health.FindProblems(plan, [.. full.Select(static node => node.Name)]);
+        return health.With(problems.Concat(FindZoneProblem(plan, copies.Groups.Select(LeaderOf))));
 
         bool IsUnderReplicated(GroupId group) => LeaderOf(group)?.Members.Count(copies.IsCopy) < copies.WantedOf(group);
 
@@ -57,6 +58,26 @@ public sealed record ClusterHealth
     /// <summary>Adds problems that the reports do not show.</summary>
     public ClusterHealth With(IEnumerable<HealthProblem> problems) =>
         this with { Problems = [.. Problems.Concat(problems).OrderByDescending(static problem => problem.Status)] };
+
+    /// <summary>Judges the plan, and then the present voters. They differ while replicas move, such as after a zone has
+    /// returned.</summary>
+    private static HealthProblem[] FindZoneProblem(KeeperPlan plan, IEnumerable<ReplicaReport?> leaders)
+    {
+        var zones = plan.ReadZones();
+        NodeId[] nodes = [.. plan.Nodes.Where(static node => node.IsIn).Select(static node => node.Node)];
+        var warning = zones.WarningFor(nodes, plan.Target.Replicas);
+        if (warning.Length == 0 && leaders.Where(DependsOnOneZone).ToList() is { Count: > 0 } exposed)
+        {
+            warning = "Until replicas have moved, the loss of one zone may stop "
+                + $"{StopCheck.NameOf(exposed.ConvertAll(static leader => leader!.Group))}.";
+        }
+
+        return warning.Length == 0 ? [] : [new("zones", warning)];
+
+        bool DependsOnOneZone(ReplicaReport? leader) =>
+            leader?.Members.Where(static member => member.IsVoter).Select(static member => member.Node).ToList()
+                is { } voters && zones.HasLarger(voters, (voters.Count - 1) / 2);
+    }
 
     private IEnumerable<HealthProblem> FindProblems(KeeperPlan plan, List<string> full)
     {

@@ -66,7 +66,8 @@ public sealed record StopCheck
             member.Node != node && !leaving.Contains(member.Node) && copies.IsCopy(member);
     }
 
-    private static string NameOf(List<GroupId> groups) =>
+    /// <summary>Names some groups, which must be in ascending order.</summary>
+    internal static string NameOf(List<GroupId> groups) =>
         !groups[0].IsSystem ? $"{groups.Count} vnodes"
         : groups.Count == 1 ? "the system group"
         : $"{groups.Count - 1} vnodes and the system group";

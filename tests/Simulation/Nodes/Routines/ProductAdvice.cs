@@ -46,6 +46,10 @@ internal sealed class ProductAdvice(ClusterPlan plan, IReadOnlyList<SimNode> nod
     public bool HasAllCopies() =>
         ClusterHealth.Of(plan.ForKeeper, Collect()) is { Leaderless.Count: 0, UnderReplicated.Count: 0 };
 
+    /// <summary>Returns whether the health gives no reason to fear the loss of a zone.</summary>
+    public bool SurvivesAnyZone() => ClusterHealth.Of(plan.ForKeeper, Collect()) is { Leaderless.Count: 0 } health
+        && health.Problems.All(static problem => problem.Code != "zones");
+
     private bool MayStop(SimNode node, ClusterReports reports) =>
         StopCheck.Of(new NodeId(node.Host.Address), plan.ForKeeper, reports, new HashSet<NodeId>()).MayStop;
 

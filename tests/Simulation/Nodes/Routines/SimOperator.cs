@@ -97,9 +97,11 @@ internal sealed class SimOperator : IEventTarget
     private IEnumerable<Wait> Settle()
     {
         yield return Pause(_draws.Between(20_000, 60_000));
-        yield return new("a healthy cluster", () => _plan.Nodes.All(node => _product.IsReady(_nodes[node.Value - 1]))
-            && _checker.IsAsPlanned() && _plan.Nodes.All(node => _driver.CanLoseDisk(node.Value)));
+        yield return new("a healthy cluster", IsHealthy);
     }
+
+    private bool IsHealthy() => _plan.Nodes.All(node => _product.IsReady(_nodes[node.Value - 1]))
+        && _checker.IsAsPlanned() && _plan.Nodes.All(node => _driver.CanLoseDisk(node.Value));
 
     /// <summary>The nemesis starts each node again. The next one is asked for at once.</summary>
     private IEnumerable<Wait> RestartAll()
@@ -181,6 +183,7 @@ internal sealed class SimOperator : IEventTarget
 
     private IEnumerable<Wait> LoseZone()
     {
+        yield return new("the end of the warning about zones", () => IsHealthy() && _product.SurvivesAnyZone());
         var zones = _nodes.GroupBy(node => _run.Swarm.Zones[node.Host.Address - 1])
             .Select(static zone => zone.ToArray()).ToList();
         zones.ForEach(zone => _checker.CheckLoss("zone-majority", zone));
