@@ -9,19 +9,14 @@ public sealed class CheckpointPaceTests
     private const int StepMs = 10;
     private static readonly CheckpointOptions Options = new();
 
-    [Fact]
-    public void Quick_checkpoints_begin_early_and_take_a_twentieth_of_the_time()
+    [Theory]
+    [InlineData(20)]
+    [InlineData(1_000)]
+    public void Checkpoints_begin_early_and_are_spread_until_the_age_limit(int takesMs)
     {
-        var starts = StartsOf(takesMs: 20);
+        var starts = StartsOf(takesMs);
 
-        Assert.Equal(Enumerable.Range(0, ReplicaCount).Select(static i => 45_000L + (i * 400)), starts);
-    }
-
-    [Fact]
-    public void Slow_checkpoints_are_spread_until_the_age_limit()
-    {
-        var starts = StartsOf(takesMs: 1_000);
-
+        Assert.Equal(45_000, starts[0]);
         Assert.All(starts.Zip(starts.Skip(1)), static pair => Assert.InRange(pair.Second - pair.First, 2_000, 2_200));
         Assert.InRange(starts[^1], 0, Options.AgeMsMax);
     }

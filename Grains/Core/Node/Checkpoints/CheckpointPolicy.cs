@@ -12,9 +12,6 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>A checkpoint may begin early, at the age limit divided by this number.</summary>
     private const int EarlyPart = 4;
 
-    /// <summary>The pause before an early checkpoint, as a multiple of the duration of the last checkpoint.</summary>
-    private const int PauseFactor = 19;
-
     /// <summary>The groups that may need a checkpoint. A search never visits the others.</summary>
     private readonly List<Progress> _changed = [];
 
@@ -37,6 +34,10 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
     /// <summary>Whether an input since the last <see cref="Take"/> may have made a checkpoint due.</summary>
     public bool HasNews { get; private set; }
+
+    /// <summary>The longest interval between early checkpoints that gives each replica its turn before its age limit.
+    /// A shorter one would rewrite the newest segments more often.</summary>
+    private long TurnMs => (options.AgeMsMax - (options.AgeMsMax / EarlyPart)) / _byGroup.Count;
 
     private bool IsHalfFull => _freshBytes >= options.FreshBytesMax / 2;
 
@@ -83,7 +84,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         progress.IsRunning = false;
         _running--;
         HasNews = true;
-        _pauseEnd = EndOfPause(progress.BegunAt, now);
+        _pauseEnd = progress.BegunAt + TurnMs;
         SetEnding(progress, 0);
         var isDone = checkpoint > progress.Checkpoint;
         SetFailed(progress, !isDone);
@@ -161,13 +162,6 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         }
 
         return first;
-    }
-
-    /// <summary>The pause is short enough for each replica to get its turn before its age limit.</summary>
-    private MonoMs EndOfPause(MonoMs begunAt, MonoMs now)
-    {
-        var turnMs = (options.AgeMsMax - (options.AgeMsMax / EarlyPart)) / _byGroup.Count;
-        return begunAt + Math.Min((1 + PauseFactor) * (now - begunAt), turnMs);
     }
 
     private static long Weight(Progress progress, bool isHalfFull) =>
