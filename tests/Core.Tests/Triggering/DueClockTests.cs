@@ -196,6 +196,36 @@ public sealed class DueClockTests
         Assert.False(clock.MayLead(new NodeId(9), new MonoMs(50)));
     }
 
+    [Theory]
+    [InlineData(49, 0)]
+    [InlineData(99, 0)]
+    [InlineData(100, 8)]
+    public void Delayed_readings_set_the_time_back_only_once_no_recent_one_is_better(int atMs, int behindMs)
+    {
+        var clock = AClock();
+        Hear(clock, 0, 1_000_000, 1_000_000);
+        for (var at = 1; at <= atMs; at++)
+        {
+            Hear(clock, at, 1_000_000 + at - 8, 1_000_000 + at - 8);
+        }
+
+        Assert.True(clock.TryNow(Three, new MonoMs(atMs), out var now));
+        Assert.Equal(new UnixMs(1_000_000 + atMs - behindMs), now);
+    }
+
+    [Fact]
+    public void A_step_back_of_a_majority_with_this_node_counts_at_once()
+    {
+        var clock = AClock();
+        Hear(clock, 0, 1_000_000, 1_000_000);
+
+        clock.Sample(new MonoMs(10), new UnixMs(999_990));
+        Hear(clock, 10, 999_990, 1_000_010);
+
+        Assert.True(clock.TryNow(Three, new MonoMs(10), out var now));
+        Assert.Equal(new UnixMs(999_990), now);
+    }
+
     private static DueClock AClock()
     {
         var clock = new DueClock(Own, new DueClockOptions());

@@ -8,6 +8,10 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
 {
     public const int VotersMax = 64;
 
+    /// <summary>Readings are compared with those of the same span of this length, in ms, and of the one before.
+    /// </summary>
+    private const int SpanMs = 50;
+
     private readonly List<Reading> _peers = [];
     private long _anchorMs;
     private long _wallOffsetMs;
@@ -44,7 +48,7 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         }
         else if (receivedAt >= _peers[at].ReceivedAt)
         {
-            _peers[at] = reading;
+            _peers[at] = reading.After(_peers[at]);
         }
     }
 
@@ -164,7 +168,10 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         }
 
         var peer = _peers[at];
-        clock = mono.Value + peer.DueOffsetMs;
+
+        // A reading that has waited in a queue makes its clock look late, so the least delayed recent one counts. That
+        // one misses a step back, so it counts only as far as this node's own clock confirms it.
+        clock = mono.Value + Math.Max(peer.DueOffsetMs, Math.Min(peer.RecentOffsetMsMax, _anchorMs));
         return IsFresh(peer, mono);
     }
 
@@ -193,5 +200,22 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         return clocks[(clocks.Length - 1) / 2];
     }
 
-    private readonly record struct Reading(NodeId Node, long DueOffsetMs, long WallOffsetMs, MonoMs ReceivedAt);
+    private readonly record struct Reading(NodeId Node, long DueOffsetMs, long WallOffsetMs, MonoMs ReceivedAt)
+    {
+        /// <summary>The highest due offset in this reading's span and in the one before.</summary>
+        public long RecentOffsetMsMax { get; private init; } = DueOffsetMs;
+
+        private long SpanOffsetMsMax { get; init; } = DueOffsetMs;
+
+        public Reading After(in Reading last) => ((ReceivedAt.Value / SpanMs) - (last.ReceivedAt.Value / SpanMs)) switch
+        {
+            0 => this with
+            {
+                RecentOffsetMsMax = Math.Max(DueOffsetMs, last.RecentOffsetMsMax),
+                SpanOffsetMsMax = Math.Max(DueOffsetMs, last.SpanOffsetMsMax),
+            },
+            1 => this with { RecentOffsetMsMax = Math.Max(DueOffsetMs, last.SpanOffsetMsMax) },
+            _ => this,
+        };
+    }
 }
