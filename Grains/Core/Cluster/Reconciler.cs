@@ -28,6 +28,11 @@ public sealed class Reconciler(ReconcilerOptions options)
                 continue;
             }
 
+            if (IsAsPlanned(view, group))
+            {
+                continue;
+            }
+
             var plan = new GroupPlan(view, group, TargetOf(view, group), options);
             var step = plan.Next(node => IsSmall(group) || _catchUps.GetValueOrDefault(node) < _windows.WidthOf(node));
             if (step is null && transfers < options.BalancingTransfersMax
@@ -48,6 +53,27 @@ public sealed class Reconciler(ReconcilerOptions options)
 
     /// <summary>Forgets a group's refused or failed step, so that the next round decides again.</summary>
     public void OnRefused(GroupId group) => _underWay.Remove(group);
+
+    /// <summary>Recognizes the usual vnode, which needs no step, more cheaply than a <see cref="GroupPlan"/>.</summary>
+    private static bool IsAsPlanned(ClusterView view, GroupStatus group)
+    {
+        if (group.Group.IsSystem || view.Lost.Count > 0 || group.Replicas.Count != view.Target.Replicas)
+        {
+            return false;
+        }
+
+        var planned = view.Target.ReplicasOf(group.Group.VNode);
+        var found = 0;
+        for (var i = 0; i < group.Replicas.Count; i++)
+        {
+            var replica = group.Replicas[i];
+            var place = planned.IndexOf(replica.Node);
+            var isRightRole = replica.IsVoter && (place == 0) == (replica.Replica == group.Leader);
+            found |= isRightRole && place >= 0 ? 1 << place : 0;
+        }
+
+        return found == (1 << planned.Length) - 1;
+    }
 
     private TargetNodes TargetOf(ClusterView view, GroupStatus group) => group.Group.IsSystem
         ? TargetNodes.OfSystem(view, group, options.SystemVotersMax)

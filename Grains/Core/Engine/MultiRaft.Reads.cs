@@ -14,7 +14,8 @@ public sealed partial class MultiRaft
     {
         foreach (var read in _ready.EntryReads)
         {
-            _waitingReads.RemoveAll(waiting => waiting.Slot == slot && waiting.Read.Peer == read.Peer);
+            var replaced = (slot, read.Peer); // Capturing the parameter itself would allocate at each call.
+            _waitingReads.RemoveAll(waiting => (waiting.Slot, waiting.Read.Peer) == replaced);
             if (!TryRequestRead(slot.Core, read, output))
             {
                 _waitingReads.Add((slot, read));

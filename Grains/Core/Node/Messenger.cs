@@ -1,3 +1,4 @@
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Engine;
 
 namespace TimeMachine.Core.Node;
@@ -5,6 +6,8 @@ namespace TimeMachine.Core.Node;
 /// <summary>Addresses and encodes the messages to other nodes outside Raft.</summary>
 internal sealed class Messenger(MultiRaft engine, ReplicaSet replicas)
 {
+    private readonly ByteWriter _writer = new();
+
     /// <summary>Returns the node of a group's leader; null if it is unknown.</summary>
     public NodeId? LeaderOf(GroupId group) =>
         engine.Find(group) is { } core && core.Configuration.TryGet(core.Leader, out var leader) ? leader.Node : null;
@@ -27,7 +30,7 @@ internal sealed class Messenger(MultiRaft engine, ReplicaSet replicas)
     {
         Invariant.Require(to != engine.Self);
         var message = new NodeMessage(kind, engine.Self, group, ReplicaId.None, body) { Level = engine.Level };
-        return new NodeEnvelope(to, message.Encode());
+        return new NodeEnvelope(to, message.Encode(_writer));
     }
 
     /// <summary>Sends a message that concerns no single vnode. The body is copied.</summary>

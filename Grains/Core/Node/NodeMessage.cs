@@ -56,12 +56,12 @@ public readonly record struct NodeMessage(
             : FeatureLevel.First;
     }
 
-    /// <summary>Encodes the message.</summary>
+    /// <summary>Encodes the message. The writer serves as a buffer.</summary>
     /// <exception cref="InvariantViolationException">The cluster has not reached the level of its kind.</exception>
-    public byte[] Encode()
+    public byte[] Encode(ByteWriter writer)
     {
         Invariant.Require(LevelOf(Kind) <= Level);
-        var writer = new ByteWriter(32 + Body.Length);
+        writer.Clear();
         writer.U8(Version);
         writer.U8((byte)Kind);
         writer.U16(Level.Value);

@@ -19,7 +19,7 @@ public sealed class ForwardedOutcomeTests
         var message = new NodeMessage(
             NodeMessageKind.ForwardOutcomes, sender, GroupId.System, ReplicaId.None, batch.Payload.ToArray());
 
-        Assert.Equal(ErrorCode.None, leader.Core.Receive(message.Encode(), world.Now, leader.Output));
+        Assert.Equal(ErrorCode.None, leader.Core.Receive(message.Encode(new()), world.Now, leader.Output));
 
         Assert.True(world.Answer(world.Ask(leader, NodeWorld.Put(1))).IsOk);
     }

@@ -23,8 +23,8 @@ public sealed class LevelFlowTests
         var message = new NodeMessage(
             NodeMessageKind.OpenAttempts, new NodeId(1), GroupId.System, ReplicaId.None, default);
 
-        Assert.Throws<InvariantViolationException>(message.Encode);
-        Assert.NotEmpty((message with { Level = FeatureLevel.OpenAttempts }).Encode());
+        Assert.Throws<InvariantViolationException>(() => message.Encode(new()));
+        Assert.NotEmpty((message with { Level = FeatureLevel.OpenAttempts }).Encode(new()));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class LevelFlowTests
             Level = newer,
         };
 
-        Assert.Equal(ErrorCode.VersionTooOld, node.Receive(message.Encode(), _world.Now, new NodeOutput()));
+        Assert.Equal(ErrorCode.VersionTooOld, node.Receive(message.Encode(new()), _world.Now, new NodeOutput()));
 
         Assert.Equal(newer, node.Engine.LevelMissing);
         Assert.True(node.Engine.Level < newer);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using CsCheck;
 using TimeMachine.Core.Raft;
 
@@ -90,16 +91,16 @@ public sealed class PartsTests
     public void Payload_memory_is_used_again_once_all_of_a_slab_is_evicted()
     {
         var arena = new PayloadArena();
-        var slabs = new HashSet<PayloadSlab>(ReferenceEqualityComparer.Instance);
+        var slabs = new HashSet<byte[]>();
         var payload = new byte[1_000];
         for (var round = 0; round < 20; round++)
         {
-            var held = new List<PayloadSlab?>();
+            var held = new List<ReadOnlyMemory<byte>>();
             for (var i = 0; i < 500; i++)
             {
-                arena.Copy(payload, out var slab);
-                held.Add(slab);
-                slabs.Add(slab!);
+                held.Add(arena.Copy(payload));
+                Assert.True(MemoryMarshal.TryGetArray(held[^1], out var part));
+                slabs.Add(part.Array!);
             }
 
             held.ForEach(arena.Release);
@@ -112,11 +113,10 @@ public sealed class PartsTests
     public void A_slab_with_a_live_payload_is_never_used_again()
     {
         var arena = new PayloadArena();
-        var kept = arena.Copy("kept"u8, out _);
+        var kept = arena.Copy("kept"u8);
         for (var i = 0; i < 2_000; i++)
         {
-            arena.Copy(new byte[1_000], out var slab);
-            arena.Release(slab);
+            arena.Release(arena.Copy(new byte[1_000]));
         }
 
         Assert.Equal("kept"u8.ToArray(), kept.ToArray());
@@ -125,10 +125,12 @@ public sealed class PartsTests
     [Fact]
     public void A_large_payload_stands_alone()
     {
-        var memory = new PayloadArena().Copy(new byte[PayloadArena.SlabBytes], out var slab);
+        var (arena, payload) = (new PayloadArena(), Enumerable.Repeat((byte)1, PayloadArena.SlabBytes).ToArray());
+        var memory = arena.Copy(payload);
 
-        Assert.Equal(PayloadArena.SlabBytes, memory.Length);
-        Assert.Null(slab);
+        arena.Release(memory);
+
+        Assert.Equal(payload, memory.ToArray());
     }
 
     [Fact]

@@ -25,6 +25,23 @@ public sealed class OpenGrantsTests
     }
 
     [Fact]
+    public void Jobs_that_overtake_each_other_count_once()
+    {
+        var number = _grants.Add(_route, Leader, slotCount: 2, default);
+        var job = new PulledJobs(new PulledJob[1]);
+        var first = new PullSupply(_route.Key, default, Session: 1, number, LeftCount: 1, job);
+        var second = first with { LeftCount = 0 };
+
+        Assert.True(_grants.TryTake(Leader, second, default, out _));
+        Assert.Null(_grants.TakeLapsed(default));
+        Assert.True(_grants.TryTake(Leader, first, default, out _));
+
+        Assert.False(_grants.TryTake(Leader, first, default, out _));
+        Assert.False(_grants.TryTake(Leader, second, default, out _));
+        Assert.Equal(0, _route.GrantedCount);
+    }
+
+    [Fact]
     public void A_grant_that_gets_no_response_frees_its_slots()
     {
         _grants.Add(_route, Leader, slotCount: 3, new MonoMs(0));

@@ -18,7 +18,11 @@ internal sealed class OpenGrants
     /// <returns>The grant's number.</returns>
     public long Add(RoutePolls route, NodeId node, int slotCount, MonoMs now)
     {
-        var grant = new OpenGrant(++_lastNumber, route, node, now + PullTiming.GrantMs) { LeftCount = slotCount };
+        var grant = new OpenGrant(++_lastNumber, route, node, now + PullTiming.GrantMs)
+        {
+            LeftCount = slotCount,
+            EmptyCount = slotCount,
+        };
         route.GrantedCount += slotCount;
         _grants.Add(grant.Number, grant);
         _open.Enqueue(grant);
@@ -37,6 +41,13 @@ internal sealed class OpenGrants
         }
 
         Lower(grant, Math.Min(grant.LeftCount, supply.LeftCount));
+        grant.EmptyCount -= supply.Handed.Jobs.Count;
+        if (grant.EmptyCount == 0)
+        {
+            // Every slot has brought a job, so any further job is a duplicate.
+            _grants.Remove(grant.Number);
+        }
+
         return true;
     }
 
@@ -51,7 +62,12 @@ internal sealed class OpenGrants
 
         while (_open.TryPeek(out var grant) && (grant.LeftCount == 0 || grant.LapsesAt <= now))
         {
-            _remembered.Enqueue(_open.Dequeue());
+            _open.Dequeue();
+            if (grant.EmptyCount > 0)
+            {
+                _remembered.Enqueue(grant);
+            }
+
             if (grant.LeftCount > 0)
             {
                 Lower(grant, leftCount: 0);
@@ -72,6 +88,9 @@ internal sealed class OpenGrants
     private sealed record OpenGrant(long Number, RoutePolls Route, NodeId Node, MonoMs LapsesAt)
     {
         public int LeftCount { get; set; }
+
+        /// <summary>How many slots have not brought a job.</summary>
+        public int EmptyCount { get; set; }
 
         public HashSet<int> Seen { get; } = [];
     }

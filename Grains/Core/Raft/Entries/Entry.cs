@@ -13,10 +13,8 @@ public enum EntryKind : byte
     Configuration = 3,
 }
 
-/// <summary>An entry of a group's log, in memory. <paramref name="Slab"/> is the shared memory that holds the payload,
-/// or null if the payload is not in a slab.</summary>
-public readonly record struct Entry(
-    LogIndex Index, Term Term, EntryKind Kind, ReadOnlyMemory<byte> Payload, PayloadSlab? Slab = null);
+/// <summary>An entry of a group's log, in memory.</summary>
+public readonly record struct Entry(LogIndex Index, Term Term, EntryKind Kind, ReadOnlyMemory<byte> Payload);
 
 /// <summary>The state that a replica must persist (paper, figure 2).</summary>
 /// <param name="Term">The latest term seen.</param>

@@ -1,9 +1,13 @@
+using System.Runtime.InteropServices;
+
 namespace TimeMachine.Core.Raft;
 
 /// <summary>
 /// A node's memory for entry payloads. Groups share slabs, and a slab is reused once all its entries are evicted. A
 /// writer may still read truncated entries, so their slab is never reused and is left to the garbage collector.
 /// </summary>
+/// <remarks>A slab is one large array that begins with the number of its payloads. If entries also pointed to a small
+/// object, each collection would have to visit them until that object is old.</remarks>
 public sealed class PayloadArena
 {
     /// <summary>The size of a slab in bytes. A payload larger than a quarter of it gets a separate array.</summary>
@@ -12,45 +16,58 @@ public sealed class PayloadArena
     /// <summary>The maximum number of empty slabs that are kept for reuse.</summary>
     public const int SpareMax = 32;
 
-    private readonly Stack<PayloadSlab> _spare = new();
-    private PayloadSlab _current = new(SlabBytes);
+    private const int CountBytes = sizeof(int);
+    private readonly Stack<byte[]> _spare = new();
+    private byte[] _current = new byte[SlabBytes];
+    private int _usedBytes = CountBytes;
 
-    /// <summary>Copies a payload. Pass <paramref name="slab"/> to <see cref="Release"/> later; it is null for a large
-    /// or empty payload.</summary>
-    public ReadOnlyMemory<byte> Copy(ReadOnlySpan<byte> payload, out PayloadSlab? slab)
+    /// <summary>Copies a payload. Pass the copy to <see cref="Release"/> later.</summary>
+    public ReadOnlyMemory<byte> Copy(ReadOnlySpan<byte> payload)
     {
-        slab = null;
-        if (payload.Length is 0 or > SlabBytes / 4)
+        if (HasOwnArray(payload.Length))
         {
             return payload.ToArray();
         }
 
-        if (_current.Used + payload.Length > SlabBytes)
+        if (_usedBytes + payload.Length > SlabBytes)
         {
-            _current = _spare.Count > 0 ? _spare.Pop() : new PayloadSlab(SlabBytes);
+            (_current, _usedBytes) = (_spare.Count > 0 ? _spare.Pop() : new byte[SlabBytes], CountBytes);
         }
 
-        slab = _current;
-        var memory = slab.Bytes.AsMemory(slab.Used, payload.Length);
+        var memory = _current.AsMemory(_usedBytes, payload.Length);
         payload.CopyTo(memory.Span);
-        slab.Used += payload.Length;
-        slab.Live++;
+        _usedBytes += payload.Length;
+        CountOf(_current)++;
         return memory;
     }
 
-    /// <summary>Releases the memory of an evicted entry. Its payload must not be read afterwards.</summary>
-    public void Release(PayloadSlab? slab)
+    /// <summary>Releases the payload of an evicted entry. It must not be read afterwards.</summary>
+    public void Release(ReadOnlyMemory<byte> payload)
     {
-        if (slab is null || --slab.Live > 0)
+        if (HasOwnArray(payload.Length))
         {
             return;
         }
 
-        Invariant.Require(slab.Live == 0);
-        slab.Used = 0;
-        if (slab != _current && _spare.Count < SpareMax)
+        MemoryMarshal.TryGetArray(payload, out var part);
+        var slab = part.Array!;
+        Invariant.Require(slab.Length == SlabBytes && CountOf(slab) > 0);
+        if (--CountOf(slab) > 0)
+        {
+            return;
+        }
+
+        if (slab == _current)
+        {
+            _usedBytes = CountBytes;
+        }
+        else if (_spare.Count < SpareMax)
         {
             _spare.Push(slab);
         }
     }
+
+    private static bool HasOwnArray(int payloadBytes) => payloadBytes is 0 or > SlabBytes / 4;
+
+    private static ref int CountOf(byte[] slab) => ref MemoryMarshal.AsRef<int>(slab.AsSpan());
 }

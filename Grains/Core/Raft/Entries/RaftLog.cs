@@ -101,7 +101,7 @@ public sealed class RaftLog
     public void Append(Term term, EntryKind kind, ReadOnlySpan<byte> payload)
     {
         Note(term, kind, payload);
-        var memory = _arena.Copy(payload, out var slab);
+        var memory = _arena.Copy(payload);
         if (_count == _window.Length)
         {
             Resize(_window.Length * 2);
@@ -109,7 +109,7 @@ public sealed class RaftLog
 
         _count++;
         WindowBytes += memory.Length;
-        _window[Position(LastIndex)] = new Entry(LastIndex, term, kind, memory, slab);
+        _window[Position(LastIndex)] = new Entry(LastIndex, term, kind, memory);
     }
 
     /// <summary>Appends an entry that is already on disk and applied, without keeping it in memory.</summary>
@@ -177,7 +177,7 @@ public sealed class RaftLog
     {
         ref var entry = ref _window[_head];
         WindowBytes -= entry.Payload.Length;
-        _arena.Release(entry.Slab);
+        _arena.Release(entry.Payload);
         entry = default;
         _head = (_head + 1) & (_window.Length - 1);
         _count--;
