@@ -19,8 +19,8 @@ internal sealed class UpkeepBenchmark
     /// <summary>A job is due within this time after its create.</summary>
     private const long WaitMsMax = 600_000;
 
-    /// <summary>The shortest time between two checkpoints of a vnode at this load.</summary>
-    private static readonly long CheckpointEveryMs = new CheckpointOptions().AgeMsMax / 4;
+    /// <summary>The time between two checkpoints of a vnode at this load.</summary>
+    private static readonly long CheckpointEveryMs = new CheckpointOptions().AgeMsMax * 3 / 4;
     private static readonly int JobsPerCheckpoint = (int)(CheckpointEveryMs * JobsPerSecond / 1_000 / VNodeCount);
     private static readonly UnixMs Start = new(1_800_000_000_000);
 

@@ -105,7 +105,7 @@ public sealed class ClusterHealthTests
             }
         }
 
-        var warning = $"Until replicas have moved, the loss of one zone may stop {exposed}.";
+        var warning = $"With the replicas where they are now, the loss of one zone may stop {exposed}.";
         Assert.Equal(exposed.Length == 0 ? [] : [warning], Health.Problems.Select(problem => problem.Message));
     }
 

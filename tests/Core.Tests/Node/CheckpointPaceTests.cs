@@ -6,7 +6,6 @@ namespace TimeMachine.Core.Tests.Node;
 public sealed class CheckpointPaceTests
 {
     private const int ReplicaCount = 64;
-    private const int StepMs = 10;
     private static readonly CheckpointOptions Options = new();
 
     [Theory]
@@ -29,7 +28,28 @@ public sealed class CheckpointPaceTests
         Assert.Contains(Options.AgeMsMax, starts);
     }
 
-    private static List<long> StartsOf(int takesMs)
+    [Fact]
+    public void The_delays_of_rare_searches_do_not_add_up() =>
+        Assert.InRange(StartsOf(takesMs: 20, stepMs: 1_500)[^1], 0, Options.AgeMsMax - 1);
+
+    [Fact]
+    public void A_busy_replica_does_not_take_the_turn_of_another()
+    {
+        var (policy, busy, calm) = (new CheckpointPolicy(Options), new GroupId(1), new GroupId(2));
+        var (taken, applied, now) = (new List<GroupId>(), new LogIndex(Options.EntriesMax), new MonoMs(100_000));
+        policy.Add(busy, default);
+        policy.Add(calm, default);
+        policy.OnApplied(calm, new LogIndex(1), freshBytes: 100, default);
+        policy.OnApplied(busy, applied, freshBytes: 100, now);
+
+        policy.Take(now, taken);
+        policy.OnEnded(busy, applied, now);
+        policy.Take(now, taken);
+
+        Assert.Equal([busy, calm], taken);
+    }
+
+    private static List<long> StartsOf(int takesMs, int stepMs = 10)
     {
         var policy = new CheckpointPolicy(Options);
         for (var group = 1; group <= ReplicaCount; group++)
@@ -39,7 +59,7 @@ public sealed class CheckpointPaceTests
         }
 
         var (taken, starts, ended) = (new List<GroupId>(), new List<long>(), 0);
-        for (var now = 0L; now < 4 * Options.AgeMsMax; now += StepMs)
+        for (var now = 0L; now < 4 * Options.AgeMsMax; now += stepMs)
         {
             while (ended < starts.Count && starts[ended] + takesMs <= now)
             {

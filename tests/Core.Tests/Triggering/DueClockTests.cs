@@ -226,6 +226,18 @@ public sealed class DueClockTests
         Assert.Equal(new UnixMs(999_990), now);
     }
 
+    [Fact]
+    public void A_step_back_of_the_other_nodes_counts_after_100_ms_although_they_fall_silent()
+    {
+        var clock = AClock();
+        Hear(clock, 0, 1_000_000, 1_000_000);
+
+        Hear(clock, 10, 400_010, 400_010);
+
+        Assert.True(clock.TryNow(Three, new MonoMs(100), out var now));
+        Assert.Equal(new UnixMs(400_100), now);
+    }
+
     private static DueClock AClock()
     {
         var clock = new DueClock(Own, new DueClockOptions());

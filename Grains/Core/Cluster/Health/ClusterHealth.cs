@@ -68,7 +68,7 @@ public sealed record ClusterHealth
         var warning = zones.WarningFor(nodes, plan.Target.Replicas);
         if (warning.Length == 0 && leaders.Where(DependsOnOneZone).ToList() is { Count: > 0 } exposed)
         {
-            warning = "Until replicas have moved, the loss of one zone may stop "
+            warning = "With the replicas where they are now, the loss of one zone may stop "
                 + $"{StopCheck.NameOf(exposed.ConvertAll(static leader => leader!.Group))}.";
         }
 

@@ -84,7 +84,6 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         progress.IsRunning = false;
         _running--;
         HasNews = true;
-        _pauseEnd = progress.BegunAt + TurnMs;
         SetEnding(progress, 0);
         var isDone = checkpoint > progress.Checkpoint;
         SetFailed(progress, !isDone);
@@ -115,10 +114,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     public void Take(MonoMs now, List<GroupId> into)
     {
         HasNews = false;
-        while (_running < options.AtOnceMax && (FindDue(now) ?? FindEarly(now)) is { } due)
+        while (_running < options.AtOnceMax && (FindDue(now) ?? TakeEarly(now)) is { } due)
         {
             due.IsRunning = true;
-            due.BegunAt = now;
             _running++;
             SetEnding(due, due.FreshBytes);
             SetFresh(due, 0);
@@ -142,8 +140,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         return first;
     }
 
-    /// <summary>Returns the replica that has waited longest, if the pause is over and it may begin early.</summary>
-    private Progress? FindEarly(MonoMs now)
+    /// <summary>Returns the replica that has waited longest, if the pause is over and it may begin early. The next
+    /// pause then begins.</summary>
+    private Progress? TakeEarly(MonoMs now)
     {
         if (_running > 0 || now < _pauseEnd)
         {
@@ -159,6 +158,12 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
             {
                 first = progress;
             }
+        }
+
+        if (first is not null)
+        {
+            // Searches are not made in every turn. Their delays must not add up.
+            _pauseEnd = (now - _pauseEnd < TurnMs ? _pauseEnd : now) + TurnMs;
         }
 
         return first;
@@ -223,8 +228,6 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         public MonoMs? DirtySince { get; set; }
 
         public MonoMs NotBefore { get; set; }
-
-        public MonoMs BegunAt { get; set; }
 
         public bool HasChanged { get; set; }
 

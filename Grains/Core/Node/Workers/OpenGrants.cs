@@ -42,7 +42,7 @@ internal sealed class OpenGrants
 
         Lower(grant, Math.Min(grant.LeftCount, supply.LeftCount));
         grant.EmptyCount -= supply.Handed.Jobs.Count;
-        if (grant.EmptyCount == 0)
+        if (grant.EmptyCount <= 0)
         {
             // Every slot has brought a job, so any further job is a duplicate.
             _grants.Remove(grant.Number);

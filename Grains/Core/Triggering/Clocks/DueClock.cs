@@ -8,8 +8,7 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
 {
     public const int VotersMax = 64;
 
-    /// <summary>Readings are compared with those of the same span of this length, in ms, and of the one before.
-    /// </summary>
+    /// <summary>The length of a span, in ms. A peer's best reading counts in its own span and in the next.</summary>
     private const int SpanMs = 50;
 
     private readonly List<Reading> _peers = [];
@@ -169,9 +168,9 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
 
         var peer = _peers[at];
 
-        // A reading that has waited in a queue makes its clock look late, so the least delayed recent one counts. That
-        // one misses a step back, so it counts only as far as this node's own clock confirms it.
-        clock = mono.Value + Math.Max(peer.DueOffsetMs, Math.Min(peer.RecentOffsetMsMax, _anchorMs));
+        // A reading that has waited in a queue makes its clock look late, so the least delayed recent one counts. But
+        // an older reading does not show a later step back, so it is capped by this node's clock.
+        clock = mono.Value + Math.Max(peer.DueOffsetMs, Math.Min(peer.BestOffsetMsAt(mono), _anchorMs));
         return IsFresh(peer, mono);
     }
 
@@ -202,20 +201,28 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
 
     private readonly record struct Reading(NodeId Node, long DueOffsetMs, long WallOffsetMs, MonoMs ReceivedAt)
     {
-        /// <summary>The highest due offset in this reading's span and in the one before.</summary>
-        public long RecentOffsetMsMax { get; private init; } = DueOffsetMs;
-
+        /// <summary>The highest due offset in this reading's span.</summary>
         private long SpanOffsetMsMax { get; init; } = DueOffsetMs;
 
-        public Reading After(in Reading last) => ((ReceivedAt.Value / SpanMs) - (last.ReceivedAt.Value / SpanMs)) switch
+        /// <summary>The highest due offset in this reading's span and in the one before.</summary>
+        private long TwoSpansOffsetMsMax { get; init; } = DueOffsetMs;
+
+        /// <summary>Returns the highest due offset of the readings that still count.</summary>
+        public long BestOffsetMsAt(MonoMs now) => SpansUntil(now) switch
         {
-            0 => this with
-            {
-                RecentOffsetMsMax = Math.Max(DueOffsetMs, last.RecentOffsetMsMax),
-                SpanOffsetMsMax = Math.Max(DueOffsetMs, last.SpanOffsetMsMax),
-            },
-            1 => this with { RecentOffsetMsMax = Math.Max(DueOffsetMs, last.SpanOffsetMsMax) },
-            _ => this,
+            <= 0 => TwoSpansOffsetMsMax,
+            1 => SpanOffsetMsMax,
+            _ => DueOffsetMs,
         };
+
+        public Reading After(in Reading last) => SpansSince(last) > 1 ? this : this with
+        {
+            SpanOffsetMsMax = SpansSince(last) == 0 ? Math.Max(DueOffsetMs, last.SpanOffsetMsMax) : DueOffsetMs,
+            TwoSpansOffsetMsMax = Math.Max(DueOffsetMs, last.BestOffsetMsAt(ReceivedAt)),
+        };
+
+        private long SpansSince(in Reading last) => last.SpansUntil(ReceivedAt);
+
+        private long SpansUntil(MonoMs now) => (now.Value / SpanMs) - (ReceivedAt.Value / SpanMs);
     }
 }
