@@ -61,6 +61,8 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
 
     internal SlowTurns SlowTurns => _machine.SlowTurns;
 
+    internal SlowSyncs SlowSyncs => _machine.SlowSyncs;
+
     /// <summary>Passes a call to this node's replica of a group.</summary>
     /// <returns>The answer, once the call is served or refused.</returns>
     public Task<CallAnswer> CallAsync(GroupId group, GroupCall call)

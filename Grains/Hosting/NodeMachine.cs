@@ -91,6 +91,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 
     internal SlowTurns SlowTurns { get; } = new();
 
+    internal SlowSyncs SlowSyncs { get; } = new();
+
     /// <summary>Queues an action for the node's thread. Thread-safe.</summary>
     public void Post(Action input) => Post(_inputs, _ => input());
 
@@ -140,7 +142,12 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     public void OnSynced(long batch)
     {
         Interlocked.Increment(ref _syncCount);
-        Post(_logInputs, loop => loop.OnSynced(batch));
+        var syncedAt = _clock.Now;
+        Post(_logInputs, loop =>
+        {
+            SlowSyncs.Add(loop.Core.Engine.UnsyncedMs(syncedAt));
+            loop.OnSynced(batch);
+        });
     }
 
     public void OnPrepared(int slot, bool isPrepared) =>

@@ -72,6 +72,11 @@ internal sealed class NodeMetrics
             cause => host.SlowTurns.CountOf(cause));
         SlowCounter("slow_turn_seconds_total", "Duration of the turns that took more than 5 ms, by cause.",
             cause => host.SlowTurns.MsOf(cause) / MsPerSecond);
+        Counter("slow_syncs_total", "Syncs of the log that took more than 5 ms.", _ => host.SlowSyncs.Count);
+        _meter.CreateObservableCounter(
+            "slow_sync_seconds_total",
+            () => host.SlowSyncs.Ms / MsPerSecond,
+            description: "Duration of the syncs of the log that took more than 5 ms.");
     }
 
     /// <summary>Publishes a new sample; <paramref name="routes"/> has all routes that exist.</summary>

@@ -93,6 +93,8 @@ internal sealed record NodeCosts(
                 .Select(static one => ($"slow turns: {one.Label}", one.Sum)),
             .. ByLabel(lines, "timemachine_slow_turn_seconds_total")
                 .Select(static one => ($"slow turns: {one.Label}, ms", 1_000 * one.Sum)),
+            ("slow syncs", Sum(lines, "timemachine_slow_syncs_total")),
+            ("slow syncs, ms", 1_000 * Sum(lines, "timemachine_slow_sync_seconds_total")),
             ("benchmark's CPU, ms", Environment.CpuUsage.TotalTime.TotalMilliseconds),
             ("benchmark's GC pauses, ms", GC.GetTotalPauseDuration().TotalMilliseconds),
         ];

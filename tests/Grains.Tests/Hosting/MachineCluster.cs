@@ -37,6 +37,8 @@ internal sealed class MachineCluster : IDisposable
         BatchBytesMax = 128 * 1024,
     };
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>When a node makes checkpoints.</summary>
     public CheckpointOptions Checkpoints { get; init; } = new() { EntriesMax = 20, AgeMsMax = 500 };
 

@@ -15,7 +15,7 @@ internal sealed class MachineNode : ILoopOutlets, IDisposable
     public MachineNode(MachineCluster cluster, NodeMachineOptions options, IFileSystem files)
     {
         _cluster = cluster;
-        Machine = new NodeMachine(options, files, this, Failures.Add, TimeProvider.System);
+        Machine = new NodeMachine(options, files, this, Failures.Add, cluster.Time);
     }
 
     public NodeMachine Machine { get; }
