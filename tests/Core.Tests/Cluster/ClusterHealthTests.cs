@@ -88,25 +88,30 @@ public sealed class ClusterHealthTests
     }
 
     [Theory]
-    [InlineData(0, "124", "")]
-    [InlineData(0, "12345", "")]
-    [InlineData(0, "234", "the system group")]
-    [InlineData(4, "234", "1 vnodes")]
-    [InlineData(4, "1234", "1 vnodes")]
-    public void A_group_with_half_of_its_voters_in_one_zone_is_yellow(int group, string voters, string exposed)
+    [InlineData(new[] { 1, 2, 4 }, HealthStatus.Green)]
+    [InlineData(new[] { 1, 2, 3, 4, 5 }, HealthStatus.Green)]
+    [InlineData(new[] { 2, 3, 4 }, HealthStatus.Yellow)]
+    [InlineData(new[] { 1, 2, 3, 4 }, HealthStatus.Yellow)]
+    public void A_group_with_half_of_its_voters_in_one_zone_is_yellow(int[] voters, HealthStatus expected)
     {
         _cluster = new(5);
         _cluster.NameZones("abbcc");
-        foreach (var each in ReportedCluster.Groups)
-        {
-            for (var node = 1; node <= 5; node++)
-            {
-                _cluster.Add(each, node, isVoter: (each.Value == group ? voters : "135").Contains($"{node}"));
-            }
-        }
 
-        var warning = $"With the replicas where they are now, the loss of one zone may stop {exposed}.";
-        Assert.Equal(exposed.Length == 0 ? [] : [warning], Health.Problems.Select(problem => problem.Message));
+        _cluster.SetVoters(GroupId.System, voters);
+
+        Assert.Equal(expected, Health.Status);
+        Assert.All(Health.Problems, problem => Assert.EndsWith("one zone may stop the system group.", problem.Message));
+    }
+
+    [Fact]
+    public void A_move_within_a_zone_is_yellow_before_it_begins()
+    {
+        _cluster = new(4);
+        _cluster.NameZones("abca");
+
+        _cluster.SetVoters(VNode, [_cluster.PlannedOn(1).Contains(VNode) ? 4 : 1, 2, 3]);
+
+        Assert.Equal(["zones"], Codes);
     }
 
     [Fact]

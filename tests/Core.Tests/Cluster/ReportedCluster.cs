@@ -46,11 +46,23 @@ internal sealed class ReportedCluster
 
     public void Replan(int nodeCount) => Plan = PlanOf(nodeCount, Plan.ReplicaTarget, Plan.Target);
 
-    /// <summary>Gives each node the zone of its letter. No replica moves.</summary>
-    public void NameZones(string letters) => Plan = Plan with
+    /// <summary>Gives each node the zone of its letter, and moves the vnodes accordingly.</summary>
+    public void NameZones(string letters)
     {
-        Nodes = [.. Plan.Nodes.Select(node => node with { Zone = $"{letters[node.Node.Value - 1]}" })],
-    };
+        var nodes = Plan.Nodes.Select(node => node.Node).ToArray();
+        Plan = Plan with { Nodes = [.. Plan.Nodes.Zip(letters, (node, letter) => node with { Zone = $"{letter}" })] };
+        Plan = Plan with { Target = ShardPlanner.Plan(nodes, VNodeCount, Plan.ReplicaTarget, null, Plan.ReadZones()) };
+        foreach (var group in Groups.Skip(1))
+        {
+            SetVoters(group, Plan.Target.ReplicasOf(group.VNode).ToArray().Select(node => node.Value));
+        }
+    }
+
+    public void SetVoters(GroupId group, IEnumerable<int> nodes)
+    {
+        Lose(group);
+        nodes.ToList().ForEach(node => Add(group, node));
+    }
 
     public void ReplaceDisk(int node) => _tags[node] = TagOf(node) + 100;
 

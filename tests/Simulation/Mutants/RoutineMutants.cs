@@ -21,7 +21,7 @@ internal static class RoutineMutants
         {
             Rule = Stuck,
         },
-        new("health-judges-only-the-planned-zones", "ClusterHealth.cs", "(voters.Count - 1) / 2", "voters.Count")
+        new("health-judges-only-the-planned-zones", "ClusterHealth.cs", "(voters.Length - 1) / 2", "voters.Length")
         {
             Also = ("ReplicaPlacement.cs", "return share < _shareMax;", "return share <= _shareMax;"),
             Rule = "zone-majority",

@@ -47,7 +47,8 @@ public sealed record ClusterHealth
         };
         var full = nodes.Where(node => reports.Of(node.Node) is { IsStorageFull: true });
         var problems = health.FindProblems(plan, [.. full.Select(static node => node.Name)]);
-        return health.With(problems.Concat(FindZoneProblem(plan, copies.Groups.Select(LeaderOf))));
+        var leaders = copies.Groups.Select(LeaderOf).OfType<ReplicaReport>();
+        return health.With(problems.Concat(FindZoneProblem(plan, leaders)));
 
         bool IsUnderReplicated(GroupId group) => LeaderOf(group)?.Members.Count(copies.IsCopy) < copies.WantedOf(group);
 
@@ -59,24 +60,30 @@ public sealed record ClusterHealth
     public ClusterHealth With(IEnumerable<HealthProblem> problems) =>
         this with { Problems = [.. Problems.Concat(problems).OrderByDescending(static problem => problem.Status)] };
 
-    /// <summary>Judges the plan, and then the present voters. They differ while replicas move, such as after a zone has
-    /// returned.</summary>
-    private static HealthProblem[] FindZoneProblem(KeeperPlan plan, IEnumerable<ReplicaReport?> leaders)
+    /// <summary>Judges the plan, and then the present voters, alone and with each one that the plan will add. A replica
+    /// that moves within its zone votes beside the old one for a moment.</summary>
+    private static HealthProblem[] FindZoneProblem(KeeperPlan plan, IEnumerable<ReplicaReport> leaders)
     {
         var zones = plan.ReadZones();
         NodeId[] nodes = [.. plan.Nodes.Where(static node => node.IsIn).Select(static node => node.Node)];
         var warning = zones.WarningFor(nodes, plan.Target.Replicas);
         if (warning.Length == 0 && leaders.Where(DependsOnOneZone).ToList() is { Count: > 0 } exposed)
         {
-            warning = "With the replicas where they are now, the loss of one zone may stop "
-                + $"{StopCheck.NameOf(exposed.ConvertAll(static leader => leader!.Group))}.";
+            warning = "Replicas are not at their planned places, so the loss of one zone may stop "
+                + $"{StopCheck.NameOf(exposed.ConvertAll(static leader => leader.Group))}.";
         }
 
         return warning.Length == 0 ? [] : [new("zones", warning)];
 
-        bool DependsOnOneZone(ReplicaReport? leader) =>
-            leader?.Members.Where(static member => member.IsVoter).Select(static member => member.Node).ToList()
-                is { } voters && zones.HasLarger(voters, (voters.Count - 1) / 2);
+        bool DependsOnOneZone(ReplicaReport leader)
+        {
+            NodeId[] voters =
+                [.. leader.Members.Where(static member => member.IsVoter).Select(static member => member.Node)];
+            NodeId[] planned = leader.Group.IsSystem ? [] : [.. plan.Target.ReplicasOf(leader.Group.VNode)];
+            return HasHalf(voters) || planned.Except(voters).Any(coming => HasHalf([.. voters, coming]));
+        }
+
+        bool HasHalf(NodeId[] voters) => zones.HasLarger(voters, (voters.Length - 1) / 2);
     }
 
     private IEnumerable<HealthProblem> FindProblems(KeeperPlan plan, List<string> full)
