@@ -54,7 +54,8 @@ public sealed class Reconciler(ReconcilerOptions options)
     /// <summary>Forgets a group's refused or failed step, so that the next round decides again.</summary>
     public void OnRefused(GroupId group) => _underWay.Remove(group);
 
-    /// <summary>Recognizes the usual vnode, which needs no step, more cheaply than a <see cref="GroupPlan"/>.</summary>
+    /// <summary>Returns whether a vnode has exactly its planned voters and leader. Most vnodes do, and this check
+    /// allocates nothing, unlike a <see cref="GroupPlan"/>.</summary>
     private static bool IsAsPlanned(ClusterView view, GroupStatus group)
     {
         if (group.Group.IsSystem || view.Lost.Count > 0 || group.Replicas.Count != view.Target.Replicas)

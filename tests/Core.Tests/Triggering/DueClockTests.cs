@@ -226,16 +226,19 @@ public sealed class DueClockTests
         Assert.Equal(new UnixMs(999_990), now);
     }
 
-    [Fact]
-    public void A_step_back_of_the_other_nodes_counts_after_100_ms_although_they_fall_silent()
+    [Theory]
+    [InlineData(600_000, 10)]
+    [InlineData(21, 10)]
+    [InlineData(20, 100)]
+    public void A_step_back_of_the_other_nodes_counts_at_once_if_it_is_large_and_else_soon(int stepMs, int atMs)
     {
         var clock = AClock();
         Hear(clock, 0, 1_000_000, 1_000_000);
 
-        Hear(clock, 10, 400_010, 400_010);
+        Hear(clock, 10, 1_000_010 - stepMs, 1_000_010 - stepMs);
 
-        Assert.True(clock.TryNow(Three, new MonoMs(100), out var now));
-        Assert.Equal(new UnixMs(400_100), now);
+        Assert.True(clock.TryNow(Three, new MonoMs(atMs), out var now));
+        Assert.Equal(new UnixMs(1_000_000 + atMs - stepMs), now);
     }
 
     private static DueClock AClock()

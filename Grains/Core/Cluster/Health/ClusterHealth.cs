@@ -60,8 +60,8 @@ public sealed record ClusterHealth
     public ClusterHealth With(IEnumerable<HealthProblem> problems) =>
         this with { Problems = [.. Problems.Concat(problems).OrderByDescending(static problem => problem.Status)] };
 
-    /// <summary>Judges the plan, and then the present voters, alone and with each one that the plan will add. A replica
-    /// that moves within its zone votes beside the old one for a moment.</summary>
+    /// <summary>Checks the plan, the current voters, and the voters after each planned addition. When a replica moves
+    /// within its zone, the old and the new replica both vote for a moment.</summary>
     private static HealthProblem[] FindZoneProblem(KeeperPlan plan, IEnumerable<ReplicaReport> leaders)
     {
         var zones = plan.ReadZones();

@@ -162,7 +162,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
         if (first is not null)
         {
-            // Searches are not made in every turn. Their delays must not add up.
+            // The node does not search in every turn, and these delays must not add up.
             _pauseEnd = (now - _pauseEnd < TurnMs ? _pauseEnd : now) + TurnMs;
         }
 

@@ -44,7 +44,7 @@ internal sealed class OpenGrants
         grant.EmptyCount -= supply.Handed.Jobs.Count;
         if (grant.EmptyCount <= 0)
         {
-            // Every slot has brought a job, so any further job is a duplicate.
+            // A job has arrived for every slot, so any further job is a duplicate.
             _grants.Remove(grant.Number);
         }
 
@@ -89,7 +89,7 @@ internal sealed class OpenGrants
     {
         public int LeftCount { get; set; }
 
-        /// <summary>How many slots have not brought a job.</summary>
+        /// <summary>Counts the slots for which no job has arrived.</summary>
         public int EmptyCount { get; set; }
 
         public HashSet<int> Seen { get; } = [];

@@ -8,8 +8,11 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
 {
     public const int VotersMax = 64;
 
-    /// <summary>The length of a span, in ms. A peer's best reading counts in its own span and in the next.</summary>
+    /// <summary>Time is divided into spans of this many ms. A reading counts in its span and in the next.</summary>
     private const int SpanMs = 50;
+
+    /// <summary>If a peer's clock seems to fall behind by more than this many ms, it may have stepped back.</summary>
+    private const int DelayMsMax = 20;
 
     private readonly List<Reading> _peers = [];
     private long _anchorMs;
@@ -215,11 +218,15 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
             _ => DueOffsetMs,
         };
 
-        public Reading After(in Reading last) => SpansSince(last) > 1 ? this : this with
+        /// <summary>Returns this reading with the offsets of the earlier ones that still count.</summary>
+        public Reading After(in Reading last) => Replaces(last) ? this : this with
         {
             SpanOffsetMsMax = SpansSince(last) == 0 ? Math.Max(DueOffsetMs, last.SpanOffsetMsMax) : DueOffsetMs,
             TwoSpansOffsetMsMax = Math.Max(DueOffsetMs, last.BestOffsetMsAt(ReceivedAt)),
         };
+
+        private bool Replaces(in Reading last) =>
+            SpansSince(last) > 1 || last.BestOffsetMsAt(ReceivedAt) - DueOffsetMs > DelayMsMax;
 
         private long SpansSince(in Reading last) => last.SpansUntil(ReceivedAt);
 

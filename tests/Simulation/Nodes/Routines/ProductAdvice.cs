@@ -46,7 +46,7 @@ internal sealed class ProductAdvice(ClusterPlan plan, IReadOnlyList<SimNode> nod
     public bool HasAllCopies() =>
         ClusterHealth.Of(plan.ForKeeper, Collect()) is { Leaderless.Count: 0, UnderReplicated.Count: 0 };
 
-    /// <summary>Returns whether the health gives no reason to fear the loss of a zone.</summary>
+    /// <summary>Returns whether all groups have leaders and the health has no warning about zones.</summary>
     public bool SurvivesAnyZone() => ClusterHealth.Of(plan.ForKeeper, Collect()) is { Leaderless.Count: 0 } health
         && health.Problems.All(static problem => problem.Code != "zones");
 
