@@ -6,16 +6,17 @@ namespace TimeMachine.Core.Tests.Jobs;
 public sealed class MemoryRowStoreTests
 {
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void It_does_what_a_sorted_dictionary_does(ulong seed)
+    [InlineData(1, 0)]
+    [InlineData(2, 12)]
+    [InlineData(3, 16)]
+    public void It_does_what_a_sorted_dictionary_does(ulong seed, int sharedBytes)
     {
         var draws = new SplitMix64(seed);
         var store = new MemoryRowStore();
         var model = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         for (var i = 0; i < 4_000; i++)
         {
-            var key = $"{draws.Below(400):000}";
+            var key = NextKey(ref draws, sharedBytes);
             if (draws.Chance(2, 3))
             {
                 var value = BitConverter.GetBytes(i);
@@ -31,7 +32,7 @@ public sealed class MemoryRowStoreTests
             Assert.Equal(model.Count, store.Count);
             Assert.Equal(model.TryGetValue(key, out var there), store.TryGet(Bytes(key), out var found));
             Assert.Equal(there ?? [], found.ToArray());
-            CheckScan(ref draws, store, model);
+            CheckScan(ref draws, sharedBytes, store, model);
         }
     }
 
@@ -63,9 +64,11 @@ public sealed class MemoryRowStoreTests
         Assert.Equal(1, read.Span[0]);
     }
 
-    private static void CheckScan(ref SplitMix64 draws, MemoryRowStore store, SortedDictionary<string, byte[]> model)
+    private static void CheckScan(
+        ref SplitMix64 draws, int sharedBytes, MemoryRowStore store, SortedDictionary<string, byte[]> model)
     {
-        var (from, to, max) = ($"{draws.Below(400):000}", $"{draws.Below(400):000}", (int)draws.Between(1, 20));
+        var (from, to) = (NextKey(ref draws, sharedBytes), NextKey(ref draws, sharedBytes));
+        var max = (int)draws.Between(1, 100);
         var rows = new List<StoredRow>();
         store.Scan(Bytes(from), Bytes(to), max, rows);
         var expected = model.Keys
@@ -73,6 +76,10 @@ public sealed class MemoryRowStoreTests
             .Take(max);
         Assert.Equal(expected, rows.Select(row => System.Text.Encoding.UTF8.GetString(row.Key.Span)));
     }
+
+    /// <summary>Some keys differ only in their trailing zeros.</summary>
+    private static string NextKey(ref SplitMix64 draws, int sharedBytes) =>
+        $"{new string('k', sharedBytes)}{draws.Below(150)}{new string('\0', (int)draws.Below(4))}";
 
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 }

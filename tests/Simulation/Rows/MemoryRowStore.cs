@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using TimeMachine.Core.Replication;
 
@@ -9,6 +10,7 @@ public sealed class MemoryRowStore : IRowStore
 {
     private const int BlockRowsMax = 64;
     private const int HintCount = 16;
+    private const int HeadBytes = 16;
     private readonly List<Block> _blocks = [];
 
     /// <summary>The position of the last search, by the key's first byte. Many searches repeat it or ask for the next
@@ -37,7 +39,7 @@ public sealed class MemoryRowStore : IRowStore
         var isThere = TryFind(key, out var block, out var row);
         if (isThere)
         {
-            Own(block)[row] = _blocks[block][row] with { Value = value.ToArray() };
+            Own(block)[row] = new Row(key, value);
             return;
         }
 
@@ -46,7 +48,7 @@ public sealed class MemoryRowStore : IRowStore
             _blocks.Add(new Block([]));
         }
 
-        Own(block).Insert(row, new Row(key.ToArray(), value.ToArray()));
+        Own(block).Insert(row, new Row(key, value));
         Count++;
         SplitIfFull(block);
     }
@@ -69,10 +71,16 @@ public sealed class MemoryRowStore : IRowStore
     public void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into)
     {
         TryFind(from, out var block, out var row);
+        var limit = new Sought(toExclusive);
         for (; block < _blocks.Count && rowsMax > 0; block++, row = 0)
         {
             var rest = CollectionsMarshal.AsSpan(_blocks[block])[row..];
-            TryFindIn(rest, toExclusive, out var end);
+            var end = rest.Length;
+            if (!rest.IsEmpty && limit.CompareTo(rest[^1]) <= 0)
+            {
+                TryFindIn(rest, limit, out end);
+            }
+
             var count = Math.Min(end, rowsMax);
             into.EnsureCapacity(into.Count + count);
             foreach (var found in rest[..count])
@@ -121,22 +129,23 @@ public sealed class MemoryRowStore : IRowStore
     {
         ref var hint = ref _hints[key.IsEmpty ? 0 : key[0] % HintCount];
         (block, row) = hint;
-        var isThere = IsAt(key, block, row) || IsAt(key, block, ++row) || Search(key, out block, out row);
+        var sought = new Sought(key);
+        var isThere = IsAt(sought, block, row) || IsAt(sought, block, ++row) || Search(sought, out block, out row);
         hint = (block, row);
         return isThere;
     }
 
-    private bool IsAt(ReadOnlySpan<byte> key, int block, int row) =>
-        block < _blocks.Count && row < _blocks[block].Count && key.SequenceEqual(_blocks[block][row].Key);
+    private bool IsAt(in Sought key, int block, int row) =>
+        block < _blocks.Count && row < _blocks[block].Count && key.CompareTo(_blocks[block][row]) == 0;
 
-    private bool Search(ReadOnlySpan<byte> key, out int block, out int row)
+    private bool Search(in Sought key, out int block, out int row)
     {
         var low = 0;
         var high = _blocks.Count - 1;
         while (low < high)
         {
             var middle = (low + high + 1) / 2;
-            var isAtOrAbove = key.SequenceCompareTo(_blocks[middle][0].Key) >= 0;
+            var isAtOrAbove = key.CompareTo(_blocks[middle][0]) >= 0;
             low = isAtOrAbove ? middle : low;
             high = isAtOrAbove ? high : middle - 1;
         }
@@ -146,22 +155,22 @@ public sealed class MemoryRowStore : IRowStore
         return _blocks.Count > 0 && TryFindIn(CollectionsMarshal.AsSpan(_blocks[block]), key, out row);
     }
 
-    private static bool TryFindIn(ReadOnlySpan<Row> rows, ReadOnlySpan<byte> key, out int row)
+    private static bool TryFindIn(ReadOnlySpan<Row> rows, in Sought key, out int row)
     {
         var low = 0;
         var high = rows.Length;
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var order = rows[middle].Key.AsSpan().SequenceCompareTo(key);
+            var order = key.CompareTo(rows[middle]);
             if (order == 0)
             {
                 row = middle;
                 return true;
             }
 
-            low = order < 0 ? middle + 1 : low;
-            high = order < 0 ? high : middle;
+            low = order > 0 ? middle + 1 : low;
+            high = order > 0 ? high : middle;
         }
 
         row = low;
@@ -179,7 +188,41 @@ public sealed class MemoryRowStore : IRowStore
         }
     }
 
-    private readonly record struct Row(byte[] Key, byte[] Value);
+    /// <summary>Returns the first bytes of a key as a number. It decides most comparisons, so that a search need
+    /// not read the keys from all over the heap.</summary>
+    private static UInt128 HeadOf(ReadOnlySpan<byte> key)
+    {
+        if (BinaryPrimitives.TryReadUInt128BigEndian(key, out var head))
+        {
+            return head;
+        }
+
+        Span<byte> padded = stackalloc byte[HeadBytes];
+        key.CopyTo(padded);
+        return BinaryPrimitives.ReadUInt128BigEndian(padded);
+    }
+
+    private readonly struct Row(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        private readonly byte[] _bytes = [.. key, .. value];
+        private readonly int _keyLength = key.Length;
+
+        public UInt128 Head { get; } = HeadOf(key);
+
+        public ReadOnlyMemory<byte> Key => new(_bytes, 0, _keyLength);
+
+        public ReadOnlyMemory<byte> Value => _bytes.AsMemory(_keyLength);
+    }
+
+    /// <summary>A key that is searched for.</summary>
+    private readonly ref struct Sought(ReadOnlySpan<byte> key)
+    {
+        private readonly ReadOnlySpan<byte> _key = key;
+        private readonly UInt128 _head = HeadOf(key);
+
+        public int CompareTo(in Row row) =>
+            _head == row.Head ? _key.SequenceCompareTo(row.Key.Span) : _head < row.Head ? -1 : 1;
+    }
 
     private sealed class Block : List<Row>
     {
