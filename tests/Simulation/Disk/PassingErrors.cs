@@ -19,6 +19,14 @@ public sealed class PassingErrors
     /// </summary>
     public bool IsArmed { get; set; }
 
+    /// <summary>Spares a check that reads rows while the product runs, until the result is disposed of.</summary>
+    public Disarmed Disarm()
+    {
+        var disarmed = new Disarmed(this, IsArmed);
+        IsArmed = false;
+        return disarmed;
+    }
+
     /// <summary>Lets one in <paramref name="oneIn"/> of these uses fail.</summary>
     public void Begin(DiskUses failing, int oneIn, ulong seed) =>
         (_failing, _oneIn, _draws) = (failing, oneIn, new SplitMix64(seed));
@@ -44,5 +52,12 @@ public sealed class PassingErrors
         {
             throw new PassingErrorException(_current);
         }
+    }
+
+    /// <summary>See <see cref="Disarm"/>.</summary>
+    public readonly ref struct Disarmed(PassingErrors errors, bool wasArmed)
+    {
+        /// <summary>Restores <see cref="IsArmed"/>.</summary>
+        public void Dispose() => errors.IsArmed = wasArmed;
     }
 }

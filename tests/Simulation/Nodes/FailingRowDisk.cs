@@ -88,16 +88,10 @@ internal sealed class FailingRowDisk(
 
     private Store Watch(IReplicaStore store, GroupId group, ReplicaId replica)
     {
-        var wasArmed = errors.IsArmed;
-        errors.IsArmed = false;
-        try
+        using (errors.Disarm())
         {
             var hasPoint = AppliedPoint.TryRead(store.Rows, out var point);
             deletions.OnDurable(group, replica, hasPoint ? point.Index : default);
-        }
-        finally
-        {
-            errors.IsArmed = wasArmed;
         }
 
         return new Store(this, store, group, replica, index => deletions.OnDurable(group, replica, index));

@@ -58,6 +58,7 @@ public sealed partial class SimNode
             return;
         }
 
+        using var disarmed = Host.DiskErrors.Disarm();
         var watch = _watches[replica.Group];
         Meter.Applied(output.Answers.Count);
         _observer.Raft.CheckSynced(watch, entry.Index);

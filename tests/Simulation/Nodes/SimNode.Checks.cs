@@ -276,8 +276,8 @@ public sealed partial class SimNode
     /// <remarks>The permits of a deleted route end with it, before its holders know.</remarks>
     private void CheckShare(RouteKey key)
     {
-        var record = _observer.Permits.RecordOf(key, Id, _core!.Gate.Session);
-        var share = _core.Routes.TryGet(key, out var route) ? _core.Gate.ShareOf(route, Now) : default;
+        var share = _core!.Routes.TryGet(key, out var route) ? _core.Gate.ShareOf(route, Now) : default;
+        var record = share is { Slots: 0, Rate: 0 } ? default : _observer.Permits.RecordOf(key, Id, _core.Gate.Session);
         if ((share.Slots > record.Slots || share.Rate > record.Rate) && !_observer.Routes.MayBeGone(key.ToString()))
         {
             _run.World.Violate("permit", $"node {Id} may use {share}, its record is {record}");

@@ -78,19 +78,4 @@ public sealed partial class SimNode
             Host.DiskErrors.IsArmed = false;
         }
     }
-
-    /// <summary>Runs a check that reads rows, while the product's code is running.</summary>
-    private void Inspect(Action check)
-    {
-        var wasArmed = Host.DiskErrors.IsArmed;
-        Host.DiskErrors.IsArmed = false;
-        try
-        {
-            check();
-        }
-        finally
-        {
-            Host.DiskErrors.IsArmed = wasArmed;
-        }
-    }
 }

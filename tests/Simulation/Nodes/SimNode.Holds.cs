@@ -19,11 +19,11 @@ public sealed partial class SimNode
 
     private long NowUs => _observer.Violations.NowUs;
 
-    private bool IsHeld(string route) => _core!.Trigger.FindLate().Held.Any(held => held.Route.ToString() == route);
+    private bool IsHeld(string route) => _core!.Trigger.ListHeld().Exists(held => held.ToString() == route);
 
     /// <summary>Each revision of a route has its own hold.</summary>
-    private bool IsHeld(SendInfo send) => _core!.Trigger.FindLate().Held.Any(held => held.Route.ToString() == send.Route
-        && _core.Routes.TryGet(held.Route, out var route) && route.Revision == send.RouteRevision);
+    private bool IsHeld(SendInfo send) => _core!.Trigger.ListHeld().Exists(held => held.ToString() == send.Route
+        && _core.Routes.TryGet(held, out var route) && route.Revision == send.RouteRevision);
 
     private void NoteFailure(string route, bool asksForTime) => _probings[route] = new Probing(
         AcceptedCount: 0, NowUs, asksForTime || _probings.GetValueOrDefault(route).MayBePaced);

@@ -168,7 +168,10 @@ public sealed partial class SimNode
             Applied = raft.AppliedIndex,
             ContentHash = core.Find(group)!.Machine.ContentHash,
         });
-        Inspect(() => CheckStore(core, group));
+        using (Host.DiskErrors.Disarm())
+        {
+            CheckStore(core, group);
+        }
     }
 
     /// <inheritdoc/>
@@ -272,7 +275,7 @@ public sealed partial class SimNode
         _ending.AddRange(_loop.LostAtStart.Select(lost => (lost.Group, lost.Replica, -_core.Engine.Log.SealedBatch)));
         _core.Engine.ReadyObserver = OnReady;
         _core.HandoverObserver = OnHandover;
-        _core.AppliedObserver = (replica, entry, output) => Inspect(() => OnApplied(replica, entry, output));
+        _core.AppliedObserver = OnApplied;
     }
 
     private void Refuse(InvalidDataException refused)

@@ -33,6 +33,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     private readonly Dictionary<ReplicaId, ReplicaWatch> _endedWatches = [];
     private readonly Action _turnAll;
     private readonly Func<GroupId, AppendedRecords?> _appendedOf;
+    private RaftCore[] _led = [];
     private NodeLoop? _loop;
     private NodeCore? _core;
     private int _incarnation;
@@ -102,7 +103,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     {
         CheckSlots();
         _observer.NodeCrashed(Id);
-        (_loop, _core) = (null, null);
+        (_loop, _core, _led) = (null, null, []);
         _watches.Clear();
         _endedWatches.Clear();
         _background.Crash(_rows!);
@@ -178,7 +179,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             case LoopStep.Advanced:
                 NoteClocks(output);
                 CheckElectionTimers(_core!);
-                NoteProposals(_core!);
+                NoteProposals(_core!, output.Engine);
                 ObserveTouched(_core!, output.Engine);
                 break;
             case LoopStep.Sent:
@@ -261,12 +262,15 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         return new AppendedRecords(core.Engine.Log.LastAppended(group), new HardFact(term, vote, commit));
     }
 
-    private void NoteProposals(NodeCore core)
+    private void NoteProposals(NodeCore core, EngineOutput engine)
     {
-        var groups = core.Engine.Groups;
-        for (var i = 0; i < groups.Count; i++)
+        if (engine.RoleChanges.Count > 0)
         {
-            var raft = groups[i];
+            _led = [.. core.Engine.Groups.Where(static raft => raft.Role == RaftRole.Leader)];
+        }
+
+        foreach (var raft in _led)
+        {
             if (raft.Role == RaftRole.Leader)
             {
                 _observer.Jobs.Proposals.Note(raft.Group, raft.Term, raft.Log.LastIndex, _run.World.NowUs);
