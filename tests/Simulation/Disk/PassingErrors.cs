@@ -19,7 +19,7 @@ public sealed class PassingErrors
     /// </summary>
     public bool IsArmed { get; set; }
 
-    /// <summary>Spares a check that reads rows while the product runs, until the result is disposed of.</summary>
+    /// <summary>Suspends the errors until the result is disposed of, so that a check can read rows.</summary>
     public Disarmed Disarm()
     {
         var disarmed = new Disarmed(this, IsArmed);

@@ -33,7 +33,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     private readonly Dictionary<ReplicaId, ReplicaWatch> _endedWatches = [];
     private readonly Action _turnAll;
     private readonly Func<GroupId, AppendedRecords?> _appendedOf;
-    private RaftCore[] _led = [];
+    private RaftCore[] _ledGroups = [];
     private NodeLoop? _loop;
     private NodeCore? _core;
     private int _incarnation;
@@ -103,7 +103,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     {
         CheckSlots();
         _observer.NodeCrashed(Id);
-        (_loop, _core, _led) = (null, null, []);
+        (_loop, _core, _ledGroups) = (null, null, []);
         _watches.Clear();
         _endedWatches.Clear();
         _background.Crash(_rows!);
@@ -262,14 +262,16 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         return new AppendedRecords(core.Engine.Log.LastAppended(group), new HardFact(term, vote, commit));
     }
 
+    /// <summary>The list of led groups follows the reported roles, so it can lag behind a full log and hold former
+    /// leaders. That misses no claim: a leader claims only after its role was reported.</summary>
     private void NoteProposals(NodeCore core, EngineOutput engine)
     {
         if (engine.RoleChanges.Count > 0)
         {
-            _led = [.. core.Engine.Groups.Where(static raft => raft.Role == RaftRole.Leader)];
+            _ledGroups = [.. core.Engine.Groups.Where(static raft => raft.Role == RaftRole.Leader)];
         }
 
-        foreach (var raft in _led)
+        foreach (var raft in _ledGroups)
         {
             if (raft.Role == RaftRole.Leader)
             {

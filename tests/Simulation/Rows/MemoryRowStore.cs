@@ -71,7 +71,7 @@ public sealed class MemoryRowStore : IRowStore
     public void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into)
     {
         TryFind(from, out var block, out var row);
-        var limit = new Sought(toExclusive);
+        var limit = new SearchKey(toExclusive);
         for (; block < _blocks.Count && rowsMax > 0; block++, row = 0)
         {
             var rest = CollectionsMarshal.AsSpan(_blocks[block])[row..];
@@ -129,16 +129,16 @@ public sealed class MemoryRowStore : IRowStore
     {
         ref var hint = ref _hints[key.IsEmpty ? 0 : key[0] % HintCount];
         (block, row) = hint;
-        var sought = new Sought(key);
+        var sought = new SearchKey(key);
         var isThere = IsAt(sought, block, row) || IsAt(sought, block, ++row) || Search(sought, out block, out row);
         hint = (block, row);
         return isThere;
     }
 
-    private bool IsAt(in Sought key, int block, int row) =>
+    private bool IsAt(in SearchKey key, int block, int row) =>
         block < _blocks.Count && row < _blocks[block].Count && key.CompareTo(_blocks[block][row]) == 0;
 
-    private bool Search(in Sought key, out int block, out int row)
+    private bool Search(in SearchKey key, out int block, out int row)
     {
         var low = 0;
         var high = _blocks.Count - 1;
@@ -155,7 +155,7 @@ public sealed class MemoryRowStore : IRowStore
         return _blocks.Count > 0 && TryFindIn(CollectionsMarshal.AsSpan(_blocks[block]), key, out row);
     }
 
-    private static bool TryFindIn(ReadOnlySpan<Row> rows, in Sought key, out int row)
+    private static bool TryFindIn(ReadOnlySpan<Row> rows, in SearchKey key, out int row)
     {
         var low = 0;
         var high = rows.Length;
@@ -189,7 +189,8 @@ public sealed class MemoryRowStore : IRowStore
     }
 
     /// <summary>Returns the first bytes of a key as a number. It decides most comparisons, so that a search need
-    /// not read the keys from all over the heap.</summary>
+    /// not read the keys from all over the heap. A short key is padded with zeros, so equal heads prove nothing.
+    /// </summary>
     private static UInt128 HeadOf(ReadOnlySpan<byte> key)
     {
         if (BinaryPrimitives.TryReadUInt128BigEndian(key, out var head))
@@ -214,8 +215,7 @@ public sealed class MemoryRowStore : IRowStore
         public ReadOnlyMemory<byte> Value => _bytes.AsMemory(_keyLength);
     }
 
-    /// <summary>A key that is searched for.</summary>
-    private readonly ref struct Sought(ReadOnlySpan<byte> key)
+    private readonly ref struct SearchKey(ReadOnlySpan<byte> key)
     {
         private readonly ReadOnlySpan<byte> _key = key;
         private readonly UInt128 _head = HeadOf(key);

@@ -9,7 +9,7 @@ public sealed class ProposalTimes
     /// <summary>The last call for each group, by its number. Most turns repeat it.</summary>
     private (Term Term, LogIndex Last)[] _noted = [];
 
-    /// <summary>Records the index of a leader's newest entry. Call it in each of the leader's turns.</summary>
+    /// <summary>Records the index of a leader's newest entry. Call it in each turn that may propose a claim.</summary>
     public void Note(GroupId group, Term term, LogIndex last, long nowUs)
     {
         if (group.Value >= _noted.Length)
