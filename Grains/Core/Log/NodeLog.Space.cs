@@ -72,8 +72,9 @@ public sealed partial class NodeLog
     /// disk is full, and recycling would gain almost nothing.</summary>
     public bool IsHalfGarbage => TotalLagBytes <= LiveBytesMax;
 
-    // Claims and outcomes need room after new work is refused.
-    private long EntryReserveBytes => Math.Min(_options.ReserveBytes, EntryBytesMax / 4);
+    // Claims and outcomes need room after new work is refused. Their leader does not use the kept room, so the reserve
+    // comes on top of it. Otherwise a leader could refuse them before any checkpoint is due for lack of space.
+    private long EntryReserveBytes => EntryRoomKeptBytes + Math.Min(_options.ReserveBytes, EntryRoomKeptBytes);
 
     // A full disk does not lower this limit, because cancels and outcomes then use the reserve.
     private long EntryBytesMax => _options.SlotsMax * (long)_options.UsableBytes / 2;

@@ -99,6 +99,24 @@ public sealed class NodeLogSpaceTests
         Assert.Equal(LogAppendStatus.Appended, Grow(world, One));
     }
 
+    [Theory]
+    [InlineData(20)]
+    [InlineData(64)]
+    [InlineData(200)]
+    public void A_leader_still_has_room_for_claims_when_new_work_is_refused(int slotCount)
+    {
+        var world = new LogWorld(LogWorld.SmallOptions with { SlotsMax = slotCount });
+        world.Start(One);
+        while (!world.Log.IsAtReserve)
+        {
+            Assert.Equal(LogAppendStatus.Appended, Grow(world, One));
+            world.Turn();
+        }
+
+        var reserveBytes = world.Options.ReserveBytes;
+        Assert.InRange(world.Log.EntryRoomBytes - world.Log.EntryRoomKeptBytes, reserveBytes / 2, reserveBytes);
+    }
+
     [Fact]
     public void What_is_kept_for_a_full_disk_is_allocated_before_the_disk_is_full()
     {

@@ -43,6 +43,7 @@ public sealed class FixedBugTests
         (1600747, "a write that began during a slow snapshot keeps its allowance after the group has answered"),
         (1700016, "the first job of a run has a meta"),
         (1700822, "a job that is stored after its time is not late for its worker"),
+        (2001889, "a log is short of space before its leaders refuse all entries"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>
