@@ -72,8 +72,8 @@ public sealed partial class NodeLog
     /// disk is full, and recycling would gain almost nothing.</summary>
     public bool IsHalfGarbage => TotalLagBytes <= LiveBytesMax;
 
-    // Claims and outcomes need room after new work is refused. Their leader does not use the kept room, so the reserve
-    // comes on top of it. Otherwise a leader could refuse them before any checkpoint is due for lack of space.
+    // Claims and outcomes need room after new work is refused. A leader may not use the kept room, so the reserve is
+    // added to it. Otherwise the leader could refuse claims while the log does not yet ask for a checkpoint.
     private long EntryReserveBytes => EntryRoomKeptBytes + Math.Min(_options.ReserveBytes, EntryRoomKeptBytes);
 
     // A full disk does not lower this limit, because cancels and outcomes then use the reserve.

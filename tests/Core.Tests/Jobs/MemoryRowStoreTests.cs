@@ -77,7 +77,7 @@ public sealed class MemoryRowStoreTests
         Assert.Equal(expected, rows.Select(row => System.Text.Encoding.UTF8.GetString(row.Key.Span)));
     }
 
-    /// <summary>Some keys differ only in their trailing zeros.</summary>
+    /// <summary>Draws a key. Some keys differ only in the number of zero bytes at their end.</summary>
     private static string NextKey(ref SplitMix64 draws, int sharedBytes) =>
         $"{new string('k', sharedBytes)}{draws.Below(150)}{new string('\0', (int)draws.Below(4))}";
 

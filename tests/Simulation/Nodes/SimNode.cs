@@ -262,8 +262,8 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         return new AppendedRecords(core.Engine.Log.LastAppended(group), new HardFact(term, vote, commit));
     }
 
-    /// <summary>The list of led groups follows the reported roles, so it can lag behind a full log and hold former
-    /// leaders. That misses no claim: a leader claims only after its role was reported.</summary>
+    /// <summary>Records when leaders accept entries. A full log delays the report of a new role, and so the list of
+    /// led groups. No claim is missed, because a leader claims jobs only after that report.</summary>
     private void NoteProposals(NodeCore core, EngineOutput engine)
     {
         if (engine.RoleChanges.Count > 0)

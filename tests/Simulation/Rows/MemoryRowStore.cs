@@ -188,9 +188,8 @@ public sealed class MemoryRowStore : IRowStore
         }
     }
 
-    /// <summary>Returns the first bytes of a key as a number. It decides most comparisons, so that a search need
-    /// not read the keys from all over the heap. A short key is padded with zeros, so equal heads prove nothing.
-    /// </summary>
+    /// <summary>Returns the first bytes of a key as a number. Most comparisons need only this number, which
+    /// avoids cache misses. Short keys are padded with zeros, so equal numbers require a full comparison.</summary>
     private static UInt128 HeadOf(ReadOnlySpan<byte> key)
     {
         if (BinaryPrimitives.TryReadUInt128BigEndian(key, out var head))

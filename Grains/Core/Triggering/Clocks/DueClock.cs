@@ -218,7 +218,7 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
             _ => DueOffsetMs,
         };
 
-        /// <summary>Returns this reading with the offsets of the earlier ones that still count.</summary>
+        /// <summary>Returns a copy of this reading that includes the highest offsets of recent readings.</summary>
         public Reading After(in Reading last) => Replaces(last) ? this : this with
         {
             SpanOffsetMsMax = SpansSince(last) == 0 ? Math.Max(DueOffsetMs, last.SpanOffsetMsMax) : DueOffsetMs,
