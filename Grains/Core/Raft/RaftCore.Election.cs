@@ -175,6 +175,12 @@ public sealed partial class RaftCore
             Vote = message.From;
             ResetElection(now);
         }
+        else if (isGranted && Role == RaftRole.PreCandidate && message.From < Self)
+        {
+            // Two replicas that time out together would both pass the pre-vote, split the vote, and need another
+            // timeout. So the one with the higher id withdraws.
+            BecomeFollower(Term, ReplicaId.None, now);
+        }
 
         // A granted vote is sent after it is synced. The other responses need not survive a crash.
         var into = isGranted && !isPreVote ? _afterPersist : _messages;
