@@ -180,6 +180,47 @@ public sealed class IntakeTests
         }
     }
 
+    [Fact]
+    public void The_pauses_between_short_bursts_do_not_make_the_cluster_look_slow()
+    {
+        var intake = Intake(window: 10);
+        for (var burst = 0; burst < 20; burst++)
+        {
+            _now += 60_000;
+            WorkOffBurst(intake, count: 20);
+        }
+
+        Add(intake, "shop", 5_000, batch: 1);
+
+        Assert.True(intake.MayBegin("shop", 1_000, 0));
+        Assert.Equal(2_500, intake.RetryAfterMs("shop"));
+    }
+
+    [Fact]
+    public void A_short_burst_shows_that_a_slow_cluster_has_recovered()
+    {
+        var intake = Intake(window: 10);
+        Add(intake, "shop", 100, batch: 1);
+        RunFor(intake, seconds: 10, perSecond: 10);
+        _now += 60_000;
+
+        WorkOffBurst(intake, count: 400);
+        Add(intake, "shop", 5_000, batch: 1);
+
+        Assert.True(intake.MayBegin("shop", 1_000, 0));
+    }
+
+    /// <summary>Queues a batch, and answers ten of its requests in each millisecond.</summary>
+    private void WorkOffBurst(Intake intake, int count)
+    {
+        Add(intake, "shop", count, batch: 1);
+        for (var open = SendAll(intake); open.Count > 0; open = SendAll(intake))
+        {
+            _now += 1;
+            open.ForEach(request => intake.OnEnded(request.Token, _now));
+        }
+    }
+
     private int OfferEvery(Intake intake, string database, int pauseMs, int count) =>
         Enumerable.Range(0, count).Count(_ => intake.TryAdd(++_token, Request(database), 0, _now += pauseMs));
 

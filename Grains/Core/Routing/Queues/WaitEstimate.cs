@@ -36,6 +36,11 @@ internal sealed class WaitEstimate
             _waiting[database] = now;
         }
 
+        if (Count == 0)
+        {
+            BeginSpan(request.Since);
+        }
+
         Count += change;
         Bytes += change * (long)request.Request.PayloadBytes;
     }
@@ -45,7 +50,6 @@ internal sealed class WaitEstimate
     {
         if (Count == 0)
         {
-            (_spanBegin, _ended) = (now, 0);
             return;
         }
 
@@ -57,6 +61,14 @@ internal sealed class WaitEstimate
             _perSecond = (_perSecond + perSecond) / 2;
             (_spanBegin, _ended) = (now, 0);
         }
+    }
+
+    /// <summary>Called when a queue forms. The pause before it must not count as slow work.</summary>
+    private void BeginSpan(MonoMs now)
+    {
+        // The last queue ended within a span. Its requests prove a minimum rate, which corrects an outdated estimate.
+        _perSecond = Math.Max(_perSecond, (long)_ended * MsPerSecond / SpanMs);
+        (_spanBegin, _ended) = (now, 0);
     }
 
     /// <summary>Returns how long a database's waiting requests of one kind will take, in ms. Databases share the rate
