@@ -94,6 +94,7 @@ public sealed partial class NodeLoop
                 var jobs = replica.Machine as JobStateMachine;
                 var store = _stores[group];
                 store.BeginCheckpoint(replica.Point.Index, jobs?.PurgeFilter ?? default, jobs?.StoredBytes ?? 0);
+                Core.OnCheckpointBegun(replica, Now);
                 _running.Add(group, store);
                 _background.Run(BackgroundLane.Checkpoints, () => RunCheckpoint(group, store));
             }

@@ -36,6 +36,8 @@ internal static class LoopMutants
             "Core.OnCheckpointEnded(group, Core.Find(group)!.Point.Index, Now);"),
         new("checkpoint-without-its-index", Checkpoints,
             "replica.WriteCheckpoint();\n                var jobs", "var jobs", "Entries are applied again."),
+        new("checkpointed-rows-count-as-new", Checkpoints, "Core.OnCheckpointBegun(replica, Now);", "",
+            "A second checkpoint has nothing to write, and counts as failed.") { Rule = "checkpoint-repeated" },
         new("checkpoint-while-a-snapshot-is-installed", "NodeCore.Replicas.cs",
             "Checkpoints.Hold(arrival.Group, arrival.SnapshotId);", "_ = arrival;",
             "An older state takes the place of the snapshot after the log counts on it."),

@@ -22,6 +22,9 @@ internal sealed class FailingRowDisk(
 
     public required InstallChecker Installs { get; init; }
 
+    /// <summary>Reports a rule and a text.</summary>
+    public required Action<string, string> Violate { get; init; }
+
     public bool IsCheckedWhenOpened => inner.IsCheckedWhenOpened;
 
     public LogIndex? DurableIndexOf(GroupId group, ReplicaId replica) => inner.DurableIndexOf(group, replica);
@@ -117,6 +120,7 @@ internal sealed class FailingRowDisk(
         : IReplicaStore, IRowStore
     {
         private readonly IRowStore _rows = store.Rows;
+        private LogIndex? _checkpoint;
 
         public IRowStore Rows => this;
 
@@ -141,6 +145,12 @@ internal sealed class FailingRowDisk(
         public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes)
         {
             disk.Installs.OnCheckpoint(group, replica);
+            if (index == _checkpoint)
+            {
+                // The node would count it as failed, and might refuse new jobs as if its disk were full.
+                disk.Violate("checkpoint-repeated", $"group {group} began a second checkpoint at index {index}");
+            }
+
             store.BeginCheckpoint(index, filter, jobBytes);
         }
 
@@ -153,6 +163,7 @@ internal sealed class FailingRowDisk(
         public LogIndex EndCheckpoint()
         {
             var index = store.EndCheckpoint();
+            _checkpoint = index;
             onDurable(index);
             return index;
         }
