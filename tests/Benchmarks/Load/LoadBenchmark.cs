@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using TimeMachine.Benchmarks.Load.Workloads;
+using TimeMachine.Client;
 
 namespace TimeMachine.Benchmarks.Load;
 
@@ -20,7 +21,8 @@ internal static class LoadBenchmark
             await output.WriteLineAsync($"\n{report.ToTable()}\nTable, JSON and plots: {options.OutputDirectory}.");
             return report.Workloads.Any(static result => result.Problems.Count > 0) ? 1 : 0;
         }
-        catch (Exception error) when (error is HttpRequestException or TimeoutException or IOException)
+        catch (Exception error) when (error is HttpRequestException or TimeoutException or IOException
+            or TimeMachineException)
         {
             await output.WriteLineAsync($"The benchmark cannot continue: {error.Message}");
             return 1;
