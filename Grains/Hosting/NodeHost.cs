@@ -6,6 +6,7 @@ using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Links;
 using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Hosting;
@@ -62,6 +63,9 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     internal SlowTurns SlowTurns => _machine.SlowTurns;
 
     internal SlowSyncs SlowSyncs => _machine.SlowSyncs;
+
+    /// <inheritdoc cref="NodeMachine.Watch"/>
+    internal SocketWatch Watch => _machine.Watch;
 
     /// <summary>Passes a call to this node's replica of a group.</summary>
     /// <returns>The answer, once the call is served or refused.</returns>

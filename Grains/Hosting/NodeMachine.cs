@@ -5,7 +5,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.Triggering;
-using TimeMachine.Storage;
+using TimeMachine.Grains.Links;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.Legacy;
 using TimeMachine.Storage.RaftLog;
@@ -30,7 +30,6 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private readonly Action<Exception> _fail;
     private readonly ConcurrentQueue<Action<NodeLoop>> _inputs = new();
     private readonly ConcurrentQueue<Action<NodeLoop>> _logInputs = new();
-    private readonly WakeSignal _news = new();
     private readonly NodeClock _clock;
     private readonly NodeDisk _disk;
     private readonly BackgroundThreads _checkpoints;
@@ -93,6 +92,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 
     internal SlowSyncs SlowSyncs { get; } = new();
 
+    /// <summary>Wakes the node's thread, and lets it read the peer links between its turns.</summary>
+    internal SocketWatch Watch { get; } = new();
+
     /// <summary>Queues an action for the node's thread. Thread-safe.</summary>
     public void Post(Action input) => Post(_inputs, _ => input());
 
@@ -102,7 +104,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private void Post(ConcurrentQueue<Action<NodeLoop>> inputs, Action<NodeLoop> input)
     {
         inputs.Enqueue(input);
-        _news.Set();
+        Watch.Set();
     }
 
     /// <summary>Runs one iteration of the event loop; blocks up to <paramref name="waitMsMax"/> ms when idle.</summary>
@@ -179,7 +181,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         _inputs.Enqueue(input);
         if (verdict != AttemptVerdict.Done || !_mayOutcomesWait)
         {
-            _news.Set();
+            Watch.Set();
         }
     }
 
@@ -219,6 +221,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 
     private void EndThreads()
     {
+        Watch.Dispose();
         _snapshots.Dispose();
         _notes.Dispose();
         _checkpoints.Dispose();
@@ -237,11 +240,11 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 
         // The flag is set before the inputs are checked. An outcome that saw its old value is then already queued.
         _mayOutcomesWait = waitMs <= _claimStepMs && Loop.Core.Trigger.QueuedCount == 0;
-        _news.Reset();
-        if (!HasInputs && !Loop.HasWork)
-        {
-            _turnDueAt = now + waitMs;
-            _news.Wait(_clock.Until(_turnDueAt));
-        }
+        Watch.Reset();
+        var isIdle = !HasInputs && !Loop.HasWork;
+        _turnDueAt = isIdle ? now + waitMs : _turnDueAt;
+
+        // A busy node does not sleep, but it must read its links.
+        Watch.Wait(isIdle ? _clock.Until(_turnDueAt) : TimeSpan.Zero);
     }
 }

@@ -8,10 +8,10 @@ internal sealed class FrameReader(Stream stream)
     private byte[] _buffer = new byte[64 * 1024];
     private int _byteCount;
 
-    /// <summary>Blocks until at least one frame is complete, and returns all complete frames.</summary>
+    /// <summary>Waits until at least one frame is complete, and returns all complete frames.</summary>
     /// <exception cref="IOException">The stream has ended or failed.</exception>
     /// <exception cref="InvalidDataException">A frame is too long, damaged, or of an unknown kind.</exception>
-    public List<Frame> Read()
+    public async ValueTask<List<Frame>> ReadAsync()
     {
         var frames = new List<Frame>();
         while (frames.Count == 0)
@@ -21,7 +21,8 @@ internal sealed class FrameReader(Stream stream)
                 Array.Resize(ref _buffer, Math.Min(2 * _byteCount, Frame.HeadBytes + Frame.BodyBytesMax));
             }
 
-            _byteCount += stream.ReadAtLeast(_buffer.AsSpan(_byteCount), 1);
+            var count = await stream.ReadAsync(_buffer.AsMemory(_byteCount)).ConfigureAwait(false);
+            _byteCount += count > 0 ? count : throw new EndOfStreamException();
             var rest = _buffer.AsSpan(0, _byteCount);
             while (First(rest) is { } frame)
             {

@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Grains.Links;
 
-/// <summary>The receiving ends of a node's peer links. Each has a thread that blocks on its socket.</summary>
+/// <summary>The receiving ends of a node's peer links. Each has a thread, which lends its socket to
+/// <see cref="Watch"/>, or else reads it.</summary>
 /// <remarks>Never use these sockets asynchronously: each later read would pass through another thread.</remarks>
 internal sealed partial class LinkListener : IDisposable
 {
@@ -13,6 +14,10 @@ internal sealed partial class LinkListener : IDisposable
     public const int HandshakesMax = 16;
 
     private const int AcceptPauseMs = 100;
+
+    /// <summary>A peer that does not read the responses to its pings loses its link after this time, in ms.</summary>
+    private const int SendMsMax = 10;
+
     private readonly Socket _listener;
     private readonly PeerLinkOptions _options;
     private readonly TimeProvider _time;
@@ -37,8 +42,11 @@ internal sealed partial class LinkListener : IDisposable
 
     public int Port { get; }
 
+    /// <summary>Returns the watch of the node's thread; null while the node is not open.</summary>
+    public Func<SocketWatch?> Watch { get; init; } = static () => null;
+
     /// <summary>Allows one link from a node. The offer and the link replace the node's earlier ones.
-    /// <paramref name="take"/> receives the frames on the link's thread; it returns false to close the link.</summary>
+    /// <paramref name="take"/> gets the frames, and returns false to close the link. It must not block.</summary>
     public LinkOffer Offer(NodeId node, Func<List<Frame>, bool> take)
     {
         var offer = new LinkOffer(Port, NewSecret(), NewSecret());
@@ -117,13 +125,19 @@ internal sealed partial class LinkListener : IDisposable
             // Keep-alive ends this thread if the peer's machine disappears.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.NoDelay = true;
-            using var stream = _options.SecureInbound(new NetworkStream(socket));
+            using var plain = new PumpedStream(socket);
+            using var stream = _options.SecureInbound(plain);
             var ticket = new byte[LinkOffer.SecretBytes];
             stream.ReadExactly(ticket);
             var expected = Redeem(ticket, socket);
             limit.Dispose();
             stream.Write(expected.Offer.Receipt);
-            ReadAll(stream, expected.Take);
+            socket.SendTimeout = SendMsMax;
+            _ = ReadAllAsync(stream, expected.Take);
+            while (plain.Pump())
+            {
+                Watch()?.Lend(socket, plain.Pump);
+            }
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -154,19 +168,27 @@ internal sealed partial class LinkListener : IDisposable
         }
     }
 
-    private static void ReadAll(Stream stream, Func<List<Frame>, bool> take)
+    /// <summary>Runs inside <see cref="PumpedStream.Pump"/>, on the link's thread or on the node's.</summary>
+    private async Task ReadAllAsync(Stream stream, Func<List<Frame>, bool> take)
     {
         var reader = new FrameReader(stream);
-        List<Frame> frames;
-        do
+        try
         {
-            frames = reader.Read();
-            if (frames.RemoveAll(static frame => frame.Kind == FrameKind.Ping) > 0)
+            List<Frame> frames;
+            do
             {
-                stream.WriteByte((byte)FrameKind.Ping);
+                frames = await reader.ReadAsync().ConfigureAwait(false);
+                if (frames.RemoveAll(static frame => frame.Kind == FrameKind.Ping) > 0)
+                {
+                    stream.WriteByte((byte)FrameKind.Ping);
+                }
             }
+            while (frames.Count == 0 || take(frames));
         }
-        while (frames.Count == 0 || take(frames));
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            LogEnded(_log, error.Message);
+        }
     }
 
     [LoggerMessage(LogLevel.Debug, "A connection to the link port has ended: {Reason}")]

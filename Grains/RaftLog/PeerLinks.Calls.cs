@@ -53,7 +53,7 @@ internal sealed partial class PeerLinks
         }
     }
 
-    /// <summary>Handles frames on their link's thread. The node's thread is woken once for all of them.</summary>
+    /// <summary>Handles the frames of one read, on the node's thread or on that of their link.</summary>
     /// <returns>False if the sending process is no longer a member.</returns>
     private bool TryTake(NodeId node, Peer peer, SiloAddress silo, List<Frame> frames)
     {

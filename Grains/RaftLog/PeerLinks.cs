@@ -45,7 +45,9 @@ internal sealed partial class PeerLinks(
     {
         try
         {
-            _listener = options is null ? null : new LinkListener(address, options, time, log);
+            _listener = options is null
+                ? null
+                : new LinkListener(address, options, time, log) { Watch = () => local.Host?.Watch };
         }
         catch (SocketException error)
         {

@@ -24,7 +24,7 @@ public sealed class FrameTests
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(int.MaxValue)]
-    public void Frames_are_read_however_the_stream_is_cut(int readBytesMax)
+    public async Task Frames_are_read_however_the_stream_is_cut(int readBytesMax)
     {
         int[] lengths = [0, 5, 70_000, 1];
         var writer = new ByteWriter();
@@ -34,11 +34,11 @@ public sealed class FrameTests
 
         while (frames.Count < lengths.Length)
         {
-            frames.AddRange(reader.Read());
+            frames.AddRange(await reader.ReadAsync());
         }
 
         Assert.Equal(lengths, frames.Select(static frame => frame.Body.Length));
-        Assert.Throws<EndOfStreamException>(reader.Read);
+        await Assert.ThrowsAsync<EndOfStreamException>(async () => await reader.ReadAsync());
     }
 
     [Theory]
@@ -46,11 +46,11 @@ public sealed class FrameTests
     [InlineData("FFFFFFFF" + "02" + "00000000")]
     [InlineData("00000000" + "06" + "00000000")]
     [InlineData("09000000" + "02" + "839206E3" + "313233343536373838")]
-    public void A_frame_that_is_too_long_unknown_or_damaged_is_refused(string bytes)
+    public async Task A_frame_that_is_too_long_unknown_or_damaged_is_refused(string bytes)
     {
         using var stream = new MemoryStream(Convert.FromHexString(bytes));
 
-        Assert.Throws<InvalidDataException>(new FrameReader(stream).Read);
+        await Assert.ThrowsAsync<InvalidDataException>(async () => await new FrameReader(stream).ReadAsync());
     }
 
     [Fact]
@@ -82,6 +82,7 @@ public sealed class FrameTests
 
     private sealed class CutStream(byte[] bytes, int readBytesMax) : MemoryStream(bytes)
     {
-        public override int Read(Span<byte> buffer) => base.Read(buffer[..Math.Min(buffer.Length, readBytesMax)]);
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            base.ReadAsync(buffer[..Math.Min(buffer.Length, readBytesMax)], cancellationToken);
     }
 }
