@@ -92,9 +92,9 @@ public sealed partial class NodeLoop
             {
                 replica.WriteCheckpoint();
                 var jobs = replica.Machine as JobStateMachine;
-                var store = _stores[group];
+                var (store, freshBytes) = (_stores[group], replica.Store.FreshBytes);
                 store.BeginCheckpoint(replica.Point.Index, jobs?.PurgeFilter ?? default, jobs?.StoredBytes ?? 0);
-                Core.OnCheckpointBegun(replica, Now);
+                Core.OnCheckpointBegun(group, freshBytes - replica.Store.FreshBytes, replica.Store.FreshBytes);
                 _running.Add(group, store);
                 _background.Run(BackgroundLane.Checkpoints, () => RunCheckpoint(group, store));
             }

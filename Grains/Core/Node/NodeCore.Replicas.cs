@@ -63,10 +63,9 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <summary>Called when a checkpoint has taken a replica's rows. Entries may have been applied since it was ordered,
-    /// and the rows would then count as new once more.</summary>
-    public void OnCheckpointBegun(GroupReplica replica, MonoMs now) =>
-        Checkpoints.OnApplied(replica.Group, replica.Point.Index, replica.Store.FreshBytes, now);
+    /// <inheritdoc cref="CheckpointPolicy.OnBegun"/>
+    public void OnCheckpointBegun(GroupId group, long takenBytes, long freshBytes) =>
+        Checkpoints.OnBegun(group, takenBytes, freshBytes);
 
     /// <summary>Called when a checkpoint has ended. After a failure, the index is the previous checkpoint's.</summary>
     public void OnCheckpointEnded(GroupId group, LogIndex index, MonoMs now)

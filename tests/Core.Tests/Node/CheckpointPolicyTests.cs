@@ -186,6 +186,36 @@ public sealed class CheckpointPolicyTests
         policy.OnApplied(group, new LogIndex(1), bytes, default);
     }
 
+    [Fact]
+    public void Rows_that_are_applied_between_the_order_and_the_start_of_a_checkpoint_count_once()
+    {
+        var policy = SmallPolicy();
+        policy.OnApplied(Group, new LogIndex(1), freshBytes: 600, default);
+        Assert.Equal([Group], Taken(policy));
+        policy.OnApplied(Group, new LogIndex(2), freshBytes: 700, default);
+
+        policy.OnBegun(Group, takenBytes: 700, freshBytes: 0);
+
+        policy.OnApplied(Other, new LogIndex(1), freshBytes: 299, default);
+        Assert.False(policy.IsFull);
+        policy.OnApplied(Other, new LogIndex(2), freshBytes: 300, default);
+        Assert.True(policy.IsFull);
+    }
+
+    [Fact]
+    public void A_replica_without_new_entries_is_not_taken_for_the_counters_that_a_repeated_checkpoint_has_left()
+    {
+        var policy = SmallPolicy();
+        policy.OnApplied(Group, new LogIndex(1), freshBytes: 600, default);
+        Assert.Equal([Group], Taken(policy));
+        policy.OnBegun(Group, takenBytes: 0, freshBytes: 300);
+        policy.OnEnded(Group, new LogIndex(1), default);
+
+        policy.OnApplied(Other, new LogIndex(1), freshBytes: 250, default);
+
+        Assert.Equal([Other], Taken(policy));
+    }
+
     private static CheckpointPolicy SmallPolicy()
     {
         var policy = new CheckpointPolicy(new CheckpointOptions { FreshBytesMax = 1_000, AtOnceMax = 1 });

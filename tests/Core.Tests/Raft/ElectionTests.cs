@@ -379,6 +379,13 @@ public sealed class ElectionTests
         var group = new TestGroup(3).Start();
         group.CutOneWay(from: 2, to: 1);
         group.CutOneWay(from: 3, to: 1);
+        for (var id = 1; id <= 3; id++)
+        {
+            group[id].Core.Campaign(group.Now);
+        }
+
+        group.Settle();
+        Assert.Null(group.Leader());
 
         group.Advance(1_000);
 

@@ -81,6 +81,14 @@ public sealed class FixedBugTests
     }
 
     [Fact]
+    public void A_node_that_is_short_of_memory_repeats_no_checkpoint()
+    {
+        var result = SeedRunner.RunOne(16, new NodeSetup(hasSmallLogs: true));
+
+        Assert.Empty(result.Violations);
+    }
+
+    [Fact]
     public void A_late_checkpoint_of_an_ended_replica_leaves_the_rows_of_its_successor()
     {
         var result = SeedRunner.RunOne(816, new NodeSetup());

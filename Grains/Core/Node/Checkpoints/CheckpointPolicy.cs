@@ -72,6 +72,14 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>Makes a checkpoint due until one includes the given entry, regardless of the thresholds.</summary>
     public void Hasten(GroupId group, LogIndex applied) => (NoteChange(group).Wanted, HasNews) = (applied, true);
 
+    /// <summary>Records how many bytes of rows a checkpoint has really taken, and how many it has left. Entries may have
+    /// been applied since <see cref="Take"/>, and a repeated checkpoint takes no new rows.</summary>
+    public void OnBegun(GroupId group, long takenBytes, long freshBytes)
+    {
+        SetEnding(Find(group), takenBytes);
+        SetFresh(Find(group), freshBytes);
+    }
+
     /// <summary>Records the end of a checkpoint. It counts as failed if the index has not advanced.</summary>
     public void OnEnded(GroupId group, LogIndex checkpoint, MonoMs now)
     {
@@ -130,7 +138,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         Progress? first = null;
         foreach (var progress in _changed)
         {
-            if (progress.IsFree(now) && (isHalfFull ? progress.FreshBytes > 0 : IsDue(progress, now))
+            if (progress.IsFree(now) && (isHalfFull ? progress.MayFreeMemory : IsDue(progress, now))
                 && (first is null || Weight(progress, isHalfFull) > Weight(first, isHalfFull)))
             {
                 first = progress;
@@ -242,6 +250,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         public long EndingBytes { get; set; }
 
         public long Behind => Applied - Checkpoint;
+
+        /// <summary>A checkpoint without a new entry would count as failed.</summary>
+        public bool MayFreeMemory => FreshBytes > 0 && Behind > 0;
 
         public bool IsFree(MonoMs now) => !IsRunning && HeldFor is null && now >= NotBefore;
     }
