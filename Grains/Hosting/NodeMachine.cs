@@ -21,6 +21,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     /// <summary>The maximum number of inputs in one turn, so that a flood of calls does not delay heartbeats.</summary>
     private const int InputsMax = 4_096;
 
+    /// <summary>If the inputs take this long, the turn reads the links once more, in ms.</summary>
+    private const int SlowInputsMs = 20;
+
     /// <summary>The node's thread writes this many small webhooks of a turn itself, which is cheaper than waking
     /// another thread. The thread pool writes the others, on all cores.</summary>
     private const int InlineWritesMax = 4;
@@ -120,16 +123,13 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         var (begun, pausedBefore) = (Loop.Now, PausedMs);
         var lateMs = Math.Max(0, begun - _turnDueAt);
         _inlineWriteCount = 0;
-
-        // Sync reports go first: replicas on other nodes wait for them.
-        while (_logInputs.TryDequeue(out var synced))
+        var left = InputsMax;
+        TakeInputs(ref left);
+        if (Loop.Now - begun >= SlowInputsMs)
         {
-            synced(Loop);
-        }
-
-        for (var left = InputsMax; left > 0 && _inputs.TryDequeue(out var input); left--)
-        {
-            input(Loop);
+            // Heartbeats may have arrived meanwhile. The turn must not take their senders for silent.
+            Watch.Wait(TimeSpan.Zero);
+            TakeInputs(ref left);
         }
 
         // The inputs have written late jobs. Jobs that have waited for their time get a separate budget.
@@ -216,6 +216,20 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
             var replica = identity.Replica((uint)number + 1);
             var voter = new Member(replica, options.Self, MemberKind.Voter);
             yield return new FirstReplica(new GroupId(number), replica, new Configuration([voter]));
+        }
+    }
+
+    private void TakeInputs(ref int left)
+    {
+        // Sync reports go first: replicas on other nodes wait for them.
+        while (_logInputs.TryDequeue(out var synced))
+        {
+            synced(Loop);
+        }
+
+        for (; left > 0 && _inputs.TryDequeue(out var input); left--)
+        {
+            input(Loop);
         }
     }
 

@@ -185,8 +185,9 @@ internal sealed partial class LinkListener : IDisposable
             }
             while (frames.Count == 0 || take(frames));
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception error)
         {
+            // Nobody awaits this task. Its link ends, because no further read begins.
             LogEnded(_log, error.Message);
         }
     }

@@ -39,7 +39,7 @@ internal sealed class PumpedStream(Socket socket) : NetworkStream(socket), IValu
             int count;
             try
             {
-                count = Read(buffer.Span);
+                count = Socket.Receive(buffer.Span);
                 hasMore = count == buffer.Length && Socket.Available > 0;
             }
             catch (Exception error) when (LinkFaults.IsExpected(error))

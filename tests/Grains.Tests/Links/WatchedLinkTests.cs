@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -20,6 +21,7 @@ public sealed class WatchedLinkTests : IDisposable
     private readonly BlockingCollection<(byte[] Body, Thread Reader)> _arrived = [];
     private readonly TcpClient _client = new() { NoDelay = true, ReceiveTimeout = PatienceMs };
     private LinkListener? _listener;
+    private Thread? _firstReader;
 
     public WatchedLinkTests() => Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux watches sockets.");
 
@@ -34,25 +36,28 @@ public sealed class WatchedLinkTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_waiting_thread_reads_frames_of_all_sizes_in_order(bool usesTls)
+    public async Task The_waiting_thread_reads_frames_of_all_sizes_in_order(bool usesTls)
     {
         int[] lengths = [1, 3_000_000, 2, 70_000, 3];
-        using var link = OpenLent(usesTls);
-        new Thread(() => Array.ForEach(lengths, length => link.Write(FrameOf(new byte[length])))).Start();
+        await using var link = OpenLent(usesTls);
+        var writing = Start(() => Array.ForEach(lengths, length => link.Write(FrameOf(new byte[length]))));
 
         WaitUntil(() => _arrived.Count == lengths.Length);
 
         Assert.Equal(lengths.Select(length => (length, Thread.CurrentThread)),
             _arrived.Select(static frame => (frame.Body.Length, frame.Reader)));
+        await writing;
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_first_bytes_of_a_frame_or_record_do_not_block_the_thread(bool usesTls)
+    [InlineData(false, "170303")]
+    [InlineData(false, "09000000" + "02" + "839206E3" + "3132")]
+    [InlineData(true, "170303")]
+    [InlineData(true, "1703030040" + "3132")]
+    public void The_first_bytes_of_a_frame_or_record_do_not_block_the_thread(bool usesTls, string bytes)
     {
         using var link = OpenLent(usesTls);
-        _client.Client.Send([23, 3, 3]);
+        _client.Client.Send(Convert.FromHexString(bytes));
 
         _watch.Reset();
         _watch.Wait(Patience);
@@ -92,6 +97,18 @@ public sealed class WatchedLinkTests : IDisposable
     }
 
     [Fact]
+    public void A_link_that_another_thread_closes_is_given_back()
+    {
+        using var link = OpenLent(usesTls: false);
+        var reader = _firstReader!;
+
+        _listener!.Dispose();
+        _watch.Wait(TimeSpan.Zero);
+
+        Assert.True(reader.Join(PatienceMs));
+    }
+
+    [Fact]
     public void The_link_is_read_by_its_own_thread_once_the_node_has_closed()
     {
         using var link = OpenLent(usesTls: false);
@@ -104,13 +121,13 @@ public sealed class WatchedLinkTests : IDisposable
     }
 
     [Fact]
-    public void A_thread_that_watches_a_link_loses_no_signal()
+    public async Task A_thread_that_watches_a_link_loses_no_signal()
     {
         const int TurnCount = 2_000;
-        using var link = OpenLent(usesTls: false);
+        await using var link = OpenLent(usesTls: false);
         using var seen = new SemaphoreSlim(0);
         var turn = 0;
-        var other = new Thread(() =>
+        var other = Start(() =>
         {
             while (Interlocked.Increment(ref turn) <= TurnCount)
             {
@@ -118,7 +135,6 @@ public sealed class WatchedLinkTests : IDisposable
                 seen.Wait();
             }
         });
-        other.Start();
 
         for (var next = 1; next <= TurnCount; next++)
         {
@@ -126,8 +142,11 @@ public sealed class WatchedLinkTests : IDisposable
             seen.Release();
         }
 
-        Assert.True(other.Join(PatienceMs));
+        await other;
     }
+
+    private static Task Start(Action work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private static byte[] FrameOf(byte[] body, FrameKind kind = FrameKind.Message)
     {
@@ -140,7 +159,9 @@ public sealed class WatchedLinkTests : IDisposable
     {
         for (_watch.Reset(); !condition(); _watch.Reset())
         {
-            _watch.Wait(TimeSpan.FromHours(1));
+            var watch = Stopwatch.StartNew();
+            _watch.Wait(2 * Patience);
+            Assert.True(watch.Elapsed < Patience, "Nothing has ended the wait.");
         }
     }
 
@@ -152,6 +173,7 @@ public sealed class WatchedLinkTests : IDisposable
         _listener = new(IPAddress.Loopback, options, new ManualTime(), NullLogger.Instance) { Watch = () => _watch };
         var offer = _listener.Offer(new NodeId(2), frames =>
         {
+            _firstReader ??= Thread.CurrentThread;
             frames.ForEach(frame => _arrived.Add((frame.Body, Thread.CurrentThread)));
             _watch.Set();
             return true;
