@@ -72,15 +72,13 @@ public sealed class WatchedLinkTests : IDisposable
         using var link = OpenLent(usesTls: false);
         link.Write([.. FrameOf([], FrameKind.Ping), .. FrameOf([7])]);
 
-        Assert.True(SpinWait.SpinUntil(HasArrived, PatienceMs));
-
-        Assert.Equal((int)FrameKind.Ping, link.ReadByte());
-
-        bool HasArrived()
+        for (var watch = Stopwatch.StartNew(); _arrived.Count == 0 && watch.Elapsed < Patience;)
         {
             _watch.Wait(TimeSpan.Zero);
-            return _arrived.Count > 0;
         }
+
+        Assert.Equal([7], Assert.Single(_arrived).Body);
+        Assert.Equal((int)FrameKind.Ping, link.ReadByte());
     }
 
     [Fact]
