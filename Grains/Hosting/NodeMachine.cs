@@ -127,7 +127,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         TakeInputs(ref left);
         if (Loop.Now - begun >= SlowInputsMs)
         {
-            // Heartbeats may have arrived meanwhile. The turn must not take their senders for silent.
+            // Heartbeats may have arrived meanwhile. If they stayed unread, their senders would seem to be down.
             Watch.Wait(TimeSpan.Zero);
             TakeInputs(ref left);
         }

@@ -8,7 +8,7 @@ namespace TimeMachine.Grains.Links;
 /// <remarks>The reader must begin its next read on the same thread, before it returns.</remarks>
 internal sealed class PumpedStream(Socket socket) : NetworkStream(socket), IValueTaskSource<int>
 {
-    /// <summary>One call of <see cref="Pump"/> stops after this many bytes, so that it delays nothing for long.
+    /// <summary>One call of <see cref="Pump"/> stops after this many bytes, so that the next turn can begin.
     /// </summary>
     private const int PumpBytesMax = 1024 * 1024;
 

@@ -5,8 +5,9 @@ using TimeMachine.Storage;
 
 namespace TimeMachine.Grains.Links;
 
-/// <summary>A <see cref="WakeSignal"/> whose thread also reads sockets when it waits. That saves the wake-up of another
-/// thread for each message. Only Linux has a precise wait for sockets, so other systems refuse them.</summary>
+/// <summary>A <see cref="WakeSignal"/> whose thread also reads sockets when it waits. This avoids waking another
+/// thread for each message. It needs ppoll(2), so on systems other than Linux, <see cref="Lend"/> returns at once.
+/// </summary>
 internal sealed class SocketWatch : IDisposable
 {
     private const int Clear = 0;
@@ -19,7 +20,8 @@ internal sealed class SocketWatch : IDisposable
     /// <summary>The thread waits for this signal while it has no sockets.</summary>
     private readonly WakeSignal _plain = new();
 
-    /// <summary>An eventfd(2), which ends a wait for sockets. It is invalid if the system has none to give.</summary>
+    /// <summary>Writing to this eventfd(2) ends a wait for sockets. The handle is invalid if it could not be opened.
+    /// </summary>
     private readonly SafeFileHandle _event = new(
         OperatingSystem.IsLinux() && Environment.Is64BitProcess ? OpenEvent(0, CloseOnExec) : -1, ownsHandle: true);
 
@@ -110,8 +112,8 @@ internal sealed class SocketWatch : IDisposable
         }
     }
 
-    // The descriptor of a closed socket may belong to another file by now. That causes no harm, because it is only
-    // polled, and the reader uses the socket's object.
+    // The descriptor of a closed socket may belong to another file by now. That is harmless, because it is only
+    // polled. Reads go through the Socket, which then throws.
     private void Poll(Loan[] loans, TimeSpan timeMax)
     {
         _entries = _entries.Length == loans.Length + 1 ? _entries : new PollEntry[loans.Length + 1];

@@ -72,8 +72,8 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>Makes a checkpoint due until one includes the given entry, regardless of the thresholds.</summary>
     public void Hasten(GroupId group, LogIndex applied) => (NoteChange(group).Wanted, HasNews) = (applied, true);
 
-    /// <summary>Records how many bytes of rows a checkpoint has taken, and how many it has left. Entries may have
-    /// been applied since <see cref="Take"/>, and a repeated checkpoint takes no new rows.</summary>
+    /// <summary>Records how many bytes of rows a checkpoint includes, and how many are newer. Entries may have
+    /// been applied since <see cref="Take"/>, and a repeated checkpoint includes no new rows.</summary>
     public void OnBegun(GroupId group, long takenBytes, long freshBytes)
     {
         SetEnding(Find(group), takenBytes);
