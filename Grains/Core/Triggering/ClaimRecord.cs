@@ -105,6 +105,9 @@ internal sealed class ClaimRecord
     /// <summary>The claim as stored in the applied state; set only for inherited claims.</summary>
     public ClaimView Inherited { get; init; }
 
+    /// <summary>Until when an inherited claim may wait for its report after a handover.</summary>
+    public MonoMs GraceEnd { get; set; }
+
     public UnixMs TriggerTime { get; set; }
 
     /// <summary>The random part of the version's idempotency key.</summary>

@@ -113,6 +113,10 @@ public sealed record TriggerOptions
     /// old leader is then alive, and a late report only means that a machine is busy.</summary>
     public int HandoverGraceMs { get; init; } = 5_000;
 
+    /// <summary>A voter that is silent for this many ms counts as failed, which ends <see cref="HandoverGraceMs"/>. By
+    /// then, the groups that it leads hold elections too.</summary>
+    public int HandoverSilenceMs { get; init; } = 600;
+
     /// <summary>How long a refused proposal waits before it is made again, in ms.</summary>
     public int ProposeAgainMs { get; init; } = 20;
 

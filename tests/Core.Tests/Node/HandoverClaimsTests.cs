@@ -105,9 +105,41 @@ public sealed class HandoverClaimsTests
         HandOver(_old, _new);
 
         _world.IsLost = message => message.From == _old.Id || message.To == _old.Id;
-        _world.Run(5_200);
+        _world.Run(700);
 
         Assert.Single(_new.Sends);
+    }
+
+    [Fact]
+    public void A_handover_just_after_a_failure_does_not_wait_for_the_lost_leader()
+    {
+        BeginSend(DeliveryMode.AtLeastOnce);
+        _world.IsLost = message => message.From == _old.Id || message.To == _old.Id;
+        _world.RunUntil(() => _new.Leads(Group) || _third.Leads(Group));
+        var (elected, other) = _new.Leads(Group) ? (_new, _third) : (_third, _new);
+
+        HandOver(elected, other);
+        _world.Run(400);
+
+        Assert.Empty(elected.Sends);
+        Assert.Single(other.Sends);
+    }
+
+    [Fact]
+    public void A_node_that_failed_long_ago_does_not_shorten_the_wait()
+    {
+        _world.IsLost = message => message.From == _third.Id || message.To == _third.Id;
+        _world.Run(6_000);
+        var isThird = _world.IsLost;
+        BeginSend(DeliveryMode.AtLeastOnce);
+        HandOver(_old, _new);
+
+        _world.IsLost = message => isThird(message) || (message.From == _old.Id && !message.IsBatch);
+        _world.Run(4_800);
+        var sendCountInGrace = _new.Sends.Count;
+        _world.Run(400);
+
+        Assert.Equal((0, 1), (sendCountInGrace, _new.Sends.Count));
     }
 
     [Fact]

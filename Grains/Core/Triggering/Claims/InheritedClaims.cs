@@ -5,12 +5,16 @@ namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>Handles the open claims of earlier leaders, except leases.</summary>
 /// <remarks>The new leader cannot know whether such a claim was sent, so it never sends it. It first waits for the
-/// old leader's report: briefly after a failure, and longer after a handover. Without a report, an at-most-once job
-/// becomes unknown. An at-least-once job passes admission again, and a new claim supersedes the old one. A late outcome
-/// of the old claim then has the wrong number, and cannot end the new attempt.</remarks>
+/// old leader's report: briefly after a failure, and longer after a handover, unless a node fails around that time.
+/// Without a report, an at-most-once job becomes unknown. An at-least-once job passes admission again, and a new claim
+/// supersedes the old one. A late outcome of the old claim then has the wrong number, and cannot end the new attempt.
+/// </remarks>
 internal sealed class InheritedClaims(
     TriggerContext context, WaitingJobs waiting, ClaimTable table, DeposedClaims deposed, Outcomes outcomes)
 {
+    /// <summary>During the longer wait, the voters are checked this often.</summary>
+    private const int CheckEveryMs = 50;
+
     private TriggerOptions Options => context.Options;
 
     public void Inherit(LedGroup group, IReadOnlyList<ClaimView> claims)
@@ -22,7 +26,7 @@ internal sealed class InheritedClaims(
                 context.Counters.ClaimsInherited++;
                 var claim = RecordOf(group, view);
                 group.Add(claim);
-                table.SetTimer(claim, WaitEnd(group, Options.InheritGraceMs));
+                BeginWait(claim, Options.InheritGraceMs);
             }
         }
 
@@ -37,15 +41,30 @@ internal sealed class InheritedClaims(
             if (group.ClaimsByNumber.TryGetValue(number, out var claim) && claim.Stage == ClaimStage.Inherited)
             {
                 waiting.RemoveSuperseding(group, claim.Key, number);
-                table.SetTimer(claim, WaitEnd(group, Options.OpenElsewhereMs));
+                BeginWait(claim, Options.OpenElsewhereMs);
             }
         }
+    }
+
+    /// <summary>Continues the wait after a handover, or ends it.</summary>
+    /// <remarks>A claim does not name its node, and may be older than the leader that handed the group over. So the
+    /// failure of any voter ends the longer wait.</remarks>
+    public void OnTimer(ClaimRecord claim)
+    {
+        if (context.Now < claim.GraceEnd && !Array.Exists(claim.Group.Clock.Voters, HasJustFailed))
+        {
+            table.SetTimer(claim, context.Now + CheckEveryMs);
+            return;
+        }
+
+        Decide(claim);
     }
 
     /// <summary>Ends the wait for the old leader's report.</summary>
     public void Decide(ClaimRecord claim)
     {
         var group = claim.Group;
+        claim.GraceEnd = default;
         if (waiting.TryFind(group, claim.Key, out var id))
         {
             waiting.Remove(id);
@@ -86,8 +105,17 @@ internal sealed class InheritedClaims(
         });
     }
 
-    private MonoMs WaitEnd(LedGroup group, int usualMs) =>
-        context.Now + (group.IsHandedOver ? Options.HandoverGraceMs : usualMs);
+    private void BeginWait(ClaimRecord claim, int usualMs)
+    {
+        claim.GraceEnd = claim.Group.IsHandedOver ? context.Now + Options.HandoverGraceMs : default;
+        table.SetTimer(claim, context.Now + usualMs);
+    }
+
+    /// <summary>A node that has been silent for longer than the grace has no open claims left, so it does not count.
+    /// </summary>
+    private bool HasJustFailed(NodeId voter) =>
+        context.Clock.HeardAt(voter) is { } heardAt
+        && context.Now - heardAt >= Options.HandoverSilenceMs && context.Now - heardAt <= Options.HandoverGraceMs;
 
     private static ClaimRecord RecordOf(LedGroup group, in ClaimView view) => new()
     {

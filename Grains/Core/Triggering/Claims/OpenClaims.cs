@@ -234,7 +234,7 @@ internal sealed class OpenClaims
         switch (claim.Stage)
         {
             case ClaimStage.Inherited:
-                Inherited.Decide(claim);
+                Inherited.OnTimer(claim);
                 break;
             case ClaimStage.Ready:
                 _outcomes.EndAttempt(claim, AttemptResult.NotConnected(Options.ConnectWithinMs));

@@ -57,6 +57,9 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
     /// <summary>Forgets all other nodes. A cluster of one node must follow its only wall clock.</summary>
     public void ForgetPeers() => _peers.Clear();
 
+    /// <summary>Returns when a peer's last reading arrived; null if none did.</summary>
+    public MonoMs? HeardAt(NodeId peer) => IndexOf(peer) is >= 0 and var at ? _peers[at].ReceivedAt : null;
+
     /// <summary>This node's due clock.</summary>
     /// <exception cref="InvariantViolationException">No sample was taken yet.</exception>
     public UnixMs Own(MonoMs mono)
