@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Links;
 
@@ -45,6 +46,9 @@ internal sealed partial class LinkListener : IDisposable
     /// <summary>Returns the watch of the node's thread; null while the node is not open.</summary>
     public Func<SocketWatch?> Watch { get; init; } = static () => null;
 
+    /// <summary>Starts the thread of a link.</summary>
+    public Action<Thread> Start { get; set; } = NewThreads.Start;
+
     /// <summary>Allows one link from a node. The offer and the link replace the node's earlier ones.
     /// <paramref name="take"/> gets the frames, and returns false to close the link. It must not block.</summary>
     public LinkOffer Offer(NodeId node, Func<List<Frame>, bool> take)
@@ -84,9 +88,10 @@ internal sealed partial class LinkListener : IDisposable
             {
                 Admit(_listener.Accept());
             }
-            catch (Exception error) when (LinkFaults.IsExpected(error))
+            catch (Exception error) when (error is SocketException or IOException or ObjectDisposedException)
             {
-                // The listener is closed, or the process has no file descriptor at the moment.
+                // The listener is closed, or the process has no file descriptor at the moment. LinkFaults would need
+                // one to load the assembly of TLS.
                 LogEnded(_log, error.Message);
                 Thread.Sleep(AcceptPauseMs);
             }
@@ -113,7 +118,15 @@ internal sealed partial class LinkListener : IDisposable
             _handshakes.Add(socket);
         }
 
-        new Thread(() => Serve(socket)) { Name = "link reader", IsBackground = true }.Start();
+        try
+        {
+            Start(new Thread(() => Serve(socket)) { Name = "link reader", IsBackground = true });
+        }
+        catch (IOException)
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     private void Serve(Socket socket)

@@ -89,12 +89,15 @@ internal sealed class DescriptorsRun(ChaosOptions options, ChaosCluster cluster,
     private int CountStoreErrors(string when, int before)
     {
         var count = cluster.Nodes.SelectMany(static node => File.ReadLines(Path.Combine(node.Directory, "node.log")))
-            .Count(static line => line.Contains("Too many open files", StringComparison.Ordinal)
-                && line.Contains("/store/", StringComparison.Ordinal));
+            .Count(IsStoreError);
         _report.Say($"{count - before} log lines name a store that the nodes could not use {when}");
         _report.Require(count > before, $"no store lacked descriptors {when}");
         return count;
     }
+
+    private static bool IsStoreError(string line) => line.Contains("Too many open files", StringComparison.Ordinal)
+        ? line.Contains("/store/", StringComparison.Ordinal)
+        : line.Contains("tries again: No thread can be started", StringComparison.Ordinal);
 
     /// <summary>Lets no node open another file while checkpoints are due, then stops all of them.</summary>
     private async Task StarveRunningAsync(List<string> ids)
@@ -109,6 +112,9 @@ internal sealed class DescriptorsRun(ChaosOptions options, ChaosCluster cluster,
         }
 
         await _clock.WaitAsync(_clock.NowMs + CheckpointsMs);
+
+        // The runtime may still end a node, because it needs descriptors for its own threads and to load code.
+        _report.Say($"{cluster.Nodes.Sum(static node => node.Ends)} nodes ended without descriptors");
         await Task.WhenAll(cluster.Nodes.Select(static node => node.KillAndStopAsync()));
     }
 

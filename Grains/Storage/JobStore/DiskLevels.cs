@@ -163,7 +163,7 @@ internal sealed class DiskLevels
             _segments = [.. before[..replaced.Start], segment, .. older];
             _isCommitted = false;
         };
-        start()?.Join();
+        NewThreads.Start(start)?.Join();
         (_onCreated, _treeOptions.MergeFilterFactory) = (null, null);
 
         // An error after the new segment is in place concerns an old file, which the next commit deletes.

@@ -159,6 +159,7 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void Merge(PurgeFilter floors = default, long jobBytes = long.MaxValue)
     {
+        RequireThread();
         PassFrozen();
         try
         {
@@ -193,6 +194,22 @@ public sealed class RowTree : IRowStore, IDisposable
 
     /// <summary>Closes the files. Rows that were not merged are only in the Raft log.</summary>
     public void Dispose() => _tree.Dispose();
+
+    /// <summary>ZoneTree starts a thread to freeze a segment, and is unusable if that fails. So a trial comes first.
+    /// If the shortage begins just after it, the node ends.</summary>
+    private static void RequireThread()
+    {
+        try
+        {
+            var trial = new Thread(static () => { });
+            NewThreads.Start(trial);
+            trial.Join();
+        }
+        catch (IOException error)
+        {
+            throw new DiskUnavailableException(error.Message, error);
+        }
+    }
 
     /// <summary>Passes the frozen memtables to ZoneTree, as read-only segments.</summary>
     /// <remarks>ZoneTree's mutable segment dates from the last merge, so the collector has promoted it. Even as

@@ -143,6 +143,20 @@ public sealed class LinkTests : IDisposable
         strangers.ForEach(static stranger => stranger.Dispose());
     }
 
+    [Fact]
+    public void A_link_that_gets_no_thread_is_closed_and_the_next_one_opens()
+    {
+        var start = _listener.Start;
+        _listener.Start = _ => throw new IOException("no thread");
+        Assert.True(LinkFaults.IsExpected(Assert.ThrowsAny<Exception>(() => Open(Offer()))));
+
+        _listener.Start = start;
+        using var link = Open(Offer());
+        Send(link, [7]);
+
+        Assert.Equal([7], Next());
+    }
+
     private LinkOffer Offer() => _listener.Offer(Node, frames =>
     {
         frames.ForEach(_arrived.Add);
