@@ -34,6 +34,7 @@ internal sealed partial class LinkListener : IDisposable
     public LinkListener(IPAddress address, PeerLinkOptions options, TimeProvider time, ILogger log)
     {
         (_options, _time, _log) = (options, time, log);
+        LinkFaults.Prepare();
         _listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         _listener.Bind(new IPEndPoint(address, options.Port));
         _listener.Listen();
@@ -88,10 +89,9 @@ internal sealed partial class LinkListener : IDisposable
             {
                 Admit(_listener.Accept());
             }
-            catch (Exception error) when (error is SocketException or IOException or ObjectDisposedException)
+            catch (Exception error) when (LinkFaults.IsExpected(error))
             {
-                // The listener is closed, or the process has no file descriptor at the moment. LinkFaults would need
-                // one to load the assembly of TLS.
+                // The listener is closed, or the process has no file descriptor at the moment.
                 LogEnded(_log, error.Message);
                 Thread.Sleep(AcceptPauseMs);
             }

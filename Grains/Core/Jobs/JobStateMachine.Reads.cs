@@ -13,7 +13,13 @@ public sealed partial class JobStateMachine
         Invariant.Require(row is not null);
         return new ClaimView(
             claim.Key, claim.Version, claim.Number, claim.Attempt, row.Route, claim.Mode, row.Due, claim.IsStopped)
-        { FailedCount = row.FailedCount, ExpiresAt = row.ExpiresAt, Salt = row.Salt, IsLease = claim.LeaseMs > 0 };
+        {
+            At = claim.At,
+            FailedCount = row.FailedCount,
+            ExpiresAt = row.ExpiresAt,
+            Salt = row.Salt,
+            IsLease = claim.LeaseMs > 0,
+        };
     });
 
     /// <summary>The routes that have a backlog, sorted.</summary>

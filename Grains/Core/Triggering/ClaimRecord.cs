@@ -108,6 +108,9 @@ internal sealed class ClaimRecord
     /// <summary>Until when an inherited claim may wait for its report after a handover.</summary>
     public MonoMs GraceEnd { get; set; }
 
+    /// <summary>Whether the last check of an inherited claim found that its node may be silent.</summary>
+    public bool IsHolderSilent { get; set; }
+
     public UnixMs TriggerTime { get; set; }
 
     /// <summary>The random part of the version's idempotency key.</summary>

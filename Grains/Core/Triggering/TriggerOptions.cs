@@ -109,13 +109,13 @@ public sealed record TriggerOptions
     /// <summary>How long an inherited claim counts as open after its node reported it, in ms.</summary>
     public int OpenElsewhereMs { get; init; } = 1_000;
 
-    /// <summary>Replaces <see cref="InheritGraceMs"/> and <see cref="OpenElsewhereMs"/> after a planned handover. The
-    /// old leader is then alive, and a late report only means that a machine is busy.</summary>
+    /// <summary>How long a new leader waits for a report after a planned handover, in ms. While the old leader's node
+    /// is heard, a late report only means that a machine is busy.</summary>
     public int HandoverGraceMs { get; init; } = 5_000;
 
-    /// <summary>A voter that is silent for this many ms counts as failed, which ends <see cref="HandoverGraceMs"/>. By
-    /// then, the groups that it leads hold elections too.</summary>
-    public int HandoverSilenceMs { get; init; } = 600;
+    /// <summary>After a node has been silent for this many ms, <see cref="HandoverGraceMs"/> ends for its claims. The
+    /// value leaves time to send their jobs within a second of the failure.</summary>
+    public int HandoverSilenceMs { get; init; } = 750;
 
     /// <summary>How long a refused proposal waits before it is made again, in ms.</summary>
     public int ProposeAgainMs { get; init; } = 20;

@@ -48,6 +48,9 @@ public sealed class RowTree : IRowStore, IDisposable
 
     public long FreshBytes { get; private set; }
 
+    /// <summary>Starts the thread of <see cref="RequireThread"/>.</summary>
+    internal Action<Thread> StartTrial { get; set; } = NewThreads.Start;
+
     /// <summary>The number of segments on disk.</summary>
     public int SegmentCount => _levels.Segments.Length;
 
@@ -155,7 +158,7 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <param name="jobBytes">The size of the jobs above the floors. A tree that is several times larger is compacted
     /// as a whole.</param>
     /// <exception cref="StorageFullException">The disk has no room; the merge can be repeated.</exception>
-    /// <exception cref="DiskUnavailableException">A file operation failed; the merge can be repeated.</exception>
+    /// <exception cref="DiskUnavailableException">A file or a thread was refused; it can be repeated.</exception>
     /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void Merge(PurgeFilter floors = default, long jobBytes = long.MaxValue)
     {
@@ -196,13 +199,13 @@ public sealed class RowTree : IRowStore, IDisposable
     public void Dispose() => _tree.Dispose();
 
     /// <summary>ZoneTree starts a thread to freeze a segment, and is unusable if that fails. So a trial comes first.
-    /// If the shortage begins just after it, the node ends.</summary>
-    private static void RequireThread()
+    /// If a shortage begins while the rows are passed, the node ends.</summary>
+    private void RequireThread()
     {
         try
         {
             var trial = new Thread(static () => { });
-            NewThreads.Start(trial);
+            StartTrial(trial);
             trial.Join();
         }
         catch (IOException error)

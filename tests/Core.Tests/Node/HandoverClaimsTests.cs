@@ -98,16 +98,22 @@ public sealed class HandoverClaimsTests
         Assert.Equal((true, false), (isOpenBefore, _old.Core.Trigger.HasOpenHere));
     }
 
-    [Fact]
-    public void The_job_is_sent_again_if_the_old_leader_is_lost_after_the_handover()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(300)]
+    [InlineData(1_260)]
+    public void The_job_is_sent_again_within_a_second_if_the_old_leader_is_lost_after_the_handover(int reportsForMs)
     {
         BeginSend(DeliveryMode.AtLeastOnce);
         HandOver(_old, _new);
+        _world.Run(reportsForMs);
 
         _world.IsLost = message => message.From == _old.Id || message.To == _old.Id;
-        _world.Run(700);
+        _world.Run(650);
+        var sendCountInStall = _new.Sends.Count;
+        _world.Run(250);
 
-        Assert.Single(_new.Sends);
+        Assert.Equal((0, 1), (sendCountInStall, _new.Sends.Count));
     }
 
     [Fact]
@@ -119,17 +125,19 @@ public sealed class HandoverClaimsTests
         var (elected, other) = _new.Leads(Group) ? (_new, _third) : (_third, _new);
 
         HandOver(elected, other);
-        _world.Run(400);
+        _world.Run(600);
 
         Assert.Empty(elected.Sends);
         Assert.Single(other.Sends);
     }
 
-    [Fact]
-    public void A_node_that_failed_long_ago_does_not_shorten_the_wait()
+    [Theory]
+    [InlineData(300)]
+    [InlineData(6_000)]
+    public void A_node_that_stopped_before_the_claim_does_not_shorten_the_wait(int beforeMs)
     {
         _world.IsLost = message => message.From == _third.Id || message.To == _third.Id;
-        _world.Run(6_000);
+        _world.Run(beforeMs);
         var isThird = _world.IsLost;
         BeginSend(DeliveryMode.AtLeastOnce);
         HandOver(_old, _new);

@@ -7,7 +7,7 @@ namespace TimeMachine.Storage.Tests.Files;
 public sealed class NewThreadsTests
 {
     [Fact]
-    public void A_merge_that_gets_no_thread_can_be_repeated()
+    public void A_refused_thread_is_an_error_that_may_pass()
     {
         var refusal = FailingFileSystem.Errors.Select(static error => error()).OfType<OutOfMemoryException>().Single();
 

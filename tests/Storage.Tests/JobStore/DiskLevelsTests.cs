@@ -51,6 +51,21 @@ public sealed class DiskLevelsTests : IDisposable
     }
 
     [Fact]
+    public void A_checkpoint_that_gets_no_thread_can_be_repeated()
+    {
+        _tree.Put(KeyOf(1), KeyOf(2));
+        var (rows, start) = (ScanOf(_tree), _tree.StartTrial);
+        _tree.StartTrial = _ => throw new IOException("no thread");
+        Assert.Throws<DiskUnavailableException>(() => Checkpoint());
+
+        _tree.StartTrial = start;
+        _tree.Merge();
+        Restart();
+
+        Assert.Equal(rows, ScanOf(_tree));
+    }
+
+    [Fact]
     public void A_small_checkpoint_does_not_rewrite_a_large_segment()
     {
         Fill(2_000);

@@ -24,6 +24,9 @@ public readonly record struct ClaimView(
     UnixMs Due,
     bool IsStopped)
 {
+    /// <summary>When the claim was made.</summary>
+    public UnixMs At { get; init; }
+
     /// <summary>The number of earlier attempts that failed.</summary>
     public int FailedCount { get; init; }
 

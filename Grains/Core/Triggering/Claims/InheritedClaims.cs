@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>Handles the open claims of earlier leaders, except leases.</summary>
 /// <remarks>The new leader cannot know whether such a claim was sent, so it never sends it. It first waits for the
-/// old leader's report: briefly after a failure, and longer after a handover, unless a node fails around that time.
+/// old leader's report: briefly after a failure, and longer after a handover, unless its node falls silent.
 /// Without a report, an at-most-once job becomes unknown. An at-least-once job passes admission again, and a new claim
 /// supersedes the old one. A late outcome of the old claim then has the wrong number, and cannot end the new attempt.
 /// </remarks>
@@ -14,6 +14,9 @@ internal sealed class InheritedClaims(
 {
     /// <summary>During the longer wait, the voters are checked this often.</summary>
     private const int CheckEveryMs = 50;
+
+    /// <summary>A node's last batch to this one may be this many ms older than its last claim.</summary>
+    private const int LastBatchMsMax = 200;
 
     private TriggerOptions Options => context.Options;
 
@@ -47,11 +50,13 @@ internal sealed class InheritedClaims(
     }
 
     /// <summary>Continues the wait after a handover, or ends it.</summary>
-    /// <remarks>A claim does not name its node, and may be older than the leader that handed the group over. So the
-    /// failure of any voter ends the longer wait.</remarks>
+    /// <remarks>A silence counts at the second check. After a pause of this process, all nodes seem silent for one
+    /// turn.</remarks>
     public void OnTimer(ClaimRecord claim)
     {
-        if (context.Now < claim.GraceEnd && !Array.Exists(claim.Group.Clock.Voters, HasJustFailed))
+        var wasSilent = claim.IsHolderSilent;
+        claim.IsHolderSilent = MayHaveSilentHolder(claim);
+        if (context.Now < claim.GraceEnd && !(wasSilent && claim.IsHolderSilent))
         {
             table.SetTimer(claim, context.Now + CheckEveryMs);
             return;
@@ -107,15 +112,29 @@ internal sealed class InheritedClaims(
 
     private void BeginWait(ClaimRecord claim, int usualMs)
     {
-        claim.GraceEnd = claim.Group.IsHandedOver ? context.Now + Options.HandoverGraceMs : default;
-        table.SetTimer(claim, context.Now + usualMs);
+        var isHandedOver = claim.Group.IsHandedOver;
+        claim.GraceEnd = isHandedOver ? context.Now + Options.HandoverGraceMs : default;
+        claim.IsHolderSilent = false;
+        table.SetTimer(claim, context.Now + (isHandedOver ? Math.Min(usualMs, Options.HandoverSilenceMs) : usualMs));
     }
 
-    /// <summary>A node that has been silent for longer than the grace has no open claims left, so it does not count.
-    /// </summary>
-    private bool HasJustFailed(NodeId voter) =>
-        context.Clock.HeardAt(voter) is { } heardAt
-        && context.Now - heardAt >= Options.HandoverSilenceMs && context.Now - heardAt <= Options.HandoverGraceMs;
+    /// <summary>A claim does not name its node, and may be older than the leader that handed the group over. So it may
+    /// belong to any voter that was still heard when it was made.</summary>
+    private bool MayHaveSilentHolder(ClaimRecord claim)
+    {
+        var clock = claim.Group.Clock;
+        var ageMs = clock.Now - claim.Inherited.At;
+        foreach (var voter in clock.Voters)
+        {
+            if (context.Clock.SilentMs(voter, context.Now) is { } silentMs
+                && silentMs >= Options.HandoverSilenceMs && silentMs <= ageMs + LastBatchMsMax)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private static ClaimRecord RecordOf(LedGroup group, in ClaimView view) => new()
     {

@@ -57,8 +57,9 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
     /// <summary>Forgets all other nodes. A cluster of one node must follow its only wall clock.</summary>
     public void ForgetPeers() => _peers.Clear();
 
-    /// <summary>Returns when a peer's last reading arrived; null if none did.</summary>
-    public MonoMs? HeardAt(NodeId peer) => IndexOf(peer) is >= 0 and var at ? _peers[at].ReceivedAt : null;
+    /// <summary>Returns the age of a peer's last reading, in ms; null if it has sent none.</summary>
+    public long? SilentMs(NodeId peer, MonoMs mono) =>
+        IndexOf(peer) is >= 0 and var at ? mono - _peers[at].ReceivedAt : null;
 
     /// <summary>This node's due clock.</summary>
     /// <exception cref="InvariantViolationException">No sample was taken yet.</exception>
