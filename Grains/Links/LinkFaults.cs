@@ -6,8 +6,8 @@ namespace TimeMachine.Grains.Links;
 /// <summary>The errors that end a link but not the node.</summary>
 internal static class LinkFaults
 {
-    /// <summary>Loads the assembly of TLS now. Without a free descriptor, <see cref="IsExpected"/> could not load it,
-    /// and an exception filter that fails catches nothing.</summary>
+    /// <summary>Loads System.Net.Security now. Without a free descriptor, <see cref="IsExpected"/> could not load
+    /// it, and an exception filter that fails catches nothing.</summary>
     public static void Prepare() => GC.KeepAlive(typeof(AuthenticationException));
 
     /// <summary>Whether an error can be caused by the network, by the peer, or by closing the link.</summary>

@@ -47,7 +47,7 @@ internal sealed partial class LinkListener : IDisposable
     /// <summary>Returns the watch of the node's thread; null while the node is not open.</summary>
     public Func<SocketWatch?> Watch { get; init; } = static () => null;
 
-    /// <summary>Starts the thread of a link.</summary>
+    /// <summary>Starts the thread that reads a link. Tests replace it.</summary>
     public Action<Thread> Start { get; set; } = NewThreads.Start;
 
     /// <summary>Allows one link from a node. The offer and the link replace the node's earlier ones.

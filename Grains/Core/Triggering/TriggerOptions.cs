@@ -109,8 +109,8 @@ public sealed record TriggerOptions
     /// <summary>How long an inherited claim counts as open after its node reported it, in ms.</summary>
     public int OpenElsewhereMs { get; init; } = 1_000;
 
-    /// <summary>How long a new leader waits for a report after a planned handover, in ms. While the old leader's node
-    /// is heard, a late report only means that a machine is busy.</summary>
+    /// <summary>How long a new leader waits for a report after a planned handover, in ms. As long as the old
+    /// leader responds, a late report only means that a machine is busy.</summary>
     public int HandoverGraceMs { get; init; } = 5_000;
 
     /// <summary>After a node has been silent for this many ms, <see cref="HandoverGraceMs"/> ends for its claims. The

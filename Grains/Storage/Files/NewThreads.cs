@@ -1,8 +1,8 @@
 namespace TimeMachine.Storage.Files;
 
-/// <summary>Starts threads that a running node can do without for a while.</summary>
-/// <remarks>On Unix, .NET needs two file descriptors to start a thread. It reports their lack as a lack of memory,
-/// which would end the node.</remarks>
+/// <summary>Starts threads, and reports a failure as an error after which the node can continue.</summary>
+/// <remarks>On Unix, .NET needs two file descriptors to start a thread. Without them, it throws
+/// <see cref="OutOfMemoryException"/>, which would end the node.</remarks>
 public static class NewThreads
 {
     /// <summary>Starts a thread.</summary>
@@ -13,8 +13,8 @@ public static class NewThreads
         return thread;
     });
 
-    /// <summary>Calls a function that only creates and starts a thread, and returns its result.</summary>
-    /// <exception cref="IOException">The system has refused the thread; the call can be repeated.</exception>
+    /// <summary>Calls a function that starts a thread and does nothing else, and returns that thread.</summary>
+    /// <exception cref="IOException">The thread could not be started; the call can be repeated.</exception>
     public static Thread? Start(Func<Thread?> start)
     {
         ArgumentNullException.ThrowIfNull(start);

@@ -68,7 +68,8 @@ internal sealed class DiskLevels
     /// <summary>Makes the frozen memtables durable, then compacts if necessary. Calls must not overlap.
     /// <paramref name="jobBytes"/> is the size of the jobs above the floors; rows below them are dropped.</summary>
     /// <exception cref="StorageFullException">The disk has no room; the call can be repeated.</exception>
-    /// <exception cref="DiskUnavailableException">A file or a thread was refused; it can be repeated.</exception>
+    /// <exception cref="DiskUnavailableException">A file operation or the start of a thread failed; the call can be
+    /// repeated.</exception>
     /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void Merge(PurgeFilter floors, long jobBytes)
     {

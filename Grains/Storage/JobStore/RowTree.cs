@@ -48,7 +48,7 @@ public sealed class RowTree : IRowStore, IDisposable
 
     public long FreshBytes { get; private set; }
 
-    /// <summary>Starts the thread of <see cref="RequireThread"/>.</summary>
+    /// <summary>Starts the trial thread of <see cref="RequireThread"/>. Tests replace it.</summary>
     internal Action<Thread> StartTrial { get; set; } = NewThreads.Start;
 
     /// <summary>The number of segments on disk.</summary>
@@ -158,7 +158,8 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <param name="jobBytes">The size of the jobs above the floors. A tree that is several times larger is compacted
     /// as a whole.</param>
     /// <exception cref="StorageFullException">The disk has no room; the merge can be repeated.</exception>
-    /// <exception cref="DiskUnavailableException">A file or a thread was refused; it can be repeated.</exception>
+    /// <exception cref="DiskUnavailableException">A file operation or the start of a thread failed; the call can be
+    /// repeated.</exception>
     /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void Merge(PurgeFilter floors = default, long jobBytes = long.MaxValue)
     {
@@ -198,8 +199,9 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <summary>Closes the files. Rows that were not merged are only in the Raft log.</summary>
     public void Dispose() => _tree.Dispose();
 
-    /// <summary>ZoneTree starts a thread to freeze a segment, and is unusable if that fails. So a trial comes first.
-    /// If a shortage begins while the rows are passed, the node ends.</summary>
+    /// <summary>Checks that a thread can be started.</summary>
+    /// <remarks>ZoneTree starts a thread to freeze a segment, and is unusable if that fails. The node therefore still
+    /// ends if descriptors run out between this check and the end of <see cref="PassFrozen"/>.</remarks>
     private void RequireThread()
     {
         try

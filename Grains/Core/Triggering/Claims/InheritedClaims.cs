@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>Handles the open claims of earlier leaders, except leases.</summary>
 /// <remarks>The new leader cannot know whether such a claim was sent, so it never sends it. It first waits for the
-/// old leader's report: briefly after a failure, and longer after a handover, unless its node falls silent.
+/// old leader's report: briefly after a failure, and longer after a handover, unless that leader stops responding.
 /// Without a report, an at-most-once job becomes unknown. An at-least-once job passes admission again, and a new claim
 /// supersedes the old one. A late outcome of the old claim then has the wrong number, and cannot end the new attempt.
 /// </remarks>
@@ -15,7 +15,7 @@ internal sealed class InheritedClaims(
     /// <summary>During the longer wait, the voters are checked this often.</summary>
     private const int CheckEveryMs = 50;
 
-    /// <summary>A node's last batch to this one may be this many ms older than its last claim.</summary>
+    /// <summary>A node can make a claim up to this many ms after the last batch that reached this node.</summary>
     private const int LastBatchMsMax = 200;
 
     private TriggerOptions Options => context.Options;
@@ -50,8 +50,8 @@ internal sealed class InheritedClaims(
     }
 
     /// <summary>Continues the wait after a handover, or ends it.</summary>
-    /// <remarks>A silence counts at the second check. After a pause of this process, all nodes seem silent for one
-    /// turn.</remarks>
+    /// <remarks>Two checks in a row must find the node silent, because all nodes seem silent in the first turn after a
+    /// pause of this process.</remarks>
     public void OnTimer(ClaimRecord claim)
     {
         var wasSilent = claim.IsHolderSilent;
@@ -118,8 +118,9 @@ internal sealed class InheritedClaims(
         table.SetTimer(claim, context.Now + (isHandedOver ? Math.Min(usualMs, Options.HandoverSilenceMs) : usualMs));
     }
 
-    /// <summary>A claim does not name its node, and may be older than the leader that handed the group over. So it may
-    /// belong to any voter that was still heard when it was made.</summary>
+    /// <summary>Returns whether the node that made a claim may have stopped responding.</summary>
+    /// <remarks>A claim does not name its node, and may come from any earlier leader. So this checks each voter that
+    /// still responded when the claim was made.</remarks>
     private bool MayHaveSilentHolder(ClaimRecord claim)
     {
         var clock = claim.Group.Clock;
