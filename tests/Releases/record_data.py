@@ -36,6 +36,7 @@ SECRET_BYTES = (b"the-secret-of-a-release!", b"and-the-one-before-it-!!")
 SECRETS = ["whsec_" + base64.b64encode(secret).decode() for secret in SECRET_BYTES]
 HOUR_MS = 3_600_000
 YEAR_2100_MS = 4_102_444_800_000
+REASON = b"the recipient's reason"
 WEBHOOK_IDS: dict[str, str] = {}
 
 
@@ -48,8 +49,9 @@ class Recipient(BaseHTTPRequestHandler):
         if self.path == "/silent":
             time.sleep(600)
         self.send_response(int(self.path[1:]))
-        self.send_header("Content-Length", "0")
+        self.send_header("Content-Length", str(len(REASON)))
         self.end_headers()
+        self.wfile.write(REASON)
 
     def log_message(self, *_: object) -> None:
         """Prints nothing."""
@@ -129,6 +131,43 @@ def write_format_2(expected: dict[str, Any]) -> list[str]:
     return ["/key", "/schedule/shop/reports/yearly", "/schedule/shop/reports/paused", "/job/shop/orders/tagged"]
 
 
+def lease(name: str) -> str:
+    put_job(name, "pulled")
+    (job,) = call("POST", "/route/shop/pulled/pull", {"wait_ms": 20_000})["jobs"]
+    return str(job["lease"])
+
+
+def write_level_3(expected: dict[str, Any]) -> list[str]:
+    """Writes what version 0.1.0 does not have, and returns the paths that read it."""
+    call("PUT", "/database/kept", {"keep_delivered": True})
+    pulled = {"type": "pull", "lease_ms": HOUR_MS, "timeout_ms": HOUR_MS, "attempts_max": 2, "keep_delivered": True}
+    call("PUT", "/route/shop/pulled", pulled)
+    for name, report in (("worked", {"outcome": "done"}), ("given-up", {"outcome": "dead", "error": "no stock"})):
+        call("POST", "/route/shop/pulled/settle", {"jobs": [{"lease": lease(name), **report}]})
+    expected["lease"] = lease("leased")
+
+    put_route("explains", "400", attempts_max=1, keep_responses=True)
+    put_job("explained", "explains", "dead")
+    put_route("keeps", "200", keep_delivered=True)
+    put_job("replayed", "keeps", "delivered")
+    call("POST", "/job/shop/orders/replayed/replay")
+    wait_until(lambda: call("GET", "/job/shop/orders/replayed")["state"] == "delivered")
+    expected["attempts"] = call("GET", "/activity/shop/history?route=explains")["attempts"]
+
+    trace = {"traceparent": f"00-{'1' * 32}-{'2' * 16}-01", "tracestate": "shop=7"}
+    put_job("edited", "paused", trigger_time=YEAR_2100_MS)
+    edit = {"route": "paused", "trigger_time": YEAR_2100_MS, "meta": 2}
+    call("PUT", "/job/shop/orders/edited?if_waiting=true", edit, trace)
+
+    timings = {
+        "quartz": {"cron": "0 0 9 29 2 ?", "dialect": "quartz", "tags": {"team": "sales"}},
+        "months": {"interval": 2, "unit": "months", "anchor_local": "2099-01-31T09:00", "pause_with_route": True},
+    }
+    for name, timing in timings.items():
+        call("PUT", f"/schedule/shop/reports/{name}", {"route": "paused", "meta": name, **timing})
+    return [f"/schedule/shop/reports/{name}" for name in timings]
+
+
 def write_repeats() -> list[dict[str, Any]]:
     """Sends requests with idempotency keys, whose repeats must get the same versions after an upgrade."""
     job = {"id": "keyed", "trigger_time": YEAR_2100_MS, "route": "paused", "meta": 1}
@@ -196,6 +235,8 @@ def record_cluster(commit: str, programs: Path, directory: Path, sql: list[str])
         nodes[2].wait()
         call("DELETE", "/route/shop/deleted")
         more = [] if commit == FORMAT_1 else write_format_2(expected)
+        if call("GET", "/cluster").get("feature_level", 0) >= 3:
+            more += write_level_3(expected)
         write_jobs("-2")
         expected["repeats"] = write_repeats()
         if commit != FORMAT_1:

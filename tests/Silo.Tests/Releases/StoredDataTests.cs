@@ -37,6 +37,10 @@ public sealed class StoredDataTests(PostgresServer postgres)
 
         await AssertReadsAsync(cluster, cluster.Nodes[2]);
         await AssertRepeatsAsync(cluster);
+        if (cluster.Expected["lease"] is not null)
+        {
+            await AssertHistoryAndLeaseAsync(cluster.Expected, cluster.Nodes[0]);
+        }
 
         // The job "open" had a request open when the old cluster stopped. Its recipient must recognize the repeat.
         await RedirectAsync(cluster.Nodes[0], recipient.Url, "later", "silent");
@@ -129,6 +133,20 @@ public sealed class StoredDataTests(PostgresServer postgres)
                 cluster.Nodes[0], method, (string)repeat["path"]!, repeat["body"]?.ToJsonString(), "the-key");
             Assert.Equal((long)repeat["version"]!, (long)response["version"]!);
         }
+    }
+
+    /// <summary>Checks what releases store from feature level 3.</summary>
+    private static async Task AssertHistoryAndLeaseAsync(JsonNode expected, RunningNode node)
+    {
+        const string path = "/activity/shop/history?route=explains";
+        await node.Probe.WaitForAsync(path, static () => false, "explained");
+        var history = await SendAsync(node, HttpMethod.Get, path, null);
+        AssertHas(expected["attempts"], history["attempts"], "the history");
+
+        var report = $$"""{"jobs":[{"lease":"{{expected["lease"]}}","outcome":"done"}]}""";
+        await SendAsync(node, HttpMethod.Post, "/route/shop/pulled/settle", report);
+        var job = await SendAsync(node, HttpMethod.Get, "/job/shop/orders/leased", null);
+        Assert.Equal("delivered", (string?)job["state"]);
     }
 
     private static void AssertSigned(RecordedCluster cluster, Webhook webhook)
