@@ -25,7 +25,7 @@ export async function startPgBoss(run) {
   await boss.start();
   await boss.createQueue(name);
   return {
-    note: `pg-boss ${version} ran on one PostgreSQL ${serverVersion} with synchronous commits.`,
+    note: `pg-boss ${version} ran on one PostgreSQL ${serverVersion} with synchronous commits and 32 connections.`,
     create: (job, delayMs) => boss.send(name, job.meta, { id: job.id, startAfter: new Date(Date.now() + delayMs) }),
     backlog: {
       store: (jobs) => boss.insert(jobs.map((job) => ({ name, id: job.id, data: job.meta }))),

@@ -28,11 +28,13 @@ internal static class Bar
         new("pg-boss", "workers-backlog", Rate, null, "pg-boss-backlog"),
     ];
 
-    // The workloads from cold to kill share one cluster and one warm-up. Kill is the last, as it leaves cold nodes.
+    // The speed of a machine drifts, so each peer runs close to its counterpart. The workloads between two peers share
+    // one cluster and one warm-up.
     private static readonly string[] Order =
     [
-        "idle-1024", "idle", "cold", "steady", "herd", "schedules-herd", "webhooks-backlog", "workers-backlog",
-        "create", "client", "client-512", "kill", .. Peer.Names,
+        "idle-1024", "idle", "etcd", "cold", "create", "client-512", "client", "bullmq", "bullmq-512", "pg-boss",
+        "pg-boss-512", "steady", "herd", "schedules-herd", "webhooks-backlog", "workers-backlog", "bullmq-backlog",
+        "pg-boss-backlog", "kill",
     ];
 
     /// <summary>Replaces <c>bar</c> and the names of its rows by their workloads, which then come first.</summary>

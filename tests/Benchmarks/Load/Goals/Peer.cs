@@ -25,8 +25,6 @@ internal sealed record Peer(string Name, string System, int CallerCount)
         new("pg-boss-backlog", "pg-boss", 0),
     ];
 
-    public static IEnumerable<string> Names => All.Select(static peer => peer.Name);
-
     /// <summary>Returns the peer's workload with a name; null if there is none.</summary>
     public static Peer? Find(string name) => Array.Find(All, peer => peer.Name == name);
 

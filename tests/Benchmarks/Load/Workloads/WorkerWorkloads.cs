@@ -49,7 +49,7 @@ internal static class WorkerWorkloads
     {
         await StoreAsync(target, count, static _ => JobText.NowMs, metaOf);
         var watch = Stopwatch.StartNew();
-        await WorkAsync(target, result, count, slotCount: 1_000, onLast: watch.Stop);
+        await WorkAsync(target, result, count, slotCount: 1_000, onReported: watch.Stop);
         result.Add("jobs/s", count / watch.Elapsed.TotalSeconds);
     }
 
@@ -68,7 +68,7 @@ internal static class WorkerWorkloads
     }
 
     private static async Task<Latencies> WorkAsync(
-        Target target, WorkloadResult result, int count, int slotCount, Action? onLast = null)
+        Target target, WorkloadResult result, int count, int slotCount, Action? onReported = null)
     {
         var (lateness, seen) = (new Latencies(), new bool[count]);
         var (leftCount, earlyCount, repeatCount) = (count, 0, 0);
@@ -76,6 +76,7 @@ internal static class WorkerWorkloads
         var before = await NodeCosts.ReadAsync(target);
         await Task.WhenAll(Enumerable.Range(0, WorkerCount).Select(_ =>
             target.Client.Worker(Route, new WorkerOptions { Slots = slotCount }).RunAsync(HandleAsync, stop.Token)));
+        onReported?.Invoke();
         result.AddCosts((await NodeCosts.ReadAsync(target)).Since(before), count);
         result.ExpectNone(leftCount, "jobs did not arrive");
         result.ExpectNone(earlyCount, "jobs were early");
@@ -95,7 +96,6 @@ internal static class WorkerWorkloads
             Interlocked.Add(ref earlyCount, late < TimeSpan.Zero ? 1 : 0);
             if (Interlocked.Decrement(ref leftCount) == 0)
             {
-                onLast?.Invoke();
                 await stop.CancelAsync();
             }
 
