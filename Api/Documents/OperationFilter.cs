@@ -22,7 +22,7 @@ internal sealed class OperationFilter : IOperationFilter
         var metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;
         var rules = metadata.OfType<Operation>().Single();
         var tag = metadata.OfType<ITagsMetadata>().Last().Tags[0];
-        var takesKey = rules.IsChange && !rules.IsGathering && tag is not ("Cluster" or "Keys");
+        var takesKey = rules.IsChange && tag is not ("Cluster" or "Keys");
         operation.Description = SchemaFilter.Unwrap(operation.Description);
         operation.Parameters ??= [];
         foreach (var parameter in operation.Parameters.Cast<OpenApiParameter>())

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
@@ -12,11 +14,12 @@ internal sealed class GatheredCallRequest
     [Name]
     public string? Cancel { get; set; }
 
-    /// <summary>The <c>Idempotency-Key</c> of this call.</summary>
+    /// <summary>The <c>Idempotency-Key</c> of this call. Default: one made of that header and the call's position.
+    /// </summary>
     [MaxLength(Limits.IdempotencyKeyCharsMax)]
     public string? IdempotencyKey { get; set; }
 
-    /// <summary>The W3C trace of this call. Default: the trace of the request.</summary>
+    /// <summary>The W3C trace of this call.</summary>
     public string? Traceparent { get; set; }
 
     /// <summary>The W3C state of that trace.</summary>
@@ -26,17 +29,22 @@ internal sealed class GatheredCallRequest
     internal ErrorReply? Refusal { get; set; }
 
     /// <summary>Converts the call, and returns why it is invalid, or null.</summary>
-    public ErrorReply? Check(RequestOptions? ofRequest, long nowMs, out JobCall call)
+    /// <remarks>The trace of the request is no default, because it may be that of another caller.</remarks>
+    public ErrorReply? Check(string? requestKey, int index, long nowMs, out JobCall call)
     {
         var options = new RequestOptions
         {
-            IdempotencyKey = IdempotencyKey,
-            TraceParent = Traceparent ?? ofRequest?.TraceParent,
-            TraceState = Traceparent is null ? ofRequest?.TraceState : Tracestate,
+            IdempotencyKey = IdempotencyKey ?? (requestKey is null ? null : KeyOf(requestKey, index)),
+            TraceParent = Traceparent,
+            TraceState = Traceparent is null ? null : Tracestate,
         };
         JobSpec? job = null;
         var refusal = RequestRules.Check(options) ?? Refusal ?? Create?.Check(pathId: null, nowMs, out job);
         call = new JobCall(job, Cancel, options);
         return refusal;
     }
+
+    /// <summary>The hash keeps the result within the length of a key.</summary>
+    private static string KeyOf(string requestKey, int index) =>
+        $"{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(requestKey)))}/{index}";
 }

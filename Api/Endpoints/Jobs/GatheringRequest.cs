@@ -36,9 +36,11 @@ internal sealed class GatheringRequest : IJsonBody<GatheringRequest>
         var refusal = reader.Read() && reader.TokenType == JsonTokenType.StartArray ? null : WrongForm;
         while (refusal is null && Calls.Count <= Limits.GatheredCallsMax && reader.Read())
         {
+            var index = Calls.Count;
             refusal = reader.TokenType == JsonTokenType.StartObject ? ReadCall(ref reader, body)
                 : reader.TokenType == JsonTokenType.EndArray ? null
                 : WrongForm;
+            refusal = refusal is null ? null : refusal with { Message = $"At index {index}: {refusal.Message}" };
         }
 
         return refusal ?? Refusals.CheckCount("body", Calls.Count, 1, Limits.GatheredCallsMax);

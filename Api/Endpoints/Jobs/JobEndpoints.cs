@@ -122,10 +122,10 @@ internal sealed class JobEndpoints(
     /// <remarks>
     /// The client libraries combine concurrent calls with this operation. Each call has its own idempotency key and
     /// trace, and gets the response that it would get alone. You can repeat it alone, or in another gathering. The
-    /// header <c>Idempotency-Key</c> is ignored.
+    /// header <c>Idempotency-Key</c> covers the calls that have no key.
     ///
-    /// The calls run in no particular order. Each result is on a line that starts with <c>{"index":</c>, and is sent
-    /// within 50 ms, even if other calls take longer.
+    /// The calls run in no particular order. Each result is on a line that starts with <c>{"index":</c>, and does
+    /// not wait for slow calls.
     /// </remarks>
     /// <response code="200">One result for each call.</response>
     [Body(
@@ -138,7 +138,7 @@ internal sealed class JobEndpoints(
         var valid = new List<JobCall>(replies.Length);
         for (var i = 0; i < replies.Length; i++)
         {
-            if (body.Calls[i].Check(call.Options, nowMs, out var one) is { } refusal)
+            if (body.Calls[i].Check(call.Options?.IdempotencyKey, i, nowMs, out var one) is { } refusal)
             {
                 replies[i] = Task.FromResult(new JobReply { Error = refusal });
             }

@@ -40,7 +40,7 @@ public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost
     [InlineData("""[{"cancel":"a","create":1}]""", "either create or cancel")]
     [InlineData("""[{"cancel":"a","cancel":"b"}]""", "only once")]
     [InlineData("""[{"cancel":"a","if_match":1}]""", "if_match")]
-    [InlineData("""[{"cancel":1}]""", "must be a string")]
+    [InlineData("""[{"cancel":"a"},{"cancel":1}]""", "At index 1: cancel must be a string")]
     [InlineData("""[{"cancel":"\ud800"}]""", "valid Unicode")]
     [InlineData("""[{"\ud800":1}]""", "valid Unicode")]
     [InlineData("""[{"cancel":"a"}]]""", "not valid JSON")]
@@ -92,22 +92,40 @@ public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost
         [
             $$"""{"create":{{Job}},"traceparent":"first","tracestate":"a=1"}""",
             $$"""{"create":{{Job}},"traceparent":"second"}""",
+            $$"""{"create":{{Job}}}""",
         ];
 
-        await GatherAsync(shared.Host, calls);
+        await GatherAsync(shared.Host, calls, ("traceparent", $"00-{new string('1', 32)}-{new string('2', 16)}-01"));
 
         Assert.Equal(
-            [("first", "a=1"), ("second", null)],
-            shared.Host.Grains.Received<RequestOptions>()[^2..].Select(seen => (seen.TraceParent, seen.TraceState)));
+            [("first", "a=1"), ("second", null), (null, null)],
+            shared.Host.Grains.Received<RequestOptions>()[^3..].Select(seen => (seen.TraceParent, seen.TraceState)));
+    }
+
+    [Fact]
+    public async Task The_key_of_a_gathering_makes_its_calls_without_keys_repeatable()
+    {
+        var calls = Enumerable.Repeat($$"""{"create":{{Job}}}""", 2);
+        var key = new string('k', Limits.IdempotencyKeyCharsMax);
+
+        var (first, repeated, other) = (await IdsAsync(key), await IdsAsync(key), await IdsAsync("other"));
+
+        Assert.Equal(first, repeated);
+        Assert.Equal(4, first.Union(other).Count());
+
+        async Task<List<string>> IdsAsync(string key) =>
+            (await GatherAsync(shared.Host, calls, ("Idempotency-Key", key)))
+                .ConvertAll(static result => (string)result["body"]!["id"]!);
     }
 
     private static string WithMeta(string meta) => $$"""{"delay_ms":1,"route":"hook","meta":{{meta}}}""";
 
     private static int IndexOf(JsonNode result) => (int)result["index"]!;
 
-    private static async Task<List<JsonNode>> GatherAsync(ApiHost host, IEnumerable<string> calls)
+    private static async Task<List<JsonNode>> GatherAsync(
+        ApiHost host, IEnumerable<string> calls, params (string, string)[] headers)
     {
-        var answer = await host.SendAsync("POST", Path, $"[{string.Join(',', calls)}]");
+        var answer = await host.SendAsync("POST", Path, $"[{string.Join(',', calls)}]", headers);
         return [.. answer.Json["results"]!.AsArray().OfType<JsonNode>().OrderBy(IndexOf)];
     }
 

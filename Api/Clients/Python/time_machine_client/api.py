@@ -440,9 +440,9 @@ class GatheredCall(TypedDict):
     cancel: NotRequired['str | None']
     """The id of the job to cancel. 1 to 256 code points, no control characters, not one or two dots alone."""
     idempotency_key: NotRequired['str | None']
-    """The `Idempotency-Key` of this call."""
+    """The `Idempotency-Key` of this call. Default: one made of that header and the call's position."""
     traceparent: NotRequired['str | None']
-    """The W3C trace of this call. Default: the trace of the request."""
+    """The W3C trace of this call."""
     tracestate: NotRequired['str | None']
     """The W3C state of that trace."""
 
@@ -1983,13 +1983,15 @@ class Api:
         db: str,
         collection: str,
         body: Gathering,
+        *,
+        idempotency_key: str | None = None,
     ) -> GatheredResults:
         """Send up to 256 creates and cancels together"""
         return cast("GatheredResults", self._send(
             "POST", "/job/{db}/{collection}/gather",
             {"db": db, "collection": collection},
             {},
-            {},
+            {"Idempotency-Key": idempotency_key},
             body))
 
     def get_job(

@@ -63,9 +63,9 @@ export interface paths {
         put?: never;
         /**
          * Send up to 256 creates and cancels together
-         * @description The client libraries combine concurrent calls with this operation. Each call has its own idempotency key and trace, and gets the response that it would get alone. You can repeat it alone, or in another gathering. The header `Idempotency-Key` is ignored.
+         * @description The client libraries combine concurrent calls with this operation. Each call has its own idempotency key and trace, and gets the response that it would get alone. You can repeat it alone, or in another gathering. The header `Idempotency-Key` covers the calls that have no key.
          *
-         *     The calls run in no particular order. Each result is on a line that starts with `{"index":`, and is sent within 50 ms, even if other calls take longer.
+         *     The calls run in no particular order. Each result is on a line that starts with `{"index":`, and does not wait for slow calls.
          */
         post: operations["gatherCalls"];
         delete?: never;
@@ -1930,9 +1930,9 @@ export interface components {
             create?: components["schemas"]["JobSpec"] | null;
             /** @description The id of the job to cancel. 1 to 256 code points, no control characters, not one or two dots alone. */
             cancel?: string | null;
-            /** @description The `Idempotency-Key` of this call. */
+            /** @description The `Idempotency-Key` of this call. Default: one made of that header and the call's position. */
             idempotency_key?: string | null;
-            /** @description The W3C trace of this call. Default: the trace of the request. */
+            /** @description The W3C trace of this call. */
             traceparent?: string | null;
             /** @description The W3C state of that trace. */
             tracestate?: string | null;
@@ -4661,7 +4661,10 @@ export interface operations {
     gatherCalls: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
             path: {
                 /**
                  * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
@@ -4714,7 +4717,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
