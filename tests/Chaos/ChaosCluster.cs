@@ -200,34 +200,16 @@ internal sealed class ChaosCluster : IDisposable
     /// <summary>Waits until a killed node is restarted.</summary>
     /// <param name="node">The node.</param>
     /// <param name="restartsBefore">How often it had been restarted when it was killed.</param>
-    public static async Task WaitRestartedAsync(NodeProcess node, int restartsBefore)
-    {
-        using var limit = new CancellationTokenSource(WaitMax);
-        while (node.Restarts == restartsBefore)
-        {
-            await Task.Delay(Pause, limit.Token);
-        }
-    }
+    public static Task WaitRestartedAsync(NodeProcess node, int restartsBefore) =>
+        WaitUntilAsync($"the restart of {node.Name}", () => Task.FromResult(node.Restarts != restartsBefore));
 
     /// <summary>Waits until a process of the node has ended with a status.</summary>
-    public static async Task WaitEndedAsync(NodeProcess node, int status)
-    {
-        using var limit = new CancellationTokenSource(WaitMax);
-        while (node.LastStatus != status)
-        {
-            await Task.Delay(Pause, limit.Token);
-        }
-    }
+    public static Task WaitEndedAsync(NodeProcess node, int status) =>
+        WaitUntilAsync($"{node.Name} to end with status {status}", () => Task.FromResult(node.LastStatus == status));
 
     /// <summary>Waits until the cluster uses a higher feature level than this.</summary>
-    public async Task WaitLevelAboveAsync(int level)
-    {
-        using var limit = new CancellationTokenSource(WaitMax);
-        while (await LevelAsync() <= level)
-        {
-            await Task.Delay(Pause, limit.Token);
-        }
-    }
+    public Task WaitLevelAboveAsync(int level) =>
+        WaitUntilAsync($"a feature level above {level}", async () => await LevelAsync() > level);
 
     /// <summary>Waits until all nodes report that they are ready.</summary>
     public async Task WaitReadyAsync()
@@ -239,14 +221,8 @@ internal sealed class ChaosCluster : IDisposable
     }
 
     /// <summary>Waits until a node reports that it is ready.</summary>
-    public static async Task WaitReadyAsync(NodeProcess node)
-    {
-        using var limit = new CancellationTokenSource(WaitMax);
-        while (await node.ReadAsync("/readyz") is null)
-        {
-            await Task.Delay(Pause, limit.Token);
-        }
-    }
+    public static Task WaitReadyAsync(NodeProcess node) =>
+        WaitUntilAsync($"{node.Name} to be ready", async () => await node.ReadAsync("/readyz") is not null);
 
     /// <summary>Waits until a node lags behind its leaders by no more than the entries of one second.</summary>
     public Task WaitCaughtUpAsync(NodeProcess node) => WaitAsync($"{node.Name} to catch up", view =>
@@ -277,6 +253,20 @@ internal sealed class ChaosCluster : IDisposable
     {
         _nodes.ForEach(static node => node.Dispose());
         _clients.ForEach(static client => client.Dispose());
+    }
+
+    private static async Task WaitUntilAsync(string what, Func<Task<bool>> isThere)
+    {
+        using var limit = new CancellationTokenSource(WaitMax);
+        while (!await isThere())
+        {
+            if (limit.IsCancellationRequested)
+            {
+                throw new TimeoutException($"waited in vain for {what}");
+            }
+
+            await Task.Delay(Pause);
+        }
     }
 
     // A restarted node counts from zero.
