@@ -33,9 +33,9 @@ public sealed class BarTests
     }
 
     [Fact]
-    public void Rows_are_replaced_by_their_workloads_with_the_peers_last()
+    public void Rows_are_replaced_by_their_workloads_with_each_peer_beside_its_counterpart()
     {
-        Assert.Equal(["create", "client", "etcd", "bullmq"], LoadOptions.Parse(["bar-client", "bar-rest"])!.Workloads);
+        Assert.Equal(["etcd", "create", "client", "bullmq"], LoadOptions.Parse(["bar-client", "bar-rest"])!.Workloads);
         Assert.Contains("kill", LoadOptions.Parse(["bar"])!.Workloads);
         Assert.Null(LoadOptions.Parse(["bar-unknown"]));
     }
