@@ -28,7 +28,7 @@ rm -rf "$out"
 mkdir -p "$out"/{nuget,npm,python,archives,oci,helm}
 cd "$root"
 
-# The lock files contain the development version, so the restore must not know the release's.
+# The lock files contain the version of the source, which may differ, so the restore must not know the release's.
 build=("-p:ArtifactsPath=$root/artifacts/release/build" -p:ContinuousIntegrationBuild=true --nologo -v quiet)
 echo 'NuGet packages'
 for project in Grains/Core Grains/Storage Grains.Interfaces Grains Api Api/Clients/*/*.csproj deploy/Cli; do
@@ -63,7 +63,7 @@ echo 'TypeScript and Python clients'
 git ls-files -z Api/Clients/{TypeScript,Python} | xargs -0 cp --parents -t "$work"
 cd "$work/Api/Clients/TypeScript"
 npm ci --silent --no-audit --no-fund
-npm version --silent --no-git-tag-version "$version"
+npm version --silent --no-git-tag-version --allow-same-version "$version"
 # npm accepts a trusted publisher only if the package names the workflow's repository.
 [[ -z ${GITHUB_REPOSITORY:-} ]] || npm pkg set repository.type=git repository.directory=Api/Clients/TypeScript \
     "repository.url=git+https://github.com/$GITHUB_REPOSITORY.git"
