@@ -74,6 +74,10 @@ def call(method: str, path: str, body: object = None, headers: dict[str, str] | 
         except urllib.error.URLError as error:
             if not isinstance(error.reason, ConnectionRefusedError):
                 raise
+        except ConnectionResetError:
+            # A starting node opens its port a second time, which resets a connection that it has not accepted yet.
+            if path != "/readyz":
+                raise
         time.sleep(0.2)
     raise TimeoutError(f"{method} {path}")
 

@@ -7,11 +7,11 @@ namespace TimeMachine.Silo.Tests.Releases;
 public sealed partial class NameGuardTests
 {
     [Fact]
-    public void Both_first_releases_are_recorded()
+    public void Every_release_is_recorded()
     {
         var names = Release.Names.Select(row => row.Data).ToHashSet();
 
-        Assert.Superset(new HashSet<string> { "0b0856d", "d12d3968", "27c42cc3" }, names);
+        Assert.Superset(new HashSet<string> { "0b0856d", "d12d3968", "27c42cc3", "8c554e31" }, names);
     }
 
     [Theory]
