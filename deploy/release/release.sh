@@ -28,7 +28,7 @@ rm -rf "$out"
 mkdir -p "$out"/{nuget,npm,python,archives,oci,helm}
 cd "$root"
 
-# The lock files contain the version of the source, which may differ, so the restore must not know the release's.
+# The lock files contain the source's version, so restore without the release's.
 build=("-p:ArtifactsPath=$root/artifacts/release/build" -p:ContinuousIntegrationBuild=true --nologo -v quiet)
 echo 'NuGet packages'
 for project in Grains/Core Grains/Storage Grains.Interfaces Grains Api Api/Clients/*/*.csproj deploy/Cli; do
