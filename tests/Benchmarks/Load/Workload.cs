@@ -4,7 +4,7 @@ using TimeMachine.Chaos;
 
 namespace TimeMachine.Benchmarks.Load;
 
-/// <summary>A kind of load. docs/benchmarks.md describes each.</summary>
+/// <summary>A kind of load.</summary>
 /// <param name="Name">Its name on the command line.</param>
 /// <param name="RunAsync">Measures one round.</param>
 internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> RunAsync)
