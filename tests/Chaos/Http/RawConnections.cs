@@ -1,4 +1,4 @@
-namespace TimeMachine.Benchmarks.Load;
+namespace TimeMachine.Chaos.Http;
 
 /// <summary>Clients that are spread evenly over servers.</summary>
 internal sealed class RawConnections(IReadOnlyList<Uri> servers, string? key, int count)

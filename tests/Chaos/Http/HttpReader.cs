@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 
-namespace TimeMachine.Benchmarks.Load;
+namespace TimeMachine.Chaos.Http;
 
 /// <summary>Reads the HTTP/1.1 requests or responses that nodes write: a body always has a <c>Content-Length</c>.
 /// </summary>

@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 
-namespace TimeMachine.Benchmarks.Load;
+namespace TimeMachine.Chaos.Http;
 
 /// <summary>One HTTP connection with one request at a time. It connects again after a failure.</summary>
 /// <remarks>It generates load with less CPU than an HTTP client, and never repeats a request. So a measurement shows
