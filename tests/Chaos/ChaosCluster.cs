@@ -119,7 +119,7 @@ internal sealed class ChaosCluster : IDisposable
         var node = new NodeProcess(
             name,
             rest,
-            new NodeBuilds([_options.Silo ?? SiloPath(), .. arguments], OlderBuild(arguments)),
+            new NodeBuilds([_options.Silo ?? SiloPath(), .. arguments], OlderBuild(arguments), _options.LimitMib),
             directory,
             _machineLibrary is { } library ? new Machine(library, directory) : null);
         _nodes.Add(node);

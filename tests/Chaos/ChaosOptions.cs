@@ -88,6 +88,18 @@ internal sealed record ChaosOptions
     /// limited to the first feature level.</summary>
     public string? OlderSilo { get; init; }
 
+    /// <summary>The memory limit of each node; null for none, or for the default of the run <c>memory</c>.</summary>
+    public int? LimitMib { get; init; }
+
+    /// <summary>The size of each job's meta in the run <c>memory</c>: 32 to 262,144.</summary>
+    public int MetaBytes { get; init; } = 2_000;
+
+    /// <summary>How many times the jobs of the run <c>memory</c> are larger than the limit: 1 to 100.</summary>
+    public int Multiple { get; init; } = 5;
+
+    /// <summary>The number of nodes in the run <c>memory</c>, each with a copy of all jobs: 1 or 3.</summary>
+    public int Copies { get; init; } = 1;
+
     /// <summary>Reads the command line.</summary>
     /// <returns>Null if it is not valid.</returns>
     public static ChaosOptions? Parse(IReadOnlyList<string> args)
@@ -119,6 +131,10 @@ internal sealed record ChaosOptions
             "--seconds" when isNumber && number is >= 10 and <= 86_400 =>
                 this with { Seconds = number, SoakSeconds = number },
             "--fault-seconds" when isNumber && number is >= 5 and <= 86_400 => this with { FaultSeconds = number },
+            "--limit-mib" when isNumber && number >= 64 => this with { LimitMib = number },
+            "--meta-bytes" when isNumber && number is >= 32 and <= 262_144 => this with { MetaBytes = number },
+            "--multiple" when isNumber && number is >= 1 and <= 100 => this with { Multiple = number },
+            "--copies" when isNumber && number is 1 or 3 => this with { Copies = number },
             "--seed" when isNumber => this with { Seed = number },
             "--sql-seconds" when isNumber && number is >= 1 and <= 3_600 => this with { SqlSeconds = number },
             "--jobs" when isNumber && number is >= 10 and <= 1_000_000 => this with { Jobs = number },

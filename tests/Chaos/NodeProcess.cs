@@ -233,6 +233,14 @@ internal sealed class NodeProcess : IDisposable
             start.Environment[name] = value;
         }
 
+        if (_builds.LimitMib is { } limitMib)
+        {
+            // In a container, the runtime gives the heap three quarters of the limit.
+            var limitBytes = (long)limitMib << 20;
+            start.Environment["DOTNET_GCTotalPhysicalMemory"] = $"0x{limitBytes:X}";
+            start.Environment["DOTNET_GCHeapHardLimit"] = $"0x{limitBytes * 3 / 4:X}";
+        }
+
         var process = Process.Start(start) ?? throw new InvalidOperationException("dotnet did not start");
         process.OutputDataReceived += (_, line) => Note(line.Data);
         process.ErrorDataReceived += (_, line) => Note(line.Data);

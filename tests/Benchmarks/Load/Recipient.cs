@@ -1,19 +1,16 @@
 using System.Collections;
 using System.Net;
-using System.Net.Sockets;
 
 namespace TimeMachine.Benchmarks.Load;
 
 /// <summary>Accepts the webhooks of numbered jobs, and measures their lateness by this machine's wall clock.</summary>
 internal sealed class Recipient : IDisposable
 {
-    private static readonly byte[] Accepted = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray();
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(2);
-    private readonly TcpListener _listener;
+    private readonly RawServer _server;
     private readonly BitArray _arrived;
     private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _ending = new();
 
     /// <summary>Listens on a free port.</summary>
     /// <param name="address">An IP address of this machine.</param>
@@ -21,12 +18,10 @@ internal sealed class Recipient : IDisposable
     public Recipient(string address, int jobCount)
     {
         _arrived = new BitArray(jobCount);
-        _listener = new TcpListener(IPAddress.Parse(address), 0);
-        _listener.Start();
-        _ = AcceptAsync(_ending.Token);
+        _server = new RawServer(IPAddress.Parse(address), Record);
     }
 
-    public Uri Url => new($"http://{_listener.LocalEndpoint}/");
+    public Uri Url => _server.Url;
 
     /// <summary>Returns a job's index, given the <c>n</c> of its meta and its trigger time in ms since 1970.</summary>
     public Func<long, long, long> IndexOf { get; init; } = static (number, _) => number - 1;
@@ -60,42 +55,7 @@ internal sealed class Recipient : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        _ending.Cancel();
-        _listener.Dispose();
-        _ending.Dispose();
-    }
-
-    private async Task AcceptAsync(CancellationToken ending)
-    {
-        while (true)
-        {
-            var socket = await _listener.AcceptSocketAsync(ending);
-            _ = Task.Run(() => ServeAsync(socket, ending), CancellationToken.None);
-        }
-    }
-
-    private async Task ServeAsync(Socket socket, CancellationToken ending)
-    {
-        socket.NoDelay = true;
-        await using var stream = new NetworkStream(socket, ownsSocket: true);
-        await using var closing = ending.Register(socket.Dispose);
-        var reader = new HttpReader(stream);
-        try
-        {
-            while (await reader.TryReadAsync())
-            {
-                Record(reader);
-                await stream.WriteAsync(Accepted, CancellationToken.None);
-            }
-        }
-        catch (Exception error) when (error is IOException or ObjectDisposedException)
-        {
-            // The node was killed, or the measurement has ended. A job that never arrives counts as missing.
-            return;
-        }
-    }
+    public void Dispose() => _server.Dispose();
 
     private void Record(HttpReader request)
     {

@@ -8,7 +8,7 @@ namespace TimeMachine.Chaos.Http;
 /// it uses neither HttpClient nor Kestrel.</remarks>
 internal sealed class HttpReader(Stream stream)
 {
-    private const int BytesMax = 64 * 1024 * 1024;
+    private const int BytesMax = 512 * 1024 * 1024;
     private byte[] _buffer = new byte[2_048];
     private int _headBytes;
     private int _byteCount;
