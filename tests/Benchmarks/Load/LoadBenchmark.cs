@@ -50,20 +50,36 @@ internal static class LoadBenchmark
         }
 
         var report = new LoadReport(await RunFacts.ReadAsync(), options, results);
+        var older = options.OlderSilo is null ? null : BuildRatios.OlderOf(report);
         for (var round = 1; round <= options.Rounds; round++)
         {
             await progress.WriteLineAsync($"round {round} of {options.Rounds}");
-            using var runner = new Round(options);
-            foreach (var result in results)
+            await RunRoundAsync(report, round, progress);
+            if (older is not null)
             {
-                var watch = Stopwatch.StartNew();
-                await runner.RunAsync(result);
-                await progress.WriteLineAsync($"  {result.Name} took {watch.Elapsed.TotalSeconds:F0} s");
-                (report with { Options = options with { Rounds = round } }).Save();
+                await progress.WriteLineAsync($"round {round} of the older build");
+                await RunRoundAsync(older, round, progress);
             }
         }
 
+        if (older is not null)
+        {
+            await progress.WriteLineAsync($"\n{older.ToTable()}\n{BuildRatios.ToTable(report, older)}");
+        }
+
         return report;
+    }
+
+    private static async Task RunRoundAsync(LoadReport report, int round, TextWriter progress)
+    {
+        using var runner = new Round(report.Options);
+        foreach (var result in report.Workloads)
+        {
+            var watch = Stopwatch.StartNew();
+            await runner.RunAsync(result);
+            await progress.WriteLineAsync($"  {result.Name} took {watch.Elapsed.TotalSeconds:F0} s");
+            (report with { Options = report.Options with { Rounds = round } }).Save();
+        }
     }
 
     /// <summary>Lets the runtime optimize the code of the nodes and of the benchmark, once for each cluster.</summary>

@@ -24,6 +24,7 @@ internal sealed record LoadOptions
                  --nodes N      of the own cluster, 3 to 9 (3)        --expect-nodes no  for a --silo of 0.1.0
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
+                 --older-silo FILE  a second build, which takes turns with the first; their ratios are shown
                  --cluster URL,URL,URL  a running test cluster        --key-file FILE  its API key
                  --listen IP    the address at which its nodes reach this machine (127.0.0.1)
 
@@ -67,6 +68,9 @@ internal sealed record LoadOptions
 
     public string? Silo { get; init; }
 
+    /// <summary>A build that also runs each round, for a comparison; null for none.</summary>
+    public string? OlderSilo { get; init; }
+
     public int FirstPort { get; init; } = 18_000;
 
     public string OutputDirectory { get; init; } = Path.Combine("artifacts", "load");
@@ -103,9 +107,10 @@ internal sealed record LoadOptions
             "--first-port" when number is >= 1_024 and <= 65_000 => this with { FirstPort = number },
             "--out" when value.Length > 0 => this with { OutputDirectory = value },
             "--silo" when File.Exists(value) => this with { Silo = value },
+            "--older-silo" when File.Exists(value) && Cluster.Count == 0 => this with { OlderSilo = value },
             "--key-file" when File.Exists(value) => this with { KeyFile = value },
             "--listen" when IPAddress.TryParse(value, out _) => this with { Listen = value },
-            "--cluster" when value.Split(',') is var urls && urls.All(IsHttp) =>
+            "--cluster" when value.Split(',') is var urls && urls.All(IsHttp) && OlderSilo is null =>
                 this with { Cluster = [.. urls.Select(static url => new Uri(url))] },
             _ => null,
         };

@@ -57,7 +57,7 @@ internal sealed record LoadReport(RunFacts Run, LoadOptions Options, IReadOnlyLi
         || result.Name.StartsWith(Workload.TriggersPrefix, StringComparison.Ordinal)
         || result.Name.StartsWith("schedules-", StringComparison.Ordinal);
 
-    private static string Row(string workload, string figure, string median, string lowest, string highest) =>
+    public static string Row(string workload, string figure, string median, string lowest, string highest) =>
         $"| {workload,-16} | {figure,-32} | {median,9} | {lowest,9} | {highest,9} |";
 
     public static string Text(double value) =>
