@@ -9,7 +9,8 @@ internal sealed class Machine : IDisposable
     private const int WallErrorAt = 0;
     private const int LogHangsAt = 8;
     private const int DataHangsAt = 16;
-    private const int StateBytes = 24;
+    private const int ReadDelayAt = 24;
+    private const int StateBytes = 32;
     private const long NsPerMs = 1_000_000;
     private readonly FileStream _state;
 
@@ -61,6 +62,9 @@ internal sealed class Machine : IDisposable
 
     /// <summary>Lets syncs of job stores and identity hang, or return again.</summary>
     public void HangData(bool isHanging) => Write(DataHangsAt, isHanging ? 1 : 0);
+
+    /// <summary>Adds a time to each read of a job store's file.</summary>
+    public void DelayReads(TimeSpan delay) => Write(ReadDelayAt, (long)delay.TotalMicroseconds);
 
     /// <inheritdoc/>
     public void Dispose() => _state.Dispose();
