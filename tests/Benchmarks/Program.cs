@@ -1,10 +1,11 @@
 using TimeMachine.Benchmarks;
 using TimeMachine.Benchmarks.Load;
 using TimeMachine.Benchmarks.Storage;
+using TimeMachine.Benchmarks.Timers;
 
 const string Usage = "usage: dotnet run -c Release --project tests/Benchmarks -- engine [seconds a row, default 3]\n"
     + "       dotnet run -c Release --project tests/Benchmarks -- routes\n"
-    + LoadOptions.Usage + BenchmarkOptions.Usage;
+    + LoadOptions.Usage + TimerOptions.Usage + BenchmarkOptions.Usage;
 switch (args)
 {
     case ["engine"]:
@@ -13,6 +14,12 @@ switch (args)
         return EngineBenchmark.Run(TimeSpan.FromSeconds(seconds));
     case ["load", .. var rest] when LoadOptions.Parse(rest) is { } load:
         return await LoadBenchmark.RunAsync(load, Console.Out);
+    case ["timeouts", .. var rest] when TimerOptions.Parse(rest, TimeoutsBenchmark.Defaults) is { } timers:
+        return await new TimeoutsBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["slow-disk", .. var rest] when TimerOptions.Parse(rest, SlowDiskBenchmark.Defaults) is { } timers:
+        return await new SlowDiskBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["growth", .. var rest] when TimerOptions.Parse(rest, GrowthBenchmark.Defaults) is { } timers:
+        return await new GrowthBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["routes"]:
         return await RouteBenchmark.RunAsync();
     case ["storage", ..] when BenchmarkOptions.Parse(args.AsSpan(1)) is { } options:

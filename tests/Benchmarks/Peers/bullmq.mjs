@@ -1,4 +1,5 @@
-/** @import { Peer, Run } from './peer.js' */
+/** @import { Peer, Run, Timers } from './peer.js' */
+import { once } from 'node:events';
 import { findProgram, packageVersion, programVersion, startServer } from './servers.mjs';
 
 const name = 'jobs';
@@ -28,6 +29,7 @@ export async function startBullMq({ port, directory }) {
       store: (jobs) => queue.addBulk(jobs.map((job) => ({ name, data: job.meta, opts: { jobId: job.id } }))),
       work: (count) => work(connection, count),
     },
+    timers: await timersOf(queue, connection),
     close: () => queue.close(),
   };
 }
@@ -51,4 +53,29 @@ async function work(connection, count) {
   const tookMs = performance.now() - startMs;
   await Promise.all(workers.map((worker) => worker.close()));
   return tookMs;
+}
+
+/**
+ * @param {import('bullmq').Queue} queue
+ * @param {import('bullmq').ConnectionOptions} connection
+ * @returns {Promise<Timers>}
+ */
+async function timersOf(queue, connection) {
+  const { Job, Worker } = await import('bullmq');
+  return {
+    store: (timers) => queue.addBulk(
+      timers.map(({ id, meta }) => ({ name, data: meta, opts: { jobId: id, delay: meta.due - Date.now() } })),
+    ),
+    cancel: async (id) => {
+      if (await queue.remove(id) !== 1) throw new Error(`The job ${id} was not removed.`);
+    },
+    // Reading the job first would cost another request.
+    move: (id, delayMs) => new Job(queue, name, {}, {}, id).changeDelay(delayMs),
+    work: async (handle, signal) => {
+      const start = () => new Worker(name, async (job) => handle(job.data), { connection, concurrency });
+      const workers = Array.from({ length: workerCount }, start);
+      await once(signal, 'abort');
+      await Promise.all(workers.map((worker) => worker.close()));
+    },
+  };
 }

@@ -6,6 +6,7 @@ import { startBullMq } from './bullmq.mjs';
 import { startEtcd } from './etcd.mjs';
 import { startPgBoss } from './pg-boss.mjs';
 import { MissingError, stopServers } from './servers.mjs';
+import { Timeouts } from './timeouts.mjs';
 
 const dayMs = 86_400_000;
 const batchJobs = 1_000;
@@ -57,6 +58,7 @@ async function measureBacklog(backlog, count) {
  * @param {Run} run
  */
 async function measure(peer, run) {
+  if (run.timeoutMetaBytes) return new Timeouts(peer, run).measure();
   if (run.callerCount > 0) {
     await measureCreates(peer, run.callerCount, run.warmUpSeconds);
     return measureCreates(peer, run.callerCount, run.seconds);

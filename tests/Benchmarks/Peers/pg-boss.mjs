@@ -1,7 +1,8 @@
-/** @import { Peer, Run } from './peer.js' */
+/** @import { Peer, Run, Timers } from './peer.js' */
 import { execFileSync } from 'node:child_process';
 import { chownSync, existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { findProgram, packageVersion, programVersion, startServer } from './servers.mjs';
 
 const name = 'jobs';
@@ -11,6 +12,7 @@ const debianVersions = '/usr/lib/postgresql';
 const nobody = 65_534;
 const workerCount = 3;
 const batchSize = 1_000;
+const pollMs = 50;
 
 /**
  * Starts one PostgreSQL, which syncs each commit by default.
@@ -31,6 +33,7 @@ export async function startPgBoss(run) {
       store: (jobs) => boss.insert(jobs.map((job) => ({ name, id: job.id, data: job.meta }))),
       work: (count) => work(boss, count),
     },
+    timers: timersOf(boss),
     close: () => boss.stop(),
   };
 }
@@ -71,4 +74,32 @@ async function work(boss, count) {
     }
   }));
   return performance.now() - startMs;
+}
+
+/**
+ * @param {import('pg-boss')} boss
+ * @returns {Timers}
+ */
+function timersOf(boss) {
+  // This version has no call that moves a job. One update is cheaper than deleting the job and sending it again.
+  const move = "UPDATE pgboss.job SET start_after = $3 WHERE name = $1 AND id = $2 AND state = 'created' RETURNING 1";
+  return {
+    store: (timers) => boss.insert(
+      timers.map(({ id, meta }) => ({ name, id, data: meta, startAfter: new Date(meta.due) })),
+    ),
+    prepare: () => boss.getDb().executeSql('ANALYZE', []),
+    cancel: (id) => boss.cancel(name, id),
+    move: async (id, delayMs) => {
+      const { rows } = await boss.getDb().executeSql(move, [name, id, new Date(Date.now() + delayMs)]);
+      if (rows.length !== 1) throw new Error(`The job ${id} was not moved.`);
+    },
+    work: async (handle, signal) => {
+      while (!signal.aborted) {
+        const jobs = await boss.fetch(name, { batchSize, priority: false });
+        jobs.forEach((job) => handle(job.data));
+        if (jobs.length > 0) await boss.complete(name, jobs.map((job) => job.id));
+        if (jobs.length < batchSize) await setTimeout(pollMs);
+      }
+    },
+  };
 }

@@ -1,7 +1,7 @@
 // Finds, starts and stops the servers of the peers.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 const startMsMax = 60_000;
@@ -67,6 +67,31 @@ export function startServer(program, args, ready, options) {
       });
     }
   });
+}
+
+/**
+ * Returns the peak resident memory of the first server, or the present memory of all its processes if that is more.
+ * Their shared pages count once (Linux).
+ */
+export function serverMemoryMib() {
+  const [{ pid }] = running;
+  const children = readdirSync('/proc').filter((id) => /^\d+$/.test(id) && numberIn(`${id}/status`, 'PPid') === pid);
+  const presentKib = [`${pid}`, ...children].reduce((sum, id) => sum + numberIn(`${id}/smaps_rollup`, 'Pss'), 0);
+  return Math.max(presentKib, numberIn(`${pid}/status`, 'VmHWM')) / 1_024;
+}
+
+/**
+ * @param {string} file
+ * @param {string} field
+ */
+function numberIn(file, field) {
+  try {
+    return Number(new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readFileSync(join('/proc', file), 'utf8'))?.[1] ?? 0);
+  } catch (error) {
+    // The process has just ended.
+    if (error instanceof Error && /ENOENT|ESRCH/.test(error.message)) return 0;
+    throw error;
+  }
 }
 
 /** Ends all servers, and waits for them and their children. */

@@ -25,6 +25,9 @@ internal sealed record Peer(string Name, string System, int CallerCount)
         new("pg-boss-backlog", "pg-boss", 0),
     ];
 
+    /// <summary>The size of each meta in the benchmark <c>timeouts</c>; null for the other workloads.</summary>
+    public int? TimeoutMetaBytes { get; init; }
+
     /// <summary>Returns the peer's workload with a name; null if there is none.</summary>
     public static Peer? Find(string name) => Array.Find(All, peer => peer.Name == name);
 
@@ -41,8 +44,9 @@ internal sealed record Peer(string Name, string System, int CallerCount)
         {
             System,
             CallerCount,
+            TimeoutMetaBytes,
             options.Seconds,
-            WarmUpSeconds = options.WarmUpSeconds / 3.0,
+            WarmUpSeconds = TimeoutMetaBytes is null ? options.WarmUpSeconds / 3.0 : options.WarmUpSeconds,
             options.BacklogJobs,
             Port = options.FirstPort,
             Directory = directory.FullName,

@@ -1,0 +1,102 @@
+using System.Globalization;
+
+namespace TimeMachine.Benchmarks.Timers;
+
+/// <summary>The command line of the benchmarks that address old jobs of a large store.</summary>
+internal sealed record TimerOptions
+{
+    public const string Usage = """
+               dotnet run -c Release --project tests/Benchmarks -- timeouts|slow-disk|growth [OPTION VALUE]... (Linux)
+                 timeouts   of ten timers, eight are cancelled, one is moved, and one fires
+                 slow-disk  cancels, and the lateness of another database, with slow reads (needs a C compiler)
+                 growth     reads and cancels with a small store, and with a large one
+                 --jobs N        stored first (5, 1 and 10 million)   --meta-bytes N  of each job (200, 2000, 200)
+                 --limit-mib N   of each node (512, 2048, 2048)       --connections N concurrent callers (64)
+                 --seconds N     of each measurement (60, 20, 10)     --warm-up N     seconds before (20, 10, 20)
+                 --silo FILE     in place of this build               --older-silo FILE  a build to compare with
+                 --first-port N  of the servers (18000)               --seed N        of the nodes' jobs (1)
+                 for timeouts:   --systems one,three,bullmq,pg-boss   --client rest|dotnet  for the nodes (rest)
+                 for slow-disk:  --read-us N  added to a read (1000)  --cancels N     offered a second (200)
+                 for growth:     --small-jobs N  of the small store (300000)
+
+        """;
+
+    private static readonly string[] AllSystems = ["one", "three", "bullmq", "pg-boss"];
+
+    public required int Jobs { get; init; }
+
+    public required int Seconds { get; init; }
+
+    public int WarmUpSeconds { get; init; } = 20;
+
+    public int MetaBytes { get; init; } = 200;
+
+    public int LimitMib { get; init; } = 2_048;
+
+    public int Connections { get; init; } = 64;
+
+    public int SmallJobs { get; init; } = 300_000;
+
+    public int ReadUs { get; init; } = 1_000;
+
+    public int CancelsPerSecond { get; init; } = 200;
+
+    public int FirstPort { get; init; } = 18_000;
+
+    public int Seed { get; init; } = 1;
+
+    /// <summary>The number of nodes, each with a copy of all jobs.</summary>
+    public int Copies { get; init; } = 1;
+
+    /// <summary>Whether the reads of the nodes can be delayed.</summary>
+    public bool HasMachines { get; init; }
+
+    /// <summary>Whether the callers share a .NET client, which gathers their requests.</summary>
+    public bool UsesClient { get; init; }
+
+    public IReadOnlyList<string> Systems { get; init; } = AllSystems;
+
+    public string? Silo { get; init; }
+
+    public string? OlderSilo { get; init; }
+
+    public TimeSpan Length => TimeSpan.FromSeconds(Seconds);
+
+    public TimeSpan WarmUp => TimeSpan.FromSeconds(WarmUpSeconds);
+
+    /// <summary>Reads the command line; returns null if it is not valid.</summary>
+    public static TimerOptions? Parse(IReadOnlyList<string> args, TimerOptions defaults)
+    {
+        var options = defaults;
+        for (var i = 0; i < args.Count && options is not null; i += 2)
+        {
+            options = i + 1 < args.Count ? options.With(args[i], args[i + 1]) : null;
+        }
+
+        return options;
+    }
+
+    private TimerOptions? With(string name, string value)
+    {
+        var number = int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var read) ? read : -1;
+        return name switch
+        {
+            "--jobs" when number is >= 10_000 and <= 100_000_000 => this with { Jobs = number },
+            "--small-jobs" when number is >= 10_000 and <= 100_000_000 => this with { SmallJobs = number },
+            "--meta-bytes" when number is >= 64 and <= 262_144 => this with { MetaBytes = number },
+            "--limit-mib" when number >= 64 => this with { LimitMib = number },
+            "--connections" when number is >= 1 and <= 4_096 => this with { Connections = number },
+            "--seconds" when number is >= 1 and <= 1_800 => this with { Seconds = number },
+            "--warm-up" when number is >= 0 and <= 600 => this with { WarmUpSeconds = number },
+            "--read-us" when number is >= 0 and <= 100_000 => this with { ReadUs = number },
+            "--cancels" when number is >= 1 and <= 100_000 => this with { CancelsPerSecond = number },
+            "--first-port" when number is >= 1_024 and <= 65_000 => this with { FirstPort = number },
+            "--seed" when number >= 0 => this with { Seed = number },
+            "--client" when value is "rest" or "dotnet" => this with { UsesClient = value == "dotnet" },
+            "--systems" when value.Split(',').All(AllSystems.Contains) => this with { Systems = value.Split(',') },
+            "--silo" when File.Exists(value) => this with { Silo = value },
+            "--older-silo" when File.Exists(value) => this with { OlderSilo = value },
+            _ => null,
+        };
+    }
+}
