@@ -20,6 +20,7 @@ public sealed class ApiOptions
     private const int DescriptorPart = 4;
     private const int AdminKeyCharsMin = 16;
     private const int AdminKeyCharsMax = 256;
+    private int? _bodiesMibMax;
 
     /// <summary>Whether a node serves the REST interface. Default: yes.</summary>
     public bool Enabled { get; set; } = true;
@@ -36,7 +37,10 @@ public sealed class ApiOptions
 
     /// <summary>The memory for the bodies of requests in progress, in MiB: 64 to 65,536. Default 256. Further requests
     /// are refused with <see cref="ErrorCodes.Overloaded"/>.</summary>
-    public int BodiesMibMax { get; set; } = 256;
+    public int BodiesMibMax { get => _bodiesMibMax ?? 256; set => _bodiesMibMax = value; }
+
+    /// <summary>Returns null if <see cref="BodiesMibMax"/> has its default, which a node may lower.</summary>
+    public int? BodiesMibMaxIfSet() => _bodiesMibMax;
 
     /// <summary>The limit of connections: 0 to 1,000,000. Default 0: a quarter of the file descriptors, at most 10,000.
     /// At the limit, a new connection replaces an idle one, or is closed.</summary>

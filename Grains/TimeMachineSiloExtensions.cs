@@ -9,6 +9,7 @@ using TimeMachine.Grains.Health;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Lifecycle;
+using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Metrics;
 using TimeMachine.Grains.Placement;
 using TimeMachine.Grains.RaftLog;
@@ -42,6 +43,8 @@ public static class TimeMachineSiloExtensions
         var services = silo.Services;
         services.AddSingleton(options);
         services.AddSingleton(options.Webhooks);
+        services.AddSingleton(options.Memory ?? options.DivideMemory(options.Node.VNodes + 1, bodiesMib: null));
+        services.AddSingleton<MemoryGauges>();
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton(new RouteSeal(options.RouteKeys));
         services.AddSingleton(options.TimeZones);

@@ -1,5 +1,6 @@
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Links;
+using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Zones;
 using TimeMachine.Storage.JobStore;
 using TimeMachine.Storage.RaftLog;
@@ -47,6 +48,21 @@ public sealed record NodeServiceOptions
     /// <summary>Called once, on any thread, if the node cannot start. It receives the message for the operator, and
     /// must end the process. If null, the process ends at once.</summary>
     public Action<NodeStartProblem, string>? CannotStart { get; init; }
+
+    /// <summary>The node's memory; null for the result of <see cref="DivideMemory"/> with all vnodes.</summary>
+    public MemoryBudget? Memory { get; init; }
+
+    /// <summary>Divides the memory of this process. <paramref name="bodiesMib"/> is the setting of the REST interface,
+    /// if there is one.</summary>
+    public MemoryBudget DivideMemory(int replicaCount, int? bodiesMib) => new(
+        MemoryLimit.OfProcess(Node.MemoryLimitMib),
+        replicaCount,
+        new Dictionary<MemoryPart, int?>
+        {
+            [MemoryPart.Memtables] = Checkpoints.MemoryMibIfSet(),
+            [MemoryPart.Events] = Node.SetEventMemoryMib,
+            [MemoryPart.Bodies] = bodiesMib,
+        });
 
     /// <summary>Returns the number of segment files that the log allocates ahead.</summary>
     public int CountReservedSegments() => Log.ReserveMib / Log.SegmentMib;

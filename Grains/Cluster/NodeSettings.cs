@@ -65,9 +65,16 @@ public sealed partial class NodeSettings
     public int RouteMetricsMax { get; set; } = 1_000;
 
     /// <summary>The memory for the recent changes of jobs, from which event streams resume: 1 to 1,024 MiB. At the
-    /// limit, the oldest changes are dropped.</summary>
+    /// limit, the oldest changes are dropped. Unless it is set, a low memory limit lowers it.</summary>
     [Range(1, 1_024)]
-    public int EventMemoryMib { get; set; } = 64;
+    public int EventMemoryMib { get => SetEventMemoryMib ?? 64; set => SetEventMemoryMib = value; }
+
+    /// <summary>The memory of the node's process: 0 to 16,777,216 MiB. With 0, it is the limit of the container or the
+    /// heap.</summary>
+    [Range(0, 16_777_216)]
+    public int MemoryLimitMib { get; set; }
+
+    internal int? SetEventMemoryMib { get; private set; }
 
     /// <summary>A file with newer time-zone data for schedules, in Noda Time's format NZD. If it is empty, the node
     /// uses

@@ -22,6 +22,8 @@ internal sealed class BackgroundThreads : IDisposable
         }
     }
 
+    public int Count => _threads.Count;
+
     public void Run(Action work) => _work.Add(work);
 
     /// <summary>Waits until the queue is empty, then ends the threads.</summary>

@@ -19,9 +19,9 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
     private readonly LogWriter _writer;
     private readonly bool _isNewLog;
 
-    /// <summary>Locks and opens the directories.</summary>
+    /// <summary>Locks and opens the directories. <paramref name="merge"/> runs long compactions.</summary>
     /// <exception cref="DirectoryInUseException">Another process uses one of the directories.</exception>
-    public NodeDisk(NodeMachineOptions options, IFileSystem files, ILogWriterObserver observer)
+    public NodeDisk(NodeMachineOptions options, IFileSystem files, ILogWriterObserver observer, Action<Action> merge)
     {
         (_options, _files) = (options, files);
         _isNewLog = !files.DirectoryExists(options.LogDirectory);
@@ -37,8 +37,11 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
         }
 
         _writer = new LogWriter(_log, observer);
-        Rows = new RowDisk(files, Path.Combine(options.DataDirectory, StoreDirectory), options.JobStore);
+        Stores = new StoreResources(options.StoreLimits) { RunLongMerge = merge };
+        Rows = new RowDisk(files, Path.Combine(options.DataDirectory, StoreDirectory), options.JobStore, Stores);
     }
+
+    public StoreResources Stores { get; }
 
     public RowDisk Rows { get; }
 
@@ -69,6 +72,7 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
     /// so that an operator can move the real one back.</summary>
     public void Dispose()
     {
+        Stores.Dispose();
         _log.Dispose();
         _lock.Dispose();
         if (_isNewLog && !LogDirectory.HasSlots(_files, _options.LogDirectory))

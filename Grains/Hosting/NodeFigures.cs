@@ -31,6 +31,8 @@ internal sealed record NodeFigures
     /// <summary>The first events of schedules since the previous sample that an operator should read.</summary>
     public ScheduleEvent[] ScheduleEvents { get; init; } = [];
 
+    public NodeMemory Memory { get; init; }
+
     /// <summary>At most 1,000 of the held routes.</summary>
     public IReadOnlyList<HeldRoute> Held { get; init; } = [];
 

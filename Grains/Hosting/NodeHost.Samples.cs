@@ -49,6 +49,7 @@ public sealed partial class NodeHost
             Level = core.Engine.Level.Value,
             LevelMissing = core.Engine.LevelMissing.Value,
             Values = [.. NodeInstrument.All.Select(instrument => instrument.Read(loop))],
+            Memory = core.Memory,
             Late = late,
             Skipped = core.Tally.CopySkipped(),
             ScheduleEvents = core.Tally.TakeNotable(),

@@ -8,6 +8,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Links;
 using TimeMachine.Storage.Files;
+using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Grains.Hosting;
 
@@ -59,6 +60,8 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
 
     /// <inheritdoc cref="NodeMachine.SyncCount"/>
     public long SyncCount => _machine.SyncCount;
+
+    internal StoreResources Stores => _machine.Stores;
 
     internal SlowTurns SlowTurns => _machine.SlowTurns;
 

@@ -36,6 +36,8 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
         new("log_segments", "Segments of the node's log in use.", loop => loop.Core.Engine.Log.SegmentCount),
         new("storage_full", "1 if the node's disk takes no new work.",
             loop => loop.Core.Engine.IsStorageFullOn(loop.Core.Self) ? 1 : 0),
+        new("memory_refusals_total", "Tries to store new jobs that were refused because memory was short.",
+            loop => loop.Core.MemoryRefusalCount),
         new("wheel_missed_total", "Due jobs that were missing in memory.",
             loop => loop.Core.Trigger.Counters.WheelMissed),
         new("claims_total", "Claims proposed.", loop => loop.Core.Trigger.Counters.ClaimsProposed),

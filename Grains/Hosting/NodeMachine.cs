@@ -7,6 +7,7 @@ using TimeMachine.Core.Replication;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Links;
 using TimeMachine.Storage.Files;
+using TimeMachine.Storage.JobStore;
 using TimeMachine.Storage.Legacy;
 using TimeMachine.Storage.RaftLog;
 
@@ -38,6 +39,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private readonly BackgroundThreads _checkpoints;
     private readonly BackgroundThreads _snapshots;
     private readonly BackgroundThreads _notes;
+    private readonly BackgroundThreads _merges;
+    private readonly FetchThreads _fetches;
+    private readonly int _blockIdleSeconds;
     private readonly int _claimStepMs;
     private long _syncCount;
     private int _inlineWriteCount;
@@ -58,7 +62,10 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         ArgumentNullException.ThrowIfNull(files);
         ArgumentNullException.ThrowIfNull(time);
         (_fail, _clock, _claimStepMs) = (fail, new NodeClock(time), options.Node.Trigger.ClaimStepMs);
-        _disk = new NodeDisk(options, files, this);
+        _disk = new NodeDisk(options, files, this, RunLongMerge);
+        _blockIdleSeconds = options.JobStore.BlockIdleSeconds;
+        _merges = new BackgroundThreads("merges", count: 1, OnFailed);
+        _fetches = new FetchThreads(options.JobStore.ReadsAtOnceMax, OnFailed);
         _checkpoints = new BackgroundThreads("checkpoints", options.Node.Checkpoints.AtOnceMax, OnFailed);
         _snapshots = new BackgroundThreads("snapshots", count: 1, OnFailed);
         _notes = new BackgroundThreads("notes", count: 1, OnFailed);
@@ -79,6 +86,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         {
             // The process may try to start again, so the locks and threads must not remain.
             EndThreads();
+            _merges.Dispose();
             _disk.Dispose();
             throw;
         }
@@ -90,6 +98,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 
     /// <summary>How often the log was synced. Thread-safe.</summary>
     public long SyncCount => Interlocked.Read(ref _syncCount);
+
+    /// <summary>The cache and the counters of the job stores.</summary>
+    public StoreResources Stores => _disk.Stores;
 
     internal SlowTurns SlowTurns { get; } = new();
 
@@ -135,6 +146,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         // The inputs have written late jobs. Jobs that have waited for their time get a separate budget.
         _inlineWriteCount = 0;
         var (inputsMs, times, paused) = (Loop.Now - begun, Loop.Turn(), PausedMs);
+        _fetches.Wake();
+        Stores.Blocks.ReleaseIdle((int)(begun.Value / 1_000), _blockIdleSeconds);
 
         // A collection during the sleep matters only if it has delayed this turn.
         SlowTurns.Add(lateMs, inputsMs, times, paused - pausedBefore + Math.Min(lateMs, pausedBefore - _pausedMs));
@@ -165,6 +178,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
             _ => _checkpoints,
         }).Run(work);
 
+    void IBackground.Fetch(FetchPriority priority, Action read) => _fetches.Add(priority, read);
+
     /// <summary>Returns the link through which a sender asks for permission and reports the outcome.</summary>
     public IAttemptLink LinkOf(in SendRequest attempt) =>
         new AttemptLink(this, attempt.Group, attempt.Claim, attempt.Content.Meta.Length);
@@ -190,7 +205,10 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     public void Dispose()
     {
         EndThreads();
+
+        // Closing the stores cancels their long merges.
         Loop.Dispose();
+        _merges.Dispose();
         _disk.Dispose();
     }
 
@@ -219,6 +237,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         }
     }
 
+    private void RunLongMerge(Action merge) => _merges.Run(merge);
+
     private void TakeInputs(ref int left)
     {
         // Sync reports go first: replicas on other nodes wait for them.
@@ -236,6 +256,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private void EndThreads()
     {
         Watch.Dispose();
+        _fetches.Dispose();
         _snapshots.Dispose();
         _notes.Dispose();
         _checkpoints.Dispose();

@@ -1,6 +1,7 @@
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
+using TimeMachine.Grains.Memory;
 using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Grains.Hosting;
@@ -23,6 +24,8 @@ public sealed record NodeMachineOptions
 
     public JobStoreOptions JobStore { get; init; } = new();
 
+    public StoreLimits StoreLimits { get; init; } = new();
+
     /// <summary>Whether a node with an empty disk forms a new cluster of one node. Otherwise it joins a cluster, which
     /// assigns replicas to it.</summary>
     public bool Forms { get; init; }
@@ -38,4 +41,28 @@ public sealed record NodeMachineOptions
 
     /// <summary>A random seed that no earlier start of the process used.</summary>
     public required ulong Seed { get; init; }
+
+    /// <summary>Returns these options with the limits of a memory budget.</summary>
+    internal NodeMachineOptions Within(MemoryBudget memory) => this with
+    {
+        StoreLimits = StoreLimits with
+        {
+            CacheBytesMax = memory.BytesOf(MemoryPart.Cache),
+            IndexBytesMax = memory.BytesOf(MemoryPart.Indexes),
+            SnapshotBytesMax = memory.BytesOf(MemoryPart.Snapshots),
+        },
+        Node = Node with
+        {
+            ChangeBytesMax = memory.BytesOf(MemoryPart.Events),
+            Engine = Node.Engine with { EntryBytesMax = memory.BytesOf(MemoryPart.Entries) },
+            Checkpoints = Node.Checkpoints with
+            {
+                FreshBytesMax = memory.BytesOf(MemoryPart.Memtables),
+
+                // A checkpoint needs as much memory again as its rows have.
+                ReplicaFreshBytesMax =
+                    Math.Min(Node.Checkpoints.ReplicaFreshBytesMax, memory.BytesOf(MemoryPart.Memtables) / 4),
+            },
+        },
+    };
 }

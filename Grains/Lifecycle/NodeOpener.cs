@@ -7,6 +7,7 @@ using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Metrics;
 using TimeMachine.Grains.Placement;
 using TimeMachine.Grains.RaftLog;
@@ -26,6 +27,8 @@ internal sealed partial class NodeOpener(
     LocalAttempts attempts,
     HistoryLoop history,
     NodeMetrics metrics,
+    MemoryBudget memory,
+    MemoryGauges gauges,
     Readiness readiness,
     StartingPace pace,
     NodeExit exit,
@@ -44,7 +47,7 @@ internal sealed partial class NodeOpener(
         var plan = await WaitForPlanAsync(token);
         var (self, forms) = (new NodeId(plan.Find(local.Name)!.Id), !plan.IsFormed);
         readiness.Note("the node reads its disk");
-        var (machine, files) = (OptionsOf(plan, self, forms), RealFileSystem.EndingTheProcess());
+        var (machine, files) = (OptionsOf(plan, self, forms).Within(memory), RealFileSystem.EndingTheProcess());
         migration.Run(machine, files, token);
         history.Load(plan.Find(local.Name)!);
         var host = new NodeHost(machine, files, peers, attempts.CreateSender(), time, exit.Fail);
@@ -65,11 +68,13 @@ internal sealed partial class NodeOpener(
         local.Plan = plan;
         peers.Learn(plan);
         metrics.Observe(host, peers);
+        metrics.Observe(host, gauges);
         local.Host = host;
         router.Open(opened);
         pace.Restart();
         readiness.Note("the node waits for the cluster");
         LogOpened(local.Name, self.Value, plan.Revision);
+        LogMemory(memory.Limit.Mib, memory.Limit.Source);
         LogTimeZones(options.TimeZones.Version);
         return host;
     }
@@ -137,7 +142,6 @@ internal sealed partial class NodeOpener(
             {
                 VNodeCount = plan.VNodeCount,
                 Databases = options.DatabaseDefaults.ToDefaults(options.DatabaseMaxima),
-                ChangeBytesMax = (long)options.Node.EventMemoryMib << 20,
                 TimeZones = options.TimeZones,
                 Checkpoints = options.Checkpoints.ToOptions(),
                 Trigger = new TriggerOptions
@@ -166,6 +170,9 @@ internal sealed partial class NodeOpener(
 
     [LoggerMessage(LogLevel.Information, "Node {Node} has started with id {NodeId}, plan revision {Revision}.")]
     private partial void LogOpened(string node, int nodeId, int revision);
+
+    [LoggerMessage(LogLevel.Information, "The node's memory budget is {LimitMib} MiB ({Source}).")]
+    private partial void LogMemory(long limitMib, string source);
 
     [LoggerMessage(LogLevel.Information, "Schedules use the time-zone data {Version}.")]
     private partial void LogTimeZones(string version);

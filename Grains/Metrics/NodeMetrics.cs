@@ -6,6 +6,7 @@ using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Forms;
 using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.RaftLog;
 
 namespace TimeMachine.Grains.Metrics;
@@ -77,6 +78,24 @@ internal sealed class NodeMetrics
             "slow_sync_seconds_total",
             () => host.SlowSyncs.Ms / MsPerSecond,
             description: "Duration of the syncs of the log that took more than 5 ms.");
+    }
+
+    /// <summary>Adds the instruments for an open node's memory and reads.</summary>
+    public void Observe(NodeHost host, MemoryGauges memory)
+    {
+        Counter("store_reads_total", "Reads of the job stores' files, without merges.", _ => host.Stores.ReadCount);
+        Counter("store_blocking_reads_total", "Reads of the job stores' files for which the node's thread waited.",
+            _ => host.Stores.BlockingReadCount);
+        memory.Observe(MemoryPart.Cache, () => host.Stores.Blocks.Bytes);
+        memory.Observe(MemoryPart.Indexes, () => host.Stores.Indexes.Bytes);
+        memory.Observe(MemoryPart.Snapshots, () => host.Stores.SnapshotBytes);
+        memory.Observe(MemoryPart.Memtables, () => _figures.Memory.MemtableBytes);
+        memory.Observe(MemoryPart.Entries, () => _figures.Memory.EntryBytes);
+        memory.Observe(MemoryPart.Events, () => _figures.Memory.EventBytes);
+        memory.Observe(MemoryPart.Timers, () => _figures.Memory.TimerBytes);
+        memory.Observe(MemoryPart.Claims, () => _figures.Memory.ClaimBytes);
+        memory.Observe(MemoryPart.Pulls, () => _figures.Memory.PullBytes);
+        memory.AddTo(_meter);
     }
 
     /// <summary>Publishes a new sample; <paramref name="routes"/> has all routes that exist.</summary>

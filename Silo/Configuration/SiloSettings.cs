@@ -4,6 +4,8 @@ using TimeMachine.Api;
 using TimeMachine.Api.Tls;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Delivery;
+using TimeMachine.Grains.Memory;
+using TimeMachine.Grains.Offline;
 
 namespace TimeMachine.Silo.Configuration;
 
@@ -47,6 +49,16 @@ public sealed class SiloSettings
     internal NodeSettings Node => NodeOptions.Node;
 
     internal WebhookOptions Webhooks => NodeOptions.Webhooks;
+
+    /// <summary>The node's memory. The first use lists the data directory.</summary>
+    internal MemoryBudget Memory => field ??= NodeOptions.DivideMemory(ReplicaCount, Api.BodiesMibMaxIfSet());
+
+    /// <summary>The setting counts only for an empty disk: in a large cluster, a node has a share of the vnodes.
+    /// </summary>
+    private int ReplicaCount =>
+        DiskNames.Directories(Path.Combine(Node.DataDirectory, "store")).Count is > 0 and var count
+            ? count
+            : Node.VNodes + 1;
 
     /// <summary>The URL of the REST interface; with the silo's address if it listens on all interfaces.</summary>
     internal string RestUrl

@@ -7,6 +7,7 @@ using TimeMachine.Api.Hosting;
 using TimeMachine.Api.Logging;
 using TimeMachine.Api.Tls;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Memory;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Links;
 using TimeMachine.Silo.Monitoring;
@@ -50,6 +51,7 @@ internal static class SiloHost
                 CallToken = secret.CallToken,
                 AuditCategory = ApiOptions.AuditCategory,
                 RouteKeys = secret.RouteKeys,
+                Memory = settings.Memory,
                 CannotStart = cannotStart,
             });
         });
@@ -144,6 +146,7 @@ internal static class SiloHost
     {
         if (settings.Api.Enabled)
         {
+            settings.Api.BodiesMibMax = (int)(settings.Memory.BytesOf(MemoryPart.Bodies) >> 20);
             RestEndpoints.AddServices(services, settings.Api);
         }
         else

@@ -53,4 +53,10 @@ internal sealed partial class SiloProcess
 
     [LoggerMessage(21, LogLevel.Critical, "The node was not started: {Reason}")]
     private partial void LogMismatch(string reason);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Checkpoints:MemoryMib, Api:BodiesMibMax and Node:EventMemoryMib ask for {ExcessMib} MiB more than the memory "
+            + "limit of {LimitMib} MiB allows. The node may run out of memory. Remove them, or raise the limit.")]
+    private partial void LogMemoryExceeded(long excessMib, long limitMib);
 }

@@ -6,6 +6,7 @@ using TimeMachine.Api.Connections;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Lifecycle;
+using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Membership;
@@ -92,6 +93,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         try
         {
             var refusal = WritableDirectories.FindProblem(settings.Node)
+                ?? settings.Memory.Refuse()
                 ?? (ProcessDescriptors.Limit is { } limit ? DescriptorNeed.Of(settings).Refuse(limit) : null);
             if (refusal is not null)
             {
@@ -99,6 +101,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
                 return BadConfiguration;
             }
 
+            LimitHeap(settings.Memory);
             return null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -106,6 +109,22 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             LogUnreadable(error.Message);
             return Failed;
         }
+    }
+
+    private void LimitHeap(MemoryBudget memory)
+    {
+        if (!memory.Limit.IsBinding)
+        {
+            return;
+        }
+
+        if (memory.ExcessMib > 0)
+        {
+            LogMemoryExceeded(memory.ExcessMib, memory.Limit.Mib);
+            return;
+        }
+
+        MemoryLimit.LimitHeap(memory.HeapBytes);
     }
 
     private bool TryAddFirstKey()

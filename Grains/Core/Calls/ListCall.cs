@@ -24,10 +24,24 @@ public abstract record ListCall<TItem> : LongRead
         while (true)
         {
             var rowCount = Math.Min(rowsLeft, RowsPerTurn);
-            var keys = vnode.ListKeys(Space, Range.Database, Range.Collection, after, rowCount);
-            (after, rowsLeft) = (keys.Count < rowCount ? default : keys[^1], rowsLeft - rowCount);
-            foreach (var key in keys)
+            if (vnode.ListKeys(Space, Range.Database, Range.Collection, after, rowCount) is not var (keys, isCut))
             {
+                yield return null;
+                continue;
+            }
+
+            after = isCut ? keys[^1] : default;
+            rowsLeft -= keys.Count;
+            for (var i = 0; i < keys.Count; i++)
+            {
+                var key = keys[i];
+                if (!HasRow(vnode, key))
+                {
+                    var aheadCount = Math.Clamp(Range.ItemsMax - items.Count, 1, vnode.VNode.Probe.AheadCount);
+                    keys[(i + 1)..Math.Min(keys.Count, i + aheadCount)].ForEach(next => HasRow(vnode, next));
+                    yield return null;
+                }
+
                 if (Find(vnode, key) is not { } item)
                 {
                     continue;
@@ -57,4 +71,7 @@ public abstract record ListCall<TItem> : LongRead
 
     /// <returns>Null if the row is deleted, or the list leaves it out.</returns>
     private protected abstract TItem? Find(JobStateMachine vnode, JobKey key);
+
+    private bool HasRow(JobStateMachine vnode, JobKey key) =>
+        Space == RowSpace.Jobs ? vnode.VNode.Probe.HasJob(key) : vnode.VNode.Probe.HasSchedule(key);
 }

@@ -22,6 +22,18 @@ public sealed class ByteWriter
     /// <summary>Discards the content and keeps the buffer.</summary>
     public void Clear() => Length = 0;
 
+    /// <summary>Discards the content, and a large buffer too. It is for writers of which each replica has one.
+    /// </summary>
+    public void ClearAndShrink()
+    {
+        const int KeptBytesMax = 16 * 1024;
+        Length = 0;
+        if (_buffer.Length > KeptBytesMax)
+        {
+            _buffer = new byte[KeptBytesMax / 4];
+        }
+    }
+
     /// <summary>Discards the bytes after the first <paramref name="length"/>.</summary>
     public void Truncate(int length)
     {

@@ -34,6 +34,9 @@ public sealed record EngineOptions
     /// group keeps only its share. Older entries are read from disk.</summary>
     public long CacheBytes { get; init; } = 8L * 1024 * 1024;
 
+    /// <summary>The limit of all entries in memory, applied or not, in bytes. See <see cref="EntryCache"/>.</summary>
+    public long EntryBytesMax { get; init; } = 256L * 1024 * 1024;
+
     /// <summary>The bytes of one part of a snapshot, 1 KiB to 256 KiB.</summary>
     public int ChunkBytes { get; init; } = 256 * 1024;
 

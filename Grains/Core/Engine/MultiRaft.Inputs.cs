@@ -143,26 +143,8 @@ public sealed partial class MultiRaft
         }
 
         slot.Core.OnApplied(applied);
-        Evict(slot, applied);
+        Entries.OnApplied(slot, applied);
         Touch(slot);
-    }
-
-    /// <summary>Evicts entries only while all groups together exceed the cache limit, and only beyond the group's
-    /// share. So a single busy group may use nearly the whole cache.</summary>
-    private void Evict(GroupSlot slot, LogIndex applied)
-    {
-        var log = slot.Core.Log;
-        Recount(slot);
-        var share = _options.CacheBytes / _open.Count;
-        var bytesMax = Math.Max(share, log.WindowBytes - (_heldBytes - _options.CacheBytes));
-        log.EvictBeyond(applied, _options.CacheEntries, bytesMax);
-        Recount(slot);
-    }
-
-    private void Recount(GroupSlot slot)
-    {
-        _heldBytes += slot.Core.Log.WindowBytes - slot.HeldBytes;
-        slot.HeldBytes = slot.Core.Log.WindowBytes;
     }
 
     /// <summary>Called when a checkpoint is durable. This replica no longer needs the entries up to it.</summary>

@@ -106,7 +106,7 @@ public sealed partial class MultiRaft
         slot.Checkpoint = index;
         _log.SetCheckpoint(group, index);
         core.OnSnapshotInstalled(index, term, arrival.Configuration);
-        Recount(slot);
+        Entries.Recount(slot);
         Touch(slot);
         staged.NextOffset = arrival.Offset + arrival.Bytes.Length;
         AnswerChunk(slot, staged, isLast: true);

@@ -69,6 +69,7 @@ public sealed partial class MultiRaft
         SendHeartbeats(turn.Now);
         HastenReads(turn.Now);
         Compact(turn.Now);
+        Entries.Sweep();
         MoveNoted(output);
         EndRetired();
         RequestWaitingReads(output);
@@ -195,6 +196,7 @@ public sealed partial class MultiRaft
             return;
         }
 
+        Entries.Recount(slot);
         core.TakeReady(_ready);
         ReadyObserver?.Invoke(core, _ready);
         Send(slot);
@@ -258,7 +260,7 @@ public sealed partial class MultiRaft
         if (kept > slot.Core.Log.FirstIndex)
         {
             slot.Core.CompactThrough(kept - 1);
-            Recount(slot);
+            Entries.Recount(slot);
             Touch(slot);
         }
     }

@@ -29,7 +29,6 @@ public sealed partial class MultiRaft
     private readonly List<GroupId> _ending = [];
     private GroupSlot?[] _slots = new GroupSlot?[16];
     private SplitMix64 _seeds;
-    private long _heldBytes;
     private MonoMs _earliestDeadline;
     private MonoMs _nextHeartbeat;
     private MonoMs _nextCompaction;
@@ -48,6 +47,7 @@ public sealed partial class MultiRaft
         _log = log;
         _entryRoomBytes = log.EntryRoomBytes;
         Self = self;
+        Entries = new EntryCache(options, _arena, _open);
         _dead = [.. deadReplicas];
         _seeds = new SplitMix64(seed);
         _session = _seeds.Next() | 1;
@@ -60,6 +60,8 @@ public sealed partial class MultiRaft
     public NodeLog Log => _log;
 
     public PayloadArena Arena => _arena;
+
+    public EntryCache Entries { get; }
 
     /// <summary>The open groups, in the order in which they were opened.</summary>
     public IReadOnlyList<RaftCore> Groups => _cores;
@@ -160,7 +162,7 @@ public sealed partial class MultiRaft
         _quiet.Close(slot);
         _cores.Remove(slot.Core);
         _touched.Remove(slot);
-        _heldBytes -= slot.HeldBytes;
+        Entries.OnClosed(slot);
         _arrivals.RemoveAll(arrival => arrival.Group == group);
         _waitingReads.RemoveAll(waiting => waiting.Slot == slot);
     }

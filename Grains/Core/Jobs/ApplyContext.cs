@@ -19,6 +19,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     public ScheduleTable Schedules => field ??= new ScheduleTable(store, Jobs);
 
+    public JobProbe Probe => field ??= new JobProbe(Jobs);
+
     public RouteFences Fences { get; } = new();
 
     public DueInserts Inserts { get; } = new();

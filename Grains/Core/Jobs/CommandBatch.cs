@@ -67,7 +67,7 @@ public sealed class CommandBatch
 
     public void Clear()
     {
-        _writer.Clear();
+        _writer.ClearAndShrink();
         _writer.U8(FirstVersion);
         _writer.U32(0);
         Count = 0;

@@ -49,13 +49,14 @@ public sealed partial class JobStateMachine
 
     /// <summary>Returns the keys of the next rows of a <see cref="RowSpace"/>, deleted ones included. An empty name
     /// stands for all.</summary>
-    internal List<JobKey> ListKeys(byte space, string database, string collection, JobKey after, int rowsMax)
+    /// <returns>The keys, and whether more may follow. Null if the probe has missed.</returns>
+    internal (List<JobKey> Keys, bool IsCut)? ListKeys(
+        byte space, string database, string collection, JobKey after, int rowsMax)
     {
         var prefix = RowKeys.CollectionPrefix(space, database, collection);
         byte[] from = after.IsEmpty ? prefix : [space, .. JobKey.After(after).Bytes];
-        var rows = new List<StoredRow>();
-        _store.Scan(from, RowKeys.After(prefix), rowsMax, rows);
-        return rows.ConvertAll(KeyOf);
+        var rows = ReadPage(from, RowKeys.After(prefix), rowsMax, out var isCut);
+        return Probe.HasMissed ? null : (rows.ConvertAll(KeyOf), isCut);
     }
 
     internal BackupRow? GetForBackup(JobKey key)
@@ -84,34 +85,40 @@ public sealed partial class JobStateMachine
     /// <returns>The position at which to continue. Its time is <paramref name="toExclusive"/> at the end.</returns>
     public DuePosition ScanDue(DuePosition from, UnixMs toExclusive, int rowsMax, List<DueJob> into, out int rowCount)
     {
-        var rows = new List<StoredRow>();
         var end = RowKeys.DueFrom(new DuePosition(toExclusive, default));
-        _store.Scan(RowKeys.DueFrom(from), end, rowsMax, rows);
+        var rows = ReadPage(RowKeys.DueFrom(from), end, rowsMax, out var isCut);
         rowCount = rows.Count;
         foreach (var stored in rows)
         {
             AddWaiting(stored, 1, into);
         }
 
-        return rows.Count < rowsMax ? new DuePosition(toExclusive, default) : After(rows[^1], 1);
+        return isCut ? After(rows[^1], 1) : new DuePosition(toExclusive, default);
     }
 
     /// <summary>Like <see cref="ScanDue"/>, for a route's backlog. Returns null at the end.</summary>
     public DuePosition? ScanBacklog(RouteKey route, DuePosition from, int rowsMax, List<DueJob> into, out int rowCount)
     {
         var prefix = RowKeys.BacklogPrefix(route);
-        var rows = new List<StoredRow>();
         byte[] first = from.Key.IsEmpty && from.Due == default
             ? prefix
             : [.. prefix, .. RowKeys.DueFrom(from).AsSpan(1)];
-        _store.Scan(first, RowKeys.After(prefix), rowsMax, rows);
+        var rows = ReadPage(first, RowKeys.After(prefix), rowsMax, out var isCut);
         rowCount = rows.Count;
         foreach (var stored in rows)
         {
             AddWaiting(stored, prefix.Length, into);
         }
 
-        return rows.Count < rowsMax ? null : After(rows[^1], prefix.Length);
+        return isCut ? After(rows[^1], prefix.Length) : null;
+    }
+
+    /// <summary>If the probe misses, there are no rows, and the caller's result must be discarded.</summary>
+    private List<StoredRow> ReadPage(byte[] from, byte[] toExclusive, int rowsMax, out bool isCut)
+    {
+        var rows = new List<StoredRow>();
+        isCut = Probe.HasPage(from, toExclusive, rowsMax) && _store.ScanPage(from, toExclusive, rowsMax, rows);
+        return rows;
     }
 
     private void AddWaiting(in StoredRow stored, int prefixBytes, List<DueJob> into)

@@ -69,9 +69,20 @@ public sealed partial class JobStateMachine : IStateMachine
         return machine;
     }
 
-    public void Apply(LogIndex index, Term term, EntryKind kind, ReadOnlyMemory<byte> payload, ApplyOutput output)
+    public void Apply(LogIndex index, Term term, EntryKind kind, ReadOnlyMemory<byte> payload, ApplyOutput output) =>
+        Apply(index, kind, payload, probed: null, output);
+
+    /// <summary>Applies an entry. <paramref name="probed"/> is the result of <see cref="ProbeEntry"/>, if it ran.
+    /// </summary>
+    internal void Apply(
+        LogIndex index,
+        EntryKind kind,
+        ReadOnlyMemory<byte> payload,
+        IReadOnlyList<JobCommand>? probed,
+        ApplyOutput output)
     {
         Invariant.Require(index == Applied + 1);
+        Invariant.Require(!Probe.IsActive);
         (_vnode.Applied, _vnode.Output) = (index, output);
         if (kind != EntryKind.Commands)
         {
@@ -84,8 +95,7 @@ public sealed partial class JobStateMachine : IStateMachine
             return;
         }
 
-        var error = CommandBatch.TryDecode(payload, out var commands);
-        Invariant.Require(error == ErrorCode.None);
+        var commands = probed ?? Decode(payload);
         _vnode.Rules = CommandBatch.RulesOf(payload.Span);
         Invariant.Require(_vnode.Rules <= _vnode.Options.LevelMax);
         for (var position = 0; position < commands.Count; position++)
@@ -94,7 +104,11 @@ public sealed partial class JobStateMachine : IStateMachine
             output.Answers.Add(new CommandAnswer(position, _vnode.Apply(commands[position], position)));
         }
 
-        Jobs.Index.Counters.Expire(Jobs.Floors, ExpiredRowsPerEntry);
+        Jobs.Shrink();
+        if (probed is null)
+        {
+            Jobs.Index.Counters.Expire(Jobs.Floors, ExpiredRowsPerEntry);
+        }
     }
 
     public void WriteCheckpoint()
@@ -138,6 +152,13 @@ public sealed partial class JobStateMachine : IStateMachine
         var writer = new ByteWriter();
         Jobs.SortedClaims().ForEach(claim => sum += claim.Hash(writer));
         return sum;
+    }
+
+    private static IReadOnlyList<JobCommand> Decode(ReadOnlyMemory<byte> payload)
+    {
+        var error = CommandBatch.TryDecode(payload, out var commands);
+        Invariant.Require(error == ErrorCode.None);
+        return commands;
     }
 
     private void ReadMeta(ReadOnlySpan<byte> meta)

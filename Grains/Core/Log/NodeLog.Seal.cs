@@ -56,8 +56,7 @@ public sealed partial class NodeLog
             _inFlight.Dequeue();
             (_synced, SyncedBatch) = (first.End, first.Number);
             ReleaseBelow(first.OldestEpoch);
-            first.Clear();
-            _pool.Push(first);
+            _pool.Return(first);
         }
 
         _lastSealedAt = _lastSealedAt < now ? now : _lastSealedAt;
@@ -84,7 +83,7 @@ public sealed partial class NodeLog
         SealedBatch = batch.Number;
         _lastSealedAt = now;
         _inFlight.Enqueue(batch);
-        _open = _pool.TryPop(out var pooled) ? pooled : new LogBatch();
+        _open = _pool.Take();
         return batch;
     }
 

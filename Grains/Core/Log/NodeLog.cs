@@ -20,7 +20,7 @@ public sealed partial class NodeLog
     private readonly List<LogSegment> _segments = [];
     private readonly SlotTable _slots = new();
     private readonly Queue<LogBatch> _inFlight = [];
-    private readonly Stack<LogBatch> _pool = [];
+    private readonly BatchPool _pool = new();
     private LogBatch _open = new();
     private LogSegment? _current;
     private LogPosition _tail;

@@ -1,4 +1,7 @@
 using TimeMachine.Core.Engine;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Loop;
 
@@ -14,6 +17,9 @@ public sealed partial class NodeLoop
     /// <summary>The most entries of one group that are applied before the next group's.</summary>
     private const int SliceEntriesMax = 32;
 
+    /// <summary>A turn begins no further slice after this time. The cost of an entry varies a thousandfold.</summary>
+    private const int AppliedMsMax = 3;
+
     private readonly ApplyQueue _toApply = new();
 
     private bool MayApply => !_toApply.IsEmpty && !Core.IsApplyHeld;
@@ -26,10 +32,11 @@ public sealed partial class NodeLoop
         }
 
         var (entriesLeft, bytesLeft) = (AppliedEntriesMax, AppliedBytesMax);
+        var endAt = Now + AppliedMsMax;
         while (entriesLeft > 0 && bytesLeft > 0 && MayApply)
         {
             ApplySlice(_toApply.Take(), ref entriesLeft, ref bytesLeft);
-            if (_attempts.IsWriteDue)
+            if (_attempts.IsWriteDue || Now >= endAt)
             {
                 return;
             }
@@ -38,22 +45,43 @@ public sealed partial class NodeLoop
 
     private void ApplySlice(in ApplyRange range, ref int entriesLeft, ref int bytesLeft)
     {
-        var log = Core.Engine.Find(range.Group)?.Log;
+        if (Core.Find(range.Group) is not { IsDamaged: false } replica || replica.Id != range.Replica)
+        {
+            return;
+        }
+
+        var log = Core.Engine.Find(range.Group)!.Log;
+        var bytesLeftMin = Math.Max(0, bytesLeft - CommandBatch.BytesMax);
         var last = range.First;
         for (var count = 1; ; count++, last += 1)
         {
             entriesLeft--;
-            bytesLeft -= log is not null && log.TryGet(last, out var entry) ? entry.Payload.Length : 0;
-            if (last == range.Last || count == SliceEntriesMax || entriesLeft == 0 || bytesLeft <= 0)
+            bytesLeft -= replica.TryGetEntry(log, last, out var entry) ? entry.Payload.Length : 0;
+            if (last == range.Last || count == SliceEntriesMax || entriesLeft == 0 || bytesLeft <= bytesLeftMin)
             {
                 break;
             }
         }
 
-        Core.Apply(range with { Last = last }, Now, _output);
+        last = Core.Apply(range with { Last = last }, Now, _output);
         if (last < range.Last)
         {
             _toApply.Add(range with { First = last + 1 });
+            PauseIfCold(replica, log);
+        }
+    }
+
+    /// <summary>A replica that waits for the disk gets no turns until its read has ended.</summary>
+    private void PauseIfCold(GroupReplica replica, RaftLog log)
+    {
+        if (replica.ApplyRows.IsWaiting)
+        {
+            _toApply.Pause(replica.Group);
+        }
+        else if (!replica.TryGetEntry(log, replica.Point.Index + 1, out _))
+        {
+            _toApply.Pause(replica.Group);
+            _logReads.Replay(replica);
         }
     }
 }

@@ -3,7 +3,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
 
-/// <content>Runs checkpoints, releases cached blocks and closes stores. Checkpoints that find the disk full or
+/// <content>Runs checkpoints and closes stores. Checkpoints that find the disk full or
 /// unavailable are retried.</content>
 public sealed partial class NodeLoop
 {
@@ -15,9 +15,6 @@ public sealed partial class NodeLoop
 
     /// <summary>How many checkpoints failed because the disk was full.</summary>
     public int CheckpointsWithoutRoom { get; private set; }
-
-    /// <summary>How many blocks of rows were dropped from memory because they were not read recently.</summary>
-    public long BlocksReleased { get; private set; }
 
     /// <summary>Returns the applied index of a group's last durable checkpoint.</summary>
     public LogIndex CheckpointOf(GroupId group) => _checkpoints.GetValueOrDefault(group);
@@ -110,8 +107,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Runs once a second. The stores release blocks only on request, so without this a node would keep every
-    /// block that it ever read in memory.</summary>
+    /// <summary>Runs once a second.</summary>
     private void MaintainStores()
     {
         if (Now < _maintainAt)
@@ -120,13 +116,10 @@ public sealed partial class NodeLoop
         }
 
         _maintainAt = Now + MaintainEveryMs;
+        Core.IsIndexFull = _rows.IsIndexFull;
         RevertAgain();
         NoteLogAgain();
         DeleteReplaced();
-        foreach (var store in _stores.Values)
-        {
-            BlocksReleased += store.ReleaseBlocks();
-        }
     }
 
     private void FindNoRoom(GroupId group)

@@ -80,7 +80,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    private void NoteDiskError(GroupId group, Exception failure)
+    internal void NoteDiskError(GroupId group, Exception failure)
     {
         DiskErrorCount++;
         _observer.OnDiskError(group, failure);

@@ -1,13 +1,10 @@
-using System.IO;
-using System.Runtime.InteropServices;
 using TimeMachine.Core.Engine;
-using TimeMachine.Core.Log;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
 
-/// <content>Creates and ends replicas, and reads entries for peers that lag.</content>
+/// <content>Creates and ends replicas.</content>
 public sealed partial class NodeLoop
 {
     private readonly List<(GroupId Group, ReplicaId Replica, long EndedBy)> _toDelete = [];
@@ -23,41 +20,6 @@ public sealed partial class NodeLoop
         }
 
         EndReplica(group);
-    }
-
-    private void ReadForPeers(EngineOutput engine)
-    {
-        foreach (var request in engine.EntryReads)
-        {
-            var entries = new List<Entry>();
-            foreach (var location in request.Locations)
-            {
-                var bytes = new byte[location.Length];
-                if (!TryReadForPeer(location, bytes) || !LogRecordReader.TryRead(bytes, location, out var entry))
-                {
-                    break;
-                }
-
-                entries.Add(new Entry(entry.Index, entry.Term, (EntryKind)entry.Kind, entry.Payload));
-            }
-
-            Core.Engine.OnEntriesRead(
-                request.Group, request.Peer, request.First, CollectionsMarshal.AsSpan(entries));
-        }
-    }
-
-    /// <returns>False if the entry is unavailable. The peer then gets a snapshot.</returns>
-    private bool TryReadForPeer(in LogLocation location, Span<byte> into)
-    {
-        try
-        {
-            return _disk.TryRead(location, into);
-        }
-        catch (IOException failure)
-        {
-            NoteDiskError(location.Group, failure);
-            return false;
-        }
     }
 
     internal void TakeWanted(ReplicaWanted wanted)
@@ -107,7 +69,7 @@ public sealed partial class NodeLoop
 
     /// <summary>Ends a damaged replica; its peers rebuild it. Without peers, its vnode stops and its data stays
     /// unchanged.</summary>
-    private void LoseReplica(GroupId group, string? reason = null)
+    internal void LoseReplica(GroupId group, string? reason = null)
     {
         if (Core.Engine.Find(group) is not { } raft)
         {
@@ -130,7 +92,7 @@ public sealed partial class NodeLoop
             Core.Stop(group, Now, _output);
             _toApply.Remove(group);
             DropIncoming(group);
-            EndOutgoing(group);
+            _outgoing.End(group);
         }
         else
         {
@@ -185,7 +147,7 @@ public sealed partial class NodeLoop
         }
 
         DropIncoming(group);
-        EndOutgoing(group);
+        _outgoing.End(group);
         _checkpoints.Remove(group);
         if (_stores.Remove(group, out var store))
         {

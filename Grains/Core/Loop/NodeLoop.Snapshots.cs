@@ -1,13 +1,12 @@
 using System.Linq;
 using TimeMachine.Core.Engine;
-using TimeMachine.Core.Node;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
 
 public sealed partial class NodeLoop
 {
-    private readonly Dictionary<ulong, OutgoingSnapshot> _outgoing = [];
+    private readonly OutgoingSnapshots _outgoing;
     private readonly Dictionary<GroupId, IncomingSnapshot> _incoming = [];
     private readonly List<IncomingSnapshot> _unreverted = [];
 
@@ -18,15 +17,12 @@ public sealed partial class NodeLoop
     {
         foreach (var read in engine.ChunkReads)
         {
-            ReadChunk(read);
+            _outgoing.ReadChunk(read);
         }
 
         foreach (var ended in engine.SnapshotsEnded)
         {
-            if (_outgoing.Remove(ended, out var snapshot))
-            {
-                snapshot.Rows.Dispose();
-            }
+            _outgoing.End(ended);
         }
 
         foreach (var arrival in engine.ChunkArrivals)
@@ -34,51 +30,6 @@ public sealed partial class NodeLoop
             Stage(arrival with { Bytes = arrival.Bytes.ToArray() });
         }
     }
-
-    private void ReadChunk(in ChunkRead read)
-    {
-        if (Core.Find(read.Group) is not { IsDamaged: false } replica)
-        {
-            GiveUp(read);
-            return;
-        }
-
-        try
-        {
-            if (!_outgoing.TryGetValue(read.SnapshotId, out var snapshot))
-            {
-                if (read.Offset != 0)
-                {
-                    // The snapshot that the transfer began with is gone.
-                    GiveUp(read);
-                    return;
-                }
-
-                replica.WriteCheckpoint();
-                var rows = _stores[read.Group].Snapshot();
-                snapshot = new OutgoingSnapshot(read.Group, rows, new SnapshotWriter(rows), replica.Point);
-                _outgoing[read.SnapshotId] = snapshot;
-            }
-
-            var bytes = new byte[read.BytesMax];
-            var length = snapshot.Writer.Fill(bytes, out var isLast);
-            var point = snapshot.Point;
-            Core.Engine.OnChunkRead(
-                read, point.Index, point.Term, point.Configuration, (bytes.AsMemory(0, length), isLast));
-        }
-        catch (RowsDamagedException)
-        {
-            LoseReplica(read.Group);
-        }
-        catch (DiskFullException)
-        {
-            // There is no room for a snapshot: the transfer starts again later.
-            GiveUp(read);
-        }
-    }
-
-    /// <summary>Aborts the transfer. The engine waits for a result of each read, even a failed one.</summary>
-    private void GiveUp(in ChunkRead read) => Core.Engine.OnChunkRead(read, default, default, null, default);
 
     private void Stage(ChunkArrival arrival)
     {
@@ -228,7 +179,7 @@ public sealed partial class NodeLoop
 
         _incoming.Remove(group);
         _toApply.SkipThrough(group, snapshot.Last.Value.Index);
-        EndOutgoing(group);
+        _outgoing.End(group);
         _stores[group].Dispose();
         _stores[group] = store;
         _checkpoints[group] = snapshot.Last.Value.Index;
@@ -291,27 +242,12 @@ public sealed partial class NodeLoop
         }
     }
 
-    private void EndOutgoing(GroupId group)
-    {
-        foreach (var (id, snapshot) in _outgoing.Where(pair => pair.Value.Group == group).ToList())
-        {
-            snapshot.Rows.Dispose();
-            _outgoing.Remove(id);
-        }
-    }
-
     private void CloseSnapshots()
     {
-        foreach (var snapshot in _outgoing.Values)
-        {
-            snapshot.Rows.Dispose();
-        }
-
+        _outgoing.Close();
         foreach (var snapshot in _incoming.Values)
         {
             snapshot.Install?.Dispose();
         }
     }
-
-    private sealed record OutgoingSnapshot(GroupId Group, IRowSnapshot Rows, SnapshotWriter Writer, AppliedPoint Point);
 }

@@ -108,7 +108,8 @@ public sealed partial class NodeLoop
     {
         var store = _stores.GetValueOrDefault(group.Group);
         var hasPoint = store is not null && AppliedPoint.TryRead(store.Rows, out _);
-        var judged = ReplicaRecovery.Judge(group, hasPoint ? store!.Rows : null, core.Engine.Arena);
+        var keptBytes = _options.Node.Engine.EntryBytesMax / 2 / (_options.Node.VNodeCount + 1);
+        var judged = ReplicaRecovery.Judge(group, hasPoint ? store!.Rows : null, core.Engine.Arena, keptBytes);
         if (judged.Verdict != ReplicaVerdict.Open)
         {
             var mismatch = group.Status == GroupStatus.Ok ? "its rows do not match its log" : "its log is damaged";

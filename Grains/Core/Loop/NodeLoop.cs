@@ -22,6 +22,7 @@ public sealed partial class NodeLoop : IDisposable
     private readonly INodeObserver _observer;
     private readonly NodeOutput _output = new();
     private readonly AttemptStarts _attempts;
+    private readonly LogReads _logReads;
 
     /// <summary>Recovers the node from its disks.</summary>
     /// <exception cref="System.IO.InvalidDataException">The disk belongs to another node, or holds data that cannot be
@@ -36,6 +37,8 @@ public sealed partial class NodeLoop : IDisposable
         ArgumentNullException.ThrowIfNull(ports);
         (_options, _clock, _disk, _rows) = (options, ports.Clock, ports.Disk, ports.Rows);
         (_background, _outlets, _observer) = (ports.Background, ports.Outlets, ports.Observer);
+        _logReads = new LogReads(this, ports, _toApply);
+        _outgoing = new OutgoingSnapshots(this, _background, group => _stores[group]);
         var isOpen = false;
         try
         {
@@ -132,7 +135,7 @@ public sealed partial class NodeLoop : IDisposable
         Answer();
         _observer.OnStep(LoopStep.Answered, _output);
         var applied = Now;
-        ReadForPeers(engine);
+        BeginReads(engine);
         TakeSnapshots(engine);
         foreach (var wanted in engine.ReplicasWanted)
         {
@@ -146,6 +149,7 @@ public sealed partial class NodeLoop : IDisposable
 
         // A replica that was lost in this turn may have had open calls.
         Answer();
+        BeginFetches();
         _output.Clear();
         return new TurnTimes(planned - mono, applied - planned, stored - applied, Now - stored);
     }
@@ -225,6 +229,34 @@ public sealed partial class NodeLoop : IDisposable
         }
 
         _output.Answers.Clear();
+    }
+
+    private void BeginReads(EngineOutput engine)
+    {
+        _logReads.BeginReplays();
+        foreach (var request in engine.EntryReads)
+        {
+            _logReads.ReadForPeer(request);
+        }
+    }
+
+    private void BeginFetches()
+    {
+        foreach (var fetch in _output.Fetches)
+        {
+            new RowLoads(fetch, _background, EndFetch).Begin();
+        }
+    }
+
+    private void EndFetch(RowFetch fetch, Exception? failure)
+    {
+        if (failure is System.IO.IOException)
+        {
+            NoteDiskError(fetch.Group, failure);
+        }
+
+        fetch.End(hasFailed: failure is not null, Now, _output);
+        _toApply.Resume(fetch.Group);
     }
 
     private void LoseDamaged()

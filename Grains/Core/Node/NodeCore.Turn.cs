@@ -15,6 +15,9 @@ public sealed partial class NodeCore
     /// <summary>Whether rows use so much memory that the host must stop applying until a checkpoint ends.</summary>
     public bool IsApplyHeld => Checkpoints.IsFull;
 
+    /// <summary>Whether the stores have no memory to grow. The node then refuses new jobs, as on a full disk.</summary>
+    public bool IsIndexFull { get; set; }
+
     /// <inheritdoc cref="Applier.Observer"/>
     public Action<GroupReplica, Entry, ApplyOutput>? AppliedObserver
     {
@@ -38,7 +41,7 @@ public sealed partial class NodeCore
     /// <summary>Runs one turn. Keeps the responses and messages in the output, but replaces its engine part.</summary>
     public void Advance(MonoMs now, NodeOutput output)
     {
-        Engine.IsHostStorageFull = Checkpoints.IsStuck;
+        Engine.IsHostStorageFull = Checkpoints.IsStuck || IsIndexFull;
         _duties.Advance(now, output);
         _node.Proposer.ProposeAll(now, output);
         Engine.Advance(new TurnContext(now, Clock.Own(now), Clock.Wall(now)), output.Engine);
@@ -50,14 +53,12 @@ public sealed partial class NodeCore
         _vnodeCalls.Advance(now, output);
         if (Checkpoints.HasNews || now >= _nextCheckpointSearch)
         {
-            _nextCheckpointSearch = now + CheckpointSearchMs;
-            Checkpoints.IsLogShort = Engine.Log.IsAtReserve;
-            Checkpoints.Take(now, output.Checkpoints);
+            FindCheckpoints(now, output);
         }
     }
 
     /// <inheritdoc cref="Applier.Apply"/>
-    public void Apply(in ApplyRange range, MonoMs now, NodeOutput output) => _applier.Apply(range, now, output);
+    public LogIndex Apply(in ApplyRange range, MonoMs now, NodeOutput output) => _applier.Apply(range, now, output);
 
     /// <summary>Handles another node's encoded message. If that forces a full entry to be proposed and the proposal is
     /// refused, the refusals go to <paramref name="output"/>.</summary>
@@ -76,5 +77,12 @@ public sealed partial class NodeCore
         }
 
         return _duties.Receive(message, now, output);
+    }
+
+    private void FindCheckpoints(MonoMs now, NodeOutput output)
+    {
+        _nextCheckpointSearch = now + CheckpointSearchMs;
+        Checkpoints.IsLogShort = Engine.Log.IsAtReserve;
+        Checkpoints.Take(now, output.Checkpoints, group => _node.Replicas[group].TryPrepareCheckpoint(output));
     }
 }

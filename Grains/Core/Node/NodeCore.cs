@@ -84,6 +84,17 @@ public sealed partial class NodeCore
     /// <inheritdoc cref="OpenCalls.Count"/>
     public int CallCount => _node.Calls.Count;
 
+    /// <inheritdoc cref="VNodeCalls.MemoryRefusalCount"/>
+    public long MemoryRefusalCount => _vnodeCalls.MemoryRefusalCount;
+
+    /// <summary>The memory of the parts that grow.</summary>
+    public NodeMemory Memory => new()
+    {
+        MemtableBytes = Checkpoints.Bytes,
+        EntryBytes = Engine.Entries.Bytes,
+        EventBytes = _changeMemory.UsedBytes,
+    };
+
     /// <inheritdoc cref="Quotas.UnfinishedCount"/>
     public long UnfinishedCount => _quotas.UnfinishedCount;
 

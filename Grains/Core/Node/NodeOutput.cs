@@ -34,6 +34,9 @@ public sealed class NodeOutput
     /// <summary>The attempts of workers that have begun or ended, for metrics.</summary>
     public List<WorkerAttempt> WorkerAttempts { get; } = [];
 
+    /// <summary>Rows that work is waiting for.</summary>
+    public List<RowFetch> Fetches { get; } = [];
+
     /// <summary>Groups to checkpoint; completed by OnCheckpointEnded.</summary>
     public List<GroupId> Checkpoints { get; } = [];
 
@@ -48,6 +51,7 @@ public sealed class NodeOutput
         Messages.Clear();
         Sends.Clear();
         WorkerAttempts.Clear();
+        Fetches.Clear();
         Checkpoints.Clear();
         Damaged.Clear();
     }

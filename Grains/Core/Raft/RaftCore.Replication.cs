@@ -137,7 +137,7 @@ public sealed partial class RaftCore
         LeaveIfRemoved();
     }
 
-    /// <summary>Entries before the in-memory window are committed, and count as zero.</summary>
+    /// <summary>Entries before the in-memory window count as zero. A leader evicts no uncommitted one.</summary>
     private long PayloadBytes(LogIndex first, LogIndex last)
     {
         long bytes = 0;

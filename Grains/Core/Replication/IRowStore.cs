@@ -14,6 +14,9 @@ public interface IRowStore
     /// written to disk.</summary>
     public long FreshBytes { get; }
 
+    /// <summary>Null while all rows are in memory.</summary>
+    public IRowCache? Cache => null;
+
     /// <summary>Finds a row. The returned bytes never change.</summary>
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value);
 
@@ -25,4 +28,14 @@ public interface IRowStore
     /// <summary>Appends up to <paramref name="rowsMax"/> rows of a key range to a list, in key order. They may include
     /// tombstones, because skipping those could take unbounded time.</summary>
     public void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into);
+
+    /// <summary>Like <see cref="Scan"/>, for rows that may be large. The store may stop after any row, to limit the
+    /// memory that it allocates.</summary>
+    /// <returns>Whether the range may have further rows.</returns>
+    public bool ScanPage(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into)
+    {
+        var countBefore = into.Count;
+        Scan(from, toExclusive, rowsMax, into);
+        return into.Count - countBefore == rowsMax;
+    }
 }

@@ -6,13 +6,20 @@ namespace TimeMachine.Storage.Files;
 
 /// <summary>A read-only mapping of a whole file, on Linux.</summary>
 /// <remarks>An unreadable page of a mapping ends the process with SIGBUS. So all pages are read first, by a call that
-/// reports errors.</remarks>
+/// reports errors. A log can be larger than the node's memory, so only the mapping that a thread has used last stays
+/// resident. The pages of the others remain in the system's cache.</remarks>
 internal sealed unsafe class MappedBytes : MemoryManager<byte>
 {
     private const int ProtectionRead = 1;
     private const int MapShared = 1;
+    private const int AdviceDontNeed = 4;
     private const int AdvicePopulateRead = 22;
     private const nint MapFailed = -1;
+    private static readonly Lock Unmapping = new();
+
+    [ThreadStatic]
+    private static MappedBytes? _resident;
+
     private readonly int _length;
     private nint _address;
 
@@ -29,19 +36,21 @@ internal sealed unsafe class MappedBytes : MemoryManager<byte>
             return null;
         }
 
-        IMemoryOwner<byte> mapped = new MappedBytes(address, length);
+        var mapped = new MappedBytes(address, length);
+        mapped.BecomeResident();
         if (Advise(address, (nuint)length, AdvicePopulateRead) == 0)
         {
             return mapped;
         }
 
-        mapped.Dispose();
+        mapped.Dispose(disposing: true);
         return null;
     }
 
     public override Span<byte> GetSpan()
     {
         ObjectDisposedException.ThrowIf(_address == 0, this);
+        BecomeResident();
         return new Span<byte>((byte*)_address, _length);
     }
 
@@ -58,9 +67,31 @@ internal sealed unsafe class MappedBytes : MemoryManager<byte>
 
     protected override void Dispose(bool disposing)
     {
-        var isUnmapped = _address == 0 || Unmap(_address, (nuint)_length) == 0;
-        _address = 0;
-        Invariant.Require(isUnmapped);
+        lock (Unmapping)
+        {
+            var isUnmapped = _address == 0 || Unmap(_address, (nuint)_length) == 0;
+            _address = 0;
+            Invariant.Require(isUnmapped);
+        }
+    }
+
+    private void BecomeResident()
+    {
+        if (_resident == this)
+        {
+            return;
+        }
+
+        lock (Unmapping)
+        {
+            if (_resident is { _address: not 0 } other)
+            {
+                // If the system refuses the advice, the pages stay resident, and it can still reclaim them.
+                _ = Advise(other._address, (nuint)other._length, AdviceDontNeed);
+            }
+        }
+
+        _resident = this;
     }
 
     [DllImport("libc", EntryPoint = "mmap")]

@@ -8,7 +8,7 @@ public sealed class JobStoreOptions
     /// <summary>The size of a block before compression, in KiB: 4 to 4,096. Reading one row decompresses a whole block:
     /// small blocks are faster to read, large blocks compress better.</summary>
     [Range(4, 4_096)]
-    public int BlockKib { get; set; } = 16;
+    public int BlockKib { get; set; } = 4;
 
     /// <summary>Each checkpoint rewrites a replica's newest segment until it has this size before compression, in KiB:
     /// 1 to 65,536.</summary>
@@ -20,7 +20,7 @@ public sealed class JobStoreOptions
     [Range(2, 6)]
     public int MergeSegmentsMin { get; set; } = 4;
 
-    /// <summary>The step of the sparse index: one key in this many rows is kept in memory, 16 to 65,536.</summary>
+    /// <summary>At least one key in this many rows is kept in memory, 16 to 65,536.</summary>
     [Range(16, 65_536)]
     public int SparseStep { get; set; } = 512;
 
@@ -41,7 +41,11 @@ public sealed class JobStoreOptions
 
     /// <summary>Blocks that were not read for this time are dropped from memory, in seconds: 1 to 3,600.</summary>
     [Range(1, 3_600)]
-    public int BlockIdleSeconds { get; set; } = 10;
+    public int BlockIdleSeconds { get; set; } = 300;
+
+    /// <summary>How many reads of the disk a node makes at the same time, each on a thread: 1 to 256.</summary>
+    [Range(1, 256)]
+    public int ReadsAtOnceMax { get; set; } = 32;
 
     /// <summary>While a replica receives a snapshot, it writes the rows to disk each time they fill this much memory,
     /// in MiB: 1 to 1,024.</summary>

@@ -13,29 +13,38 @@ public sealed class ReplicaInstall : IReplicaInstall
     private readonly JobStoreOptions _options;
     private readonly RowTree _rows;
     private readonly SnapshotReader _reader;
+    private readonly StoreResources _shared;
     private bool _isFinished;
+
+    /// <summary>The memory that is counted for this snapshot; null once it has ended.</summary>
+    private long? _countedBytes = 0;
 
     /// <summary>Whether the switch has begun. If it fails, either generation may be the current one.</summary>
     private bool _mayBeCurrent;
 
-    private ReplicaInstall(StorePaths before, StorePaths paths, RowTree rows, JobStoreOptions options)
+    private ReplicaInstall(
+        StorePaths before, StorePaths paths, RowTree rows, JobStoreOptions options, StoreResources shared)
     {
         _before = before;
         _paths = paths;
         _rows = rows;
         _options = options;
         _reader = new SnapshotReader(rows);
+        _shared = shared;
+        shared.CountInstalls(1);
     }
 
     /// <summary>Begins an installation in a replica's directory, and removes the files of an unfinished one.</summary>
     /// <exception cref="StoreDamagedException">The file that names the current rows is damaged.</exception>
-    public static ReplicaInstall Begin(IFileSystem files, string directory, JobStoreOptions options)
+    public static ReplicaInstall Begin(
+        IFileSystem files, string directory, JobStoreOptions options, StoreResources? shared = null)
     {
         ArgumentNullException.ThrowIfNull(options);
+        shared ??= StoreResources.Default;
         var before = StorePaths.Open(files, directory);
         var paths = before.Next();
         paths.Delete();
-        return new ReplicaInstall(before, paths, RowTree.Open(files, paths.Rows, options), options);
+        return new ReplicaInstall(before, paths, RowTree.Open(files, paths.Rows, options, shared), options, shared);
     }
 
     /// <summary>Whether the last part of the snapshot has arrived.</summary>
@@ -47,11 +56,14 @@ public sealed class ReplicaInstall : IReplicaInstall
     public ErrorCode Take(ReadOnlySpan<byte> part)
     {
         var error = _reader.Take(part);
-        if (error == ErrorCode.None && _rows.FreshBytes >= _options.SnapshotMib * 1_048_576L)
+        var bytesMax = Math.Min(_options.SnapshotMib * 1_048_576L, _shared.InstallShareBytes);
+        if (error == ErrorCode.None && _rows.FreshBytes >= bytesMax)
         {
             Merge();
         }
 
+        _shared.CountSnapshotBytes(_rows.FreshBytes - _countedBytes!.Value);
+        _countedBytes = _rows.FreshBytes;
         return error;
     }
 
@@ -78,6 +90,7 @@ public sealed class ReplicaInstall : IReplicaInstall
         }
 
         _isFinished = true;
+        EndCounting();
         return new ReplicaStore(_rows);
     }
 
@@ -102,6 +115,7 @@ public sealed class ReplicaInstall : IReplicaInstall
     /// <summary>Removes an unfinished installation.</summary>
     public void Dispose()
     {
+        EndCounting();
         if (!_isFinished)
         {
             _rows.Dispose();
@@ -110,6 +124,16 @@ public sealed class ReplicaInstall : IReplicaInstall
         if (!_mayBeCurrent)
         {
             _paths.Delete();
+        }
+    }
+
+    private void EndCounting()
+    {
+        if (_countedBytes is { } bytes)
+        {
+            _shared.CountSnapshotBytes(-bytes);
+            _shared.CountInstalls(-1);
+            _countedBytes = null;
         }
     }
 

@@ -29,10 +29,11 @@ public sealed class ReplicaStore : IReplicaStore
     /// <summary>Opens the rows in a replica's directory as of its last checkpoint; empty if there is none.</summary>
     /// <exception cref="StoreDamagedException">A file is damaged or does not exist.</exception>
     /// <exception cref="IOException">A file cannot be read. The rows are unchanged.</exception>
-    public static ReplicaStore Open(IFileSystem files, string directory, JobStoreOptions options)
+    public static ReplicaStore Open(
+        IFileSystem files, string directory, JobStoreOptions options, StoreResources? shared = null)
     {
         var paths = StorePaths.Open(files, directory);
-        var store = new ReplicaStore(RowTree.Open(files, paths.Rows, options));
+        var store = new ReplicaStore(RowTree.Open(files, paths.Rows, options, shared));
         try
         {
             // Only a valid manifest proves that this generation is the replica's. If the file "current" is lost, the
@@ -95,8 +96,6 @@ public sealed class ReplicaStore : IReplicaStore
     }
 
     IRowSnapshot IReplicaStore.Snapshot() => Rows.Snapshot();
-
-    int IReplicaStore.ReleaseBlocks() => Rows.ReleaseBlocks();
 
     public void Dispose() => Rows.Dispose();
 }

@@ -6,7 +6,8 @@ namespace TimeMachine.Storage.JobStore;
 
 /// <summary>A node's job stores. Each replica has a subdirectory, named after its group and replica id. Nothing else
 /// may be stored in <paramref name="directory"/>.</summary>
-public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions options) : IRowDisk
+public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions options, StoreResources? shared = null)
+    : IRowDisk
 {
     /// <summary>The suffix of a group's first rows that were set aside. They are the most complete ones.</summary>
     private const string FirstAside = ".damaged";
@@ -16,6 +17,8 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
 
     /// <summary>Whether this disk has ever held replicas.</summary>
     public bool Exists => files.DirectoryExists(directory);
+
+    public bool IsIndexFull => shared is { Indexes.IsFull: true };
 
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List()
     {
@@ -34,7 +37,7 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
     public IReplicaStore Open(GroupId group, ReplicaId replica)
     {
         files.CreateDirectory(directory);
-        return ReplicaStore.Open(files, PathOf(group, replica), options);
+        return ReplicaStore.Open(files, PathOf(group, replica), options, shared);
     }
 
     public void Delete(GroupId group, ReplicaId replica) => ReplicaStore.Delete(files, PathOf(group, replica));
@@ -68,7 +71,7 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
     }
 
     public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica) =>
-        ReplicaInstall.Begin(files, PathOf(group, replica), options);
+        ReplicaInstall.Begin(files, PathOf(group, replica), options, shared);
 
     private List<(GroupId Group, string Path)> ListAside()
     {

@@ -4,18 +4,19 @@ using TimeMachine.Core.Replication;
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>All rows of a replica at one moment, in key order. Files that a merge replaces stay on disk until the
-/// snapshot is disposed of.</summary>
+/// first checkpoint after the snapshot is disposed of.</summary>
 public sealed class RowSnapshot : IRowSnapshot
 {
     private readonly IEnumerator<RawRow> _rows;
-    private readonly IDisposable _files;
     private readonly Func<Exception, StoreDamagedException> _requireDamage;
+    private Action? _release;
 
     internal RowSnapshot(
-        IEnumerable<RawRow> rows, IDisposable files, Func<Exception, StoreDamagedException> requireDamage)
+        IEnumerable<RawRow> rows, Action release, Func<Exception, StoreDamagedException> requireDamage)
     {
         _rows = rows.Where(static row => !row.Stored.IsEmpty).GetEnumerator();
-        (_files, _requireDamage) = (files, requireDamage);
+        _release = release;
+        _requireDamage = requireDamage;
     }
 
     /// <exception cref="StoreDamagedException">A checksum does not match.</exception>
@@ -42,6 +43,7 @@ public sealed class RowSnapshot : IRowSnapshot
     public void Dispose()
     {
         _rows.Dispose();
-        _files.Dispose();
+        _release?.Invoke();
+        _release = null;
     }
 }

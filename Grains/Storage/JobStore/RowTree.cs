@@ -7,10 +7,9 @@ using TimeMachine.Storage.Files;
 using ZoneTree;
 using ZoneTree.Collections.BTree.Lock;
 using ZoneTree.Comparers;
-using ZoneTree.Hashers;
 using ZoneTree.Options;
+using ZoneTree.Segments.RandomAccess;
 using ZoneTree.Serializers;
-using TreeRows = ZoneTree.IZoneTreeIterator<System.Memory<byte>, System.Memory<byte>>;
 
 namespace TimeMachine.Storage.JobStore;
 
@@ -25,14 +24,15 @@ namespace TimeMachine.Storage.JobStore;
 /// </remarks>
 public sealed class RowTree : IRowStore, IDisposable
 {
-    private const int CrcBytes = 4;
+    internal const int CrcBytes = 4;
 
     /// <summary>The average memory overhead of a row in a memtable.</summary>
     private const int RowOverheadBytes = 48;
 
     private readonly IZoneTree<Memory<byte>, Memory<byte>> _tree;
     private readonly DiskLevels _levels;
-    private readonly JobStoreOptions _options;
+    private readonly Compactions _compactions;
+    private readonly TreeCache _disk;
     private Memtable _active = new();
 
     /// <summary>The memtables whose merge has not ended, oldest first. Read this field before the segments: a merge
@@ -41,12 +41,21 @@ public sealed class RowTree : IRowStore, IDisposable
 
     /// <summary>The number of frozen memtables already passed to ZoneTree. A repeated merge skips them.</summary>
     private int _passedCount;
-    private byte[] _probe = new byte[256];
 
-    private RowTree(IZoneTree<Memory<byte>, Memory<byte>> tree, DiskLevels levels, JobStoreOptions options) =>
-        (_tree, _levels, _options) = (tree, levels, options);
+    private RowTree(IZoneTree<Memory<byte>, Memory<byte>> tree, DiskLevels levels, StoreResources shared)
+    {
+        _tree = tree;
+        _levels = levels;
+        _compactions = new Compactions(levels, shared);
+        _disk = new TreeCache(this, levels);
+    }
 
     public long FreshBytes { get; private set; }
+
+    public IRowCache? Cache => SegmentCount > 0 ? _disk : null;
+
+    /// <inheritdoc cref="MergeTurns.IsInterrupted"/>
+    internal bool IsCheckpointWaiting => _levels.Turns.IsInterrupted;
 
     /// <summary>Starts the trial thread of <see cref="RequireThread"/>. Tests replace it.</summary>
     internal Action<Thread> StartTrial { get; set; } = NewThreads.Start;
@@ -68,16 +77,19 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <exception cref="StoreDamagedException">A file is damaged or does not exist.</exception>
     /// <exception cref="IOException">A file cannot be read. The rows are unchanged.</exception>
     /// <exception cref="InvalidDataException">The files have a different format. Nothing was changed.</exception>
-    public static RowTree Open(IFileSystem files, string directory, JobStoreOptions options)
+    public static RowTree Open(
+        IFileSystem files, string directory, JobStoreOptions options, StoreResources? shared = null)
     {
         ArgumentNullException.ThrowIfNull(options);
+        shared ??= StoreResources.Default;
         var treeFiles = new TreeFiles(files, directory);
         var log = new TreeLog();
         treeFiles.Load();
         try
         {
+            var devices = new MergeDevices(treeFiles, new RandomAccessDeviceManager(log, treeFiles, directory));
             var factory = new ZoneTreeFactory<Memory<byte>, Memory<byte>>(treeFiles)
-                .SetDataDirectory(directory)
+                .SetRandomAccessDeviceManager(devices)
                 .SetWriteAheadLogDirectory(treeFiles.WalDirectory)
                 .SetLogger(log)
                 .SetComparer(new ByteArrayLexicographicComparerAscending())
@@ -85,12 +97,11 @@ public sealed class RowTree : IRowStore, IDisposable
                 .SetValueSerializer(new ByteArraySerializer())
                 .Configure(tree => Configure(tree, options));
             var opened = factory.OpenOrCreate();
-            var levels = new DiskLevels(opened.Maintenance, factory.Options, treeFiles, log, options);
-            return new RowTree(opened, levels, options);
+            var levels = new DiskLevels(opened.Maintenance, factory.Options, treeFiles, options, shared);
+            return new RowTree(opened, levels, shared);
         }
         catch (Exception error)
         {
-            treeFiles.CloseAll();
             throw TreeErrors.RequireDamage(error);
         }
     }
@@ -99,7 +110,7 @@ public sealed class RowTree : IRowStore, IDisposable
     {
         try
         {
-            var stored = FindInMemory(key) ?? FindOnDisk(Probe(key));
+            var stored = FindInMemory(key) ?? _disk.ReadBlocking(key);
             value = stored.IsEmpty ? default : Checked(key, stored);
             return !stored.IsEmpty;
         }
@@ -123,26 +134,11 @@ public sealed class RowTree : IRowStore, IDisposable
         FreshBytes += key.Length + RowOverheadBytes;
     }
 
-    public void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into)
-    {
-        ArgumentNullException.ThrowIfNull(into);
-        try
-        {
-            var memtables = _frozen.Add(_active);
-            using var tree = OpenTree(fillsCache: true);
-            var range = new KeyRange(from.ToArray(), toExclusive.ToArray());
-            foreach (var (key, stored) in Read(tree, memtables, range).Take(rowsMax))
-            {
-                into.Add(stored.IsEmpty
-                    ? new StoredRow(key, default) { IsDeleted = true }
-                    : new StoredRow(key, Checked(key.Span, stored)));
-            }
-        }
-        catch (Exception error)
-        {
-            throw Damaged(error);
-        }
-    }
+    public void Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into) =>
+        Scan(new KeyRange(from.ToArray(), toExclusive.ToArray()), rowsMax, into, isPage: false);
+
+    public bool ScanPage(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into) =>
+        Scan(new KeyRange(from.ToArray(), toExclusive.ToArray()), rowsMax, into, isPage: true);
 
     /// <summary>Freezes the memtable: the next <see cref="Merge"/> makes exactly the current rows durable. The writing
     /// thread calls this between two entries.</summary>
@@ -152,8 +148,8 @@ public sealed class RowTree : IRowStore, IDisposable
         FreshBytes = 0;
     }
 
-    /// <summary>Writes the frozen memtables to disk. Takes seconds when large segments are compacted. May run in
-    /// parallel with the writing thread, but not with another merge.</summary>
+    /// <summary>Writes the frozen memtables to disk, and compacts segments. May run in parallel with the writing
+    /// thread, but not with another call. It also reports the failure of a long compaction.</summary>
     /// <param name="floors">Selects the rows that may be dropped; the default selects none.</param>
     /// <param name="jobBytes">The size of the jobs above the floors. A tree that is several times larger is compacted
     /// as a whole.</param>
@@ -163,20 +159,15 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <exception cref="StoreDamagedException">A segment is damaged.</exception>
     public void Merge(PurgeFilter floors = default, long jobBytes = long.MaxValue)
     {
-        RequireThread();
-        PassFrozen();
         try
         {
-            _levels.Merge(floors, jobBytes);
+            _levels.Turns.Run(() => MergeInTurn(floors, jobBytes), _compactions.MayInterrupt);
         }
         catch (StoreDamagedException damage)
         {
             Damage = damage.Message;
             throw;
         }
-
-        ImmutableInterlocked.Update(ref _frozen, frozen => frozen[_passedCount..]);
-        _passedCount = 0;
     }
 
     /// <summary>Takes a snapshot of all rows, in key order. Only the writing thread may call this; it may continue to
@@ -185,19 +176,35 @@ public sealed class RowTree : IRowStore, IDisposable
     {
         FreezeActive();
         var memtables = _frozen;
-        var tree = OpenTree(fillsCache: false);
-        return new RowSnapshot(Read(tree, memtables, KeyRange.All), tree, Damaged);
+        var segments = _levels.Retain();
+        var disk = new SegmentScan(segments, KeyRange.All, DiskAccess.Background);
+        return new RowSnapshot(Read(disk, memtables, KeyRange.All), Release, Damaged);
+
+        void Release()
+        {
+            disk.Dispose();
+            Array.ForEach(segments, static segment => segment.Release());
+        }
     }
 
-    /// <summary>Frees blocks idle for <see cref="JobStoreOptions.BlockIdleSeconds"/>; returns the count.</summary>
-    public int ReleaseBlocks()
+    /// <summary>Cancels a long compaction, and closes the files. Unmerged rows are only in the Raft log.</summary>
+    public void Dispose() => _levels.Turns.Close(() =>
     {
-        var readBefore = Environment.TickCount64 - (_options.BlockIdleSeconds * 1_000L);
-        return _levels.Segments.Sum(segment => segment.Rows.ReleaseReadBuffers(readBefore));
-    }
+        _levels.Close();
+        _tree.Dispose();
+    });
 
-    /// <summary>Closes the files. Rows that were not merged are only in the Raft log.</summary>
-    public void Dispose() => _tree.Dispose();
+    private void MergeInTurn(PurgeFilter floors, long jobBytes)
+    {
+        _compactions.ThrowIfFailed();
+        RequireThread();
+        PassFrozen();
+        var isMostlyGarbage = _levels.Plan.IsMostlyGarbage(jobBytes);
+        _levels.Flush(floors, closesTop: isMostlyGarbage);
+        ImmutableInterlocked.Update(ref _frozen, frozen => frozen[_passedCount..]);
+        _passedCount = 0;
+        _compactions.OnCheckpoint(floors, isMostlyGarbage);
+    }
 
     /// <summary>Checks that a thread can be started.</summary>
     /// <remarks>ZoneTree starts a thread to freeze a segment, and is unusable if that fails. The node therefore still
@@ -248,28 +255,45 @@ public sealed class RowTree : IRowStore, IDisposable
         }
     }
 
-    // The iterator leaves out ZoneTree's mutable segment, which the merging thread may be filling.
-    private TreeRows OpenTree(bool fillsCache) =>
-        _tree.CreateIterator(IteratorType.ReadOnlyRegion, includeDeletedRecords: false, fillsCache);
-
-    private static IEnumerable<RawRow> Read(TreeRows tree, ImmutableArray<Memtable> memtables, KeyRange range) =>
-        memtables.Aggregate(Read(tree, range), (older, memtable) => RawRow.Merge(older, memtable.Read(range)));
-
-    private static IEnumerable<RawRow> Read(TreeRows tree, KeyRange range)
+    private bool Scan(KeyRange range, int rowsMax, List<StoredRow> into, bool isPage)
     {
-        if (range.From.Length > 0)
+        var countBefore = into.Count;
+        var memtables = _frozen.Add(_active);
+        Volatile.ReadBarrier();
+        var segments = _levels.Segments;
+        try
         {
-            tree.Seek(range.From);
-        }
+            using var disk = new SegmentScan(segments, range, DiskAccess.Blocking);
+            foreach (var (key, stored) in Read(disk, memtables, range).Take(rowsMax))
+            {
+                into.Add(stored.IsEmpty
+                    ? new StoredRow(key, default) { IsDeleted = true }
+                    : new StoredRow(key, Checked(key.Span, stored)));
+                if (isPage && disk.EndsPage(key.Span))
+                {
+                    return true;
+                }
+            }
 
-        while (tree.Next() && range.EndsAfter(tree.CurrentKey.Span))
+            return into.Count - countBefore == rowsMax;
+        }
+        catch (Exception) when (segments != _levels.Segments)
         {
-            yield return new RawRow(tree.CurrentKey, tree.CurrentValue);
+            // A concurrent merge has closed a segment.
+            into.RemoveRange(countBefore, into.Count - countBefore);
+            return Scan(range, rowsMax, into, isPage);
+        }
+        catch (Exception error)
+        {
+            throw Damaged(error);
         }
     }
 
+    private static IEnumerable<RawRow> Read(SegmentScan disk, ImmutableArray<Memtable> memtables, KeyRange range) =>
+        memtables.Aggregate(disk.Rows(), (older, memtable) => RawRow.Merge(older, memtable.Read(range)));
+
     /// <returns>Null if no memtable has a row or a tombstone with this key.</returns>
-    private Memory<byte>? FindInMemory(ReadOnlySpan<byte> key)
+    internal Memory<byte>? FindInMemory(ReadOnlySpan<byte> key)
     {
         var (stored, frozen) = (_active.Find(key), _frozen);
         Volatile.ReadBarrier();
@@ -279,43 +303,6 @@ public sealed class RowTree : IRowStore, IDisposable
         }
 
         return stored;
-    }
-
-    // ZoneTree's lookup has no filters for segments on disk, and would read each of them.
-    private Memory<byte> FindOnDisk(in Memory<byte> key)
-    {
-        var segments = _levels.Segments;
-        var hasher = new KeyHashProvider<Memory<byte>>();
-        var hash = KeyFilter.HashOf(key.Span);
-        try
-        {
-            foreach (var segment in segments)
-            {
-                if (segment.Keys.MayContain(hash) && segment.Rows.TryGet(in key, out var stored, ref hasher))
-                {
-                    return stored;
-                }
-            }
-
-            return default;
-        }
-        catch (Exception) when (segments != _levels.Segments)
-        {
-            // A concurrent merge has dropped the segment. ZoneTree's exception type for this is not public.
-            return FindOnDisk(key);
-        }
-    }
-
-    // A shared buffer is enough for a lookup, because the tree does not keep the key.
-    private Memory<byte> Probe(ReadOnlySpan<byte> key)
-    {
-        if (_probe.Length < key.Length)
-        {
-            _probe = new byte[2 * key.Length];
-        }
-
-        key.CopyTo(_probe);
-        return _probe.AsMemory(0, key.Length);
     }
 
     internal static ReadOnlyMemory<byte> Checked(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> stored)
@@ -358,14 +345,12 @@ public sealed class RowTree : IRowStore, IDisposable
         disk.CompressionMethod = CompressionMethod.LZ4;
         disk.CompressionLevel = 0;
         disk.CompressionBlockSize = options.BlockKib * 1_024;
-        disk.DefaultSparseArrayStepSize = options.SparseStep;
 
-        // Blocks are cached. Caches of single rows would cost memory for each of a node's hundreds of segments.
+        // ZoneTree only merges, so it needs no index and no cache.
+        disk.DefaultSparseArrayStepSize = 0;
         disk.KeyCacheSize = 0;
         disk.ValueCacheSize = 0;
         disk.MaterializedEntryCacheSize = 0;
-
-        // Claims look rows up in due order. ZoneTree then tries the next row before it searches.
-        disk.SearchHintPrefetchSize = 1;
+        disk.SearchHintPrefetchSize = 0;
     }
 }

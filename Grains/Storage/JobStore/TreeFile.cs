@@ -4,8 +4,7 @@ using ZoneTree.AbstractFileStream;
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>Adapts an <see cref="IStorageFile"/> to ZoneTree's stream, so that its syncs report errors.</summary>
-internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes, Action<IStorageFile> closed)
-    : Stream, IFileStream
+internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes) : Stream, IFileStream
 {
     private readonly byte[] _buffer = new byte[Math.Max(bufferBytes, 4_096)];
     private long _bufferAt;
@@ -137,7 +136,6 @@ internal sealed class TreeFile(IStorageFile file, bool canWrite, int bufferBytes
             finally
             {
                 file.Dispose();
-                closed(file);
             }
         }
 

@@ -68,27 +68,53 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     public void OnCommitted(long[] segments)
     {
         _committed = segments;
+        DeleteUnused();
+    }
+
+    /// <summary>Deletes the segments that have no open file, unless the manifest names them.</summary>
+    public void DeleteUnused()
+    {
+        var open = _open.Values.ToHashSet();
         foreach (var path in files.Files(directory))
         {
-            if (path != _manifest && !_open.Values.Contains(SegmentOf(path)))
+            if (path != _manifest && !open.Contains(SegmentOf(path)))
             {
                 DeleteFile(path);
             }
         }
     }
 
-    /// <summary>Closes and deletes the files of a failed merge: those with an id above all finished segments.</summary>
-    public void DeleteAbove(long segment)
+    /// <summary>Opens one of a segment's files. The segment is not deleted until the file is closed.</summary>
+    public PageFile OpenPages(long segment, string category, FileOpening opening)
     {
-        CloseAbove(segment);
-        foreach (var path in files.Files(directory).Where(path => SegmentOf(path) > segment))
+        var file = new PageFile(files.Open(PathOf(segment, category), opening), file => _open.TryRemove(file, out _));
+        _open[file] = segment;
+        return file;
+    }
+
+    /// <exception cref="StoreDamagedException">The file is damaged or does not exist.</exception>
+    public BlockFile OpenBlocks(long segment, string category) => files.FileExists(PathOf(segment, category))
+        ? BlockFile.Open(OpenPages(segment, category, FileOpening.Read))
+        : throw new StoreDamagedException($"'{PathOf(segment, category)}' does not exist");
+
+    /// <summary>Gives a stored segment an index. <paramref name="write"/> must sync and close the file. Only then does
+    /// the file get its name, because a crash could leave it with a valid end and a hole.</summary>
+    public void ReplaceIndex(long segment, Action<PageFile> write)
+    {
+        var path = PathOf(segment, SegmentIndex.Category);
+        try
         {
-            DeleteFile(path);
+            write(new PageFile(files.Open(path + CheckedFile.Unfinished, FileOpening.Create)));
+            files.Rename(path + CheckedFile.Unfinished, path);
+        }
+        catch (StorageFullException)
+        {
+            files.DeleteFile(path + CheckedFile.Unfinished);
+            throw;
         }
     }
 
-    /// <summary>Closes the files that ZoneTree left open after an error.</summary>
-    public void CloseAll() => CloseAbove(CatalogueId);
+    public void DeleteIndex(long segment) => files.DeleteFile(PathOf(segment, SegmentIndex.Category));
 
     /// <summary>Returns the content of a segment's filter file; null if it is missing or damaged.</summary>
     public byte[]? ReadFilter(long segment) => CheckedFile.Read(files, FilterPath(segment));
@@ -116,8 +142,8 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
             throw new StoreDamagedException($"'{path}' does not exist");
         }
 
-        var file = IsCatalogue(path) ? OpenInMemory(path, opening) : (IStorageFile)OpenOnDisk(path, opening);
-        return new TreeFile(file, access != FileAccess.Read, bufferSize, closed => _open.TryRemove(closed, out _));
+        Invariant.Require(IsCatalogue(path));
+        return new TreeFile(OpenInMemory(path, opening), access != FileAccess.Read, bufferSize);
     }
 
     // ZoneTree looks for a write-ahead log, which it never writes here, in places where it cannot recover from errors.
@@ -173,6 +199,8 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     private static long? SegmentOf(string path) =>
         long.TryParse(Path.GetFileName(path).Split('.')[0], CultureInfo.InvariantCulture, out var id) ? id : null;
 
+    private string PathOf(long segment, string category) => Path.Combine(directory, $"{segment}{category}.z");
+
     private string FilterPath(long segment) => Path.Combine(directory, $"{segment}.keys");
 
     private MemoryFile OpenInMemory(string path, FileOpening opening)
@@ -184,34 +212,5 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         }
 
         return new MemoryFile(path, content);
-    }
-
-    private PageFile OpenOnDisk(string path, FileOpening opening)
-    {
-        var file = new PageFile(files.Open(path, opening));
-        try
-        {
-            if (opening == FileOpening.Read)
-            {
-                SegmentEnd.Check(file);
-            }
-        }
-        catch (Exception)
-        {
-            file.Dispose();
-            throw;
-        }
-
-        _open[file] = SegmentOf(path);
-        return file;
-    }
-
-    private void CloseAbove(long segment)
-    {
-        foreach (var (file, _) in _open.Where(open => open.Value > segment))
-        {
-            _open.TryRemove(file, out _);
-            file.Dispose();
-        }
     }
 }

@@ -52,7 +52,7 @@ internal sealed class OldTreeFiles : IFileStreamProvider, IDisposable
         {
             var file = new PageFile(_files.Open(path, FileOpening.Read));
             _opened.Add(file);
-            return new TreeFile(file, canWrite: false, bufferSize, static _ => { });
+            return new TreeFile(file, canWrite: false, bufferSize);
         }
 
         if (mode == FileMode.Open && !_copies.ContainsKey(path))
@@ -61,7 +61,7 @@ internal sealed class OldTreeFiles : IFileStreamProvider, IDisposable
         }
 
         var content = _copies[path] = mode == FileMode.Create ? [] : _copies.GetValueOrDefault(path, []);
-        return new TreeFile(new MemoryFile(path, content), canWrite: true, bufferSize, static _ => { });
+        return new TreeFile(new MemoryFile(path, content), canWrite: true, bufferSize);
     }
 
     public bool FileExists(string path) => _segments.Contains(path) || _copies.ContainsKey(path);

@@ -40,7 +40,6 @@ internal static class PendingBenchmark
 
     private static bool Present(PendingTrees pending, ScratchDirectory directory, double jobsPerSecond)
     {
-        pending.ReleaseBlocks();
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive);
         var (resident, disk) = (ProcessFigures.ResidentBytes() / 1e6, directory.Bytes / 1e6);
         var raw = pending.RawBytes / 1e6;

@@ -34,10 +34,6 @@ internal sealed class PendingTrees : IDisposable
         for (var done = 0L; done < jobs;)
         {
             done += Create(200, start, spanMs);
-            if (_next % 2_000 == 0)
-            {
-                ReleaseBlocks();
-            }
         }
 
         return jobs / watch.Elapsed.TotalSeconds;
@@ -55,7 +51,7 @@ internal sealed class PendingTrees : IDisposable
         int jobsPerSecond, TimeSpan time, UnixMs start, long spanMs, List<double> applies, List<double> reads)
     {
         var watch = Stopwatch.StartNew();
-        var (jobs, released) = (0L, 0L);
+        var jobs = 0L;
         while (watch.Elapsed < time)
         {
             var due = TimeSpan.FromSeconds((double)jobs / jobsPerSecond);
@@ -71,12 +67,6 @@ internal sealed class PendingTrees : IDisposable
             {
                 reads.Add(ReadOne());
             }
-
-            if (watch.ElapsedMilliseconds / 1_000 > released)
-            {
-                released = watch.ElapsedMilliseconds / 1_000;
-                ReleaseBlocks();
-            }
         }
 
         return jobs;
@@ -84,15 +74,6 @@ internal sealed class PendingTrees : IDisposable
 
     /// <summary>Merges all that is fresh.</summary>
     public void Settle() => _trees.Merger.Settle();
-
-    /// <summary>As a node does every second.</summary>
-    public void ReleaseBlocks()
-    {
-        foreach (var tree in _trees.All)
-        {
-            tree.Store.Rows.ReleaseBlocks();
-        }
-    }
 
     public void Dispose() => _trees.Dispose();
 

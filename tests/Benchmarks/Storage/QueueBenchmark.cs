@@ -80,16 +80,11 @@ internal static class QueueBenchmark
         var raw = queues.Sum(static queue => queue.RawBytes);
         var scans = new List<double>();
         var watch = Stopwatch.StartNew();
-        var (triggers, released) = (0L, 0L);
+        var triggers = 0L;
         for (var turn = 0; watch.Elapsed < time; turn++)
         {
             triggers += queues[turn % queues.Count].Turn(scans);
             open.Merger.Poll();
-            if (watch.ElapsedMilliseconds / 1_000 > released)
-            {
-                released = watch.ElapsedMilliseconds / 1_000;
-                queues.ForEach(static queue => queue.ReleaseBlocks());
-            }
         }
 
         var rate = triggers / watch.Elapsed.TotalSeconds;

@@ -48,9 +48,6 @@ internal sealed class QueueLoad(JobTree tree, JobSource source, UnixMs start, lo
         return _due.Count;
     }
 
-    /// <summary>Drops what was not read lately.</summary>
-    public void ReleaseBlocks() => tree.Store.Rows.ReleaseBlocks();
-
     private void Claim(UnixMs now)
     {
         _claims.Clear();

@@ -82,7 +82,6 @@ internal sealed class UpkeepBenchmark
             _tree.BeginMerge();
             _tree.RunMerge();
             _tree.EndMerge();
-            _load.ReleaseBlocks();
             longest = watch.Elapsed > longest ? watch.Elapsed : longest;
             applies += applied - begun;
             merges += Environment.CpuUsage.TotalTime - applied;

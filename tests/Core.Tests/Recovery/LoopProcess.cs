@@ -40,6 +40,8 @@ internal sealed class LoopProcess : INodeClock, IBackground, ILoopOutlets
 
     public void Run(BackgroundLane lane, Action work) => Post(work);
 
+    public void Fetch(FetchPriority priority, Action read) => Post(read);
+
     public void Post(Action input) => _inputs.Enqueue(input);
 
     public void SendBatch(in PeerBatch batch)

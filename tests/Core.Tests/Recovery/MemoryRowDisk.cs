@@ -54,8 +54,6 @@ internal sealed class MemoryRowDisk : IRowDisk
 
         public IRowSnapshot Snapshot() => new Copy(new StoreRows(rows.Clone()));
 
-        public int ReleaseBlocks() => 0;
-
         public void Dispose()
         {
             // Memory only.

@@ -48,14 +48,15 @@ internal static class LoopMutants
     [
         new("snapshot-finished-beside-a-checkpoint", Snapshots,
             "if (!_running.ContainsKey(snapshot.Group))", "if (snapshot.Last is not null)"),
-        new("snapshot-named-by-a-later-index", Snapshots, "var point = snapshot.Point;", "var point = replica.Point;")
+        new("snapshot-named-by-a-later-index", "OutgoingSnapshots.cs",
+            "var point = snapshot.Point;", "var point = loop.Core.Find(read.Group)!.Point;")
         {
             Also = ("NodeCore.Replicas.cs", " || point.Index != arrival.Index\n            || !Eng",
                 "\n            || !Eng"),
         },
-        new("part-that-cannot-be-read-not-answered", Snapshots,
-            "private void GiveUp(in ChunkRead read) => Core.Engine.OnChunkRead(read, default, default, null, default);",
-            "private void GiveUp(in ChunkRead read) => _ = read;", "The transfer never ends."),
+        new("part-that-cannot-be-read-not-answered", "OutgoingSnapshots.cs",
+            "loop.Core.Engine.OnChunkRead(read, default, default, null, default);",
+            "_ = read;", "The transfer never ends."),
     ];
 
     private static IEnumerable<Mutant> OfReplicas =>

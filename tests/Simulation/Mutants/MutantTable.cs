@@ -16,6 +16,7 @@ public static class MutantTable
         .. ClockMutants.All,
         .. NodeMutants.All,
         .. LoopMutants.All,
+        .. FetchMutants.All,
         .. KeeperMutants.All,
         .. RoutineMutants.All,
         .. DisasterMutants.All,

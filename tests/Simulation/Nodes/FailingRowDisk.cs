@@ -126,6 +126,8 @@ internal sealed class FailingRowDisk(
 
         public long FreshBytes => _rows.FreshBytes;
 
+        public IRowCache? Cache => _rows.Cache;
+
         public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value)
         {
             disk.Meet(DiskUses.RowRead);
@@ -136,6 +138,12 @@ internal sealed class FailingRowDisk(
         {
             disk.Meet(DiskUses.RowRead);
             _rows.Scan(from, toExclusive, rowsMax, into);
+        }
+
+        public bool ScanPage(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into)
+        {
+            disk.Meet(DiskUses.RowRead);
+            return _rows.ScanPage(from, toExclusive, rowsMax, into);
         }
 
         public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => _rows.Put(key, value);
@@ -173,8 +181,6 @@ internal sealed class FailingRowDisk(
             disk.Meet(DiskUses.Snapshot);
             return store.Snapshot();
         }
-
-        public int ReleaseBlocks() => store.ReleaseBlocks();
 
         public void Dispose()
         {

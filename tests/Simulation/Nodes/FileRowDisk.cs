@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
@@ -10,6 +11,7 @@ using TimeMachine.Storage.JobStore;
 namespace TimeMachine.Simulation.Nodes;
 
 /// <summary>The product's own job stores, on an in-memory file system that simulates crashes exactly.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The small cache is freed by its finalizer after the run.")]
 internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDisk
 {
     private const string Root = "/store";
@@ -23,6 +25,7 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
         SparseStep = 16,
     };
 
+    private readonly StoreResources _shared = new(new StoreLimits { CacheBytesMax = 16_384L << (int)(seed % 6) });
     private readonly List<IDisposable> _open = [];
     private SimFileSystem _files = new() { BeforeAny = stored.Errors.MeetFile };
     private SplitMix64 _draws = new(seed);
@@ -30,7 +33,7 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
     /// <inheritdoc/>
     public bool IsCheckedWhenOpened => true;
 
-    private RowDisk Disk => new(_files, Root, _options);
+    private RowDisk Disk => new(_files, Root, _options, _shared);
 
     /// <inheritdoc/>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List() => Disk.List();
@@ -190,8 +193,6 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
             Settle();
             return rows;
         }
-
-        public int ReleaseBlocks() => 0;
 
         public void Dispose()
         {

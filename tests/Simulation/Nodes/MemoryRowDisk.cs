@@ -9,7 +9,7 @@ using TimeMachine.Simulation.Rows;
 namespace TimeMachine.Simulation.Nodes;
 
 /// <summary>Keeps rows in memory. Faster than the product's job stores, with the same states and errors.</summary>
-internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : ISimRowDisk
+internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter, SimReads reads) : ISimRowDisk
 {
     private readonly List<GroupId> _setAside = [];
 
@@ -29,7 +29,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
 
         stored.OnOpened(group, replica);
         var rows = stored.Find(group, replica)?.Rows.Clone() ?? new MemoryRowStore();
-        return new Store(stored, group, replica, rows, meter);
+        return StoreOf(group, replica, rows);
     }
 
     /// <inheritdoc/>
@@ -50,7 +50,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
 
     /// <inheritdoc/>
     public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica) =>
-        new Install(stored, group, replica, meter);
+        new Install(stored, group, replica, this);
 
     /// <inheritdoc/>
     public LogIndex? DurableIndexOf(GroupId group, ReplicaId replica)
@@ -90,12 +90,18 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
         }
     }
 
+    private Store StoreOf(GroupId group, ReplicaId replica, MemoryRowStore rows)
+    {
+        var metered = new MeteredRows(reads.Cool(group, rows), meter, () => stored.CheckRead(group, replica));
+        return new Store(stored, group, replica, rows, metered);
+    }
+
     private sealed class Store(
-        StoredReplicas stored, GroupId group, ReplicaId replica, MemoryRowStore rows, TurnMeter meter) : IReplicaStore
+        StoredReplicas stored, GroupId group, ReplicaId replica, MemoryRowStore rows, IRowStore view) : IReplicaStore
     {
         private (LogIndex Index, MemoryRowStore Rows)? _begun;
 
-        public IRowStore Rows { get; } = new MeteredRows(rows, meter, () => stored.CheckRead(group, replica));
+        public IRowStore Rows => view;
 
         public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes) =>
             _begun ??= (index, rows.SetAside());
@@ -110,6 +116,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
         {
             var index = _begun!.Value.Index;
             _begun = null;
+            (view.Cache as ColdRows)?.Evict();
             return index;
         }
 
@@ -118,8 +125,6 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
             RequireRoom(stored);
             return new Copy(new StoreRows(rows.Clone()));
         }
-
-        public int ReleaseBlocks() => 0;
 
         public void Dispose()
         {
@@ -142,14 +147,14 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
         private readonly StoredReplicas _stored;
         private readonly GroupId _group;
         private readonly ReplicaId _replica;
-        private readonly TurnMeter _meter;
+        private readonly MemoryRowDisk _disk;
         private readonly MemoryRowStore _rows = new();
         private readonly SnapshotReader _reader;
         private StoredReplica? _before;
 
-        public Install(StoredReplicas stored, GroupId group, ReplicaId replica, TurnMeter meter)
+        public Install(StoredReplicas stored, GroupId group, ReplicaId replica, MemoryRowDisk disk)
         {
-            (_stored, _group, _replica, _meter) = (stored, group, replica, meter);
+            (_stored, _group, _replica, _disk) = (stored, group, replica, disk);
             _reader = new SnapshotReader(_rows);
         }
 
@@ -171,7 +176,7 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter) : IS
             RequireRoom(_stored);
             _before = _stored.Find(_group, _replica);
             _stored.Put(_group, new StoredReplica(_replica, _rows.Clone()));
-            return new Store(_stored, _group, _replica, _rows, _meter);
+            return _disk.StoreOf(_group, _replica, _rows);
         }
 
         public void Revert()

@@ -13,6 +13,9 @@ internal sealed class MeteredRows(IRowStore rows, TurnMeter meter, Action checkR
     public long FreshBytes => rows.FreshBytes;
 
     /// <inheritdoc/>
+    public IRowCache? Cache => rows.Cache;
+
+    /// <inheritdoc/>
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value)
     {
         checkRead();
@@ -33,5 +36,15 @@ internal sealed class MeteredRows(IRowStore rows, TurnMeter meter, Action checkR
         var before = into.Count;
         rows.Scan(from, toExclusive, rowsMax, into);
         meter.Scanned(into.Count - before);
+    }
+
+    /// <inheritdoc/>
+    public bool ScanPage(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax, List<StoredRow> into)
+    {
+        checkRead();
+        var before = into.Count;
+        var isCut = rows.ScanPage(from, toExclusive, rowsMax, into);
+        meter.Scanned(into.Count - before);
+        return isCut;
     }
 }

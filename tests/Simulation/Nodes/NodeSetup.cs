@@ -62,7 +62,7 @@ public sealed class NodeSetup(
             var stored = new StoredReplicas(host, run.Swarm.FirstSnapshotKey);
             node.Attach(host, hasFiles
                 ? new FileRowDisk(stored, world.Seed + (ulong)address)
-                : new MemoryRowDisk(stored, node.Meter));
+                : new MemoryRowDisk(stored, node.Meter, node.Reads));
             if (hasFiles)
             {
                 node.Host.CheckpointDisk.IsFixed = true;

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Loop;
+using TimeMachine.Core.Node;
 using TimeMachine.Simulation.Disk;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Runner;
@@ -50,6 +51,16 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     }
 
     /// <inheritdoc/>
+    public void Fetch(FetchPriority priority, Action read) =>
+        node.Host.Work(node.Reads.NextUs(), SimNode.FetchWork, 0, read);
+
+    public void EndFetch(Action read) => node.TryRun(() =>
+    {
+        Do(read);
+        RunPosted();
+    });
+
+    /// <inheritdoc/>
     public void Post(Action input) => _posted.Add(input);
 
     /// <summary>Delays the node's first installation over rows that need a checkpoint. Only runs with a disaster do
@@ -80,6 +91,11 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
             run.World.Count(NodeCounters.Checkpoints);
         }
 
+        RunPosted();
+    }
+
+    private void RunPosted()
+    {
         for (var i = 0; i < _posted.Count; i++)
         {
             _posted[i]();

@@ -390,6 +390,7 @@ public sealed partial class SimNode
         PeerUnseenBytesMax = 64 * 1024,
         PayloadBytesMax = log.PayloadBytesMax,
         CacheEntries = 16,
+        EntryBytesMax = Reads.EntryBytesMax,
         CacheBytes = 4 * 1024,
         ChunkBytes = _run.Swarm.CheckpointDisk.IsSlow ? 32 * 1024 : 4 * 1024,
         ChunkRetryMs = 500,

@@ -3,6 +3,9 @@ namespace TimeMachine.Simulation.Nodes;
 /// <content>What a crash would find on the node's disks.</content>
 public sealed partial class SimNode
 {
+    /// <summary>Reads during the start and those of checkers are not counted.</summary>
+    internal SimReads Reads => field ??= new SimReads(_run.World, () => _loop is not null && Host.DiskErrors.IsArmed);
+
     /// <summary>Checks that the durable rows of each replica reach the beginning of its log. Otherwise a crash now
     /// would lose the replica, although no disk failed.</summary>
     internal void CheckRows()

@@ -16,6 +16,9 @@ public sealed partial class SimNode
     /// <summary>Completes the work of a background thread.</summary>
     internal const int BackgroundWork = 2;
 
+    /// <summary>A read in the background has ended.</summary>
+    internal const int FetchWork = 8;
+
     private const int AskWork = 3;
     private const int RefusedWork = 4;
     private const int ClosedWork = 5;
@@ -52,6 +55,9 @@ public sealed partial class SimNode
                 break;
             case BackgroundWork:
                 _background.End((BackgroundLane)argument);
+                break;
+            case FetchWork:
+                _background.EndFetch((Action)payload!);
                 break;
             case AskWork:
                 _sendsReleased = loop.Core.Trigger.Counters.SendsReleased;

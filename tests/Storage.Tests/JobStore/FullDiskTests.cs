@@ -32,7 +32,8 @@ public sealed class FullDiskTests
             ShouldGoOn(disk, run, $"operation {nth}");
         }
 
-        Assert.True(refusals > 15, $"{refusals} refusals");
+        // Five files are created and written, and one is renamed.
+        Assert.True(refusals >= 11, $"{refusals} refusals");
     }
 
     [Fact]
@@ -220,8 +221,8 @@ public sealed class FullDiskTests
         Assert.Equal(hash, again.Machine.ContentHash);
     }
 
-    /// <summary>The sparse index is the last file of a segment that a merge writes.</summary>
+    /// <summary>The index is the last file of a segment that a merge writes.</summary>
     private static void ShouldHaveOnlyWholeSegments(SimFileSystem disk) => Assert.All(
         disk.Files(ReplicaRun.Directory + "/rows-1").Where(static path => Path.GetFileName(path) != "manifest"),
-        path => Assert.NotEmpty(disk.Content(path.Split('.')[0] + ".sparse.z")));
+        path => Assert.NotEmpty(disk.Content(path.Split('.')[0] + ".index.z")));
 }

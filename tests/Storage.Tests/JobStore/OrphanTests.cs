@@ -90,7 +90,7 @@ public sealed class OrphanTests
         var used = disk.Files(Rows).ToHashSet();
         for (var segment = 1; segment < 200; segment++)
         {
-            foreach (var path in new[] { $"{Rows}/{segment}.sparse.z", $"{Rows}/{segment}.data.z" })
+            foreach (var path in new[] { $"{Rows}/{segment}.index.z", $"{Rows}/{segment}.data.z" })
             {
                 if (!used.Contains(path))
                 {

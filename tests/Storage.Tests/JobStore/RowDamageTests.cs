@@ -84,12 +84,35 @@ public sealed class RowDamageTests
     [Fact]
     public void An_intact_segment_may_end_between_two_pages()
     {
-        var (disk, _) = ASmallStore();
-        foreach (var (path, _) in disk.Files.Where(static file => IsPaged(file.Key)))
-        {
-            using var file = new PageFile(disk.Copy().Open(path, Storage.Files.FileOpening.Read));
+        var draw = new SplitMix64(1);
+        var noise = Enumerable.Range(0, PageFile.PageBytes).Select(_ => (byte)draw.Next()).ToArray();
+        var fileSizes = new List<int>();
 
-            Assert.True(SegmentEnd.EndsWithTable(file, file.Length), path);
+        for (var length = noise.Length - 64; length < noise.Length; length++)
+        {
+            List<byte> content = [];
+            using var writer = new BlockWriter(new PageFile(new MemoryFile("", content)), noise.Length);
+            writer.Append(noise.AsSpan(0, length));
+            writer.Finish();
+            using var file = BlockFile.Open(new PageFile(new MemoryFile("", content)));
+            Assert.Equal(length, file.Length);
+            fileSizes.Add(content.Count);
+        }
+
+        Assert.Contains(PageFile.PageBytes, fileSizes);
+    }
+
+    [Fact]
+    public void A_damaged_index_is_rebuilt_by_the_start_that_finds_it_or_by_the_next()
+    {
+        var (disk, truth) = ALargeTree();
+        var (path, bytes) = disk.Files.Single(static file => IsIndex(file.Key));
+
+        for (var at = 0; at < bytes.Length; at += PageFile.PageBytes / 2)
+        {
+            var flipped = disk.With(path, StoredDisk.Flipped(bytes, at, at % 8));
+            Assert.False(IsFound(flipped, truth, $"byte {at}") && IsFound(flipped, truth, $"byte {at}"));
+            Assert.False(IsFound(disk.With(path, bytes[..at]), truth, $"cut at {at}"));
         }
     }
 
@@ -122,6 +145,10 @@ public sealed class RowDamageTests
                     where);
             }
 
+            // Only a merge reads the positions of rows.
+            store.Rows.Put(truth[0].Key.Span, truth[0].Value.Span);
+            store.Rows.Freeze();
+            store.Rows.Merge(jobBytes: long.MinValue);
             return isFound;
         }
         catch (StoreDamagedException)
@@ -184,7 +211,9 @@ public sealed class RowDamageTests
     private static bool IsTruth(List<StoredRow> rows, List<StoredRow> truth) =>
         rows.Count == truth.Count && rows.Zip(truth).All(static pair => StoredDisk.IsTheSame(pair.First, pair.Second));
 
-    private static bool IsPaged(string path) => Path.GetExtension(path) == ".z";
+    private static bool IsPaged(string path) => Path.GetExtension(path) == ".z" && !IsIndex(path);
+
+    private static bool IsIndex(string path) => path.EndsWith(".index.z", StringComparison.Ordinal);
 
     private static (StoredDisk Disk, List<StoredRow> Rows) ALargeTree()
     {

@@ -138,6 +138,8 @@ internal sealed partial class SteppedNode : ILoopOutlets, IBackground, IDisposab
 
     void IBackground.Run(BackgroundLane lane, Action work) => _inputs.Enqueue(_ => work());
 
+    void IBackground.Fetch(FetchPriority priority, Action read) => _inputs.Enqueue(_ => read());
+
     void IBackground.Post(Action input) => _inputs.Enqueue(_ => input());
 
     /// <summary>Lets the loop catch up with the clock, and then runs a function.</summary>

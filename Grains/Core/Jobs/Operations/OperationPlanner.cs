@@ -30,6 +30,11 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     public AdvanceOperation? Plan(OperationRow operation, Func<RouteKey, bool> hasRoute)
     {
         var isAtEnd = operation.Cursor == JobPosition.End ? ReadMarks(operation, hasRoute) : Search(hasRoute);
+        if (vnode.Jobs.Probe.HasMissed)
+        {
+            return null;
+        }
+
         if (!isAtEnd && _items.Count < ItemsMax && _bytes < BytesMax && ++_readCount < ReadsMax)
         {
             return null;
@@ -48,9 +53,9 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
 
     private bool Search(Func<RouteKey, bool> hasRoute)
     {
-        _found.Clear();
         _search.Step(ItemsMax - _items.Count, _found, BytesMax);
         _found.ForEach(job => Add(job.Key, job.Row, JobPosition.Of(job.Key, job.Row!), hasRoute));
+        _found.Clear();
         return _search.IsAtEnd;
     }
 

@@ -14,6 +14,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 {
     private const int CountMax = 10_000_000;
     private const int CopyBytesMax = 512;
+    private const int FoundBytesMax = 8 * 1024;
     private readonly Dictionary<JobKey, OpenClaim> _claims = [];
     private readonly Dictionary<RouteKey, (long Unfinished, long InBacklog)> _routes = [];
     private readonly FinishedBuckets _done = new();
@@ -31,7 +32,9 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
     public DatabaseCounts Databases { get; } = new();
 
-    public JobIndex Index { get; } = new(store);
+    public RowProbe Probe { get; } = new(store);
+
+    public JobIndex Index => field ??= new(store, Probe);
 
     public OperationTable Operations { get; } = new(store);
 
@@ -50,6 +53,12 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     public long FinishedCount => _done.Count + _kept.Count;
 
     public long RowBytes => _liveBytes + _done.Bytes + _kept.Bytes;
+
+    /// <summary>The average size of the rows that have a meta.</summary>
+    public long UsualRowBytes => (_liveBytes + _kept.Bytes) / Math.Max(1, LiveCount + _kept.Count);
+
+    /// <summary>The size of the largest row that this process has looked up.</summary>
+    public int LargestRowBytes { get; private set; }
 
     public int ClaimCount => _claims.Count;
 
@@ -84,7 +93,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     /// together share their blocks there, while a lookup by id reads a block for each job.</summary>
     public JobRow? FindDue(JobKey key, UnixMs due, RouteKey route = default) => IsClaimed(key)
         ? Find(key)
-        : (_routes.GetValueOrDefault(route).InBacklog > 0 ? FindAt(new JobPlace(due, route), key) : null)
+        : (HasBacklog(route) ? FindAt(new JobPlace(due, route), key) : null)
             ?? FindAt(new JobPlace(due, default), key) ?? Find(key);
 
     /// <summary>Returns the bytes for <see cref="OpenClaim.RowCopy"/>; null if the row is too large.</summary>
@@ -99,6 +108,11 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         Invariant.Require(isThere);
         return value;
     }
+
+    public bool HasBacklog(RouteKey route) => _routes.GetValueOrDefault(route).InBacklog > 0;
+
+    /// <summary>Frees the memory that a large row has needed.</summary>
+    public void Shrink() => _rowWriter.ClearAndShrink();
 
     public bool IsGone(JobRow row) => Floors.IsOver(row.State, row.FinishedAt);
 
@@ -309,8 +323,10 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
     private JobRow DecodeFound(ReadOnlyMemory<byte> value)
     {
-        _found = (Decode(value), value);
-        return _found.Row;
+        var row = Decode(value);
+        _found = value.Length <= FoundBytesMax ? (row, value) : default;
+        LargestRowBytes = Math.Max(LargestRowBytes, value.Length);
+        return row;
     }
 
     private void OnChange(JobKey key, JobRow? old, JobRow? next)

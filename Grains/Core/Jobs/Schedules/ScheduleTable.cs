@@ -79,6 +79,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
             store.Put([RowSpace.Schedules, .. key.Bytes], Add(key, next, sign: 1));
         }
 
+        _writer.ClearAndShrink();
         MoveWake(key, old?.WakeAt ?? default, next?.WakeAt ?? default);
     }
 
@@ -106,6 +107,15 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         }
 
         return awake.ConvertAll(static row => RowKeys.ReadPosition(row.Key.Span, 1).Key);
+    }
+
+    /// <summary>Moves the floor before a command has to, because a command cannot wait for a fetch.</summary>
+    public void TidyEarly()
+    {
+        if (_tombstoneCount >= TombstonesPerTidy / 2)
+        {
+            ReadFromFloor(TombstonesPerTidy);
+        }
     }
 
     /// <summary>A vnode that never had a schedule writes nothing, so that older versions can read its rows.</summary>
@@ -170,6 +180,11 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         var rows = new List<StoredRow>();
         if (NextWake is not null)
         {
+            if (!jobs.Probe.HasPage(_floor, IndexEnd, rowsMax))
+            {
+                return rows;
+            }
+
             store.Scan(_floor, IndexEnd, rowsMax, rows);
         }
 
@@ -185,7 +200,13 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     private List<StoredRow> ReadPassing(byte[] from, UnixMs time, int rowsMax, bool isBehindHerd)
     {
         var (rows, end) = (new List<StoredRow>(), WakeKey(default, time + 1));
-        store.Scan(IsBelow(from, _passingFrom) ? _passingFrom : from, end, 2 * rowsMax, rows);
+        from = IsBelow(from, _passingFrom) ? _passingFrom : from;
+        if (!jobs.Probe.HasPage(from, end, 2 * rowsMax))
+        {
+            return rows;
+        }
+
+        store.Scan(from, end, 2 * rowsMax, rows);
         var live = LiveBelow(rows, end, rowsMax);
         var next = live.Count > 0 ? live[0].Key.ToArray() : rows.Count == 2 * rowsMax ? After(rows[^1]) : end;
         if (isBehindHerd && live.Count == rowsMax && live[^1].Key.Span.StartsWith(next.AsSpan(0, InstantBytes)))

@@ -27,14 +27,15 @@ internal sealed class CounterScan(IRowStore store, JobTable jobs, byte[] from, b
     /// <summary>Returns the state that a counter by route or by collection counts.</summary>
     public static JobState StateOf(in StoredRow row) => (JobState)row.Key.Span[^1];
 
-    /// <summary>Returns the next rows. There are none while expired jobs still have to be subtracted.</summary>
+    /// <summary>Returns the next rows. There are none while expired jobs still have to be subtracted, or if the
+    /// probe misses.</summary>
     public List<StoredRow> Read()
     {
         var rows = new List<StoredRow>();
         _previous = _from;
-        if (jobs.Index.Counters.Expire(jobs.Floors, RowsMax / 4))
+        if (jobs.Index.Counters.Expire(jobs.Floors, RowsMax / 4) && jobs.Index.Counters.TryFlush()
+            && jobs.Probe.HasPage(_from, toExclusive, RowsMax))
         {
-            jobs.Index.Counters.Flush();
             store.Scan(_from, toExclusive, RowsMax, rows);
             IsAtEnd = rows.Count < RowsMax;
             _from = IsAtEnd ? toExclusive : [.. rows[^1].Key.Span, 0];

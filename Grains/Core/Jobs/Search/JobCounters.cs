@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Jobs.Search;
 /// The counters are rows, because clients decide how many there are. Changes are summed in memory, and written before a
 /// read or a checkpoint. A claimed job counts under the state of its row. Format: docs/formats/search.md.
 /// </remarks>
-internal sealed class JobCounters(IRowStore store)
+internal sealed class JobCounters(IRowStore store, RowProbe probe)
 {
     public const long HourMs = 3_600_000;
 
@@ -44,6 +44,9 @@ internal sealed class JobCounters(IRowStore store)
     /// <summary>The size of the keys of all counter rows.</summary>
     public long Bytes { get; set; }
 
+    /// <summary>Whether one of the next commands may have to write the pending changes.</summary>
+    public bool IsNearlyFull => _pendingBytes > PendingBytesMax / 4 * 3;
+
     /// <summary>Returns the count in a row; 0 for a tombstone.</summary>
     public static long CountOf(in StoredRow row) => row.IsDeleted ? 0 : new ByteReader(row.Value.Span).VarI64();
 
@@ -76,6 +79,31 @@ internal sealed class JobCounters(IRowStore store)
         }
     }
 
+    /// <summary>Returns whether <see cref="Flush"/> needs no disk.</summary>
+    public bool ProbePending()
+    {
+        var hasAll = true;
+        foreach (var key in _pending.Keys)
+        {
+            hasAll &= key[1] == ByCollection || probe.Has(key);
+            hasAll &= key[1] == ByHour || HasTotals(FieldsOf(key));
+        }
+
+        return hasAll;
+    }
+
+    /// <summary>Writes the pending changes, unless the probe misses one of their rows.</summary>
+    public bool TryFlush()
+    {
+        if (probe.IsActive && !ProbePending())
+        {
+            return false;
+        }
+
+        Flush();
+        return true;
+    }
+
     /// <summary>Writes the pending changes. Sums do not depend on the order in which they are added.</summary>
     public void Flush()
     {
@@ -88,7 +116,7 @@ internal sealed class JobCounters(IRowStore store)
 
             if (key[1] != ByHour)
             {
-                AddToTotals(key.AsSpan(key[1] == ByCollection ? 2 : MinutePrefixBytes), change);
+                AddToTotals(FieldsOf(key), change);
             }
         }
 
@@ -108,10 +136,20 @@ internal sealed class JobCounters(IRowStore store)
             return true;
         }
 
-        Flush();
         var rows = new List<StoredRow>();
         byte[] end = [RowSpace.Counters, expiry.Kind, .. RowKeys.Ordered(floor)];
+        if (!TryFlush() || !probe.HasPage(expiry.From, end, rowsMax))
+        {
+            return false;
+        }
+
         store.Scan(expiry.From, end, rowsMax, rows);
+        rows.ForEach(row => HasTotals(FieldsOf(row.Key.Span)));
+        if (probe.HasMissed)
+        {
+            return false;
+        }
+
         foreach (var row in rows)
         {
             AddToRow(row.Key.Span, -CountOf(row));
@@ -138,19 +176,34 @@ internal sealed class JobCounters(IRowStore store)
         _pendingBytes += exists ? 0 : _key.Length;
     }
 
-    /// <param name="fields">The database, the collection, the route and the state.</param>
-    /// <param name="change">The number of jobs to add.</param>
+    /// <summary>Returns the database, the collection, the route and the state.</summary>
+    private static ReadOnlySpan<byte> FieldsOf(ReadOnlySpan<byte> key) =>
+        key[(key[1] == ByCollection ? 2 : MinutePrefixBytes)..];
+
+    private bool HasTotals(ReadOnlySpan<byte> fields) =>
+        probe.Has(KeyByCollection(fields)) & probe.Has(KeyByRoute(fields));
+
     private void AddToTotals(ReadOnlySpan<byte> fields, long change)
+    {
+        AddToRow(KeyByCollection(fields), change);
+        AddToRow(KeyByRoute(fields), change);
+    }
+
+    private ReadOnlySpan<byte> KeyByCollection(ReadOnlySpan<byte> fields)
+    {
+        Begin(ByCollection);
+        _key.Raw(fields);
+        return _key.Written;
+    }
+
+    private ReadOnlySpan<byte> KeyByRoute(ReadOnlySpan<byte> fields)
     {
         var database = fields[..(fields.IndexOf((byte)0) + 1)];
         var rest = fields[database.Length..];
-        Begin(ByCollection);
-        _key.Raw(fields);
-        AddToRow(_key.Written, change);
         Begin(ByRoute);
         _key.Raw(database);
         _key.Raw(rest[(rest.IndexOf((byte)0) + 1)..]);
-        AddToRow(_key.Written, change);
+        return _key.Written;
     }
 
     private void AddToRow(ReadOnlySpan<byte> key, long change)

@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Jobs.Search;
 /// they have built. A scheduled job in the due index has no entry by state, so a create without tags writes no further
 /// row. Format: docs/formats/search.md.
 /// </remarks>
-internal sealed class JobIndex(IRowStore store)
+internal sealed class JobIndex(IRowStore store, RowProbe probe)
 {
     /// <summary>The size of an entry without the job's key, the tag and the route.</summary>
     private const int EntryBytes = 20;
@@ -22,7 +22,7 @@ internal sealed class JobIndex(IRowStore store)
     /// <summary>While the index is being built, only the jobs whose keys precede these bytes are in it.</summary>
     private byte[]? _builtBelow;
 
-    public JobCounters Counters { get; } = new(store);
+    public JobCounters Counters { get; } = new(store, probe);
 
     public bool IsComplete => _builtBelow is null;
 

@@ -35,15 +35,33 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
     /// <summary>A row that is not in memory may take a tenth of a millisecond or more to look up.</summary>
     private int LookupsMax => RowsMax / 8;
 
-    /// <summary>Finds the next matching jobs. There may be none, even before the end.</summary>
+    /// <summary>Finds the next matching jobs. There may be none, even before the end. If the probe misses, the
+    /// step has no effect.</summary>
     /// <param name="jobsMax">The most jobs to find, at least 1.</param>
     /// <param name="into">An empty list that receives them.</param>
     /// <param name="metaBytesMax">The step ends with the job at which the metas reach this size, at least 1.</param>
     public void Step(int jobsMax, List<FoundJob> into, int metaBytesMax)
     {
+        Find(jobsMax, into, metaBytesMax);
+
+        // Hundreds of searches may be open, so none keeps its rows between two steps.
         _candidates.Clear();
+        _rows.Clear();
+    }
+
+    private void Find(int jobsMax, List<FoundJob> into, int metaBytesMax)
+    {
         _bytesRead = 0;
+        var readsIds = _readsIds;
+        var statesPresent = _statesPresent;
         var reached = TryReadIds() ? JobPosition.End : ReadRanges();
+        if (Jobs.Probe.HasMissed)
+        {
+            _readsIds = readsIds;
+            _statesPresent = statesPresent;
+            return;
+        }
+
         _candidates.Sort(static (left, right) => left.Position.CompareTo(right.Position));
         var (used, lookups, metaBytes) = (0, 0, 0L);
         for (; used < _candidates.Count && _candidates[used].Position <= reached; used++)
@@ -51,6 +69,13 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
             if (lookups == LookupsMax || into.Count == jobsMax || metaBytes >= metaBytesMax)
             {
                 (Position, _rowsPerRange) = (_candidates[used - 1].Position, Math.Clamp(used, RowsMin, RowsMax));
+                return;
+            }
+
+            if (!HasRowOf(_candidates[used]))
+            {
+                ProbeAfter(used, Math.Min(jobsMax, vnode.Probe.AheadCount));
+                into.Clear();
                 return;
             }
 
@@ -65,17 +90,43 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
         _rowsPerRange = _bytesRead > BytesMax ? RowsMin : Math.Min(RowsMax, 4 * _rowsPerRange);
     }
 
-    /// <summary>Tests the conditions that a candidate's range has not decided.</summary>
-    private FoundJob? Check(FoundJob job, ref int lookups)
+    private void ProbeAfter(int missed, int count)
+    {
+        for (var i = missed + 1; i < Math.Min(_candidates.Count, missed + count); i++)
+        {
+            HasRowOf(_candidates[i]);
+        }
+    }
+
+    private bool HasRowOf(FoundJob job)
+    {
+        if (job.Row is not null || IsKnownWithoutRow(job))
+        {
+            return true;
+        }
+
+        return job.Position > JobPosition.FirstFinished
+            ? vnode.Probe.HasJob(job.Key)
+            : vnode.Probe.HasDue(job.Key, new UnixMs(job.Position.Rank));
+    }
+
+    private bool IsKnownWithoutRow(FoundJob job)
     {
         var isFinished = job.Position > JobPosition.FirstFinished;
         var isDecided = job.State != default && job.State != JobState.Claimed && filter.Tags.Count <= 1
             && !(isFinished && filter.Due != TimeWindow.Always) && !filter.IsReplayableOnly;
-        if (job.Row is null && isDecided && !needsRows)
+        return job.Row is null && isDecided && !needsRows;
+    }
+
+    /// <summary>Tests the conditions that a candidate's range has not decided.</summary>
+    private FoundJob? Check(FoundJob job, ref int lookups)
+    {
+        if (IsKnownWithoutRow(job))
         {
             return job;
         }
 
+        var isFinished = job.Position > JobPosition.FirstFinished;
         lookups += job.Row is null ? 1 : 0;
         var row = job.Row ?? (isFinished ? Jobs.Find(job.Key) : Jobs.FindDue(job.Key, new UnixMs(job.Position.Rank)));
         Invariant.Require(row is not null);
@@ -85,25 +136,29 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
 
     /// <summary>Reads rows in slices, because a single one may have a meta of 256 KiB.</summary>
     /// <returns>Whether the range may have further rows.</returns>
-    private bool Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> toExclusive, int rowsMax)
+    private bool Scan(byte[] from, byte[] toExclusive, int rowsMax)
     {
         _rows.Clear();
+        if (!Jobs.Probe.HasPage(from, toExclusive, rowsMax))
+        {
+            return false;
+        }
+
         while (true)
         {
             var (first, slice) = (_rows.Count, Math.Min(SliceRows, rowsMax - _rows.Count));
-            vnode.Store.Scan(from, toExclusive, slice, _rows);
+            var isCut = vnode.Store.ScanPage(from, toExclusive, slice, _rows);
             for (var i = first; i < _rows.Count; i++)
             {
                 _bytesRead += _rows[i].Value.Length;
             }
 
-            var isCut = _rows.Count - first == slice;
-            if (!isCut || _rows.Count == rowsMax || _bytesRead > BytesMax)
+            if (!isCut || _rows.Count - first < slice || _rows.Count == rowsMax || _bytesRead > BytesMax)
             {
                 return isCut;
             }
 
-            from = (byte[])[.. _rows[^1].Key.Span, 0];
+            from = [.. _rows[^1].Key.Span, 0];
         }
     }
 }

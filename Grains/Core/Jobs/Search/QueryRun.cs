@@ -38,10 +38,11 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
     {
         var search = new JobSearch(vnode, Filter, query.After, needsRows: true);
         var (found, jobs, bytes) = (new List<FoundJob>(), new List<JobView>(), 0);
-        for (var step = 1; ; step++)
+        for (var step = 0; ;)
         {
             found.Clear();
             search.Step(query.Limit - jobs.Count, found, MetaBytesMax - bytes);
+            step += vnode.Jobs.Probe.HasMissed ? 0 : 1;
             foreach (var job in found)
             {
                 jobs.Add(vnode.Jobs.ViewOf(job.Key, job.Row!));
@@ -62,11 +63,12 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
     {
         var search = new JobSearch(vnode, Filter, query.After, needsRows: false);
         var (found, counts) = (new List<FoundJob>(), new long[length]);
-        for (var step = 1; ; step++)
+        for (var step = 0; ;)
         {
-            found.Clear();
             search.Step(int.MaxValue, found, int.MaxValue);
+            step += vnode.Jobs.Probe.HasMissed ? 0 : 1;
             found.ForEach(job => counts[IndexOf(job)]++);
+            found.Clear();
             if (search.IsAtEnd || step == CountStepsMax)
             {
                 yield return new QueryResult { Counts = counts, Reached = search.Position };

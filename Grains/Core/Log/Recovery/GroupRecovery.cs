@@ -8,8 +8,9 @@ internal sealed class GroupRecovery(GroupId group)
 {
     private readonly List<StoredEntry> _appended = [];
     private readonly Dictionary<long, StoredEntry> _rewritten = [];
+    private readonly Dictionary<uint, FoundSegment> _segments = [];
     private ulong _lastSequence;
-    private long _order;
+    private LogIndex _firstAppended;
     private bool _isSuspect;
     private bool _isDamaged;
     private bool _hasStart;
@@ -41,11 +42,10 @@ internal sealed class GroupRecovery(GroupId group)
         }
 
         CheckContinuity(header);
-        _order++;
         var payload = segment.Bytes.Slice(record.Offset + LogFormat.RecordHeaderBytes, header.PayloadLength);
         if (header.Kind == LogRecordKind.Entry)
         {
-            TakeEntry(record, payload);
+            TakeEntry(record, segment);
         }
         else if (!record.IsPayloadGood)
         {
@@ -59,9 +59,8 @@ internal sealed class GroupRecovery(GroupId group)
 
     public RecoveredGroup Finish()
     {
-        var entries = new List<LogEntry>();
         _isDamaged |= _isSuspect;
-        _isDamaged |= !_hasStart || !TryCollect(entries);
+        _isDamaged |= !_hasStart || !HasAllEntries();
         if (_isDamaged)
         {
             return new RecoveredGroup(group, Replica, GroupStatus.Damaged);
@@ -75,7 +74,7 @@ internal sealed class GroupRecovery(GroupId group)
             BaseIndex = Facts.BaseIndex,
             BaseTerm = Facts.BaseTerm,
             BaseConfiguration = Facts.BaseConfiguration,
-            Entries = entries,
+            Entries = new RecoveredEntries(Facts.BaseIndex + 1, (int)Math.Max(0, _last - Facts.BaseIndex), EntryAt),
         };
     }
 
@@ -101,10 +100,10 @@ internal sealed class GroupRecovery(GroupId group)
         for (var index = Facts.BaseIndex + 1; index <= _last; index += 1)
         {
             TryFind(index, out var stored);
-            log.Append(index, stored.Entry.Term, stored.Spot);
-            if (stored.Entry.Kind == LogFormat.ConfigurationEntryKind)
+            log.Append(index, stored.Term, stored.Spot);
+            if (stored.Kind == LogFormat.ConfigurationEntryKind)
             {
-                log.AddConfiguration(index, stored.Entry.Payload.Span);
+                log.AddConfiguration(index, EntryAt(index).Payload.Span);
             }
         }
 
@@ -181,14 +180,15 @@ internal sealed class GroupRecovery(GroupId group)
         _last = _last < header.Index ? header.Index : _last;
     }
 
-    private void TakeEntry(in FoundRecord record, ReadOnlyMemory<byte> payload)
+    private void TakeEntry(in FoundRecord record, FoundSegment segment)
     {
         var header = record.Header;
+        _segments[header.Epoch] = segment;
         var stored = new StoredEntry
         {
-            Entry = new LogEntry(header.Index, header.Term, header.EntryKind, payload),
+            Term = header.Term,
             Spot = new EntrySpot(header.Epoch, record.Offset, LogFormat.RecordHeaderBytes + header.PayloadLength),
-            Order = _order,
+            Kind = header.EntryKind,
             IsGood = record.IsPayloadGood,
         };
         if (header.Origin == LogRecordOrigin.Rewrite)
@@ -199,6 +199,7 @@ internal sealed class GroupRecovery(GroupId group)
         }
 
         TruncateFrom(header.Index);
+        _firstAppended = _appended.Count == 0 ? header.Index : _firstAppended;
         _appended.Add(stored);
         _last = header.Index;
     }
@@ -211,12 +212,20 @@ internal sealed class GroupRecovery(GroupId group)
             return;
         }
 
-        var kept = index - _appended[0].Entry.Index;
+        var kept = index - _firstAppended;
         _isDamaged |= kept > _appended.Count;
         CollectionsMarshal.SetCount(_appended, (int)Math.Clamp(kept, 0, _appended.Count));
     }
 
-    private bool TryCollect(List<LogEntry> into)
+    private LogEntry EntryAt(LogIndex index)
+    {
+        var isThere = TryFind(index, out var stored);
+        Invariant.Require(isThere);
+        var record = _segments[stored.Spot.Epoch].Bytes.Slice(stored.Spot.Offset, stored.Spot.Length);
+        return new LogEntry(index, stored.Term, stored.Kind, record[LogFormat.RecordHeaderBytes..]);
+    }
+
+    private bool HasAllEntries()
     {
         var count = _last - Facts.BaseIndex;
         if (count > _appended.Count + (long)_rewritten.Count)
@@ -224,7 +233,6 @@ internal sealed class GroupRecovery(GroupId group)
             return false;
         }
 
-        into.Capacity = (int)Math.Max(0, count);
 
         for (var index = Facts.BaseIndex + 1; index <= _last; index += 1)
         {
@@ -232,8 +240,6 @@ internal sealed class GroupRecovery(GroupId group)
             {
                 return false;
             }
-
-            into.Add(stored.Entry);
         }
 
         return true;
@@ -243,7 +249,7 @@ internal sealed class GroupRecovery(GroupId group)
     private bool TryFind(LogIndex index, out StoredEntry stored)
     {
         var isRewritten = _rewritten.TryGetValue(index.Value, out stored);
-        var at = _appended.Count == 0 ? -1 : index - _appended[0].Entry.Index;
+        var at = _appended.Count == 0 ? -1 : index - _firstAppended;
         if (at < 0 || at >= _appended.Count)
         {
             return isRewritten;
@@ -256,12 +262,14 @@ internal sealed class GroupRecovery(GroupId group)
 
     private readonly record struct StoredEntry
     {
-        public LogEntry Entry { get; init; }
+        public Term Term { get; init; }
 
         public EntrySpot Spot { get; init; }
 
-        public long Order { get; init; }
+        public byte Kind { get; init; }
 
         public bool IsGood { get; init; }
+
+        public LogPosition Order => new(Spot.Epoch, Spot.Offset);
     }
 }

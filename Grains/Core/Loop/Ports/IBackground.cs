@@ -1,3 +1,5 @@
+using TimeMachine.Core.Node;
+
 namespace TimeMachine.Core.Loop;
 
 /// <summary>Kinds of work that must not delay a node's turns. Work of one kind runs in the order in which it was
@@ -19,6 +21,9 @@ public interface IBackground
 {
     /// <summary>Runs work later. An exception that the work does not handle ends the process.</summary>
     public void Run(BackgroundLane lane, Action work);
+
+    /// <summary>Like <see cref="Run"/>, for a read of the disk. Many run at once, and end in any order.</summary>
+    public void Fetch(FetchPriority priority, Action read);
 
     /// <summary>Runs an action between two turns, on the thread of the node. Called by background work.</summary>
     public void Post(Action input);

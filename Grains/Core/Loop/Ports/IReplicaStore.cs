@@ -33,9 +33,6 @@ public interface IReplicaStore : IDisposable
     /// <summary>Begins to read all rows as they are now, in key order.</summary>
     /// <exception cref="DiskFullException">There is no room to set them aside.</exception>
     public IRowSnapshot Snapshot();
-
-    /// <summary>Drops blocks of rows that were not read recently from memory, and returns their number.</summary>
-    public int ReleaseBlocks();
 }
 
 /// <summary>The rows at one moment. They stay on disk until the snapshot is disposed of.</summary>

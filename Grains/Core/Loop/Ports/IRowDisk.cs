@@ -6,6 +6,9 @@ namespace TimeMachine.Core.Loop;
 /// <remarks>Only <see cref="RowsDamagedException"/> means damage. Any other exception leaves the rows intact.</remarks>
 public interface IRowDisk
 {
+    /// <summary>Whether the indexes of the rows fill their memory, so that the node must accept no new jobs.</summary>
+    public bool IsIndexFull => false;
+
     /// <summary>Lists the replicas that have rows here, in no particular order.</summary>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List();
 

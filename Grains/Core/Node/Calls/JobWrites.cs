@@ -16,7 +16,7 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
             return;
         }
 
-        var isNewWork = request.Kind is JobRequestKind.Create or JobRequestKind.Upsert or JobRequestKind.Edit;
+        var isNewWork = request.IsNewWork;
         if (isNewWork && node.Engine.IsStorageFull(group))
         {
             OpenCalls.Refuse(token, ErrorCode.StorageFull, output);

@@ -8,10 +8,15 @@ namespace TimeMachine.Core.Node;
 /// </summary>
 internal sealed class LongReads(NodeContext node) : IWaiterOwner
 {
+    /// <summary>With more lists fetching at once, they would evict each other's rows.</summary>
+    private const int FetchingMax = 8;
+
+    private readonly List<OpenList> _fetching = [];
+    private readonly Queue<OpenList> _fetched = new();
     private readonly Awaited<PendingRead> _unconfirmed = new();
     private readonly FairQueue<OpenList> _lists = new();
 
-    public bool HasWork => !_lists.IsEmpty;
+    public bool HasWork => _fetched.Count > 0 || (!_lists.IsEmpty && _fetching.Count < FetchingMax);
 
     public void Serve(ulong token, GroupId group, LongRead call, NodeOutput output)
     {
@@ -49,7 +54,7 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
     /// <summary>Continues one open list. Databases take turns, and so do the lists of each.</summary>
     public void Advance(MonoMs now, NodeOutput output)
     {
-        if (!_lists.TryDequeue(out var list))
+        if (!HasWork || !(_fetched.TryDequeue(out var list) || _lists.TryDequeue(out list)))
         {
             return;
         }
@@ -59,10 +64,22 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
         {
             node.Calls.Answer(list.Read.Token, last, output);
         }
-        else
+        else if (!list.Rows.IsWaiting)
         {
             _lists.Enqueue(list.Read.Call.Owner, list);
         }
+    }
+
+    private void Await(OpenList list, RowFetch fetch, NodeOutput output)
+    {
+        _fetching.Add(list);
+        output.Fetches.Add(fetch with { Resume = (_, _) => Resume(list) });
+    }
+
+    private void Resume(OpenList list)
+    {
+        _fetching.Remove(list);
+        _fetched.Enqueue(list);
     }
 
     /// <summary>Reads the next rows. Returns the response if the list has ended; otherwise null.</summary>
@@ -83,8 +100,14 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
         try
         {
             list.Pieces ??= list.Read.Call.Read(machine).GetEnumerator();
+            list.Rows.Begin(machine.Probe);
             var hasPiece = list.Pieces.MoveNext();
             Invariant.Require(hasPiece);
+            if (list.Rows.End(machine.Probe, list.Replica.Group) is { } fetch && list.Pieces.Current is null)
+            {
+                Await(list, fetch, output);
+            }
+
             return list.Pieces.Current;
         }
         catch (RowsDamagedException)
@@ -99,5 +122,7 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
     private sealed record OpenList(GroupReplica Replica, PendingRead Read)
     {
         public IEnumerator<JobAnswer?>? Pieces { get; set; }
+
+        public RowWait Rows { get; } = new(FetchPriority.Bulk);
     }
 }

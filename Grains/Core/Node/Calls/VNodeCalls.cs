@@ -4,7 +4,7 @@ using TimeMachine.Core.Cluster;
 namespace TimeMachine.Core.Node;
 
 /// <summary>Passes each call for a vnode to the class that serves its kind.</summary>
-internal sealed class VNodeCalls
+internal sealed class VNodeCalls : IWriteOwner
 {
     private readonly NodeContext _node;
     private readonly KeyReads _keyReads;
@@ -14,11 +14,13 @@ internal sealed class VNodeCalls
     private readonly LongReads _longReads;
     private readonly RestoreWrites _restoreWrites;
     private readonly LeaseCalls _leaseCalls;
+    private readonly ColdCalls _coldCalls;
 
     public VNodeCalls(NodeContext node, RouteWaits routeWaits, LimitedWrites limited, Leases leases)
     {
         _node = node;
         _leaseCalls = new LeaseCalls(node, leases);
+        _coldCalls = new ColdCalls(node, this);
         _keyReads = new KeyReads(node);
         _jobWrites = new JobWrites(node, _keyReads, routeWaits, limited);
         _scheduleWrites = new ScheduleWrites(node, _keyReads, routeWaits, limited);
@@ -26,6 +28,9 @@ internal sealed class VNodeCalls
         _longReads = new LongReads(node);
         _restoreWrites = new RestoreWrites(node, limited);
     }
+
+    /// <summary>How often new work was refused because memory was short. The router then tries again.</summary>
+    public long MemoryRefusalCount { get; private set; }
 
     public bool HasWork => _longReads.HasWork;
 
@@ -39,11 +44,26 @@ internal sealed class VNodeCalls
             return;
         }
 
+        if (call is not KeyedCall keyed || !_coldCalls.TryHold(token, group, keyed, output))
+        {
+            Dispatch(token, group, call, now, output);
+        }
+    }
+
+    void IWriteOwner.Serve(ulong token, GroupId group, KeyedCall call, MonoMs now, NodeOutput output) =>
+        Dispatch(token, group, call, now, output);
+
+    private void Dispatch(ulong token, GroupId group, GroupCall call, MonoMs now, NodeOutput output)
+    {
         switch (call)
         {
             case JobRequest or RestoreJobBlock
                 when FirstStart.IsWaiting(_node.Options.System.ExpectedNodes, _node.Engine.Level):
                 OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
+                break;
+            case KeyedCall { IsNewWork: true } when _node.Replicas.Checkpoints.IsShort || _node.Engine.Entries.IsFull:
+                MemoryRefusalCount++;
+                OpenCalls.Refuse(token, ErrorCode.Overloaded, output);
                 break;
             case JobRequest request:
                 _jobWrites.Serve(token, group, request, now, output);

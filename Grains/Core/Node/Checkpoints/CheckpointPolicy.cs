@@ -16,14 +16,26 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     private readonly List<Progress> _changed = [];
 
     private readonly Dictionary<GroupId, Progress> _byGroup = [];
+
+    /// <summary>The group whose checkpoint begins as soon as its rows are fetched.</summary>
+    private Progress? _chosen;
+
     private MonoMs _pauseEnd;
     private int _running;
     private long _freshBytes;
     private long _endingBytes;
+    private long _unwrittenBytes;
     private int _failedCount;
 
+    /// <summary>The memory of all rows that are not on disk yet.</summary>
+    public long Bytes => _freshBytes + _endingBytes + _unwrittenBytes;
+
+    /// <summary>Whether new jobs must wait for a running checkpoint. The rest of the budget is for deliveries and
+    /// cancels.</summary>
+    public bool IsShort => IsBusy && _failedCount == 0 && Bytes >= options.FreshBytesMax / 4 * 3;
+
     /// <summary>Whether rows fill the memory budget, so that applying must wait for a running checkpoint.</summary>
-    public bool IsFull => _running > 0 && IsOverBudget;
+    public bool IsFull => IsBusy && IsOverBudget;
 
     /// <summary>Whether rows have filled the memory budget and some replica's last checkpoint failed. The node must
     /// refuse new work until a checkpoint succeeds.</summary>
@@ -41,7 +53,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
     private bool IsHalfFull => _freshBytes >= options.FreshBytesMax / 2;
 
-    private bool IsOverBudget => _freshBytes + _endingBytes >= options.FreshBytesMax;
+    private bool IsBusy => _running > 0 || _chosen is not null;
+
+    private bool IsOverBudget => Bytes >= options.FreshBytesMax;
 
     /// <summary>Starts tracking a group whose last checkpoint is at <paramref name="checkpoint"/>.</summary>
     public void Add(GroupId group, LogIndex checkpoint) => _byGroup[group] = new Progress(group, checkpoint);
@@ -54,6 +68,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
             SetFresh(progress, 0);
             SetEnding(progress, 0);
             SetFailed(progress, false);
+            _chosen = _chosen == progress ? null : _chosen;
             _running -= progress.IsRunning ? 1 : 0;
             _changed.Remove(progress);
         }
@@ -92,9 +107,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         progress.IsRunning = false;
         _running--;
         HasNews = true;
-        SetEnding(progress, 0);
         var isDone = checkpoint > progress.Checkpoint;
         SetFailed(progress, !isDone);
+        SetEnding(progress, 0);
         progress.NotBefore = isDone ? now : now + options.RetryMs;
         progress.Checkpoint = isDone ? checkpoint : progress.Checkpoint;
         progress.DirtySince = progress.Applied > progress.Checkpoint ? now : null;
@@ -119,11 +134,21 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     }
 
     /// <summary>Lists the groups to checkpoint now. Each counts as running until <see cref="OnEnded"/>.</summary>
-    public void Take(MonoMs now, List<GroupId> into)
+    /// <remarks>If <paramref name="isReady"/> returns false for a group, the next call asks again.</remarks>
+    public void Take(MonoMs now, List<GroupId> into, Predicate<GroupId>? isReady = null)
     {
         HasNews = false;
-        while (_running < options.AtOnceMax && (FindDue(now) ?? TakeEarly(now)) is { } due)
+        _chosen = _chosen is { HeldFor: null } ? _chosen : null;
+        while (_running < options.AtOnceMax && (_chosen ?? FindDue(now) ?? TakeEarly(now)) is { } due)
         {
+            if (isReady?.Invoke(due.Group) == false)
+            {
+                _chosen = due;
+                HasNews = true;
+                return;
+            }
+
+            _chosen = null;
             due.IsRunning = true;
             _running++;
             SetEnding(due, due.FreshBytes);
@@ -202,6 +227,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     {
         _failedCount += (hasFailed ? 1 : 0) - (progress.HasFailed ? 1 : 0);
         progress.HasFailed = hasFailed;
+        var change = hasFailed ? progress.EndingBytes : -progress.UnwrittenBytes;
+        progress.UnwrittenBytes += change;
+        _unwrittenBytes += change;
     }
 
     private Progress NoteChange(GroupId group)
@@ -248,6 +276,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         public long FreshBytes { get; set; }
 
         public long EndingBytes { get; set; }
+
+        /// <summary>The rows of a failed checkpoint, which stay in memory until it succeeds.</summary>
+        public long UnwrittenBytes { get; set; }
 
         public long Behind => Applied - Checkpoint;
 

@@ -21,7 +21,7 @@ internal sealed class BulkOperations(NodeContext node) : Duty, IWaiterOwner
     /// <summary>The led vnodes that have work. The queue may also hold upkeeps that have ended.</summary>
     private readonly Dictionary<GroupId, Upkeep> _current = [];
 
-    private readonly Queue<Upkeep> _upkeeps = new();
+    private readonly LinkedList<Upkeep> _upkeeps = [];
     private readonly Awaited<(Upkeep Upkeep, MonoMs ProposedAt)> _openSteps = new();
     private MonoMs _upkeepHeldUntil;
 
@@ -31,11 +31,12 @@ internal sealed class BulkOperations(NodeContext node) : Duty, IWaiterOwner
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
-        if (!HasWork(now) || !_upkeeps.TryDequeue(out var upkeep))
+        if (!HasWork(now) || _upkeeps.First?.Value is not { } upkeep)
         {
             return;
         }
 
+        _upkeeps.RemoveFirst();
         var replica = upkeep.Replica;
         if (_current.GetValueOrDefault(replica.Group) != upkeep)
         {
@@ -110,7 +111,7 @@ internal sealed class BulkOperations(NodeContext node) : Duty, IWaiterOwner
         {
             var upkeep = new Upkeep(replica, jobs);
             _current.Add(replica.Group, upkeep);
-            _upkeeps.Enqueue(upkeep);
+            _upkeeps.AddLast(upkeep);
         }
     }
 
@@ -134,7 +135,16 @@ internal sealed class BulkOperations(NodeContext node) : Duty, IWaiterOwner
         }
 
         var isHeld = false;
+        upkeep.Rows.Begin(upkeep.Jobs.Probe);
         JobCommand? command = operation is null ? new BuildIndex() : PlanStep(upkeep, operation, out isHeld);
+        if (upkeep.Rows.End(upkeep.Jobs.Probe, group) is { } fetch)
+        {
+            // The other vnodes wait too, so that these rows are used before they are evicted.
+            _upkeepHeldUntil = now + UpkeepRetryMs;
+            output.Fetches.Add(fetch with { Resume = (at, _) => ResumeFirst(upkeep, at) });
+            return;
+        }
+
         var reserved = default(Reservation);
         if (command is AdvanceOperation redrive && operation!.Spec.Action is BulkAction.Redrive or BulkAction.Replay)
         {
@@ -205,9 +215,15 @@ internal sealed class BulkOperations(NodeContext node) : Duty, IWaiterOwner
         return isHeld ? null : step;
     }
 
+    private void ResumeFirst(Upkeep upkeep, MonoMs now)
+    {
+        _upkeeps.AddFirst(upkeep);
+        _upkeepHeldUntil = now;
+    }
+
     private void Requeue(Upkeep upkeep, bool isHeld, MonoMs now)
     {
-        _upkeeps.Enqueue(upkeep);
+        _upkeeps.AddLast(upkeep);
 
         // The pause stops all vnodes, so it is divided by their number. One blocked vnode then costs little time.
         _upkeepHeldUntil = isHeld ? now + Math.Max(1, UpkeepRetryMs / _upkeeps.Count) : _upkeepHeldUntil;

@@ -38,6 +38,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>The number of commands whose results are unknown.</summary>
     public int OpenCount { get; private set; }
 
+    public RowWait Rows { get; } = new(FetchPriority.Due);
+
     /// <summary>Whether the last round was full, so that more schedules are probably awake.</summary>
     public bool HasHerd { get; private set; }
 
@@ -57,7 +59,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// case, any wake time sets <see cref="HasNews"/> from now on.</summary>
     public bool TrySleep()
     {
-        var isIdle = OpenCount > 0 || (vnode.NextWake is null && !NeedsRetime);
+        var isIdle = OpenCount > 0 || Rows.IsWaiting || (vnode.NextWake is null && !NeedsRetime);
         _wakeSeen = isIdle ? null : _wakeSeen;
         return isIdle;
     }
@@ -72,15 +74,21 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     }
 
     /// <summary>Plans a round. The caller proposes each command, and reports its result.</summary>
-    /// <returns>The commands, each with the size of the job that it may create.</returns>
+    /// <returns>The commands, each with the size of the job that it may create. None if the probe misses.</returns>
     public List<(AdvanceSchedule Command, DatabaseUse Growth)> Plan(MonoMs now, UnixMs time, int rowsMax = RowsMax)
     {
         var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, rowsMax, passingMax: RowsMax) : [];
         HasHerd = keys.Count >= rowsMax;
-        if (NeedsRetime && now >= _nextRetime)
+        keys.ForEach(key => vnode.VNode.Probe.HasSchedule(key));
+        if (NeedsRetime && now >= _nextRetime && FindOutdated() is { } outdated)
         {
             _nextRetime = now + StepMs;
-            keys.AddRange(FindOutdated());
+            keys.AddRange(outdated);
+        }
+
+        if (vnode.Probe.HasMissed)
+        {
+            return [];
         }
 
         var (commands, bytes) = (new List<(AdvanceSchedule, DatabaseUse)>(keys.Count), 0);
@@ -113,11 +121,17 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
     /// <summary>New time-zone data may make a time earlier, and a held schedule has no wake time. So the leader passes
     /// through all schedules, instead of waiting until they wake.</summary>
-    private List<JobKey> FindOutdated()
+    /// <returns>Null if the probe has missed.</returns>
+    private List<JobKey>? FindOutdated()
     {
+        var page = vnode.ListKeys(RowSpace.Schedules, database: "", collection: "", _retimedUpTo, RetimeRowsMax);
+        if (page is not var (keys, isCut))
+        {
+            return null;
+        }
+
         _passRevision = _retimedUpTo == default ? routes.Revision : _passRevision;
-        var keys = vnode.ListKeys(RowSpace.Schedules, database: "", collection: "", _retimedUpTo, RetimeRowsMax);
-        _retimedUpTo = keys.Count < RetimeRowsMax ? default : keys[^1];
+        _retimedUpTo = isCut ? keys[^1] : default;
         var outdated = keys.FindAll(key => vnode.GetSchedule(key)?.Row is { ZoneEdition: not 0 } row
             && (row.IsHeld ? !IsRoutePaused(row) : row.ZoneEdition != planner.Edition));
 

@@ -161,7 +161,14 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     private int ProposeRound(GroupReplica replica, ScheduleRounds rounds, UnixMs time, MonoMs now, NodeOutput output)
     {
         var rowsMax = Math.Clamp(RotationRows / _led.Count, RoundRowsMin, ScheduleRounds.RowsMax);
+        var probe = ((JobStateMachine)replica.Machine).Probe;
+        rounds.Rows.Begin(probe);
         var planned = rounds.Plan(now, time, rowsMax);
+        if (rounds.Rows.End(probe, replica.Group) is { } fetch)
+        {
+            output.Fetches.Add(fetch with { Resume = (at, _) => _nextRoundAt = at });
+        }
+
         if (planned.Count == 0)
         {
             return 0;

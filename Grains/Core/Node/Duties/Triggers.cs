@@ -12,7 +12,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
     private readonly TriggerOutput _triggered = new();
     private readonly Awaited<(GroupId Group, long Id)> _proposals = new();
     private readonly List<DueJob> _scanned = [];
-    private readonly Queue<ScanRequest> _scans = new();
+    private readonly Queue<(ScanRequest Request, RowWait Rows)> _scans = new();
 
     /// <summary>Counts created, dead and unknown jobs.</summary>
     public JobTally Tally { get; } = new();
@@ -37,7 +37,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
 
         foreach (var scan in _triggered.Scans)
         {
-            _scans.Enqueue(scan);
+            _scans.Enqueue((scan, new RowWait(FetchPriority.Due)));
         }
 
         RunScans(now, output);
@@ -149,18 +149,18 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
         var rowsLeft = node.Options.Trigger.TurnRowsMax;
         while (rowsLeft > 0 && _scans.TryDequeue(out var scan))
         {
-            if (!node.Trigger.IsAwaited(scan))
+            if (!node.Trigger.IsAwaited(scan.Request))
             {
                 continue;
             }
 
             _scanned.Clear();
-            rowsLeft -= Math.Max(1, Scan(scan, now, output));
+            rowsLeft -= Math.Max(1, Scan(scan.Request, scan.Rows, now, output));
         }
     }
 
-    /// <returns>The number of rows that were read.</returns>
-    private int Scan(in ScanRequest scan, MonoMs now, NodeOutput output)
+    /// <returns>The number of rows that were read. A page of a few large rows counts as a full one.</returns>
+    private int Scan(ScanRequest scan, RowWait rows, MonoMs now, NodeOutput output)
     {
         if (node.Replicas.Find(scan.Group) is not { IsDamaged: false, Machine: JobStateMachine jobs } replica)
         {
@@ -170,6 +170,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
         ScanAnswer answer;
         try
         {
+            rows.Begin(jobs.Probe);
             answer = scan.Run(jobs, _scanned);
         }
         catch (RowsDamagedException)
@@ -178,8 +179,14 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
             return 0;
         }
 
+        if (rows.End(jobs.Probe, scan.Group) is { } fetch)
+        {
+            output.Fetches.Add(fetch with { Resume = (_, _) => _scans.Enqueue((scan, rows)) });
+            return 0;
+        }
+
         node.Trigger.OnScanned(answer, now);
-        return answer.RowCount;
+        return answer.IsComplete ? answer.RowCount : scan.RowsMax;
     }
 
     /// <summary>Forwards outcomes to the new leader, which may be this node again.</summary>

@@ -15,12 +15,15 @@ internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
 
     public JobStateMachine Jobs => jobs;
 
+    public RowWait Rows { get; } = new(FetchPriority.Bulk);
+
     public bool IsDone => jobs.IsIndexed && jobs.Operations.RunningCount == 0;
 
     /// <summary>Returns the operation whose turn it is. At least one must be running.</summary>
     public OperationRow NextOperation()
     {
-        _turn = (_turn + 1) % jobs.Operations.RunningCount;
+        // An operation keeps its turn while it fetches, because its rows could be evicted.
+        _turn = (_turn + (Rows.IsRepeat ? 0 : 1)) % jobs.Operations.RunningCount;
         foreach (var start in _planners.Keys)
         {
             if (jobs.Operations.Find(start) is not { NeedsSteps: true })

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Engine;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
@@ -12,14 +13,16 @@ internal sealed class Applier(NodeContext node, DutyList duties)
     /// <summary>Called for each applied entry. For the simulator's checkers and for metrics.</summary>
     public Action<GroupReplica, Entry, ApplyOutput>? Observer { get; set; }
 
-    /// <summary>Applies committed entries of one replica. Does nothing if it has ended or is damaged.</summary>
-    public void Apply(in ApplyRange range, MonoMs now, NodeOutput output)
+    /// <summary>Applies committed entries of one replica. Does nothing if it has ended or is damaged. It stops
+    /// early if an entry or its rows are not in memory, or if the memtables are full.</summary>
+    /// <returns>The last entry of the range that needs no further call.</returns>
+    public LogIndex Apply(in ApplyRange range, MonoMs now, NodeOutput output)
     {
         var core = node.Engine.Find(range.Group);
         var replica = node.Replicas.Find(range.Group);
         if (core is null || replica is not { IsDamaged: false } || replica.Id != range.Replica)
         {
-            return;
+            return range.Last;
         }
 
         var wasAlone = replica.Point.Configuration.IsOnlyVoter(replica.Id);
@@ -31,11 +34,10 @@ internal sealed class Applier(NodeContext node, DutyList duties)
         {
             // Half an entry may be applied, so the replica must not serve reads or report how far it is.
             node.Replicas.MarkDamaged(replica, now, output);
-            return;
+            return range.Last;
         }
 
         node.Engine.OnApplied(range.Group, replica.Point.Index);
-        node.Replicas.Checkpoints.OnApplied(range.Group, replica.Point.Index, replica.Store.FreshBytes, now);
         if (wasAlone && !replica.Point.Configuration.IsOnlyVoter(replica.Id))
         {
             // If the log is lost, the checkpoint must show that the group has other copies.
@@ -43,6 +45,7 @@ internal sealed class Applier(NodeContext node, DutyList duties)
         }
 
         node.Reader.OnApplied(replica, now, output);
+        return replica.Point.Index < range.Last ? replica.Point.Index : range.Last;
     }
 
     /// <summary>A new leader acts only after it has applied the first entry of its term.</summary>
@@ -58,16 +61,66 @@ internal sealed class Applier(NodeContext node, DutyList duties)
                 continue;
             }
 
-            var isThere = core.Log.TryGet(index, out var entry);
-            Invariant.Require(isThere);
-            ApplyOne(replica, core, entry, now, output);
+            if (replica.ApplyRows.IsWaiting || !replica.TryGetEntry(core.Log, index, out var entry))
+            {
+                return;
+            }
+
+            var commands = Probe(replica, core, entry, range.Last, output);
+            if (replica.ApplyRows.IsWaiting)
+            {
+                return;
+            }
+
+            _applied.Clear();
+            replica.Apply(entry, _applied, commands);
+            node.Replicas.Checkpoints.OnApplied(range.Group, index, replica.Store.FreshBytes, now);
+            PassOn(replica, core, entry, now, output);
+            if (node.Replicas.Checkpoints.IsFull)
+            {
+                return;
+            }
         }
     }
 
-    private void ApplyOne(GroupReplica replica, RaftCore core, in Entry entry, MonoMs now, NodeOutput output)
+    /// <summary>Begins a fetch if an entry would read the disk.</summary>
+    /// <returns>The entry's commands, if they were decoded.</returns>
+    private static IReadOnlyList<JobCommand>? Probe(
+        GroupReplica replica, RaftCore core, in Entry entry, LogIndex last, NodeOutput output)
     {
-        _applied.Clear();
-        replica.Apply(entry, _applied);
+        if (replica.Machine is not JobStateMachine jobs || replica.Store.Cache is null)
+        {
+            return null;
+        }
+
+        replica.ApplyRows.Begin(jobs.Probe);
+        jobs.TidyEarly();
+        var commands = jobs.ProbeEntry(entry);
+        if (core.Role == RaftRole.Leader && entry.Term == core.Term && replica.ArmedTerm != core.Term)
+        {
+            jobs.VNode.Probe.VisitClaims();
+        }
+
+        for (var index = entry.Index + 1; index <= last && jobs.Probe.HasMissed; index += 1)
+        {
+            // The same fetch serves the next entries.
+            var hasRoom = jobs.Probe.MissCount < jobs.VNode.Probe.AheadCount;
+            if (hasRoom && replica.TryGetEntry(core.Log, index, out var next))
+            {
+                jobs.ProbeEntry(next);
+            }
+        }
+
+        if (replica.ApplyRows.End(jobs.Probe, replica.Group) is { } fetch)
+        {
+            output.Fetches.Add(fetch);
+        }
+
+        return commands;
+    }
+
+    private void PassOn(GroupReplica replica, RaftCore core, in Entry entry, MonoMs now, NodeOutput output)
+    {
         replica.Changes.Add(GroupReplica.PositionOf(replica.Machine, entry.Index), _applied.Changes.All, now);
         Observer?.Invoke(replica, entry, _applied);
         var isArmed = replica.ArmedTerm == core.Term && core.Role == RaftRole.Leader;

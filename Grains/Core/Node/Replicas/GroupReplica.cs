@@ -46,11 +46,60 @@ public sealed class GroupReplica(
     /// <summary>Whether the replica was found damaged. It is then no longer read, applied to or checkpointed.</summary>
     public bool IsDamaged { get; set; }
 
+    internal RowWait ApplyRows { get; } = new(FetchPriority.Due);
+
+    internal RowWait CheckpointRows { get; } = new(FetchPriority.Due);
+
+    /// <summary>The next committed entries, if they had left memory and were read from the log again.</summary>
+    internal List<Entry> Replayed { get; } = [];
+
+    /// <summary>Finds an entry that is in memory.</summary>
+    internal bool TryGetEntry(RaftLog log, LogIndex index, out Entry entry)
+    {
+        if (Replayed.Count == 0 || index < Replayed[0].Index || index > Replayed[^1].Index)
+        {
+            return log.TryGet(index, out entry);
+        }
+
+        entry = Replayed[(int)(index - Replayed[0].Index)];
+        return true;
+    }
+
+    /// <summary>Returns whether the rows that a checkpoint reads are cached. If not, it begins a fetch.</summary>
+    internal bool TryPrepareCheckpoint(NodeOutput output)
+    {
+        if (Machine is JobStateMachine jobs && Store.Cache is not null && !CheckpointRows.IsWaiting)
+        {
+            CheckpointRows.Begin(jobs.Probe);
+            jobs.VNode.Jobs.Index.Counters.ProbePending();
+            if (CheckpointRows.End(jobs.Probe, Group) is { } fetch)
+            {
+                output.Fetches.Add(fetch);
+            }
+        }
+
+        return !CheckpointRows.IsWaiting;
+    }
+
     /// <summary>Applies the next committed entry. Adds responses and effects in the order of its commands.</summary>
-    public void Apply(in Entry entry, ApplyOutput output)
+    /// <remarks><paramref name="probed"/> has the commands if a probe has already decoded them.</remarks>
+    public void Apply(in Entry entry, ApplyOutput output, IReadOnlyList<JobCommand>? probed = null)
     {
         Invariant.Require(entry.Index == Point.Index + 1);
-        Machine.Apply(entry.Index, entry.Term, entry.Kind, entry.Payload, output);
+        if (Machine is JobStateMachine jobs)
+        {
+            jobs.Apply(entry.Index, entry.Kind, entry.Payload, probed, output);
+        }
+        else
+        {
+            Machine.Apply(entry.Index, entry.Term, entry.Kind, entry.Payload, output);
+        }
+
+        if (Replayed.Count > 0 && Replayed[^1].Index == entry.Index)
+        {
+            Replayed.Clear();
+        }
+
         var configuration = Point.Configuration;
         if (entry.Kind == EntryKind.Configuration)
         {

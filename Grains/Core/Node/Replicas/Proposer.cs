@@ -12,6 +12,9 @@ namespace TimeMachine.Core.Node;
 /// </summary>
 internal sealed class Proposer(MultiRaft engine, ReplicaSet replicas, TriggerEngine trigger, DatabaseUsage usage)
 {
+    /// <summary>An entry is applied as a whole, and a small command may read and write a large row.</summary>
+    private const long EntryRowBytesMax = 4 << 20;
+
     private readonly List<GroupId> _open = [];
     private readonly List<ProposedEntry> _lost = [];
 
@@ -25,7 +28,7 @@ internal sealed class Proposer(MultiRaft engine, ReplicaSet replicas, TriggerEng
     {
         command = WithRetention(command);
         replica.Batch.Level = engine.Level;
-        if (!replica.Batch.TryAdd(command))
+        if (HasManyLargeRows(replica) || !replica.Batch.TryAdd(command))
         {
             Propose(replica, now, output);
             var isAdded = replica.Batch.TryAdd(command);
@@ -123,6 +126,10 @@ internal sealed class Proposer(MultiRaft engine, ReplicaSet replicas, TriggerEng
         replica.Batch.Clear();
         replica.BatchWaiters.Clear();
     }
+
+    private static bool HasManyLargeRows(GroupReplica replica) =>
+        replica.Machine is JobStateMachine { VNode.Jobs: var jobs }
+        && replica.Batch.Count * Math.Max(jobs.LargestRowBytes, jobs.UsualRowBytes) >= EntryRowBytesMax;
 
     /// <summary>Adds the database's retention to a command, and keeps its refusal.</summary>
     private JobCommand WithRetention(JobCommand command)

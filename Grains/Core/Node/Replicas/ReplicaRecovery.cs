@@ -33,7 +33,9 @@ public static class ReplicaRecovery
 {
     /// <summary>Decides whether a replica can be opened. <paramref name="store"/> is at its last checkpoint; it is null
     /// if the replica has no checkpoint or the store is damaged.</summary>
-    public static RecoveredReplica Judge(RecoveredGroup group, IRowStore? store, PayloadArena arena)
+    /// <remarks>The newest unapplied entries stay in memory, up to <paramref name="keptBytesMax"/>.</remarks>
+    public static RecoveredReplica Judge(
+        RecoveredGroup group, IRowStore? store, PayloadArena arena, long keptBytesMax = long.MaxValue)
     {
         if (group.Status != GroupStatus.Ok
             || !Configuration.TryDecode(group.BaseConfiguration.Span, out var configuration))
@@ -52,7 +54,7 @@ public static class ReplicaRecovery
             return Retired();
         }
 
-        var log = BuildLog(group, configuration, point.Index, arena);
+        var log = BuildLog(group, configuration, LastEvicted(group, point.Index, keptBytesMax), arena);
         var mustRestart = !log.Matches(point.Index, point.Term);
         if ((mustRestart && point.AppliedBy == group.Replica)
             || (group.Commit > log.LastIndex && group.Commit > point.Index))
@@ -79,16 +81,32 @@ public static class ReplicaRecovery
 
     private static RecoveredReplica Retired() => new(ReplicaVerdict.Retire, default, default, MustRestartLog: false);
 
-    // Entries that the rows already include are not kept in memory. They are read from disk if a peer needs them.
+    /// <summary>Entries up to the result are read from disk if a peer or the state machine needs them.</summary>
+    private static LogIndex LastEvicted(RecoveredGroup group, LogIndex applied, long bytesLeft)
+    {
+        for (var i = group.Entries.Count - 1; i >= 0 && group.Entries[i].Index > applied; i--)
+        {
+            bytesLeft -= group.Entries[i].Payload.Length;
+            if (bytesLeft < 0)
+            {
+                return group.Entries[i].Index;
+            }
+        }
+
+        return applied;
+    }
+
     private static RaftLog BuildLog(
-        RecoveredGroup group, Configuration configuration, LogIndex applied, PayloadArena arena)
+        RecoveredGroup group, Configuration configuration, LogIndex lastEvicted, PayloadArena arena)
     {
         var log = new RaftLog(arena, group.BaseIndex, group.BaseTerm, configuration);
         foreach (var entry in group.Entries)
         {
-            if (entry.Index <= applied)
+            if (entry.Index <= lastEvicted)
             {
-                log.AppendEvicted(entry.Term, (EntryKind)entry.Kind, entry.Payload.Span);
+                // Touching a payload would bring its page of the log back into memory.
+                var kind = (EntryKind)entry.Kind;
+                log.AppendEvicted(entry.Term, kind, kind == EntryKind.Configuration ? entry.Payload.Span : []);
             }
             else
             {

@@ -21,9 +21,13 @@ public sealed class PayloadArena
     private byte[] _current = new byte[SlabBytes];
     private int _usedBytes = CountBytes;
 
+    /// <summary>The size of all payloads that were ever copied.</summary>
+    public long CopiedBytes { get; private set; }
+
     /// <summary>Copies a payload. Pass the copy to <see cref="Release"/> later.</summary>
     public ReadOnlyMemory<byte> Copy(ReadOnlySpan<byte> payload)
     {
+        CopiedBytes += payload.Length;
         if (HasOwnArray(payload.Length))
         {
             return payload.ToArray();

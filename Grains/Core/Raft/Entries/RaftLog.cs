@@ -112,7 +112,7 @@ public sealed class RaftLog
         _window[Position(LastIndex)] = new Entry(LastIndex, term, kind, memory);
     }
 
-    /// <summary>Appends an entry that is already on disk and applied, without keeping it in memory.</summary>
+    /// <summary>Appends an entry that is already on disk, without keeping it in memory.</summary>
     /// <exception cref="InvariantViolationException">Earlier entries are in memory, the term is below the last one, or
     /// a configuration does not decode.</exception>
     public void AppendEvicted(Term term, EntryKind kind, ReadOnlySpan<byte> payload)
@@ -147,7 +147,7 @@ public sealed class RaftLog
     }
 
     /// <summary>Drops entries up to an index from memory; they stay on disk. Their payloads must not be read
-    /// afterwards, so the index must be synced and applied.</summary>
+    /// afterwards, so the index must be synced.</summary>
     public void EvictThrough(LogIndex index)
     {
         while (_count > 0 && WindowFirst <= index)

@@ -18,7 +18,20 @@ internal sealed class KeyFilter
     private readonly ulong[] _words;
     private readonly int _probeCount;
 
-    private KeyFilter(ulong[] words, int probeCount) => (_words, _probeCount) = (words, probeCount);
+    private KeyFilter(ulong[] words, int probeCount)
+    {
+        _words = words;
+        _probeCount = probeCount;
+        UnfoldedBlockCount = words.Length / WordsPerBlock;
+    }
+
+    public long Bytes => (long)_words.Length * sizeof(ulong);
+
+    public bool CanFold => _words.Length > WordsPerBlock;
+
+    private int UnfoldedBlockCount { get; init; }
+
+    private int FoldCount { get; init; }
 
     /// <summary>Creates an empty filter. If it would exceed its limit, each key gets fewer bits.</summary>
     public static KeyFilter For(long keyCount, int bitsPerKey, long bytesMax)
@@ -42,8 +55,23 @@ internal sealed class KeyFilter
             : null;
     }
 
+    /// <summary>Returns a filter of half the size for the same keys, by combining each pair of blocks.</summary>
+    public KeyFilter Fold()
+    {
+        var blockCount = _words.Length / WordsPerBlock;
+        var words = new ulong[(blockCount + 1) / 2 * WordsPerBlock];
+        for (var word = 0; word < _words.Length; word++)
+        {
+            var (block, inBlock) = Math.DivRem(word, WordsPerBlock);
+            words[(block / 2 * WordsPerBlock) + inBlock] |= _words[word];
+        }
+
+        return new KeyFilter(words, _probeCount) { UnfoldedBlockCount = UnfoldedBlockCount, FoldCount = FoldCount + 1 };
+    }
+
     public void Write(ByteWriter writer)
     {
+        Invariant.Require(FoldCount == 0);
         writer.U8((byte)_probeCount);
         writer.Bytes(MemoryMarshal.AsBytes(_words.AsSpan()));
     }
@@ -75,7 +103,7 @@ internal sealed class KeyFilter
 
     private Span<ulong> BlockOf(ulong hash)
     {
-        var block = (int)Math.BigMul(hash, (ulong)_words.Length / WordsPerBlock, out _);
+        var block = (int)Math.BigMul(hash, (ulong)UnfoldedBlockCount, out _) >> FoldCount;
         return _words.AsSpan(block * WordsPerBlock, WordsPerBlock);
     }
 

@@ -6,16 +6,20 @@ namespace TimeMachine.Storage.JobStore;
 /// <summary>Drops tombstones and rows below the floors from one merge, and collects the keys that remain.</summary>
 /// <remarks><paramref name="older"/> holds the segments that are older than all inputs of the merge.
 /// <paramref name="keys"/> must start empty. With default floors, only tombstones are dropped.</remarks>
-internal sealed class MergeFilter(PurgeFilter floors, Segment[] older, KeyFilter keys)
+internal sealed class MergeFilter(PurgeFilter floors, Segment[] older, KeyFilter keys, MergeTurns turns)
     : IMergeFilter<Memory<byte>, Memory<byte>>
 {
     public KeyFilter Keys => keys;
+
+    /// <summary>Receives the rows that remain. It is set once ZoneTree has chosen the segment's id.</summary>
+    public IndexWriter? Index { get; set; }
 
     /// <summary>The size of the keys and values that remain.</summary>
     public long Bytes { get; private set; }
 
     public bool Keep(in Memory<byte> key, in Memory<byte> value)
     {
+        turns.GiveWay();
         var hash = KeyFilter.HashOf(key.Span);
 
         // A garbage row must stay while an older segment may hold its key. Otherwise:
@@ -31,6 +35,7 @@ internal sealed class MergeFilter(PurgeFilter floors, Segment[] older, KeyFilter
         }
 
         keys.Add(hash);
+        Index!.Add(key.Span, value.Length);
         Bytes += key.Length + value.Length;
         return true;
     }

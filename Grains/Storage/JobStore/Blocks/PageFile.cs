@@ -11,13 +11,14 @@ namespace TimeMachine.Storage.JobStore;
 /// </summary>
 /// <remarks>Only for files that are written once and synced at the end: a crash while a page is rewritten can damage
 /// it. Format: docs/formats/tree-page.md.</remarks>
-internal sealed class PageFile(IStorageFile file) : IStorageFile
+internal sealed class PageFile(IStorageFile file, Action<PageFile>? closed = null) : IStorageFile
 {
     public const int PageBytes = 4_096;
 
     public const int ContentBytes = PageBytes - CrcBytes;
 
     private const int CrcBytes = 4;
+    private long? _finalBytes;
 
     public string Path => file.Path;
 
@@ -26,7 +27,8 @@ internal sealed class PageFile(IStorageFile file) : IStorageFile
     /// <exception cref="StoreDamagedException">A page's checksum does not match.</exception>
     public int Read(long offset, Span<byte> into)
     {
-        var wanted = (int)Math.Min(into.Length, Length - offset);
+        var fileBytes = _finalBytes ?? file.Length;
+        var wanted = (int)Math.Min(into.Length, ContentOf(fileBytes) - offset);
         if (wanted <= 0)
         {
             return 0;
@@ -34,24 +36,18 @@ internal sealed class PageFile(IStorageFile file) : IStorageFile
 
         var firstPage = offset / ContentBytes;
         var pages = (int)(((offset + wanted - 1) / ContentBytes) - firstPage + 1);
-        var buffer = ArrayPool<byte>.Shared.Rent(pages * PageBytes);
-        try
+        using var pooled = new PooledBytes();
+        var buffer = pooled.Resize((int)Math.Min(pages * PageBytes, fileBytes - (firstPage * PageBytes)));
+        var read = file.Read(firstPage * PageBytes, buffer);
+        for (var (page, done) = (0, 0); done < wanted; page++)
         {
-            var read = file.Read(firstPage * PageBytes, buffer.AsSpan(0, pages * PageBytes));
-            for (var (page, done) = (0, 0); done < wanted; page++)
-            {
-                var from = page * PageBytes;
-                var content = Checked(firstPage + page, buffer.AsSpan(from, Math.Clamp(read - from, 0, PageBytes)));
-                content = content[(page == 0 ? (int)(offset % ContentBytes) : 0)..];
-                var length = Math.Min(content.Length, wanted - done);
-                content[..length].CopyTo(into[done..]);
-                done += length;
-                RequireProgress(length);
-            }
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
+            var from = page * PageBytes;
+            var content = Checked(firstPage + page, buffer.Slice(from, Math.Clamp(read - from, 0, PageBytes)));
+            content = content[(page == 0 ? (int)(offset % ContentBytes) : 0)..];
+            var length = Math.Min(content.Length, wanted - done);
+            content[..length].CopyTo(into[done..]);
+            done += length;
+            RequireProgress(length);
         }
 
         return wanted;
@@ -103,9 +99,16 @@ internal sealed class PageFile(IStorageFile file) : IStorageFile
         Write(lastPage * ContentBytes, rest.AsSpan(0, kept));
     }
 
+    /// <summary>Declares that the file no longer changes, which saves each read a system call.</summary>
+    public void FixLength() => _finalBytes = file.Length;
+
     public void Sync() => file.Sync();
 
-    public void Dispose() => file.Dispose();
+    public void Dispose()
+    {
+        file.Dispose();
+        closed?.Invoke(this);
+    }
 
     private static long ContentOf(long bytes) =>
         (bytes / PageBytes * ContentBytes) + Math.Max(0, (bytes % PageBytes) - CrcBytes);

@@ -1,0 +1,65 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>Holds a client's call until its row is in the cache. Its command then waits for the disk outside the log,
+/// where it delays no claim. Calls with the same key keep their order.</summary>
+internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
+{
+    private readonly Dictionary<JobKey, List<WriteCall>> _held = [];
+
+    /// <returns>False if the call can be served now.</returns>
+    public bool TryHold(ulong token, GroupId group, KeyedCall call, NodeOutput output)
+    {
+        if (!_held.TryGetValue(call.Key, out var calls))
+        {
+            if (LoadsOf(group, call) is not { Length: > 0 } loads)
+            {
+                return false;
+            }
+
+            calls = [];
+            _held.Add(call.Key, calls);
+            output.Fetches.Add(FetchOf(group, call.Key, loads));
+        }
+
+        node.Calls.Open();
+        calls.Add(new WriteCall(owner, token, group, call));
+        return true;
+    }
+
+    private Action[] LoadsOf(GroupId group, KeyedCall call)
+    {
+        // A new id almost never needs the disk, and a worker's report must not wait behind other calls.
+        if (call is JobRequest { Kind: JobRequestKind.Create } or LeaseCall or RestoreJobBlock)
+        {
+            return [];
+        }
+
+        var jobs = (JobStateMachine)node.Replicas[group].Machine;
+        jobs.Probe.Begin();
+        if (call is GetSchedule or ChangeSchedule)
+        {
+            jobs.VNode.Probe.HasSchedule(call.Key);
+        }
+        else
+        {
+            jobs.VNode.Probe.HasJob(call.Key);
+        }
+
+        return jobs.Probe.End();
+    }
+
+    private RowFetch FetchOf(GroupId group, JobKey key, Action[] loads) =>
+        new(group, FetchPriority.Call, loads) { Resume = (now, output) => Resume(key, now, output) };
+
+    private void Resume(JobKey key, MonoMs now, NodeOutput output)
+    {
+        _held.Remove(key, out var calls);
+        foreach (var call in calls!)
+        {
+            node.Calls.Resume(call, now, output);
+        }
+    }
+}

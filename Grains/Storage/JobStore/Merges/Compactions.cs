@@ -1,0 +1,104 @@
+using System.Runtime.ExceptionServices;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Replication;
+using TimeMachine.Storage.Files;
+
+namespace TimeMachine.Storage.JobStore;
+
+/// <summary>Runs the compactions of one tree: short ones with the checkpoint, and long ones later. Its methods run in a
+/// turn of <see cref="MergeTurns"/>.</summary>
+internal sealed class Compactions(DiskLevels levels, StoreResources shared)
+{
+    /// <summary>Above this count, a checkpoint runs even a long compaction, and fails if the disk is full.</summary>
+    private const int SegmentsMax = 16;
+
+    private PurgeFilter _floors;
+    private bool _isMostlyGarbage;
+    private bool _isQueued;
+    private Exception? _failure;
+
+    /// <summary>Whether a checkpoint may add a segment during a compaction, or must wait for its end.</summary>
+    public bool MayInterrupt => levels.Segments.Length < 2 * SegmentsMax;
+
+    /// <summary>Throws the error of the last long compaction, once.</summary>
+    public void ThrowIfFailed()
+    {
+        if (_failure is { } failure)
+        {
+            _failure = null;
+            ExceptionDispatchInfo.Throw(failure);
+        }
+    }
+
+    /// <summary>Called when a checkpoint with these floors is durable.</summary>
+    public void OnCheckpoint(PurgeFilter floors, bool isMostlyGarbage)
+    {
+        if (levels.Turns.IsPaused)
+        {
+            return;
+        }
+
+        _floors = floors;
+        _isMostlyGarbage = isMostlyGarbage;
+        var shortBytes = shared.Limits.ShortMergeBytesMax;
+        var isShort = Count(shortBytes) == Count(long.MaxValue);
+        if (isShort || levels.Segments.Length > SegmentsMax || shared.RunLongMerge is not { } runLater)
+        {
+            Compact(long.MaxValue);
+            _isMostlyGarbage = false;
+        }
+        else if (_isQueued)
+        {
+            Compact(shortBytes);
+        }
+        else
+        {
+            _isQueued = true;
+            runLater(() => levels.Turns.Run(CompactLong, interrupts: false));
+        }
+    }
+
+    private void CompactLong()
+    {
+        _isQueued = false;
+        if (levels.Turns.IsClosed)
+        {
+            return;
+        }
+
+        try
+        {
+            Compact(long.MaxValue);
+        }
+        catch (Exception error) when (error
+            is StorageFullException or DiskUnavailableException or StoreDamagedException or OperationCanceledException)
+        {
+            _failure = error;
+        }
+    }
+
+    private int Count(long bytesMax) => levels.Plan.Count(_isMostlyGarbage, bytesMax);
+
+    private void Compact(long bytesMax)
+    {
+        var count = Count(bytesMax);
+        while (count > 0 && !TryCompact(count) && levels.IsCommitted)
+        {
+            count = levels.Plan.CountBelow(count);
+        }
+    }
+
+    /// <returns>False if the disk is full. The checkpoint is still durable, so the log can free space.</returns>
+    private bool TryCompact(int count)
+    {
+        try
+        {
+            levels.Compact(_floors, count);
+            return true;
+        }
+        catch (StorageFullException) when (levels.Segments.Length <= SegmentsMax)
+        {
+            return false;
+        }
+    }
+}

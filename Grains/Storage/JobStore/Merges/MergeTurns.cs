@@ -1,0 +1,85 @@
+namespace TimeMachine.Storage.JobStore;
+
+/// <summary>Lets one merge at a time work on a tree. A long compaction pauses between two rows for a checkpoint, so
+/// that memtables never wait for it.</summary>
+/// <remarks>A turn does not belong to a thread, because ZoneTree runs each merge on a new one.</remarks>
+internal sealed class MergeTurns
+{
+    private readonly object _gate = new();
+    private volatile int _interruptCount;
+    private volatile bool _isClosed;
+    private bool _isTaken;
+
+    /// <summary>Whether a compaction waits in <see cref="GiveWay"/>. No other compaction may begin.</summary>
+    public bool IsPaused { get; private set; }
+
+    public bool IsClosed => _isClosed;
+
+    /// <summary>Whether a checkpoint waits for a compaction to pause.</summary>
+    public bool IsInterrupted => _interruptCount > 0;
+
+    /// <summary>Waits for a turn, and runs work in it.</summary>
+    public void Run(Action work, bool interrupts)
+    {
+        lock (_gate)
+        {
+            _interruptCount += interrupts ? 1 : 0;
+            while (_isTaken || (IsPaused && !interrupts))
+            {
+                Monitor.Wait(_gate);
+            }
+
+            _interruptCount -= interrupts ? 1 : 0;
+            _isTaken = true;
+        }
+
+        try
+        {
+            work();
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _isTaken = false;
+                Monitor.PulseAll(_gate);
+            }
+        }
+    }
+
+    /// <summary>Called by a merge between two rows.</summary>
+    /// <exception cref="OperationCanceledException">The tree is being closed.</exception>
+    public void GiveWay()
+    {
+        if (_isClosed)
+        {
+            throw new OperationCanceledException();
+        }
+
+        if (!IsInterrupted)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            IsPaused = true;
+            _isTaken = false;
+            Monitor.PulseAll(_gate);
+            while (_isTaken || IsInterrupted)
+            {
+                Monitor.Wait(_gate);
+            }
+
+            _isTaken = true;
+            IsPaused = false;
+        }
+    }
+
+    /// <summary>Cancels a running merge, and then closes the tree.</summary>
+    public void Close(Action close)
+    {
+        _isClosed = true;
+        Run(close, interrupts: false);
+    }
+}
