@@ -19,6 +19,7 @@ public sealed partial class JobStateMachine
             ExpiresAt = row.ExpiresAt,
             Salt = row.Salt,
             IsLease = claim.LeaseMs > 0,
+            Bytes = row.Content.Meta.Length,
         };
     });
 
@@ -133,7 +134,10 @@ public sealed partial class JobStateMachine
         {
             var row = JobTable.Decode(stored.Value);
             var mode = row.Content.Mode;
-            into.Add(new DueJob(key, row.Version, row.Due, row.Route, mode, row.ExpiresAt, row.AttemptCount));
+            into.Add(new DueJob(key, row.Version, row.Due, row.Route, mode, row.ExpiresAt, row.AttemptCount)
+            {
+                Bytes = row.Content.Meta.Length,
+            });
         }
     }
 

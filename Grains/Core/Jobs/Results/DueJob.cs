@@ -8,7 +8,11 @@ public readonly record struct DueJob(
     RouteKey Route,
     DeliveryMode Mode,
     UnixMs ExpiresAt,
-    int AttemptCount);
+    int AttemptCount)
+{
+    /// <summary>The size of the job's meta.</summary>
+    public int Bytes { get; init; }
+}
 
 /// <summary>A position in a vnode's due order. An empty key comes before all jobs of its millisecond.</summary>
 public readonly record struct DuePosition(UnixMs Due, JobKey Key);
@@ -38,4 +42,7 @@ public readonly record struct ClaimView(
 
     /// <summary>Whether a worker has the job. Its lease outlasts a change of leader.</summary>
     public bool IsLease { get; init; }
+
+    /// <summary>The size of the job's meta.</summary>
+    public int Bytes { get; init; }
 }

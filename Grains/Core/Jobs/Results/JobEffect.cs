@@ -43,6 +43,9 @@ public readonly record struct JobEffect(JobEffectKind Kind, JobKey Key, CommandN
     /// <summary>Armed, Claimed: the time that the client chose.</summary>
     public UnixMs TriggerTime { get; init; }
 
+    /// <summary>Armed, Claimed: the size of the job's meta.</summary>
+    public int Bytes { get; init; }
+
     /// <summary>The claim's number. For a refused claim, it is the number of the command.</summary>
     public CommandNumber Claim { get; init; }
 
@@ -75,5 +78,6 @@ public readonly record struct JobEffect(JobEffectKind Kind, JobKey Key, CommandN
         InBacklog = row.InBacklog,
         AttemptCount = row.AttemptCount,
         TriggerTime = row.TriggerTime,
+        Bytes = row.Content.Meta.Length,
     };
 }
