@@ -123,6 +123,9 @@ public sealed partial class NodeCore
         }
     }
 
+    /// <inheritdoc cref="Polls.HeldBytes"/>
+    public long PullBytes => _polls.HeldBytes;
+
     /// <inheritdoc cref="Polls.Open"/>
     public void Pull(ulong token, PollRequest poll, MonoMs now, NodeOutput output) =>
         _polls.Open(token, poll, now, output);

@@ -62,6 +62,9 @@ internal sealed class ClaimRecord
 
     public required UnixMs Due { get; init; }
 
+    /// <summary>The size of the job's meta.</summary>
+    public int Bytes { get; init; }
+
     /// <summary>The route at the revision of the claim; null for inherited claims.</summary>
     public Route? Route { get; init; }
 

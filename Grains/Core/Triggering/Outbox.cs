@@ -7,6 +7,9 @@ namespace TimeMachine.Core.Triggering;
 /// too large for one entry.</summary>
 internal sealed class Outbox(TriggerContext context)
 {
+    /// <summary>The most bytes of metas in the rows of one entry. Applying it may rewrite all in one step.</summary>
+    public const int RowBytesMax = 4 << 20;
+
     private readonly List<LedGroup> _posting = [];
     private readonly CommandBatch _batch = new(context.Options.EntryBytesMax);
     private readonly List<ScanRequest> _scans = [];
@@ -29,14 +32,20 @@ internal sealed class Outbox(TriggerContext context)
 
     public void Hasten() => ProposeAt = ProposeAt is null ? null : context.Now;
 
-    public void Post(LedGroup group, JobCommand command, ClaimRecord? claim = null)
+    public void Post(LedGroup group, JobCommand command, ClaimRecord? claim = null) =>
+        Add(group, command, claim, claim?.Bytes ?? 0);
+
+    /// <summary>Posts a command that changes the row of a waiting job.</summary>
+    public void Post(in PendingJob job, JobCommand command) => Add(job.Group, command, claim: null, job.Bytes);
+
+    private void Add(LedGroup group, JobCommand command, ClaimRecord? claim, int rowBytes)
     {
         if (group.Outbox.Count == 0)
         {
             _posting.Add(group);
         }
 
-        group.Outbox.Add((command, claim));
+        group.Outbox.Add((command, claim, rowBytes));
         var isDelivered = command is RecordOutcome { Outcome: OutcomeKind.Complete };
         var at = isDelivered ? NextStep(group) : context.Now;
         ProposeAt = MonoMs.Min(ProposeAt ?? at, at);
@@ -110,13 +119,16 @@ internal sealed class Outbox(TriggerContext context)
     {
         var id = context.NextId();
         _batch.Clear();
-        foreach (var (incomplete, claim) in group.Outbox)
+        var entryRowBytes = 0;
+        foreach (var (incomplete, claim, rowBytes) in group.Outbox)
         {
             var command = WithRetention(incomplete);
-            if (!_batch.TryAdd(command))
+            entryRowBytes += rowBytes;
+            if (entryRowBytes > RowBytesMax || !_batch.TryAdd(command))
             {
                 output.Proposals.Add(new TriggerProposal(group.Id, id, _batch.Payload.ToArray()));
                 id = context.NextId();
+                entryRowBytes = rowBytes;
                 _batch.Clear();
                 _batch.TryAdd(command);
             }

@@ -69,6 +69,9 @@ public sealed class TriggerEngine
     /// <summary>The number of claims that hold a slot of the node.</summary>
     public int ClaimCount => _queues.Shares.ClaimCount;
 
+    /// <summary>The size of the metas of these claims.</summary>
+    public long ClaimBytes => _queues.Memory.Bytes;
+
     /// <inheritdoc cref="PullRoutes.LeaseCount"/>
     public int LeaseCount => Pull.LeaseCount;
 

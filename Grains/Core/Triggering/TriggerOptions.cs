@@ -35,6 +35,13 @@ public sealed record TriggerOptions
     /// <summary>The maximum number of unsettled claims, including proposed ones. Each may need a connection.</summary>
     public int ClaimsMax { get; init; } = 4_096;
 
+    /// <summary>The most bytes of metas above 4 KiB in unsettled claims. At the limit, such jobs wait. An open webhook
+    /// also holds a copy of its meta.</summary>
+    public long ClaimBytesMax { get; init; } = 256L << 20;
+
+    /// <summary>The bytes of jobs on their way to this node's polls, at which it grants no further slots.</summary>
+    public long PullBytesMax { get; init; } = 64L << 20;
+
     /// <summary>The maximum number of jobs that workers hold. One database gets at most half of it.</summary>
     public int LeasesMax { get; init; } = 16_384;
 

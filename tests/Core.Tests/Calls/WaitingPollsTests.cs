@@ -9,7 +9,7 @@ public sealed class WaitingPollsTests
     public void A_flood_of_idle_polls_takes_half_of_the_room_and_frees_it_at_its_deadline()
     {
         var (polls, output) = (new WaitingPolls(pollsMax: 8_192), new NodeOutput());
-        var flooded = new RoutePolls(RouteKey.Of("flood", "r"));
+        var flooded = new RoutePolls(RouteKey.Of("flood", "r"), new PullMemory(8 << 20));
 
         for (var token = 0UL; token < 100_000 && polls.HasRoom(flooded.Key); token++)
         {

@@ -8,7 +8,7 @@ public sealed class OpenGrantsTests
 {
     private static readonly NodeId Leader = new(2);
     private readonly OpenGrants _grants = new();
-    private readonly RoutePolls _route = new(RouteKey.Of("d", "r"));
+    private readonly RoutePolls _route = new(RouteKey.Of("d", "r"), new PullMemory(8 << 20));
 
     [Theory]
     [InlineData(PullTiming.GrantMs - 1, false)]
@@ -28,7 +28,7 @@ public sealed class OpenGrantsTests
     public void Jobs_that_overtake_each_other_count_once()
     {
         var number = _grants.Add(_route, Leader, slotCount: 2, default);
-        var job = new PulledJobs(new PulledJob[1]);
+        var job = new PulledJobs([PullBytesTests.JobOf(metaBytes: 1)]);
         var first = new PullSupply(_route.Key, default, Session: 1, number, LeftCount: 1, job);
         var second = first with { LeftCount = 0 };
 

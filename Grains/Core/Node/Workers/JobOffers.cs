@@ -127,7 +127,10 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         }
 
         grant.Claims.RemoveRange(keptCount, grant.Claims.Count - keptCount);
-        if (grant.LeftCount < offer.ToldCount)
+
+        // A full grant returns its slots only with its jobs. Without their sizes, the watcher would grant them again.
+        var awaitsJobs = grant.IsFull && keptCount > 0 && _handed.Count == 0;
+        if (grant.LeftCount < offer.ToldCount && !awaitsJobs)
         {
             Report(offer, output);
         }
@@ -153,9 +156,9 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
 
         if (answer.Decision == SendDecision.Write)
         {
+            _handed.Add(JobOf(claim));
             Routes.OnHandedOver(claim);
             leases.OnHandedOver(claim.Group.Id, claim.Number, claim.SentAt, output);
-            _handed.Add(JobOf(claim));
         }
 
         return true;

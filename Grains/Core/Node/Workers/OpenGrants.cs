@@ -22,7 +22,9 @@ internal sealed class OpenGrants
         {
             LeftCount = slotCount,
             EmptyCount = slotCount,
+            ExpectedBytes = route.BytesOf(slotCount),
         };
+        route.AddBytes(grant.ExpectedBytes);
         route.GrantedCount += slotCount;
         _grants.Add(grant.Number, grant);
         _open.Enqueue(grant);
@@ -41,6 +43,11 @@ internal sealed class OpenGrants
         }
 
         Lower(grant, Math.Min(grant.LeftCount, supply.LeftCount));
+        foreach (var job in supply.Handed.Jobs)
+        {
+            ExpectLess(grant, job.Bytes);
+        }
+
         grant.EmptyCount -= supply.Handed.Jobs.Count;
         if (grant.EmptyCount <= 0)
         {
@@ -83,6 +90,19 @@ internal sealed class OpenGrants
     {
         grant.Route.GrantedCount -= grant.LeftCount - leftCount;
         grant.LeftCount = leftCount;
+
+        // Returned slots alone free no bytes: the leader also returns them if the jobs are larger than expected.
+        if (leftCount == 0)
+        {
+            ExpectLess(grant, grant.ExpectedBytes);
+        }
+    }
+
+    private static void ExpectLess(OpenGrant grant, long bytes)
+    {
+        var freedBytes = Math.Min(bytes, grant.ExpectedBytes);
+        grant.ExpectedBytes -= freedBytes;
+        grant.Route.AddBytes(-freedBytes);
     }
 
     private sealed record OpenGrant(long Number, RoutePolls Route, NodeId Node, MonoMs LapsesAt)
@@ -91,6 +111,8 @@ internal sealed class OpenGrants
 
         /// <summary>Counts the slots for which no job has arrived.</summary>
         public int EmptyCount { get; set; }
+
+        public long ExpectedBytes { get; set; }
 
         public HashSet<int> Seen { get; } = [];
     }

@@ -18,12 +18,17 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
     private readonly WaitingPolls _waiting = new(node.Options.PollsMax);
     private readonly OpenGrants _grants = new();
     private readonly List<RoutePolls> _news = [];
+    private readonly PullMemory _memory = new(node.Options.Trigger.PullBytesMax);
+    private readonly List<RoutePolls> _waitingForMemory = [];
     private readonly Queue<(RoutePolls Route, MonoMs Until)> _holds = new();
     private readonly List<(NodeId Node, int SlotCount)> _shares = [];
     private readonly List<NodeId> _peers = [];
     private readonly CommandBatch _releases = new();
     private MonoMs _watchAt;
     private bool _isStopped;
+
+    /// <summary>The bytes of the jobs that wait for a poll, or are expected from open grants.</summary>
+    public long HeldBytes => _memory.Bytes;
 
     public override bool HasWork(MonoMs now) => _news.Count > 0 || post.OwnSupplies.Count > 0;
 
@@ -42,7 +47,7 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
 
         if (!_routes.TryGetValue(poll.Route, out var route))
         {
-            _routes.Add(poll.Route, route = new RoutePolls(poll.Route));
+            _routes.Add(poll.Route, route = new RoutePolls(poll.Route, _memory));
             Watch(route, output);
         }
 
@@ -99,6 +104,11 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
         {
             route.HasNews = false;
             HandOver(route, now, output);
+        }
+
+        GrantFreedMemory(now, output);
+        foreach (var route in _news)
+        {
             Grant(route, now, output);
         }
 
@@ -143,7 +153,7 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
                 continue;
             }
 
-            route.Jobs.Enqueue(new HeldJob(job, from, now + PullTiming.HoldMs));
+            route.Hold(new HeldJob(job, from, now + PullTiming.HoldMs));
         }
 
         if (route is not null)
@@ -168,7 +178,7 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
             var jobs = new List<PulledJob>(Math.Min(poll.JobsMax, route.Jobs.Count));
             for (var bytes = 0; jobs.Count < poll.JobsMax && bytes < ResponseBytesMax && route.Jobs.Count > 0;)
             {
-                jobs.Add(route.Jobs.Dequeue().Job);
+                jobs.Add(route.TakeHeld());
                 bytes += jobs[^1].Bytes;
             }
 
@@ -185,13 +195,41 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
             var number = _grants.Add(route, leader, slotCount, now);
             post.Send(leader, new PullDemand(route.Key, node.Gate.Session, number, slotCount), output);
         }
+
+        if (!route.WaitsForMemory && route.RoomBytes <= 0)
+        {
+            route.WaitsForMemory = true;
+            _waitingForMemory.Add(route);
+        }
+    }
+
+    /// <summary>Serves the routes that wait for memory, oldest first. A route that needs more goes last.</summary>
+    private void GrantFreedMemory(MonoMs now, NodeOutput output)
+    {
+        var count = _memory.HasFreed ? _waitingForMemory.Count : 0;
+        var keptCount = 0;
+        _memory.HasFreed = false;
+        for (var i = 0; i < count; i++)
+        {
+            var route = _waitingForMemory[i];
+            if (route.RoomBytes <= 0)
+            {
+                _waitingForMemory[keptCount++] = route;
+                continue;
+            }
+
+            route.WaitsForMemory = false;
+            Grant(route, now, output);
+        }
+
+        _waitingForMemory.RemoveRange(keptCount, count - keptCount);
     }
 
     private void ReleaseHeld(RoutePolls route, MonoMs until, MonoMs now, NodeOutput output)
     {
         while (route.Jobs.TryPeek(out var held) && held.Until <= until)
         {
-            Release(route.Jobs.Dequeue().Job, held.From, now, output);
+            Release(route.TakeHeld(), held.From, now, output);
             Note(route);
         }
     }

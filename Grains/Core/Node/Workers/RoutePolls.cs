@@ -11,9 +11,16 @@ internal readonly record struct HeldJob(PulledJob Job, NodeId From, MonoMs Until
 
 /// <summary>The polls of one route on this node, and the jobs that are announced or on their way to them.</summary>
 /// <remarks>A job is claimed for the route and not for one poll, because a poll returns with its first job.</remarks>
-internal sealed class RoutePolls(RouteKey key)
+internal sealed class RoutePolls(RouteKey key, PullMemory memory)
 {
     private readonly List<(NodeId Node, Supply Supply, MonoMs Until)> _supplies = [];
+    private readonly string _database = key.Database;
+
+    /// <summary>The expected size of a job. Announcements have no sizes, so it follows the jobs that arrive.</summary>
+    private long _jobBytes = ClaimMemory.SmallBytesMax;
+
+    /// <summary>The bytes of the held jobs, and of those that the open grants are expected to bring.</summary>
+    private long _bytes;
 
     public RouteKey Key => key;
 
@@ -34,6 +41,38 @@ internal sealed class RoutePolls(RouteKey key)
     /// <summary>Whether the route waits for its turn in <see cref="Node.Polls"/>.</summary>
     public bool HasNews { get; set; }
 
+    /// <summary>Whether the route is listed among those that wait for memory.</summary>
+    public bool WaitsForMemory { get; set; }
+
+    /// <summary>How many more bytes the route's database may use for it.</summary>
+    public long RoomBytes => memory.RoomOf(_database, isSmall: _jobBytes <= ClaimMemory.SmallBytesMax);
+
+    /// <summary>Returns the bytes that a grant is expected to bring.</summary>
+    public long BytesOf(int slotCount) => Math.Min(slotCount * _jobBytes, Grant.BytesMax);
+
+    public void AddBytes(long change)
+    {
+        _bytes += change;
+        memory.Add(_database, change);
+    }
+
+    public void Hold(in HeldJob held)
+    {
+        var bytes = held.Job.Bytes;
+        Jobs.Enqueue(held);
+        AddBytes(bytes);
+
+        // The estimate rises at once, and falls gradually.
+        _jobBytes = Math.Max(bytes, _jobBytes - (_jobBytes / 8));
+    }
+
+    public PulledJob TakeHeld()
+    {
+        var job = Jobs.Dequeue().Job;
+        AddBytes(-job.Bytes);
+        return job;
+    }
+
     public void OnSupply(NodeId node, Supply supply, MonoMs now)
     {
         _supplies.RemoveAll(known => known.Node == node);
@@ -44,7 +83,7 @@ internal sealed class RoutePolls(RouteKey key)
     }
 
     /// <summary>Divides the free slots among the nodes that have jobs. The one with the oldest job comes first, so a
-    /// single slot goes there.</summary>
+    /// single slot goes there. Each poll counts for the bytes of one full grant.</summary>
     public void Divide(MonoMs now, List<(NodeId Node, int SlotCount)> into)
     {
         var freeCount = Math.Min(WantedCount, PullTiming.RouteJobsMax) - GrantedCount - Jobs.Count;
@@ -58,7 +97,8 @@ internal sealed class RoutePolls(RouteKey key)
             .CompareTo((b.Supply.OldestDue.Value, b.Node.Value)));
         var announcedCount = 0L;
         _supplies.ForEach(known => announcedCount += known.Supply.Count);
-        for (var i = 0; i < _supplies.Count && freeCount > 0; i++)
+        var roomBytes = Math.Min(RoomBytes, ((long)Polls.Count * Grant.BytesMax) - _bytes);
+        for (var i = 0; i < _supplies.Count && freeCount > 0 && roomBytes > 0; i++)
         {
             var (node, supply, until) = _supplies[i];
             announcedCount -= supply.Count;
@@ -66,6 +106,12 @@ internal sealed class RoutePolls(RouteKey key)
             // A node gets more than an even part if the others have too few jobs for theirs.
             var evenCount = (freeCount + _supplies.Count - i - 1) / (_supplies.Count - i);
             var count = (int)Math.Min(supply.Count, Math.Max(evenCount, freeCount - announcedCount));
+            if (BytesOf(count) > roomBytes)
+            {
+                count = (int)((roomBytes + _jobBytes - 1) / _jobBytes);
+            }
+
+            roomBytes -= BytesOf(count);
             _supplies[i] = (node, supply with { Count = supply.Count - count }, until);
             freeCount -= count;
             into.Add((node, count));

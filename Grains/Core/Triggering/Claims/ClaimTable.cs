@@ -1,3 +1,5 @@
+using TimeMachine.Core.Jobs;
+
 namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>Keeps the slots and the timers of claims.</summary>
@@ -21,6 +23,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
     {
         claim.Slots = ClaimSlots.NodeAndGate;
         claim.Pool = queues.Shares.Take(claim.Queue!);
+        queues.Memory.Take(claim.Queue!, claim.Bytes);
         claim.Queue!.Uncommitted.Add(1, context.Now);
     }
 
@@ -63,6 +66,10 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         claim.Slots = ClaimSlots.None;
         var queue = claim.Queue!;
         queues.Shares.Free(queue, claim.Pool);
+        queues.Memory.Free(queue, claim.Bytes);
+
+        // Stale timers and forwarded outcomes may refer to the claim for much longer.
+        claim.Content = JobContent.None;
         if (claim.IsLong)
         {
             queue.Standing.OnLongClaimEnded(claim.HasResponse, context.Now);
@@ -127,7 +134,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
 
     private static bool IsStale(ClaimRecord claim, long timerAt) => claim.TimerAt.Value != timerAt;
 
-    /// <summary>A stale timer queued after a valid one would keep its claim and meta in memory for a minute.</summary>
+    /// <summary>A stale timer queued after a valid one would keep its claim in memory for a minute.</summary>
     private void DropStaleTimers()
     {
         var valid = new List<(ClaimRecord, (long, long))>();

@@ -145,6 +145,7 @@ internal sealed class InheritedClaims(
         Attempt = view.Attempt,
         Mode = view.Mode,
         Due = view.Due,
+        Bytes = view.Bytes,
         Stage = ClaimStage.Inherited,
         Number = view.Number,
         IsStopped = view.IsStopped,
@@ -176,7 +177,10 @@ internal sealed class InheritedClaims(
     {
         var view = claim.Inherited;
         var job = new DueJob(
-            view.Key, view.Version, view.Due, view.Route, view.Mode, view.ExpiresAt, view.Attempt);
+            view.Key, view.Version, view.Due, view.Route, view.Mode, view.ExpiresAt, view.Attempt)
+        {
+            Bytes = view.Bytes,
+        };
         var id = waiting.Add(claim.Group, job, inBacklog: false);
         waiting[id].Supersedes = claim.Number;
     }

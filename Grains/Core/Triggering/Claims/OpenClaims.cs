@@ -40,7 +40,10 @@ internal sealed class OpenClaims
     {
         ref var job = ref _due.Waiting[id];
         var group = job.Group;
-        var dueJob = new DueJob(job.Key, job.Version, job.Due, route.Key, job.Mode, job.ExpiresAt, job.AttemptCount);
+        var dueJob = new DueJob(job.Key, job.Version, job.Due, route.Key, job.Mode, job.ExpiresAt, job.AttemptCount)
+        {
+            Bytes = job.Bytes,
+        };
         var claim = new ClaimRecord
         {
             Group = group,
@@ -49,6 +52,7 @@ internal sealed class OpenClaims
             Attempt = job.AttemptCount + 1,
             Mode = job.Mode == DeliveryMode.RouteDefault ? route.Mode : job.Mode,
             Due = job.Due,
+            Bytes = job.Bytes,
             Route = route,
             Queue = job.Queue,
             Window = job.Queue.Window,
@@ -318,6 +322,7 @@ internal sealed class OpenClaims
             Attempt = effect.Attempt,
             Mode = effect.Mode,
             Due = effect.Due,
+            Bytes = effect.Bytes,
             Stage = ClaimStage.Ready,
             Number = effect.Claim,
         };

@@ -225,7 +225,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         }
 
         context.Counters.JobsRefiled++;
-        outbox.Post(job.Group, new RefileJob
+        outbox.Post(job, new RefileJob
         {
             Time = job.Group.Clock.Now,
             Key = job.Key,

@@ -57,7 +57,10 @@ internal sealed class DueJobs
     public void OnArmed(LedGroup group, in JobEffect effect)
     {
         var job = new DueJob(
-            effect.Key, effect.Version, effect.Due, effect.Route, effect.Mode, effect.ExpiresAt, effect.AttemptCount);
+            effect.Key, effect.Version, effect.Due, effect.Route, effect.Mode, effect.ExpiresAt, effect.AttemptCount)
+        {
+            Bytes = effect.Bytes,
+        };
         group.GoneSinceScan.Remove(effect.Key);
         if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
         {

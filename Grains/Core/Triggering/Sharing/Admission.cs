@@ -152,6 +152,12 @@ internal sealed class Admission(
         }
 
         var reason = FindObstacle(queue, out var route);
+        if (reason == LateReason.None && !queues.Memory.HasRoom(queue, queues.Shares.PoolOf(queue), job.Bytes))
+        {
+            BlockForMemory(queue);
+            return false;
+        }
+
         var (lateMs, comingCount) = (job.Group.Clock.Now - job.Due, due.Waiting.Count - due.Waiting.QueuedCount);
         var mustYield = reason == LateReason.None && queues.Pace.MustYield(queue, lateMs, comingCount);
         reason = mustYield ? LateReason.Herd : reason;
@@ -218,6 +224,18 @@ internal sealed class Admission(
         queues.Block(queue, hasMore ? 1 : retryMs);
     }
 
+    /// <summary>The claims of other routes do not unblock a route when they end. So it checks again soon at first, and
+    /// less often the longer it waits.</summary>
+    private void BlockForMemory(RouteQueue queue)
+    {
+        queue.WaitsFor = LateReason.DatabaseShare;
+        queue.BlockedSince ??= context.Now;
+        var hasMore = due.Backlogs.Spill(queue);
+        var waitedMs = context.Now - queue.BlockedSince.Value;
+        var retryMs = Math.Min(Options.SlotRetryMs + (waitedMs / 4), Options.BlockedRetryMs);
+        queues.Block(queue, hasMore ? 1 : retryMs);
+    }
+
     private void ReadBacklogs(RouteQueue queue)
     {
         var reason = FindObstacle(queue, out var route);
@@ -274,7 +292,7 @@ internal sealed class Admission(
 
         context.Counters.JobsExpired += kind == JobCommandKind.Expire ? 1 : 0;
         EndJob end = kind == JobCommandKind.Expire ? new ExpireJob() : new EndJobWithoutRoute();
-        outbox.Post(job.Group, end with { Time = job.Group.Clock.Now, Key = job.Key, Version = job.Version });
+        outbox.Post(job, end with { Time = job.Group.Clock.Now, Key = job.Key, Version = job.Version });
         due.Waiting.AwaitRemoval(id);
         return true;
     }

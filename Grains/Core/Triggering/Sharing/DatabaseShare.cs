@@ -15,6 +15,9 @@ internal sealed class DatabaseShare(string name)
 
     public ClaimCounts Claims { get; } = new();
 
+    /// <summary>The bytes of its open claims of large jobs; see <see cref="ClaimMemory"/>.</summary>
+    public long LargeBytes { get; set; }
+
     /// <summary>Since when the trial pool has had no room but its reserve; null if it has room.</summary>
     public MonoMs? TrialsFullSince { get; set; }
 

@@ -57,6 +57,9 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>The number of the route's claims that hold a slot of the node.</summary>
     public int ClaimCount { get; set; }
 
+    /// <summary>The bytes of its open claims of large jobs; see <see cref="ClaimMemory"/>.</summary>
+    public long LargeBytes { get; set; }
+
     public RecentCommands Uncommitted { get; } = new();
 
     public RouteStanding Standing { get; } = new(options);

@@ -15,6 +15,8 @@ internal sealed class RouteQueues(TriggerContext context)
 
     public ClaimShares Shares { get; } = new(context);
 
+    public ClaimMemory Memory { get; } = new(context.Options.ClaimBytesMax);
+
     public HerdPace Pace { get; } = new(context);
 
     /// <summary>The databases with active routes, in the order of their turns.</summary>

@@ -20,6 +20,10 @@ internal struct PendingJob
 
     public MonoMs QueuedAt;
     public int AttemptCount;
+
+    /// <summary>The size of the job's meta, which is not in memory.</summary>
+    public int Bytes;
+
     public DeliveryMode Mode;
     public bool InBacklog;
 

@@ -53,6 +53,7 @@ internal sealed class PendingJobs
             ExpiresAt = job.ExpiresAt,
             Order = _order++,
             AttemptCount = job.AttemptCount,
+            Bytes = job.Bytes,
             Mode = job.Mode,
             HashNext = _buckets[bucket],
             GroupNext = group.FirstPending,

@@ -3,6 +3,11 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>Free slots of workers that a node has been given for one route. Each claim spends one.</summary>
 internal sealed class Grant(RouteQueue queue, int slotCount)
 {
+    /// <summary>A grant closes with the claim at which its metas reach this size.</summary>
+    public const int BytesMax = 2 << 20;
+
+    private int _spentBytes;
+
     public RouteQueue Queue => queue;
 
     public int UnspentCount { get; private set; } = slotCount;
@@ -13,10 +18,13 @@ internal sealed class Grant(RouteQueue queue, int slotCount)
     /// <summary>How many more jobs the grant may bring. It never rises.</summary>
     public int LeftCount => UnspentCount + Claims.Count;
 
+    public bool IsFull => _spentBytes >= BytesMax;
+
     public void Spend(ClaimRecord claim)
     {
         Claims.Add(claim);
-        if (--UnspentCount == 0)
+        _spentBytes += claim.Bytes;
+        if (--UnspentCount == 0 || IsFull)
         {
             Close();
         }
