@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using TimeMachine.Grains.Delivery.Http;
 
 namespace TimeMachine.Grains.Delivery;
 
@@ -22,7 +22,7 @@ public static class WebhookSignature
         ArgumentNullException.ThrowIfNull(secrets);
         var invariant = CultureInfo.InvariantCulture;
         var head = Encoding.UTF8.GetBytes(string.Create(invariant, $"{id}.{seconds}."));
-        var signed = ArrayPool<byte>.Shared.Rent(head.Length + body.Length);
+        var signed = SendBuffers.Rent(head.Length + body.Length);
         head.CopyTo(signed, 0);
         body.CopyTo(signed.AsSpan(head.Length));
         var signatures = new string[secrets.Count];
@@ -31,7 +31,7 @@ public static class WebhookSignature
             signatures[i] = SignatureOf(secrets[i].Span, signed.AsSpan(0, head.Length + body.Length));
         }
 
-        ArrayPool<byte>.Shared.Return(signed);
+        SendBuffers.Return(signed);
         return secrets.Count == 1 ? signatures[0] : string.Join(' ', signatures);
     }
 

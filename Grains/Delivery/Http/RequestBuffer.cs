@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 
 namespace TimeMachine.Grains.Delivery.Http;
@@ -10,7 +9,7 @@ internal sealed class RequestBuffer : IDisposable
     private byte[] _bytes;
     private int _length;
 
-    public RequestBuffer(int expectedBytes) => _bytes = ArrayPool<byte>.Shared.Rent(expectedBytes);
+    public RequestBuffer(int expectedBytes) => _bytes = SendBuffers.Rent(expectedBytes);
 
     public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _length);
 
@@ -40,15 +39,15 @@ internal sealed class RequestBuffer : IDisposable
         Add("\r\n"u8);
     }
 
-    public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
+    public void Dispose() => SendBuffers.Return(_bytes);
 
     private void Reserve(int count)
     {
         if (_bytes.Length - _length < count)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(_bytes.Length * 2, _length + count));
+            var larger = SendBuffers.Rent(Math.Max(_bytes.Length * 2, _length + count));
             _bytes.AsSpan(0, _length).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(_bytes);
+            SendBuffers.Return(_bytes);
             _bytes = larger;
         }
     }

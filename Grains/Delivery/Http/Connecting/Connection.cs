@@ -107,6 +107,12 @@ internal sealed class Connection : IDisposable
         try
         {
             await _stream.WriteAsync(request).ConfigureAwait(false);
+            if (request.Length > SendBuffers.SharedBytesMax && _stream is NetworkStream)
+            {
+                // A socket refers to the buffer of its last write, also while it is idle. This write sends nothing.
+                await _stream.WriteAsync(ReadOnlyMemory<byte>.Empty).ConfigureAwait(false);
+            }
+
             _isWritten = true;
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
