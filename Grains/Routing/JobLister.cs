@@ -27,11 +27,11 @@ internal sealed class JobLister(IVNodes vnodes)
         for (var vnode = from; vnode < vnodeCount; vnode++)
         {
             // The number of parallel reads doubles: if the first vnodes had few matching jobs, the next ones probably
-            // have few too.
+            // have few too. Parallel reads share the bytes of one.
             var width = Math.Min(vnode - from + 1, AheadMax);
             for (var asked = vnode + ahead.Count; asked < vnodeCount && ahead.Count < width; asked++)
             {
-                ahead.Enqueue(AskAsync(asked, range.After));
+                ahead.Enqueue(AskAsync(asked, range.After, range.BytesMax / width));
                 range = range with { After = default };
             }
 
@@ -53,7 +53,7 @@ internal sealed class JobLister(IVNodes vnodes)
                     break;
                 }
 
-                answer = await AskAsync(vnode, next).ConfigureAwait(false);
+                answer = await AskAsync(vnode, next, range.BytesMax).ConfigureAwait(false);
             }
 
             if (answer.Body is null)
@@ -64,8 +64,11 @@ internal sealed class JobLister(IVNodes vnodes)
 
         return new(items, null, ErrorCode.None);
 
-        Task<JobAnswer> AskAsync(int vnode, JobKey after) => vnodes.AskAsync(
-            new VNodeId(vnode), call with { Range = range with { After = after, ItemsMax = limit - items.Count } });
+        Task<JobAnswer> AskAsync(int vnode, JobKey after, int bytesMax)
+        {
+            var part = range with { After = after, ItemsMax = limit - items.Count, BytesMax = bytesMax };
+            return vnodes.AskAsync(new VNodeId(vnode), call with { Range = part });
+        }
     }
 
     private static ListCursor? NextOf(int vnode, JobKey next, int vnodeCount)

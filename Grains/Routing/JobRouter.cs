@@ -50,6 +50,24 @@ internal sealed partial class JobRouter : IDisposable
 
     public int VNodeCount => _leaders.VNodeCount;
 
+    /// <inheritdoc cref="IntakeOptions.WaitingBytesMax"/>
+    public long WaitingBytesMax
+    {
+        init => _intake = new Intake(new IntakeOptions { WaitingBytesMax = value }, _leaders);
+    }
+
+    /// <inheritdoc cref="Intake.Bytes"/>
+    public long WaitingBytes
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _intake.Bytes;
+            }
+        }
+    }
+
     private MonoMs Now => new(1 + (long)_time.GetElapsedTime(_begun).TotalMilliseconds);
 
     public void OnMap(ShardMap map)

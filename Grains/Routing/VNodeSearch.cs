@@ -66,11 +66,11 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
         for (var round = 0; ; round++)
         {
             var query = new VNodeQuery(QueryKind.Jobs, filter) { Limit = Math.Min(limit, share << Math.Min(round, 8)) };
-            var results = await AskAsync(asked, vnode => query with { After = reached[vnode] }).ConfigureAwait(false);
-            foreach (var (vnode, result) in asked.Zip(results))
+            foreach (var wave in asked.Chunk(ParallelMax))
             {
-                found.AddRange(result.Jobs);
-                reached[vnode] = result.Reached;
+                // Otherwise the memory of a search would grow with the number of vnodes.
+                CutToPage(found, limit);
+                await FindInAsync(wave, query, reached, found).ConfigureAwait(false);
             }
 
             // Only vnodes that have not passed the last job of the page can still have one for it.
@@ -82,6 +82,16 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
                 var next = JobPosition.Min(end, reached.Min());
                 return (found.FindAll(job => JobPosition.Of(job) <= next), next);
             }
+        }
+    }
+
+    private async Task FindInAsync(int[] asked, VNodeQuery query, JobPosition[] reached, List<JobView> found)
+    {
+        var results = await AskAsync(asked, vnode => query with { After = reached[vnode] }).ConfigureAwait(false);
+        foreach (var (vnode, result) in asked.Zip(results))
+        {
+            found.AddRange(result.Jobs);
+            reached[vnode] = result.Reached;
         }
     }
 

@@ -6,9 +6,11 @@ namespace TimeMachine.Core.Routing;
 /// <summary>A request in flight, with all of its tries.</summary>
 internal sealed class RoutedRequest(ulong token, GroupCall call, GroupId group, MonoMs now)
 {
+    private GroupCall? _call = call;
+
     public ulong Token { get; } = token;
 
-    public GroupCall Call { get; } = call;
+    public GroupCall Call => _call ?? throw new InvariantViolationException("The request has ended.");
 
     public GroupId Group { get; } = group;
 
@@ -39,5 +41,8 @@ internal sealed class RoutedRequest(ulong token, GroupCall call, GroupId group, 
     /// <summary>Whether the last try that had no effect was refused with Overloaded.</summary>
     public bool WasOverloaded { get; set; }
 
-    public bool IsOver { get; set; }
+    public bool IsOver => _call is null;
+
+    /// <summary>Drops the call and its meta, because a stale deadline may keep the request for seconds.</summary>
+    public void End() => _call = null;
 }

@@ -166,7 +166,7 @@ public sealed partial class Router
             _requestByTry.Remove(tryId);
         }
 
-        request.IsOver = true;
+        request.End();
         Count--;
         _results.Add(new RouterResult(request.Token, answer));
     }

@@ -7,6 +7,10 @@ namespace TimeMachine.Core.Routing;
 /// thread-safe.</summary>
 public sealed class Intake(IntakeOptions options, LeaderCache leaders)
 {
+    /// <summary>About the memory of a request without its meta, including its reply.</summary>
+    private const int RequestBytes = 768;
+
+    private readonly Dictionary<ulong, int> _largeInFlight = [];
     private readonly Dictionary<NodeId, NodeLane> _lanes = [];
     private readonly List<NodeLane> _order = [];
     private readonly Dictionary<ulong, (NodeLane Lane, int Cost, MonoMs SentAt)> _open = [];
@@ -14,6 +18,10 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     private readonly WaitEstimate _estimate = new();
     private readonly StandingQueues _standing = new(options);
     private MonoMs _nextSweep;
+    private long _inFlightBytes;
+
+    /// <summary>The memory of the waiting requests, and of the large ones that have no response yet.</summary>
+    public long Bytes => _estimate.Bytes + ((long)WaitingCount * RequestBytes) + _inFlightBytes;
 
     /// <summary>The number of requests that are queued and not yet sent.</summary>
     public int WaitingCount => _estimate.Count;
@@ -28,9 +36,9 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     /// <summary>Returns whether a batch of <paramref name="count"/> requests with <paramref name="bytes"/> of meta may
     /// begin. If so, all of its requests are accepted.</summary>
     public bool MayBegin(string database, int count, long bytes) =>
-        WaitingCount == 0
+        (WaitingCount == 0 && Bytes < options.WaitingBytesMax)
         || (WaitingCount + count <= options.WaitingMax
-            && _estimate.Bytes + bytes <= options.WaitingBytesMax
+            && HasMemory(database, bytes + ((long)count * RequestBytes))
             && _estimate.WaitMs(database, ofBatches: true) <= options.BatchWaitMsMax);
 
     /// <summary>Queues a request, or returns false if it would wait too long. <paramref name="batch"/> identifies a
@@ -40,6 +48,11 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         var queued = new QueuedRequest(token, request, batch, ShardMap.VNodeOf(request.Key, leaders.VNodeCount), now);
         var lane = LaneOf(leaders.Expected(queued.VNode));
         if (batch == 0 && WaitingCount > 0 && IsTooMuch(queued, lane))
+        {
+            return false;
+        }
+
+        if (batch == 0 && queued.IsLarge && !HasMemory(queued.Database, request.PayloadBytes))
         {
             return false;
         }
@@ -84,6 +97,11 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         lane.Window.OnSent(request.Cost);
         _open.Add(request.Token, (lane, request.Cost, now));
         _sent.Enqueue((request.Token, now));
+        if (request.IsLarge)
+        {
+            _largeInFlight.Add(request.Token, request.Request.PayloadBytes);
+            _inFlightBytes += request.Request.PayloadBytes;
+        }
     }
 
     /// <summary>Releases the window capacity of a request that has its response.</summary>
@@ -91,6 +109,10 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     {
         _estimate.OnEnded(_open.TryGetValue(token, out var open) ? open.Cost : 1, now);
         GivePlaceBack(token, now);
+        if (_largeInFlight.Remove(token, out var bytes))
+        {
+            _inFlightBytes -= bytes;
+        }
     }
 
     /// <summary>Releases the window capacity of overdue requests. Moves single requests that have waited too long to
@@ -148,8 +170,14 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         var waitMs = _estimate.WaitMs(queued.Database, ofBatches: false);
         return (_standing.IsStanding(queued.Database, waitMs, queued.Since) && !lane.Window.HasRoom)
             || waitMs > options.SingleWaitMsMax
-            || WaitingCount >= options.WaitingMax
-            || _estimate.Bytes + queued.Request.PayloadBytes > options.WaitingBytesMax;
+            || WaitingCount >= options.WaitingMax;
+    }
+
+    /// <summary>A quarter of the memory is kept for databases without waiting requests.</summary>
+    private bool HasMemory(string database, long bytes)
+    {
+        var keptBytes = _estimate.HasWaiting(database) ? options.WaitingBytesMax / 4 : 0;
+        return Bytes + bytes <= options.WaitingBytesMax - keptBytes;
     }
 
     private void GivePlaceBack(ulong token, MonoMs now)

@@ -8,7 +8,8 @@ public sealed record IntakeOptions
     /// <summary>The maximum number of waiting requests; more are refused.</summary>
     public int WaitingMax { get; init; } = 200_000;
 
-    /// <summary>The maximum bytes of meta in waiting requests; more are refused.</summary>
+    /// <summary>The limit of <see cref="Intake.Bytes"/>, at which batches and large requests are refused. A batch of
+    /// any size may begin while no request waits.</summary>
     public long WaitingBytesMax { get; init; } = 256L * 1024 * 1024;
 
     /// <summary>The longest wait of a single request, in ms. A request is refused at once if its expected wait is

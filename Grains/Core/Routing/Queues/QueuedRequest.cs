@@ -14,4 +14,7 @@ public readonly record struct QueuedRequest(
 
     /// <summary>The request's weight: 1, plus 1 for each full 4 KiB of meta.</summary>
     public int Cost => 1 + (Request.PayloadBytes / BytesPerCost);
+
+    /// <summary>Whether it has 4 KiB of meta or more.</summary>
+    public bool IsLarge => Cost > 1;
 }

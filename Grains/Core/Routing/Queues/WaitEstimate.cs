@@ -20,6 +20,8 @@ internal sealed class WaitEstimate
     /// <summary>The bytes of meta in the waiting requests.</summary>
     public long Bytes { get; private set; }
 
+    public bool HasWaiting(string database) => _waiting.ContainsKey(database);
+
     /// <summary>Pass 1 as <paramref name="change"/> when a request is queued, and -1 when it leaves.</summary>
     public void Add(in QueuedRequest request, int change)
     {
