@@ -73,6 +73,10 @@ public static partial class TimeMachineApi
         services.TryAddSingleton<AccessCheck>();
         services.TryAddSingleton<AuditLog>();
         services.TryAddSingleton(new BodyBudget(options.BodiesBytesMax));
+        services.TryAddSingleton(new ApiMemoryOptions());
+        services.TryAddSingleton<ResponseBudget>();
+        services.TryAddSingleton(static provider => new ApiMemory(
+            provider.GetRequiredService<BodyBudget>(), provider.GetRequiredService<ResponseBudget>()));
         services.AddHostedService<BodyLimits>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, FramingGuard>());
         services.TryAddSingleton<ApiMeter>();

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace TimeMachine.Api.Connections;
@@ -9,6 +10,9 @@ public static class ConnectionServices
 {
     /// <summary>Slower clients are disconnected, because they would hold memory and a connection for long.</summary>
     private const int ResponseBytesPerSecondMin = 8 * 1024;
+
+    /// <summary>The unread bytes of a connection, which no budget counts. The longest request head must fit.</summary>
+    private const int ReadBufferBytesMax = 128 * 1024;
 
     private static readonly TimeSpan ResponseGrace = TimeSpan.FromSeconds(10);
 
@@ -26,6 +30,7 @@ public static class ConnectionServices
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<IMeterFactory>()));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, RequestMarks>());
+        services.Configure<SocketTransportOptions>(sockets => sockets.MaxReadBufferSize = ReadBufferBytesMax);
         services.Configure<KestrelServerOptions>(kestrel =>
         {
             kestrel.Limits.MinResponseDataRate = new MinDataRate(ResponseBytesPerSecondMin, ResponseGrace);

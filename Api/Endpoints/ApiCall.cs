@@ -1,6 +1,7 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Features;
 using TimeMachine.Api.Access;
+using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints;
 
@@ -16,6 +17,8 @@ internal sealed class ApiCall(Caller caller, RequestOptions? options) : IBindabl
     public string? AuditedId { get; set; }
 
     public object? Body { get; set; }
+
+    public required ResponseBody Response { get; init; }
 
     /// <summary>Whether the response may describe what is stored in a database.</summary>
     public bool MayRead(string database) => caller.Allows(KeyScope.Of(ApiScope.Read, database));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Http;
@@ -35,9 +36,11 @@ internal sealed class ApiResult<T>(T body, ErrorReply? error = null, bool isNew 
         {
             httpContext.Response.WriteJson(status, shown.Reduce(body));
         }
-        else
+        else if (!httpContext.Features.GetRequiredFeature<ApiCall>().Response
+            .TryWrite(httpContext.Response, status, body))
         {
-            httpContext.Response.WriteJson(status, body);
+            httpContext.Response.WriteProblem(Refusals.TooManyResponses);
+            return Task.CompletedTask;
         }
 
         if (body is IVersioned)

@@ -21,6 +21,7 @@ internal sealed class Operation
         Method = metadata.OfType<IHttpMethodMetadata>().Last().HttpMethods[0];
         (Scope, ScopesForAll) = metadata.OfType<RequiredScope>().Single();
         TakesVersion = metadata.OfType<TakesVersionAttribute>().Any();
+        PageBytes = metadata.OfType<ReservedPage>().SingleOrDefault()?.Bytes ?? 0;
         Query = [.. parameters.SelectMany(QueryParameter.AllOf)];
         BodyType = parameters.Select(parameter => parameter.ParameterType)
             .SingleOrDefault(type => type.IsAssignableTo(typeof(IJsonBody)));
@@ -40,6 +41,16 @@ internal sealed class Operation
     public bool TakesVersion { get; }
 
     public QueryParameter[] Query { get; }
+
+    /// <summary>The memory that is reserved for the response before the handler runs; 0 for none.</summary>
+    public int PageBytes { get; }
+
+    public ResponseKind ResponseKind => this switch
+    {
+        { PageBytes: > 0 } => ResponseKind.Page,
+        { Scope: ApiScope.Work } => ResponseKind.Work,
+        _ => ResponseKind.Other,
+    };
 
     public Type? BodyType { get; }
 

@@ -1,4 +1,5 @@
 using TimeMachine.Api.Access;
+using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints;
@@ -11,6 +12,7 @@ internal sealed partial class OperationPipeline(
     AccessCheck access,
     AuditLog audit,
     BodyBudget budget,
+    ResponseBudget responses,
     ApiMeter meter,
     TimeProvider clock,
     IHostApplicationLifetime life,
@@ -31,6 +33,7 @@ internal sealed partial class OperationPipeline(
         var begun = clock.GetTimestamp();
         var database = (string?)http.Request.RouteValues["db"];
         RequestBody.RemoveServerLimit(http);
+        using var response = new ResponseBody(responses, new ResponseOwner(database ?? "", operation.ResponseKind));
         ApiCall? call = null;
         ErrorReply? refusal;
         try
@@ -40,13 +43,17 @@ internal sealed partial class OperationPipeline(
             refusal ??= RequestChecks.Check(http.Request, operation, out options);
             if (refusal is null)
             {
-                call = new ApiCall(caller!, options);
+                call = new ApiCall(caller!, options) { Response = response };
                 http.Features.Set(call);
 
                 // The limits of a database must not block the request that changes them.
-                using var body = new RequestBody(budget, operation.IsOfCluster ? "" : database ?? "", clock);
+                using var body = new RequestBody(budget, operation.IsOfCluster ? "" : database ?? "", clock)
+                {
+                    MayUseReserve = operation.IsGathering || operation.Scope == ApiScope.Work,
+                };
                 refusal = QueryChecks.CheckValues(http.Request, operation.Query)
-                    ?? await ReadBodyAsync(http.Request, operation, body, call);
+                    ?? await ReadBodyAsync(http.Request, operation, body, call)
+                    ?? await response.ReserveAsync(operation.PageBytes);
                 if (options?.VersionsHash is null)
                 {
                     await (refusal is null ? handler(http) : Task.CompletedTask);
@@ -65,6 +72,7 @@ internal sealed partial class OperationPipeline(
 
         if (refusal is not null)
         {
+            response.Dispose();
             http.Response.WriteProblem(refusal);
         }
 
@@ -74,6 +82,10 @@ internal sealed partial class OperationPipeline(
         }
 
         meter.Record(operation.Id, http.Response.StatusCode, clock.GetElapsedTime(begun));
+
+        // The parsed request is no longer counted, and the client may read slowly.
+        call?.Body = null;
+        await response.SendAsync(http.Response);
         await http.Response.BodyWriter.FlushAsync();
     }
 
@@ -102,6 +114,11 @@ internal sealed partial class OperationPipeline(
         var refusal = await body.ReadAsync(request, operation.BodyBytesMax);
         call.Body = refusal is null ? operation.ReadBody(body.Span, request.ContentType, out refusal) : null;
         body.DropBytes();
+        if (body.UsesReserve && call.Body is GatheringRequest gathering)
+        {
+            gathering.RefuseCreates();
+        }
+
         if (operation.Body.IsFreedEarly)
         {
             body.Dispose();

@@ -10,10 +10,22 @@ internal sealed class BodyBudget(long bytesMax)
     /// batches do not block its single requests.</summary>
     private const int SmallPart = 16;
 
+    private const int ReservePart = 8;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, long> _takenBy = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _maxOf = new(StringComparer.Ordinal);
     private long _taken;
+    private BodyBudget? _reserve;
+
+    public long BytesMax => bytesMax;
+
+    public long TakenBytes => Volatile.Read(ref _taken);
+
+    /// <summary>Further memory for cancels and the calls of workers, which must go on while this budget is full.
+    /// </summary>
+    public BodyBudget Reserve =>
+        _reserve ?? LazyInitializer.EnsureInitialized(ref _reserve, () => new BodyBudget(bytesMax / ReservePart));
 
     /// <summary>Sets the limit of a database. With null, only its share limits it.</summary>
     public void Limit(string database, long? databaseBytesMax)

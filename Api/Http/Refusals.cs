@@ -22,6 +22,9 @@ internal static class Refusals
     public static ErrorReply Busy { get; } =
         new(ErrorCodes.Overloaded, "Too many request bodies are being processed. Nothing was done.");
 
+    public static ErrorReply TooManyResponses { get; } =
+        new(ErrorCodes.Overloaded, "Too many large responses are being sent. Nothing was done.");
+
     public static ErrorReply TooManyStreams { get; } =
         new(ErrorCodes.Overloaded, "Too many event streams are open. Close one, or use another node.");
 

@@ -21,9 +21,17 @@ internal sealed class RequestBody(BodyBudget budget, string database, TimeProvid
     private byte[] _buffer = [];
     private int _length;
     private int _taken;
+    private int _announced;
     private CancellationTokenSource? _deadline;
 
     public ReadOnlySpan<byte> Span => _buffer.AsSpan(0, _length);
+
+    /// <summary>Whether the body may use <see cref="BodyBudget.Reserve"/> if the budget is full.</summary>
+    public bool MayUseReserve { get; init; }
+
+    public bool UsesReserve { get; private set; }
+
+    private BodyBudget Source => UsesReserve ? budget.Reserve : budget;
 
     /// <summary>Turns off Kestrel's limit, whose refusal has no error code. Each operation has its own limit.</summary>
     public static void RemoveServerLimit(HttpContext http) =>
@@ -70,7 +78,7 @@ internal sealed class RequestBody(BodyBudget budget, string database, TimeProvid
     {
         if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BodyBuffers.Return(_buffer);
         }
 
         _buffer = [];
@@ -81,9 +89,14 @@ internal sealed class RequestBody(BodyBudget budget, string database, TimeProvid
     {
         _deadline?.Dispose();
         DropBytes();
+        GiveBack();
+    }
+
+    private void GiveBack()
+    {
         if (_taken > 0)
         {
-            budget.Give(database, _taken);
+            Source.Give(database, _taken);
         }
 
         _taken = 0;
@@ -96,8 +109,8 @@ internal sealed class RequestBody(BodyBudget budget, string database, TimeProvid
             return Refusals.BodyTooLarge(bytesMax);
         }
 
-        var announced = (int)Math.Min(length ?? FirstBytes, bytesMax);
-        return TryTake(BufferBytes(announced)) && TryGrow(Math.Min(announced, AnnouncedBytesMax))
+        _announced = (int)Math.Min(length ?? FirstBytes, bytesMax);
+        return TryTake(BufferBytes(_announced)) && TryGrow(Math.Min(_announced, AnnouncedBytesMax))
             ? null
             : Refusals.Busy;
     }
@@ -132,7 +145,9 @@ internal sealed class RequestBody(BodyBudget budget, string database, TimeProvid
             return false;
         }
 
-        var larger = ArrayPool<byte>.Shared.Rent(size);
+        // Doubling up to a known length would allocate twice as much.
+        var isKnown = bytes > AnnouncedBytesMax && bytes <= _announced;
+        var larger = BodyBuffers.Rent(isKnown ? _announced : size);
         var length = _length;
         Span.CopyTo(larger);
         DropBytes();
@@ -142,12 +157,28 @@ internal sealed class RequestBody(BodyBudget budget, string database, TimeProvid
 
     private bool TryTake(int bytes)
     {
-        if (bytes > _taken && !budget.TryTake(database, bytes - _taken, isSmall: bytes <= BodyBudget.SmallBytesMax))
+        // The largest batch is a whole share of the smallest budget. It must fit beside a few other requests.
+        var mayExceedShare = bytes is <= BodyBudget.SmallBytesMax or Limits.BatchBytesMax;
+        if (bytes > _taken && !Source.TryTake(database, bytes - _taken, mayExceedShare))
+        {
+            return TryMoveToReserve(bytes);
+        }
+
+        _taken = Math.Max(_taken, bytes);
+        return true;
+    }
+
+    private bool TryMoveToReserve(int bytes)
+    {
+        var isSmall = bytes <= BodyBudget.SmallBytesMax;
+        if (!MayUseReserve || UsesReserve || !budget.Reserve.TryTake(database, bytes, isSmall))
         {
             return false;
         }
 
-        _taken = Math.Max(_taken, bytes);
+        GiveBack();
+        UsesReserve = true;
+        _taken = bytes;
         return true;
     }
 

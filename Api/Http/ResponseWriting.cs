@@ -16,15 +16,20 @@ internal static class ResponseWriting
     public static void WriteJson<T>(this HttpResponse response, int status, T body, string mediaType = MediaType.Json)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(body, ApiJson.Strict);
-        response.StatusCode = status;
-        response.ContentLength = json.Length;
-        response.ContentType = mediaType;
-        response.Headers.CacheControl = "no-store";
-        response.Headers.XContentTypeOptions = "nosniff";
+        response.WriteHead(status, json.Length, mediaType);
         if (!response.HttpContext.Request.IsHead())
         {
             response.BodyWriter.Write(json);
         }
+    }
+
+    public static void WriteHead(this HttpResponse response, int status, long bodyBytes, string mediaType)
+    {
+        response.StatusCode = status;
+        response.ContentLength = bodyBytes;
+        response.ContentType = mediaType;
+        response.Headers.CacheControl = "no-store";
+        response.Headers.XContentTypeOptions = "nosniff";
     }
 
     public static void WriteProblem(this HttpResponse response, ErrorReply error)

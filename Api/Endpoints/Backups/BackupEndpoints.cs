@@ -6,10 +6,13 @@ namespace TimeMachine.Api.Endpoints.Backups;
 /// <summary>Reads and restores backups, page by page.</summary>
 internal sealed class BackupEndpoints(IGrainFactory grains)
 {
+    /// <summary>A page has a little more than 1 MiB of rows, which are copied and encoded.</summary>
+    private const int PageBytes = 3 * 1024 * 1024;
+
     public void Map(RouteGroupBuilder api)
     {
         api.MapGet("/backup", ReadAsync).WithName("readBackup")
-            .RequireScope(ApiScope.ClusterRead, ApiScope.Read, ApiScope.Admin);
+            .RequireScope(ApiScope.ClusterRead, ApiScope.Read, ApiScope.Admin).ReservePage(PageBytes);
         api.MapPost("/backup/record", RecordAsync).WithName("recordBackup")
             .RequireScope(ApiScope.ClusterRead, ApiScope.Read, ApiScope.Admin);
         api.MapPost("/restore", RestoreAsync).WithName("restoreBackup")

@@ -29,6 +29,16 @@ internal sealed class GatheringRequest : IJsonBody<GatheringRequest>
         return refusal is null ? gathering : null;
     }
 
+    /// <summary>Refuses the creates for lack of memory. The cancels are still carried out.</summary>
+    public void RefuseCreates()
+    {
+        foreach (var call in Calls.Where(static call => call.Create is not null))
+        {
+            call.Create = null;
+            call.Refusal ??= Refusals.Busy;
+        }
+    }
+
     private ErrorReply? ReadCalls(ReadOnlySpan<byte> body)
     {
         // The depth is checked for each job. The reader throws if anything follows the array.

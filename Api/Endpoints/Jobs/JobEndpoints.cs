@@ -18,7 +18,7 @@ internal sealed class JobEndpoints(
     public void Map(RouteGroupBuilder api)
     {
         api.MapPost(Collection, CreateAsync).WithName("createJob").RequireScope(ApiScope.Write);
-        api.MapGet(Collection, ListAsync).WithName("listJobs").RequireScope(ApiScope.Read);
+        api.MapGet(Collection, ListAsync).WithName("listJobs").RequireScope(ApiScope.Read).ReservePage();
         api.MapPost(Collection + "/batch", CreateManyAsync).WithName("createJobs").RequireScope(ApiScope.Write);
         api.MapPost(Collection + "/gather", Gather).WithName("gatherCalls").RequireScope(ApiScope.Write);
         api.MapGet(Job, GetAsync).WithName("getJob").RequireScope(ApiScope.Read);

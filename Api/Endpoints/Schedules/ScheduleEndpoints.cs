@@ -23,8 +23,9 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     {
         api.MapPost(Collection + "/preview", PreviewAsync).WithName("previewSchedule").RequireScope(ApiScope.Read);
         api.MapPost(Collection, CreateAsync).WithName("createSchedule").RequireScope(ApiScope.Write);
-        api.MapGet(Collection, ListAsync).WithName("listSchedules").RequireScope(ApiScope.Read);
-        api.MapGet("/schedule/{db}", ListAllAsync).WithName("listAllSchedules").RequireScope(ApiScope.Read);
+        api.MapGet(Collection, ListAsync).WithName("listSchedules").RequireScope(ApiScope.Read).ReservePage();
+        api.MapGet("/schedule/{db}", ListAllAsync).WithName("listAllSchedules").RequireScope(ApiScope.Read)
+            .ReservePage();
         api.MapPut(Schedule, PutAsync).WithName("putSchedule").RequireScope(ApiScope.Write);
         api.MapPatch(Schedule, PatchAsync).WithName("patchSchedule").RequireScope(ApiScope.Write);
         api.MapGet(Schedule, GetAsync).WithName("getSchedule").RequireScope(ApiScope.Read);

@@ -10,7 +10,7 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
 
     public void Map(RouteGroupBuilder api)
     {
-        api.MapGet("/job/{db}", FindAsync).WithName("searchJobs").RequireScope(ApiScope.Read);
+        api.MapGet("/job/{db}", FindAsync).WithName("searchJobs").RequireScope(ApiScope.Read).ReservePage();
         api.MapGet("/count/{db}", CountAsync).WithName("countJobs").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/due", CountDueAsync).WithName("countDueJobs").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/collections", CollectionsAsync).WithName("listCollections").RequireScope(ApiScope.Read);

@@ -24,7 +24,7 @@ internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApp
         IsFreedEarly = true)]
     [Errors(ErrorCodes.RouteNotFound)]
     private async Task<ApiResult<PulledJobsResponse>> PullAsync(
-        string db, string id, PullRequest body, HttpContext http)
+        string db, string id, PullRequest body, ApiCall call, HttpContext http)
     {
         if (WorkerRules.Check(body.Spec) is { } invalid)
         {
@@ -47,9 +47,15 @@ internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApp
         var isAllowed = reply.Jobs.IsEmpty || await IsKeyValidAsync(http.Request);
         if (!reply.Jobs.IsEmpty && (!isAllowed || http.RequestAborted.IsCancellationRequested))
         {
-            var unseen = reply.Jobs.Select(static job => new Settlement(job.Lease, WorkOutcome.Release));
-            await workers.SettleAsync(id, [.. unseen]);
+            await ReleaseAsync(db, id, reply);
             return isAllowed ? Refusals.Unavailable : Refusals.Of(ErrorCodes.Unauthorized);
+        }
+
+        // A pull may wait for long, so it cannot reserve its memory in advance.
+        if (!call.Response.TryReserve(reply.Jobs.Sum(static job => job.Meta.Length)))
+        {
+            await ReleaseAsync(db, id, reply);
+            return Refusals.TooManyResponses;
         }
 
         return new(new PulledJobsResponse(reply.Jobs.Select(static job => new PulledJobResponse(job))), reply.Error);
@@ -76,6 +82,12 @@ internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApp
 
     private static ApiResult<LeaseResultsResponse> ResultsOf(LeasesReply reply) =>
         new(new LeaseResultsResponse(reply.Results.Select(static one => new LeaseResultResponse(one))), reply.Error);
+
+    private Task<LeasesReply> ReleaseAsync(string db, string id, PullReply reply)
+    {
+        var unseen = reply.Jobs.Select(static job => new Settlement(job.Lease, WorkOutcome.Release));
+        return calls.Of(db).SettleAsync(id, [.. unseen]);
+    }
 
     private async ValueTask<bool> IsKeyValidAsync(HttpRequest request) =>
         (await keys.FindAsync(request.Headers.Authorization)).Outcome == AccessOutcome.Granted;
