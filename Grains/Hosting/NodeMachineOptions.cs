@@ -55,6 +55,12 @@ public sealed record NodeMachineOptions
         {
             ChangeBytesMax = memory.BytesOf(MemoryPart.Events),
             Engine = Node.Engine with { EntryBytesMax = memory.BytesOf(MemoryPart.Entries) },
+            Trigger = Node.Trigger with
+            {
+                ClaimBytesMax = memory.BytesOf(MemoryPart.Claims),
+                PullBytesMax = memory.BytesOf(MemoryPart.Pulls),
+                ArmedMax = (int)(memory.BytesOf(MemoryPart.Timers) / NodeMemory.BytesPerTimer),
+            },
             Checkpoints = Node.Checkpoints with
             {
                 FreshBytesMax = memory.BytesOf(MemoryPart.Memtables),

@@ -36,6 +36,18 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
         }
     }
 
+    public void OnIndexFull(bool isFull)
+    {
+        if (isFull)
+        {
+            LogIndexFull();
+        }
+    }
+
+    [LoggerMessage(LogLevel.Error, "The indexes of the job stores fill their part of the memory, so the node refuses "
+        + "new jobs. Raise its memory limit, or add nodes. See docs/capacity.md.")]
+    private partial void LogIndexFull();
+
     [LoggerMessage(LogLevel.Error, "Replica {Replica:x16} of group {Group} is damaged or lost: {Reason}. {Repair}")]
     private partial void LogLost(ulong replica, int group, string reason, string repair);
 

@@ -57,7 +57,10 @@ internal sealed partial class NodeOpener(
             plan = forms ? await plans.ConfirmFormedAsync(host, token) : plan;
             await CheckKnownAsync(host, plan);
             attempts.Follow(host);
-            opened = new JobRouter(local, peers, self, grains, PlanChange.MapOf(plan), time);
+            opened = new JobRouter(local, peers, self, grains, PlanChange.MapOf(plan), time)
+            {
+                WaitingBytesMax = memory.BytesOf(MemoryPart.Requests),
+            };
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -69,6 +72,7 @@ internal sealed partial class NodeOpener(
         peers.Learn(plan);
         metrics.Observe(host, peers);
         metrics.Observe(host, gauges);
+        gauges.Observe(MemoryPart.Requests, () => opened.WaitingBytes);
         local.Host = host;
         router.Open(opened);
         pace.Restart();

@@ -9,12 +9,17 @@ public readonly record struct MemoryLimit(long Mib, string Source, bool IsBindin
     private const string HeapSetting = "GCHeapHardLimit";
     private const int UsualMib = 2_048;
 
-    /// <summary>The collector's limits before <see cref="LimitHeap"/>.</summary>
-    private static readonly IReadOnlyDictionary<string, object> AtStart = GC.GetConfigurationVariables();
+    /// <summary>The heap's limit before <see cref="LimitHeap"/>; 0 for none.</summary>
+    private static readonly long FirstHeapBytes = (long)GC.GetConfigurationVariables()[HeapSetting];
 
     /// <summary>Finds the limit of this process. <paramref name="settingMib"/> is 0 if it is not set.</summary>
-    public static MemoryLimit OfProcess(int settingMib) =>
-        Of(settingMib, (long)AtStart[HeapSetting], (long)AtStart["GCTotalPhysicalMemory"]);
+    public static MemoryLimit OfProcess(int settingMib)
+    {
+        // If the heap has a limit, .NET reveals the container's only by this threshold, which is rounded down.
+        var percent = (long)GC.GetConfigurationVariables()["GCHighMemPercent"];
+        var machineBytes = (GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes + 1) * 100 / percent;
+        return Of(settingMib, FirstHeapBytes, machineBytes);
+    }
 
     /// <summary>Chooses the lowest limit.</summary>
     /// <param name="settingMib">The node's setting, or 0.</param>
@@ -42,7 +47,7 @@ public readonly record struct MemoryLimit(long Mib, string Source, bool IsBindin
     /// runtime and the cache need. Only a process that runs nothing but a node may call this.</summary>
     public static void LimitHeap(long bytes)
     {
-        if ((long)AtStart[HeapSetting] is var present && (present == 0 || bytes < present))
+        if (FirstHeapBytes == 0 || bytes < FirstHeapBytes)
         {
             AppContext.SetData(HeapSetting, (ulong)bytes);
             GC.RefreshMemoryLimit();

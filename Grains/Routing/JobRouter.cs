@@ -23,7 +23,7 @@ internal sealed partial class JobRouter : IDisposable
     private readonly LeaderCache _leaders;
     private readonly Router _router;
     private readonly RouterOutput _output = new();
-    private readonly Intake _intake;
+    private readonly Intake _intake = null!;
     private readonly List<QueuedRequest> _expired = [];
     private readonly Dictionary<ulong, OpenRequest> _requests = [];
     private readonly DelayedRefusals _refusals;
@@ -41,7 +41,6 @@ internal sealed partial class JobRouter : IDisposable
         _begun = time.GetTimestamp();
         _leaders = new LeaderCache(map);
         _router = new Router(new RouterOptions(), _leaders, (ulong)_begun);
-        _intake = new Intake(new IntakeOptions(), _leaders);
         _onAnswer = (tryId, answer) => OnAnswer(tryId, answer);
         peers.Replied = _onAnswer;
         _refusals = new DelayedRefusals(time);
@@ -51,7 +50,7 @@ internal sealed partial class JobRouter : IDisposable
     public int VNodeCount => _leaders.VNodeCount;
 
     /// <inheritdoc cref="IntakeOptions.WaitingBytesMax"/>
-    public long WaitingBytesMax
+    public required long WaitingBytesMax
     {
         init => _intake = new Intake(new IntakeOptions { WaitingBytesMax = value }, _leaders);
     }

@@ -147,6 +147,8 @@ internal static class SiloHost
         if (settings.Api.Enabled)
         {
             settings.Api.BodiesMibMax = (int)(settings.Memory.BytesOf(MemoryPart.Bodies) >> 20);
+            var responseBytes = settings.Memory.BytesOf(MemoryPart.Responses);
+            services.AddSingleton(new ApiMemoryOptions { ResponseBytesMax = responseBytes });
             RestEndpoints.AddServices(services, settings.Api);
         }
         else
@@ -167,6 +169,10 @@ internal static class SiloHost
         if (settings.Api.Enabled)
         {
             RestEndpoints.Map(app);
+            var used = app.Services.GetRequiredService<ApiMemory>();
+            var gauges = app.Services.GetRequiredService<MemoryGauges>();
+            gauges.Observe(MemoryPart.Bodies, () => used.BodyBytes);
+            gauges.Observe(MemoryPart.Responses, () => used.ResponseBytes);
         }
         else
         {

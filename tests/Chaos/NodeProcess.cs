@@ -237,7 +237,6 @@ internal sealed class NodeProcess : IDisposable
         {
             // In a container, the runtime gives the heap three quarters of the limit.
             var limitBytes = (long)limitMib << 20;
-            start.Environment["DOTNET_GCTotalPhysicalMemory"] = $"0x{limitBytes:X}";
             start.Environment["DOTNET_GCHeapHardLimit"] = $"0x{limitBytes * 3 / 4:X}";
         }
 

@@ -116,7 +116,12 @@ public sealed partial class NodeLoop
         }
 
         _maintainAt = Now + MaintainEveryMs;
-        Core.IsIndexFull = _rows.IsIndexFull;
+        if (Core.IsIndexFull != _rows.IsIndexFull)
+        {
+            Core.IsIndexFull = !Core.IsIndexFull;
+            _observer.OnIndexFull(Core.IsIndexFull);
+        }
+
         RevertAgain();
         NoteLogAgain();
         DeleteReplaced();

@@ -93,6 +93,9 @@ public sealed partial class NodeCore
         MemtableBytes = Checkpoints.Bytes,
         EntryBytes = Engine.Entries.Bytes,
         EventBytes = _changeMemory.UsedBytes,
+        TimerBytes = (long)Trigger.PendingCount * NodeMemory.BytesPerTimer,
+        ClaimBytes = Trigger.ClaimBytes,
+        PullBytes = _polls.HeldBytes,
     };
 
     /// <inheritdoc cref="Quotas.UnfinishedCount"/>
@@ -122,9 +125,6 @@ public sealed partial class NodeCore
             _vnodeCalls.Serve(token, group, call, now, output);
         }
     }
-
-    /// <inheritdoc cref="Polls.HeldBytes"/>
-    public long PullBytes => _polls.HeldBytes;
 
     /// <inheritdoc cref="Polls.Open"/>
     public void Pull(ulong token, PollRequest poll, MonoMs now, NodeOutput output) =>

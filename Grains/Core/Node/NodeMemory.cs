@@ -3,6 +3,9 @@ namespace TimeMachine.Core.Node;
 /// <summary>The memory that the parts of a node's core use at one moment.</summary>
 public readonly record struct NodeMemory
 {
+    /// <summary>The memory of a job that is due soon, if its names and id have a usual length.</summary>
+    public const int BytesPerTimer = 400;
+
     /// <summary>Rows that are not on disk yet.</summary>
     public long MemtableBytes { get; init; }
 

@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Routing;
 /// <summary>Sends calls to the leaders of their groups, and never guesses a result. A try that provably had no effect
 /// is retried freely. After a try that may have had an effect, a call is sent again only if its kind allows it. At its
 /// limits, the result is OutcomeUnknown if any try may take effect, otherwise Unavailable, or Overloaded for a long
-/// read that the leader had no room for. Not thread-safe.</summary>
+/// read or new work that the leader had no room for. Not thread-safe.</summary>
 public sealed partial class Router
 {
     private readonly RouterOptions _options;
@@ -155,7 +155,8 @@ public sealed partial class Router
     private void GiveUp(RoutedRequest request)
     {
         var mayTakeEffect = !request.Call.IsRead && request.OpenTries.Count > 0;
-        var refusal = request is { WasOverloaded: true, Call: LongRead } ? ErrorCode.Overloaded : ErrorCode.Unavailable;
+        var hadNoRoom = request is { WasOverloaded: true, Call: LongRead or KeyedCall { IsNewWork: true } };
+        var refusal = hadNoRoom ? ErrorCode.Overloaded : ErrorCode.Unavailable;
         Finish(request, new JobAnswer(mayTakeEffect ? ErrorCode.OutcomeUnknown : refusal));
     }
 

@@ -63,6 +63,11 @@ public interface INodeObserver
     {
     }
 
+    /// <summary>Called when <see cref="IRowDisk.IsIndexFull"/> has changed.</summary>
+    public void OnIndexFull(bool isFull)
+    {
+    }
+
     /// <summary>Called when a running node ends a replica. Its id is dead once that record is synced.</summary>
     public void OnEnded(GroupId group, ReplicaId replica)
     {
