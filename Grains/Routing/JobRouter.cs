@@ -23,7 +23,7 @@ internal sealed partial class JobRouter : IDisposable
     private readonly LeaderCache _leaders;
     private readonly Router _router;
     private readonly RouterOutput _output = new();
-    private readonly Intake _intake = null!;
+    private readonly SplitIntake _intake = null!;
     private readonly List<QueuedRequest> _expired = [];
     private readonly Dictionary<ulong, OpenRequest> _requests = [];
     private readonly DelayedRefusals _refusals;
@@ -52,7 +52,7 @@ internal sealed partial class JobRouter : IDisposable
     /// <inheritdoc cref="IntakeOptions.WaitingBytesMax"/>
     public required long WaitingBytesMax
     {
-        init => _intake = new Intake(new IntakeOptions { WaitingBytesMax = value }, _leaders);
+        init => _intake = new SplitIntake(new IntakeOptions { WaitingBytesMax = value }, _leaders);
     }
 
     /// <inheritdoc cref="Intake.Bytes"/>
@@ -155,8 +155,8 @@ internal sealed partial class JobRouter : IDisposable
     {
         lock (_gate)
         {
-            retryAfterMs = (int)Math.Min(_intake.RetryAfterMs(database), int.MaxValue);
-            return _intake.MayBegin(database, count, bytes);
+            retryAfterMs = (int)Math.Min(_intake.NewWork.RetryAfterMs(database), int.MaxValue);
+            return _intake.NewWork.MayBegin(database, count, bytes);
         }
     }
 
@@ -224,7 +224,7 @@ internal sealed partial class JobRouter : IDisposable
             {
                 if (!End(result.Token, result.Answer).BypassesIntake)
                 {
-                    _intake.OnEnded(result.Token, now);
+                    _intake.OnEnded(result.Token, result.Answer, now);
                 }
             }
         }

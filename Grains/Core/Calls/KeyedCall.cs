@@ -15,7 +15,7 @@ public abstract record KeyedCall : GroupCall
     /// <summary>The size of the user's data in the call, in bytes.</summary>
     public virtual int PayloadBytes => 0;
 
-    /// <summary>Whether the call stores new data. It is refused while memory is short.</summary>
+    /// <summary>Whether the call stores new data. It waits while memory is short.</summary>
     public bool IsNewWork => this is RestoreJobBlock or ChangeSchedule { PayloadBytes: > 0 }
         or JobRequest { Kind: JobRequestKind.Create or JobRequestKind.Upsert or JobRequestKind.Edit };
 

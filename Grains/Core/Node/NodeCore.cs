@@ -21,6 +21,7 @@ public sealed partial class NodeCore
     private readonly Quotas _quotas;
     private readonly Handovers _handovers;
     private readonly Polls _polls;
+    private readonly MemoryWaits _memoryWaits;
     private readonly VNodeCalls _vnodeCalls;
     private readonly SystemCalls _systemCalls;
 
@@ -41,7 +42,8 @@ public sealed partial class NodeCore
         var (leases, post) = (new Leases(_node), new PullPost(_node));
         _polls = new Polls(_node, post);
         _quotas = new Quotas(_node, limitedWrites);
-        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases);
+        _memoryWaits = new MemoryWaits(_node);
+        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases, _memoryWaits);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions);
 
         // The duties get each event in this order.
@@ -55,6 +57,7 @@ public sealed partial class NodeCore
             _systemLeader,
             deletions,
             routeWaits,
+            _memoryWaits,
             new BulkOperations(_node),
             _quotas,
             _handovers);
@@ -84,8 +87,8 @@ public sealed partial class NodeCore
     /// <inheritdoc cref="OpenCalls.Count"/>
     public int CallCount => _node.Calls.Count;
 
-    /// <inheritdoc cref="VNodeCalls.MemoryRefusalCount"/>
-    public long MemoryRefusalCount => _vnodeCalls.MemoryRefusalCount;
+    /// <inheritdoc cref="MemoryWaits.WaitCount"/>
+    public long MemoryWaitCount => _memoryWaits.WaitCount;
 
     /// <summary>The memory of the parts that grow.</summary>
     public NodeMemory Memory => new()

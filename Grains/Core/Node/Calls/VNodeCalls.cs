@@ -15,10 +15,12 @@ internal sealed class VNodeCalls : IWriteOwner
     private readonly RestoreWrites _restoreWrites;
     private readonly LeaseCalls _leaseCalls;
     private readonly ColdCalls _coldCalls;
+    private readonly MemoryWaits _memoryWaits;
 
-    public VNodeCalls(NodeContext node, RouteWaits routeWaits, LimitedWrites limited, Leases leases)
+    public VNodeCalls(NodeContext node, RouteWaits routeWaits, LimitedWrites limited, Leases leases, MemoryWaits memory)
     {
         _node = node;
+        _memoryWaits = memory;
         _leaseCalls = new LeaseCalls(node, leases);
         _coldCalls = new ColdCalls(node, this);
         _keyReads = new KeyReads(node);
@@ -28,9 +30,6 @@ internal sealed class VNodeCalls : IWriteOwner
         _longReads = new LongReads(node);
         _restoreWrites = new RestoreWrites(node, limited);
     }
-
-    /// <summary>How often new work was refused because memory was short. The router then tries again.</summary>
-    public long MemoryRefusalCount { get; private set; }
 
     public bool HasWork => _longReads.HasWork;
 
@@ -61,9 +60,8 @@ internal sealed class VNodeCalls : IWriteOwner
                 when FirstStart.IsWaiting(_node.Options.System.ExpectedNodes, _node.Engine.Level):
                 OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
                 break;
-            case KeyedCall { IsNewWork: true } when _node.Replicas.Checkpoints.IsShort || _node.Engine.Entries.IsFull:
-                MemoryRefusalCount++;
-                OpenCalls.Refuse(token, ErrorCode.Overloaded, output);
+            case KeyedCall { IsNewWork: true } work when _memoryWaits.MustHold:
+                _memoryWaits.Hold(new WriteCall(this, token, group, work), now);
                 break;
             case JobRequest request:
                 _jobWrites.Serve(token, group, request, now, output);

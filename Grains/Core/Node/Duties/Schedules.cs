@@ -10,7 +10,7 @@ namespace TimeMachine.Core.Node;
 internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 {
     /// <summary>After this many schedules, the other vnodes wait for the next turn.</summary>
-    private const int SchedulesPerTurn = 256;
+    private const int SchedulesPerTurn = 64;
 
     /// <summary>The vnodes divide this many schedules among their rounds. They take turns in a herd, and other
     /// schedules are late if a rotation takes longer than <see cref="ScheduleRow.LeadMs"/>.</summary>
@@ -146,7 +146,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
         try
         {
-            left -= Math.Max(SchedulesPerTurn / 32, ProposeRound(replica, rounds, time, now, output));
+            left -= Math.Max(RoundRowsMin, ProposeRound(replica, rounds, time, now, output));
         }
         catch (RowsDamagedException)
         {

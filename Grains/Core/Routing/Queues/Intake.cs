@@ -23,6 +23,10 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     /// <summary>The memory of the waiting requests, and of the large ones that have no response yet.</summary>
     public long Bytes => _estimate.Bytes + ((long)WaitingCount * RequestBytes) + _inFlightBytes;
 
+    /// <summary>The usual size of the result of a read. It counts against the window like the meta of a write.
+    /// </summary>
+    public int ReadBytes { get; set; }
+
     /// <summary>The number of requests that are queued and not yet sent.</summary>
     public int WaitingCount => _estimate.Count;
 
@@ -94,8 +98,9 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     public void OnSent(NodeId node, in QueuedRequest request, MonoMs now)
     {
         var lane = LaneOf(node);
-        lane.Window.OnSent(request.Cost);
-        _open.Add(request.Token, (lane, request.Cost, now));
+        var cost = request.Cost + (request.Request.IsRead ? ReadBytes / QueuedRequest.BytesPerCost : 0);
+        lane.Window.OnSent(cost);
+        _open.Add(request.Token, (lane, cost, now));
         _sent.Enqueue((request.Token, now));
         if (request.IsLarge)
         {

@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Routing;
 public readonly record struct QueuedRequest(
     ulong Token, KeyedCall Request, ulong Batch, VNodeId VNode, MonoMs Since)
 {
-    private const int BytesPerCost = 4 * 1024;
+    internal const int BytesPerCost = 4 * 1024;
 
     /// <summary>The database of its job, decoded once.</summary>
     public string Database { get; } = Request.Key.Database;

@@ -26,7 +26,7 @@ public sealed class BlockCache : IDisposable
     public BlockCache(long bytesMax)
     {
         _slotsMax = (int)Math.Max(1, bytesMax / SlotBytes);
-        _memory = new NativeBuffer(OffsetOf(_slotsMax));
+        _memory = new NativeBuffer(_slotsMax);
     }
 
     /// <summary>The size of the slots in use.</summary>
@@ -68,7 +68,13 @@ public sealed class BlockCache : IDisposable
         }
     }
 
-    public void Dispose() => _memory.Dispose();
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _memory.Dispose();
+        }
+    }
 
     /// <summary>Copies bytes of a slot, which then survives <paramref name="credit"/> passes of the clock.</summary>
     internal bool TryCopy(SlotKey key, int offset, Span<byte> into, byte credit)
@@ -81,7 +87,8 @@ public sealed class BlockCache : IDisposable
             }
 
             _slots[slot] = new Slot(key, _nowSeconds, credit);
-            _memory.ReadSpan(OffsetOf(slot) + (ulong)offset, into);
+            _memory[slot].Slice(offset, into.Length).CopyTo(into);
+            GC.KeepAlive(_memory);
             return true;
         }
     }
@@ -97,13 +104,11 @@ public sealed class BlockCache : IDisposable
             }
 
             var slot = TakeSlot();
-            _memory.WriteSpan(OffsetOf(slot), bytes);
+            bytes.CopyTo(_memory[slot]);
             _slots[slot] = new Slot(key, _nowSeconds, Credit: 1);
             _slotOf.Add(key, slot);
         }
     }
-
-    private static ulong OffsetOf(int slot) => (ulong)slot * SlotBytes;
 
     private int TakeSlot()
     {
@@ -138,13 +143,20 @@ public sealed class BlockCache : IDisposable
 
     private record struct Slot(SlotKey Key, int ReadAt, byte Credit);
 
-    private sealed class NativeBuffer : SafeBuffer
+    private sealed class NativeBuffer : SafeHandle
     {
-        public NativeBuffer(ulong bytes)
-            : base(ownsHandle: true)
+        public NativeBuffer(int slotCount)
+            : base(0, ownsHandle: true) => SetHandle(Marshal.AllocHGlobal((nint)slotCount * SlotBytes));
+
+        public override bool IsInvalid => handle == 0;
+
+        public unsafe Span<byte> this[int slot]
         {
-            SetHandle(Marshal.AllocHGlobal((nint)bytes));
-            Initialize(bytes);
+            get
+            {
+                ObjectDisposedException.ThrowIf(IsClosed, this);
+                return new Span<byte>((byte*)handle + ((long)slot * SlotBytes), SlotBytes);
+            }
         }
 
         protected override bool ReleaseHandle()

@@ -1,0 +1,51 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>Holds new work while memtables or log entries are near their limits. The rest of that memory is for
+/// deliveries and cancels.</summary>
+internal sealed class MemoryWaits(NodeContext node) : Duty
+{
+    /// <summary>A call that has waited this long is refused as overloaded, in ms. Its router then repeats it.</summary>
+    private const int WaitMsMax = 400;
+
+    /// <summary>A turn resumes at most this many calls, so that it stays short.</summary>
+    private const int CallsPerTurn = 256;
+
+    private readonly Queue<(WriteCall Call, MonoMs Until)> _held = new();
+    private bool _isResuming;
+
+    /// <summary>How many calls have waited for memory.</summary>
+    public long WaitCount { get; private set; }
+
+    /// <summary>Whether new work must be held. It also waits behind earlier work, which keeps the order.</summary>
+    public bool MustHold => !_isResuming && (IsShort || _held.Count > 0);
+
+    private bool IsShort => node.Replicas.Checkpoints.IsShort || node.Engine.Entries.IsFull;
+
+    public override bool HasWork(MonoMs now) => _held.Count > 0 && !IsShort;
+
+    public override MonoMs NextDeadline(MonoMs now) => _held.TryPeek(out var first) ? first.Until : MonoMs.Never;
+
+    public void Hold(in WriteCall call, MonoMs now)
+    {
+        WaitCount++;
+        node.Calls.Open();
+        _held.Enqueue((call, now + WaitMsMax));
+    }
+
+    public override void Advance(MonoMs now, NodeOutput output)
+    {
+        _isResuming = true;
+        for (var left = CallsPerTurn; left > 0 && HasWork(now); left--)
+        {
+            node.Calls.Resume(_held.Dequeue().Call, now, output);
+        }
+
+        _isResuming = false;
+        while (NextDeadline(now) <= now)
+        {
+            node.Calls.Answer(_held.Dequeue().Call.Token, new JobAnswer(ErrorCode.Overloaded), output);
+        }
+    }
+}
