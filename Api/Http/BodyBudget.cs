@@ -30,6 +30,12 @@ internal sealed class BodyBudget(long bytesMax)
     /// <summary>Sets the limit of a database. With null, only its share limits it.</summary>
     public void Limit(string database, long? databaseBytesMax)
     {
+        SetLimit(database, databaseBytesMax);
+        Reserve.SetLimit(database, databaseBytesMax);
+    }
+
+    private void SetLimit(string database, long? databaseBytesMax)
+    {
         lock (_lock)
         {
             if (databaseBytesMax is { } limit)

@@ -18,6 +18,9 @@ internal sealed class ResponseBudget(ApiMemoryOptions options, TimeProvider cloc
 {
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
 
+    /// <summary>Pages leave this fraction of the budget free, for workers and single reads.</summary>
+    private const int KeptPart = 6;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<ResponseOwner, long> _takenBy = [];
 
@@ -32,8 +35,11 @@ internal sealed class ResponseBudget(ApiMemoryOptions options, TimeProvider cloc
     {
         lock (_lock)
         {
+            var keptBytes = owner.Kind == ResponseKind.Page ? options.ResponseBytesMax / KeptPart : 0;
+            var neededBytes = bytes + Math.Max(keptBytes, _takenBy.GetValueOrDefault(owner));
+
             // A response that is larger than the whole budget is sent alone.
-            if (_taken > 0 && _takenBy.GetValueOrDefault(owner) + bytes > options.ResponseBytesMax - _taken)
+            if (_taken > 0 && neededBytes > options.ResponseBytesMax - _taken)
             {
                 return false;
             }

@@ -60,7 +60,7 @@ public sealed record NodeServiceOptions
         new Dictionary<MemoryPart, int?>
         {
             [MemoryPart.Memtables] = Checkpoints.MemoryMibIfSet(),
-            [MemoryPart.Events] = Node.SetEventMemoryMib,
+            [MemoryPart.Events] = Node.EventMemoryMibIfSet,
             [MemoryPart.Bodies] = bodiesMib,
         });
 

@@ -67,14 +67,14 @@ public sealed partial class NodeSettings
     /// <summary>The memory for the recent changes of jobs, from which event streams resume: 1 to 1,024 MiB. At the
     /// limit, the oldest changes are dropped. Unless it is set, a low memory limit lowers it.</summary>
     [Range(1, 1_024)]
-    public int EventMemoryMib { get => SetEventMemoryMib ?? 64; set => SetEventMemoryMib = value; }
+    public int EventMemoryMib { get => EventMemoryMibIfSet ?? 64; set => EventMemoryMibIfSet = value; }
 
     /// <summary>The memory of the node's process: 0 to 16,777,216 MiB. With 0, it is the limit of the container or the
     /// heap.</summary>
     [Range(0, 16_777_216)]
     public int MemoryLimitMib { get; set; }
 
-    internal int? SetEventMemoryMib { get; private set; }
+    internal int? EventMemoryMibIfSet { get; private set; }
 
     /// <summary>A file with newer time-zone data for schedules, in Noda Time's format NZD. If it is empty, the node
     /// uses

@@ -55,7 +55,7 @@ public sealed class MemoryBudget
 
         var yieldedMib = Math.Clamp(excessMib, 0, _mibOf[MemoryPart.Cache] - Shares[MemoryPart.Cache].MinMib);
         _mibOf[MemoryPart.Cache] -= yieldedMib;
-        ExcessMib = Math.Max(0, excessMib - yieldedMib);
+        ExcessMib = Math.Max(0, excessMib - yieldedMib) + Math.Max(0, MinimumMib - limit.Mib);
         HeapBytes = (limit.Mib - RuntimeMib - (limit.Mib * RuntimePercent / 100) - _mibOf[MemoryPart.Cache]) << 20;
     }
 
@@ -64,7 +64,7 @@ public sealed class MemoryBudget
     /// <summary>The lowest limit with which this node can run.</summary>
     public int MinimumMib { get; }
 
-    /// <summary>How much more memory the settings ask for than the limit has; usually 0.</summary>
+    /// <summary>How much more memory the settings and replicas need than the limit has; usually 0.</summary>
     public long ExcessMib { get; }
 
     /// <summary>The size of the garbage-collected heap that keeps the process within its limit.</summary>
@@ -73,7 +73,8 @@ public sealed class MemoryBudget
     public long BytesOf(MemoryPart part) => _mibOf[part] << 20;
 
     /// <summary>Returns the message for a limit that is too low; null if the limit is enough.</summary>
-    public string? Refuse() => Limit.Mib >= MinimumMib
+    /// <param name="hasData">A node that has received more replicas while it ran must be able to start again.</param>
+    public string? Refuse(bool hasData) => Limit.Mib >= (hasData ? SmallestMib : MinimumMib)
         ? null
         : $"The node needs at least {MinimumMib} MiB of memory, but its limit is {Limit.Mib} MiB ({Limit.Source}). "
             + "Nothing was changed. Raise the limit, best to 2048 MiB. See docs/capacity.md.";

@@ -53,12 +53,11 @@ public sealed class SiloSettings
     /// <summary>The node's memory. The first use lists the data directory.</summary>
     internal MemoryBudget Memory => field ??= NodeOptions.DivideMemory(ReplicaCount, Api.BodiesMibMaxIfSet());
 
+    internal int StoredReplicaCount => DiskNames.Directories(Path.Combine(Node.DataDirectory, "store")).Count;
+
     /// <summary>The setting counts only for an empty disk: in a large cluster, a node has a share of the vnodes.
     /// </summary>
-    private int ReplicaCount =>
-        DiskNames.Directories(Path.Combine(Node.DataDirectory, "store")).Count is > 0 and var count
-            ? count
-            : Node.VNodes + 1;
+    private int ReplicaCount => StoredReplicaCount is > 0 and var count ? count : Node.VNodes + 1;
 
     /// <summary>The URL of the REST interface; with the silo's address if it listens on all interfaces.</summary>
     internal string RestUrl

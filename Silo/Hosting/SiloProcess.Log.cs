@@ -56,7 +56,7 @@ internal sealed partial class SiloProcess
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Checkpoints:MemoryMib, Api:BodiesMibMax and Node:EventMemoryMib ask for {ExcessMib} MiB more than the memory "
-            + "limit of {LimitMib} MiB allows. The node may run out of memory. Remove them, or raise the limit.")]
+        "The node needs {ExcessMib} MiB more than its memory limit of {LimitMib} MiB, and may run out of memory. Raise "
+            + "the limit, or remove any of Checkpoints:MemoryMib, Api:BodiesMibMax and Node:EventMemoryMib.")]
     private partial void LogMemoryExceeded(long excessMib, long limitMib);
 }

@@ -93,7 +93,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         try
         {
             var refusal = WritableDirectories.FindProblem(settings.Node)
-                ?? settings.Memory.Refuse()
+                ?? settings.Memory.Refuse(hasData: settings.StoredReplicaCount > 0)
                 ?? (ProcessDescriptors.Limit is { } limit ? DescriptorNeed.Of(settings).Refuse(limit) : null);
             if (refusal is not null)
             {

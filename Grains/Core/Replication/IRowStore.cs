@@ -14,6 +14,9 @@ public interface IRowStore
     /// written to disk.</summary>
     public long FreshBytes { get; }
 
+    /// <summary>Whether rows arrive faster than the store can merge them, so that new work must wait.</summary>
+    public bool IsBehind => false;
+
     /// <summary>Null while all rows are in memory.</summary>
     public IRowCache? Cache => null;
 

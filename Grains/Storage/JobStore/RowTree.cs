@@ -52,6 +52,8 @@ public sealed class RowTree : IRowStore, IDisposable
 
     public long FreshBytes { get; private set; }
 
+    public bool IsBehind => _compactions.IsBehind;
+
     public IRowCache? Cache => SegmentCount > 0 ? _disk : null;
 
     /// <inheritdoc cref="MergeTurns.IsInterrupted"/>

@@ -33,11 +33,13 @@ https:
 settings: {}
 env: []
 
-# The volume of each node. Kubernetes does not let an upgrade change these.
+# The volume of each node. Kubernetes does not let an upgrade change these. A class with 3,000 IOPS serves about 500
+# cancels a second: see docs/capacity.md.
 storage:
   size: 20Gi
   className: ""
 
+# A node divides its memory limit among its parts. It needs at least 512Mi, and 2Gi suits about 20 million jobs.
 resources:
   requests: { cpu: 500m, memory: 2Gi }
   limits: { memory: 2Gi }

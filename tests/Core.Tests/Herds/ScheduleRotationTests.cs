@@ -53,6 +53,19 @@ public sealed class ScheduleRotationTests
     }
 
     [Fact]
+    public void Slow_commits_let_only_one_more_step_of_each_vnode_into_the_log()
+    {
+        var before = JobCounts.Sum();
+        Node.IsApplyHeld = true;
+        _world.Run(150);
+
+        Node.IsApplyHeld = false;
+        Node.Turn(_world.Now);
+
+        Assert.InRange(JobCounts.Sum() - before, _groups.Count, Node.Core.Trigger.HerdOpenMax + _groups.Count);
+    }
+
+    [Fact]
     public void Rounds_that_never_end_do_not_stop_the_other_vnodes()
     {
         Node.IsApplyHeld = true;

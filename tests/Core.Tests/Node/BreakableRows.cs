@@ -3,7 +3,7 @@ using TimeMachine.Simulation.Rows;
 
 namespace TimeMachine.Core.Tests.Node;
 
-/// <summary>Rows that can be told to be damaged.</summary>
+/// <summary>Rows that can be told to be damaged, cold or large.</summary>
 internal sealed class BreakableRows : IRowStore
 {
     private readonly MemoryRowStore _rows = new();
@@ -13,7 +13,14 @@ internal sealed class BreakableRows : IRowStore
     /// <summary>How many rows were read in scans.</summary>
     public int ScannedCount { get; private set; }
 
-    public long FreshBytes => _rows.FreshBytes;
+    public bool IsBehind { get; set; }
+
+    public IRowCache? Cache { get; set; }
+
+    /// <summary>Makes the rows seem to use more memory.</summary>
+    public long ExtraBytes { get; set; }
+
+    public long FreshBytes => _rows.FreshBytes + ExtraBytes;
 
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value)
     {

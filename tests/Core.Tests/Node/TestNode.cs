@@ -43,6 +43,9 @@ internal sealed class TestNode
     /// <summary>All committed claims so far. Nothing sends them, unless the test does.</summary>
     public List<ReadySend> Sends { get; } = [];
 
+    /// <summary>All fetches so far. None ends, unless the test ends it.</summary>
+    public List<RowFetch> Fetches { get; } = [];
+
     public bool Leads(GroupId group) => Core.Engine.Find(group) is { Role: RaftRole.Leader };
 
     /// <summary>While true, nothing that is written is synced.</summary>
@@ -95,6 +98,7 @@ internal sealed class TestNode
         Prepare(now);
         Answers.AddRange(_output.Answers);
         Sends.AddRange(_output.Sends);
+        Fetches.AddRange(_output.Fetches);
         Damaged.AddRange(_output.Damaged);
         _output.Clear();
         return sent;

@@ -155,7 +155,7 @@ public sealed class NodeMachineTests : IDisposable
 
         _cluster.Start(1, forms: true);
         Assert.Equal(JobState.Scheduled, _cluster.Get(0, "30").State);
-        _cluster.RunUntil(() => _cluster[1].Stores.Blocks.ReleasedCount > 0);
+        _cluster.RunUntil(() => _cluster[1].Machine.Stores.Blocks.ReleasedCount > 0);
 
         Assert.Equal(JobState.Scheduled, _cluster.Get(0, "30").State);
     }

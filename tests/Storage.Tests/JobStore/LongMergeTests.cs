@@ -53,17 +53,20 @@ public sealed class LongMergeTests : IDisposable
     }
 
     [Fact]
-    public void Checkpoints_compact_by_themselves_if_segments_pile_up()
+    public void Segments_that_pile_up_stop_new_work_first_and_then_make_a_checkpoint_compact()
     {
-        for (byte version = 5; version <= 40; version++)
+        for (byte version = 5; version <= 100; version++)
         {
             Write(version);
             _tree.Merge();
-            Assert.InRange(_tree.SegmentCount, 1, 16);
+            Assert.InRange(_tree.SegmentCount, 1, 64);
+            Assert.Equal(_tree.SegmentCount >= 32, _tree.IsBehind);
         }
 
+        Assert.True(_tree.IsBehind);
         Assert.Single(_later)();
-        ShouldRestartWith(version: 40);
+        Assert.False(_tree.IsBehind);
+        ShouldRestartWith(version: 100);
     }
 
     [Fact]

@@ -57,7 +57,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     /// <summary>The average size of the rows that have a meta.</summary>
     public long UsualRowBytes => (_liveBytes + _kept.Bytes) / Math.Max(1, LiveCount + _kept.Count);
 
-    /// <summary>The size of the largest row that this process has looked up.</summary>
+    /// <summary>About the size of the largest row among the last thousand lookups.</summary>
     public int LargestRowBytes { get; private set; }
 
     public int ClaimCount => _claims.Count;
@@ -325,7 +325,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     {
         var row = Decode(value);
         _found = value.Length <= FoundBytesMax ? (row, value) : default;
-        LargestRowBytes = Math.Max(LargestRowBytes, value.Length);
+        LargestRowBytes = Math.Max(LargestRowBytes - (LargestRowBytes >> 10), value.Length);
         return row;
     }
 

@@ -233,7 +233,6 @@ internal sealed class GroupRecovery(GroupId group)
             return false;
         }
 
-
         for (var index = Facts.BaseIndex + 1; index <= _last; index += 1)
         {
             if (!TryFind(index, out var stored) || !stored.IsGood)

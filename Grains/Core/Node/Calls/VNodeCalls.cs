@@ -60,6 +60,9 @@ internal sealed class VNodeCalls : IWriteOwner
                 when FirstStart.IsWaiting(_node.Options.System.ExpectedNodes, _node.Engine.Level):
                 OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
                 break;
+            case KeyedCall { IsNewWork: true } when _node.Replicas[group].Store.IsBehind:
+                OpenCalls.Refuse(token, ErrorCode.Overloaded, output);
+                break;
             case KeyedCall { IsNewWork: true } work when _memoryWaits.MustHold:
                 _memoryWaits.Hold(new WriteCall(this, token, group, work), now);
                 break;

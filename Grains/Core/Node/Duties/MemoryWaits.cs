@@ -12,6 +12,9 @@ internal sealed class MemoryWaits(NodeContext node) : Duty
     /// <summary>A turn resumes at most this many calls, so that it stays short.</summary>
     private const int CallsPerTurn = 256;
 
+    /// <summary>Resumed calls use memory only later, so a turn resumes at most this many bytes of meta.</summary>
+    private const int BytesPerTurn = 1 << 20;
+
     private readonly Queue<(WriteCall Call, MonoMs Until)> _held = new();
     private bool _isResuming;
 
@@ -37,9 +40,12 @@ internal sealed class MemoryWaits(NodeContext node) : Duty
     public override void Advance(MonoMs now, NodeOutput output)
     {
         _isResuming = true;
-        for (var left = CallsPerTurn; left > 0 && HasWork(now); left--)
+        var bytes = 0;
+        for (var count = 0; count < CallsPerTurn && bytes < BytesPerTurn && HasWork(now); count++)
         {
-            node.Calls.Resume(_held.Dequeue().Call, now, output);
+            var call = _held.Dequeue().Call;
+            bytes += call.Request.PayloadBytes;
+            node.Calls.Resume(call, now, output);
         }
 
         _isResuming = false;

@@ -24,9 +24,14 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     private const int MetaBytesMax = 1024 * 1024;
 
     private const int RetimeRowsMax = 32;
+
+    /// <summary>While a herd is held, the other schedules get a round this often. That is well within
+    /// <see cref="ScheduleRow.LeadMs"/>.</summary>
+    private const int PassingMs = 2 * StepMs;
     private JobKey _retimedUpTo;
     private MonoMs _nextRetime;
     private MonoMs _heldUntil;
+    private MonoMs _plannedAt;
     private UnixMs? _wakeSeen;
 
     /// <summary>The revision of the routes when the present pass began; null once the pass has found work.</summary>
@@ -42,6 +47,9 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
     /// <summary>Whether the last round was full, so that more schedules are probably awake.</summary>
     public bool HasHerd { get; private set; }
+
+    /// <summary>Whether the herd must wait for the node's open rounds. Other schedules pass it.</summary>
+    public bool IsHerdHeld { get; set; }
 
     /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
     public bool HasNews => OpenCount == 0 && vnode.NextWake is { } wake && !(_wakeSeen <= wake);
@@ -70,7 +78,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         _wakeSeen = vnode.NextWake;
         var untilMs = _wakeSeen is { } wake ? ((wake.Value + StepMs - 1) / StepMs * StepMs) - time.Value : SleepMsMax;
         var at = MonoMs.Min(now + Math.Clamp(untilMs, 0, SleepMsMax), NeedsRetime ? _nextRetime : MonoMs.Never);
-        return at > _heldUntil ? at : _heldUntil;
+        var earliest = IsHerdHeld ? _plannedAt + PassingMs : _heldUntil;
+        return at > earliest ? at : earliest;
     }
 
     /// <summary>Plans a round. The caller proposes each command, and reports its result.</summary>
@@ -78,7 +87,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     public List<(AdvanceSchedule Command, DatabaseUse Growth)> Plan(MonoMs now, UnixMs time, int rowsMax = RowsMax)
     {
         var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, rowsMax, passingMax: RowsMax) : [];
-        HasHerd = keys.Count >= rowsMax;
+        HasHerd = vnode.Probe.HasMissed ? HasHerd : keys.Count >= rowsMax;
         keys.ForEach(key => vnode.VNode.Probe.HasSchedule(key));
         if (NeedsRetime && now >= _nextRetime && FindOutdated() is { } outdated)
         {
@@ -102,6 +111,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
             bytes += row.Definition.Content.Meta.Length;
         }
 
+        _plannedAt = now;
         OpenCount = commands.Count;
         return commands;
     }

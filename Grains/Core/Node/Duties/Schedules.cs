@@ -12,11 +12,13 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     /// <summary>After this many schedules, the other vnodes wait for the next turn.</summary>
     private const int SchedulesPerTurn = 64;
 
-    /// <summary>The vnodes divide this many schedules among their rounds. They take turns in a herd, and other
-    /// schedules are late if a rotation takes longer than <see cref="ScheduleRow.LeadMs"/>.</summary>
+    /// <summary>The vnodes divide this many schedules among their rounds. They take turns in a herd.</summary>
     private const int RotationRows = 128;
 
     private const int RoundRowsMin = 8;
+
+    /// <summary>An open round slows a herd for this long. It must exceed the commit time of a saturated node.</summary>
+    private const int CountedMs = 200;
 
     private readonly SchedulePlanner _planner = new(node.Options.TimeZones);
     private readonly Dictionary<GroupId, ScheduleRounds> _led = [];
@@ -26,7 +28,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
     /// <summary>All commands of a round have the same token.</summary>
     private readonly Awaited<(ScheduleRounds Rounds, MonoMs ProposedAt)> _openRounds = new();
-    private readonly RecentCommands _uncommitted = new();
+    private readonly RecentCommands _uncommitted = new(CountedMs);
 
     private MonoMs _nextRoundAt = MonoMs.Never;
     private int _firstPlanned;
@@ -62,12 +64,12 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
                 return;
             }
 
-            if (rounds.HasHerd && _uncommitted.CountAt(now) >= node.Trigger.HerdOpenMax)
+            rounds.IsHerdHeld = rounds.HasHerd && _uncommitted.CountAt(now) >= node.Trigger.HerdOpenMax;
+            if (rounds.IsHerdHeld)
             {
                 // The end of any round brings the next turn, and the first vnode that had to wait begins it.
                 _firstPlanned = isHerdWaiting ? _firstPlanned : (first + i) % replicas.Count;
-                (isHerdWaiting, _nextRoundAt) = (true, MonoMs.Min(_nextRoundAt, now + RecentCommands.CountedMs));
-                continue;
+                isHerdWaiting = true;
             }
 
             var next = RunRound(replica, rounds, ref left, now, output);
@@ -163,7 +165,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
         var rowsMax = Math.Clamp(RotationRows / _led.Count, RoundRowsMin, ScheduleRounds.RowsMax);
         var probe = ((JobStateMachine)replica.Machine).Probe;
         rounds.Rows.Begin(probe);
-        var planned = rounds.Plan(now, time, rowsMax);
+        var planned = rounds.Plan(now, time, rounds.IsHerdHeld ? 1 : rowsMax);
         if (rounds.Rows.End(probe, replica.Group) is { } fetch)
         {
             output.Fetches.Add(fetch with { Resume = (at, _) => _nextRoundAt = at });

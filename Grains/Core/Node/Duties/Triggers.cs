@@ -9,15 +9,22 @@ namespace TimeMachine.Core.Node;
 /// <summary>Passes effects to the trigger engine, and carries out its proposals, scans and sends.</summary>
 internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
 {
+    /// <summary>The pages of more scans would evict each other from a small cache.</summary>
+    private const int FetchingMax = 16;
+
     private readonly TriggerOutput _triggered = new();
     private readonly Awaited<(GroupId Group, long Id)> _proposals = new();
     private readonly List<DueJob> _scanned = [];
     private readonly Queue<(ScanRequest Request, RowWait Rows)> _scans = new();
+    private readonly Queue<(ScanRequest Request, RowWait Rows)> _fetched = new();
+    private int _fetchingCount;
 
     /// <summary>Counts created, dead and unknown jobs.</summary>
     public JobTally Tally { get; } = new();
 
-    public override bool HasWork(MonoMs now) => _scans.Count > 0 || node.Trigger.NextDeadline <= now;
+    private bool MayScan => _fetched.Count > 0 || (_scans.Count > 0 && _fetchingCount < FetchingMax);
+
+    public override bool HasWork(MonoMs now) => MayScan || node.Trigger.NextDeadline <= now;
 
     public override MonoMs NextDeadline(MonoMs now) => node.Trigger.NextDeadline;
 
@@ -147,8 +154,9 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
     private void RunScans(MonoMs now, NodeOutput output)
     {
         var rowsLeft = node.Options.Trigger.TurnRowsMax;
-        while (rowsLeft > 0 && _scans.TryDequeue(out var scan))
+        while (rowsLeft > 0 && MayScan)
         {
+            var scan = _fetched.Count > 0 ? _fetched.Dequeue() : _scans.Dequeue();
             if (!node.Trigger.IsAwaited(scan.Request))
             {
                 continue;
@@ -181,12 +189,19 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
 
         if (rows.End(jobs.Probe, scan.Group) is { } fetch)
         {
-            output.Fetches.Add(fetch with { Resume = (_, _) => _scans.Enqueue((scan, rows)) });
+            _fetchingCount++;
+            output.Fetches.Add(fetch with { Resume = (_, _) => OnFetched(scan, rows) });
             return 0;
         }
 
         node.Trigger.OnScanned(answer, now);
         return answer.IsComplete ? answer.RowCount : scan.RowsMax;
+    }
+
+    private void OnFetched(ScanRequest scan, RowWait rows)
+    {
+        _fetchingCount--;
+        _fetched.Enqueue((scan, rows));
     }
 
     /// <summary>Forwards outcomes to the new leader, which may be this node again.</summary>

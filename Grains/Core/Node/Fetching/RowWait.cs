@@ -7,6 +7,11 @@ namespace TimeMachine.Core.Node;
 /// repeated after the fetch. Rows may be evicted before that, so the last round reads without the probe.</remarks>
 internal sealed class RowWait(FetchPriority priority)
 {
+    private const int UsualRoundsMax = 6;
+
+    /// <summary>A step of a search reads ranges that depend on each other, and large rows a few at a time.</summary>
+    private const int BulkRoundsMax = 40;
+
     private int _roundCount;
 
     public bool IsWaiting { get; private set; }
@@ -14,8 +19,7 @@ internal sealed class RowWait(FetchPriority priority)
     /// <summary>Whether the work has stopped for a fetch, and is not complete yet.</summary>
     public bool IsRepeat => _roundCount > 0;
 
-    /// <summary>A step of a search reads ranges that depend on each other, and large rows a few at a time.</summary>
-    private int RoundsMax => priority == FetchPriority.Bulk ? 40 : 6;
+    private int RoundsMax => priority == FetchPriority.Bulk ? BulkRoundsMax : UsualRoundsMax;
 
     public void Begin(RowProbe probe)
     {

@@ -175,7 +175,8 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
         var waitMs = _estimate.WaitMs(queued.Database, ofBatches: false);
         return (_standing.IsStanding(queued.Database, waitMs, queued.Since) && !lane.Window.HasRoom)
             || waitMs > options.SingleWaitMsMax
-            || WaitingCount >= options.WaitingMax;
+            || WaitingCount >= options.WaitingMax
+            || (Bytes >= options.WaitingBytesMax && _estimate.HasWaiting(queued.Database));
     }
 
     /// <summary>A quarter of the memory is kept for databases without waiting requests.</summary>

@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Routing;
 /// a leader's memory is short, and the others must not queue behind it. Not thread-safe.</summary>
 public sealed class SplitIntake(IntakeOptions options, LeaderCache leaders)
 {
-    private readonly Intake _others = new(options, leaders);
+    private readonly Intake _others = new(options with { WaitingBytesMax = options.WaitingBytesMax / 2 }, leaders);
     private readonly HashSet<ulong> _othersSent = [];
 
     /// <summary>The intake that batches use.</summary>

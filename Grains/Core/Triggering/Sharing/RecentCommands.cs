@@ -1,8 +1,8 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>Counts the commands that were proposed in the last 20 ms, and are not committed yet.</summary>
+/// <summary>Counts the commands that were proposed recently, and are not committed yet.</summary>
 /// <remarks>Older ones do not count, or a vnode without a majority would hold up the work of all others.</remarks>
-internal sealed class RecentCommands
+internal sealed class RecentCommands(int countedMs = RecentCommands.CountedMs)
 {
     public const int CountedMs = 20;
 
@@ -12,7 +12,7 @@ internal sealed class RecentCommands
 
     public int CountAt(MonoMs now)
     {
-        while (_proposed is [var oldest, ..] && now - oldest.At >= CountedMs)
+        while (_proposed is [var oldest, ..] && now - oldest.At >= countedMs)
         {
             _count -= oldest.Count;
             _proposed.RemoveAt(0);

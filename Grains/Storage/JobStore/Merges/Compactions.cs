@@ -9,16 +9,25 @@ namespace TimeMachine.Storage.JobStore;
 /// turn of <see cref="MergeTurns"/>.</summary>
 internal sealed class Compactions(DiskLevels levels, StoreResources shared)
 {
-    /// <summary>Above this count, a checkpoint runs even a long compaction, and fails if the disk is full.</summary>
-    private const int SegmentsMax = 16;
+    /// <summary>Above this many segments, a checkpoint fails if the disk is too full for a compaction.</summary>
+    private const int FullDiskSegmentsMax = 16;
+
+    private const int BehindSegments = 32;
+
+    /// <summary>At this count, checkpoints wait for the long compaction, or run it themselves.</summary>
+    private const int SegmentsMax = 64;
 
     private PurgeFilter _floors;
     private bool _isMostlyGarbage;
-    private bool _isQueued;
+    private bool _isDiskFull;
+    private volatile bool _isQueued;
     private Exception? _failure;
 
     /// <summary>Whether a checkpoint may add a segment during a compaction, or must wait for its end.</summary>
-    public bool MayInterrupt => levels.Segments.Length < 2 * SegmentsMax;
+    public bool MayInterrupt => levels.Segments.Length < SegmentsMax;
+
+    /// <summary>Whether segments pile up behind a long compaction. Any thread may ask.</summary>
+    public bool IsBehind => _isQueued && levels.Segments.Length >= BehindSegments;
 
     /// <summary>Throws the error of the last long compaction, once.</summary>
     public void ThrowIfFailed()
@@ -42,7 +51,8 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
         _isMostlyGarbage = isMostlyGarbage;
         var shortBytes = shared.Limits.ShortMergeBytesMax;
         var isShort = Count(shortBytes) == Count(long.MaxValue);
-        if (isShort || levels.Segments.Length > SegmentsMax || shared.RunLongMerge is not { } runLater)
+        var hasTooMany = levels.Segments.Length > (_isDiskFull ? FullDiskSegmentsMax : SegmentsMax);
+        if (isShort || hasTooMany || shared.RunLongMerge is not { } runLater)
         {
             Compact(long.MaxValue);
             _isMostlyGarbage = false;
@@ -60,7 +70,6 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
 
     private void CompactLong()
     {
-        _isQueued = false;
         if (levels.Turns.IsClosed)
         {
             return;
@@ -75,6 +84,8 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
         {
             _failure = error;
         }
+
+        _isQueued = false;
     }
 
     private int Count(long bytesMax) => levels.Plan.Count(_isMostlyGarbage, bytesMax);
@@ -94,10 +105,17 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
         try
         {
             levels.Compact(_floors, count);
+            _isDiskFull = false;
             return true;
         }
-        catch (StorageFullException) when (levels.Segments.Length <= SegmentsMax)
+        catch (StorageFullException)
         {
+            _isDiskFull = true;
+            if (levels.Segments.Length > FullDiskSegmentsMax)
+            {
+                throw;
+            }
+
             return false;
         }
     }
