@@ -34,7 +34,7 @@ public static class ErrorMessages
         [ErrorCodes.RouteInUse] = (409, "The route has unfinished jobs or schedules."),
         [ErrorCodes.VNodeFull] = (507, "A limit of the store is reached."),
         [ErrorCodes.NotLeader] = (503, "The job's vnode has no leader at the moment. Nothing was done."),
-        [ErrorCodes.Overloaded] = (429, "A queue is at its limit. Nothing was done."),
+        [ErrorCodes.Overloaded] = (429, "A queue or its memory is at its limit. Nothing was done."),
         [ErrorCodes.ProposalLost] = (503, "A change of leader interrupted the request. Nothing was done."),
         [ErrorCodes.OutcomeUnknown] = (
             503,

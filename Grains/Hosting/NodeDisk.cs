@@ -37,7 +37,11 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
         }
 
         _writer = new LogWriter(_log, observer);
-        Stores = new StoreResources(options.StoreLimits) { RunLongMerge = merge };
+        Stores = new StoreResources(options.StoreLimits)
+        {
+            RunLongMerge = merge,
+            OnBuildingIndex = options.OnBuildingIndex,
+        };
         Rows = new RowDisk(files, Path.Combine(options.DataDirectory, StoreDirectory), options.JobStore, Stores);
     }
 

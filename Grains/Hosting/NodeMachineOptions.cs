@@ -26,6 +26,9 @@ public sealed record NodeMachineOptions
 
     public StoreLimits StoreLimits { get; init; } = new();
 
+    /// <inheritdoc cref="StoreResources.OnBuildingIndex"/>
+    public Action<string>? OnBuildingIndex { get; init; }
+
     /// <summary>Whether a node with an empty disk forms a new cluster of one node. Otherwise it joins a cluster, which
     /// assigns replicas to it.</summary>
     public bool Forms { get; init; }

@@ -142,6 +142,7 @@ internal sealed partial class NodeOpener(
             DataDirectory = Path.GetFullPath(options.Node.DataDirectory),
             LogDirectory = Path.GetFullPath(options.Node.LogDirectory),
             Log = sizes,
+            OnBuildingIndex = LogBuildingIndex,
             Node = new NodeOptions
             {
                 VNodeCount = plan.VNodeCount,
@@ -180,4 +181,7 @@ internal sealed partial class NodeOpener(
 
     [LoggerMessage(LogLevel.Information, "Schedules use the time-zone data {Version}.")]
     private partial void LogTimeZones(string version);
+
+    [LoggerMessage(LogLevel.Information, "Building {Path}: it is damaged, or its rows are from an older version.")]
+    private partial void LogBuildingIndex(string path);
 }

@@ -56,8 +56,7 @@ public sealed class RowTree : IRowStore, IDisposable
 
     public IRowCache? Cache => SegmentCount > 0 ? _disk : null;
 
-    /// <inheritdoc cref="MergeTurns.IsInterrupted"/>
-    internal bool IsCheckpointWaiting => _levels.Turns.IsInterrupted;
+    internal MergeTurns Turns => _levels.Turns;
 
     /// <summary>Starts the trial thread of <see cref="RequireThread"/>. Tests replace it.</summary>
     internal Action<Thread> StartTrial { get; set; } = NewThreads.Start;

@@ -21,6 +21,9 @@ public sealed class StoreResources(StoreLimits limits) : IDisposable
     /// <summary>Runs a long compaction later, on another thread. If it is null, checkpoints run them.</summary>
     public Action<Action>? RunLongMerge { get; init; }
 
+    /// <summary>Called with the path of an index that is missing or damaged, before it is built.</summary>
+    public Action<string>? OnBuildingIndex { get; init; }
+
     /// <summary>How often lookups, scans and snapshots have read the disk. Merges are not counted.</summary>
     public long ReadCount => Interlocked.Read(ref _readCount);
 

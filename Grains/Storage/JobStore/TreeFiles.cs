@@ -114,8 +114,6 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         }
     }
 
-    public void DeleteIndex(long segment) => files.DeleteFile(PathOf(segment, SegmentIndex.Category));
-
     /// <summary>Returns the content of a segment's filter file; null if it is missing or damaged.</summary>
     public byte[]? ReadFilter(long segment) => CheckedFile.Read(files, FilterPath(segment));
 
@@ -199,7 +197,7 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     private static long? SegmentOf(string path) =>
         long.TryParse(Path.GetFileName(path).Split('.')[0], CultureInfo.InvariantCulture, out var id) ? id : null;
 
-    private string PathOf(long segment, string category) => Path.Combine(directory, $"{segment}{category}.z");
+    public string PathOf(long segment, string category) => Path.Combine(directory, $"{segment}{category}.z");
 
     private string FilterPath(long segment) => Path.Combine(directory, $"{segment}.keys");
 

@@ -94,6 +94,22 @@ public sealed class ScheduleHerdTests
         Assert.Equal(1, CountOf("others"));
     }
 
+    [Fact]
+    public void Only_schedules_with_large_metas_wait_for_memory()
+    {
+        Put("large", "herd", AtNine, 40, metaBytes: 64 * 1024);
+        Put("small", "others", AtNine, 1);
+        GoToNine(0);
+
+        _rounds.IsMemoryShort = true;
+        RunRounds(3);
+        Assert.Equal((0, 1), (CountOf("herd"), CountOf("others")));
+
+        _rounds.IsMemoryShort = false;
+        RunRounds(10);
+        Assert.Equal(40, CountOf("herd"));
+    }
+
     private int CountOf(string collection) => _created.Count(key => key.Collection == collection);
 
     private void Put(string database, string collection, string cron, int count, int metaBytes = 0)

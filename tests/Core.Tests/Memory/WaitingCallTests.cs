@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.Tests.Node;
@@ -38,7 +39,7 @@ public sealed class WaitingCallTests
 
         Assert.Equal(FetchPriority.Call, fetch.Priority);
         Assert.True(_world.Answer(cancel).IsOk);
-        Assert.True(_world.Answer(createAgain).IsOk);
+        Assert.Equal(JobState.Cancelled, _world.Answer(createAgain).State);
     }
 
     [Fact]

@@ -146,15 +146,16 @@ public sealed class CheckpointPolicyTests
     public void While_the_disk_takes_no_checkpoint_a_full_budget_refuses_new_work_and_holds_nothing_back()
     {
         var policy = SmallPolicy();
-        Grow(policy, Group, 1_000);
+        Grow(policy, Group, 600);
         Assert.False(policy.IsStuck);
         Assert.Equal([Group], Taken(policy));
         Assert.False(policy.IsStuck);
 
+        // The rows of the failed checkpoint are still in memory.
         policy.OnEnded(Group, default, default);
-        Grow(policy, Group, 999);
+        Grow(policy, Group, 399);
         Assert.False(policy.IsStuck);
-        Grow(policy, Group, 1_000);
+        Grow(policy, Group, 400);
         Assert.True(policy.IsStuck);
         Assert.False(policy.IsFull);
 

@@ -88,10 +88,11 @@ public sealed class RouterTests
 
     [Theory]
     [InlineData(ErrorCode.NotLeader)]
-    [InlineData(ErrorCode.Overloaded)]
+    [InlineData(ErrorCode.Overloaded, ErrorCode.Overloaded)]
     [InlineData(ErrorCode.ProposalLost)]
     [InlineData(ErrorCode.Unavailable)]
-    public void A_refusal_without_effect_is_tried_again_until_the_limit_and_then_answered_unavailable(ErrorCode code)
+    public void A_refusal_without_effect_is_tried_again_until_the_limit(
+        ErrorCode code, ErrorCode result = ErrorCode.Unavailable)
     {
         var desk = new RouterDesk { AnswerAll = _ => new CallReply(new JobAnswer(code)) };
         desk.Submit();
@@ -99,7 +100,7 @@ public sealed class RouterTests
         desk.RunFor(10_000);
 
         Assert.True(desk.Sends.Count > 10);
-        Assert.Equal(ErrorCode.Unavailable, desk.Results.Single().Answer.Code);
+        Assert.Equal(result, desk.Results.Single().Answer.Code);
     }
 
     [Theory]

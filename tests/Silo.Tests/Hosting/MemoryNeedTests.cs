@@ -6,7 +6,7 @@ public sealed class MemoryNeedTests
 {
     [Theory]
     [InlineData("DOTNET_GCHeapHardLimit", "0xC000000", "GCHeapHardLimit")]
-    [InlineData("TimeMachine__Node__MemoryLimitMib", "256", "MemoryLimitMib")]
+    [InlineData("TIMEMACHINE_NODE__MEMORYLIMITMIB", "256", "MemoryLimitMib")]
     public async Task A_node_with_too_little_memory_ends_before_it_writes_anything(
         string variable, string value, string source)
     {

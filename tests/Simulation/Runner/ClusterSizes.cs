@@ -37,7 +37,8 @@ internal sealed class ClusterSizes
         {
             var node = new SimNode(_run, _plan, observer) { Versions = versions, All = _nodes };
             var host = _run.AddNode(address, node);
-            node.Attach(host, new MemoryRowDisk(new StoredReplicas(host, _run.Swarm.FirstSnapshotKey), node.Meter, node.Reads));
+            var stored = new StoredReplicas(host, _run.Swarm.FirstSnapshotKey);
+            node.Attach(host, new MemoryRowDisk(stored, node.Meter, node.Reads));
             host.StartAfter(0);
             _nodes.Add(node);
         }

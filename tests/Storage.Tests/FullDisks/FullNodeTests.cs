@@ -72,7 +72,7 @@ public sealed class FullNodeTests : IDisposable
         disk.FullDirectory = Path.Combine(_directory, "store");
         Run(node, client, () => client.RefusedFull > 300);
         Assert.False(node.Core.Engine.Log.IsAtReserve);
-        Assert.InRange(FreshBytes(node), Budget / 2, 3 * Budget);
+        Assert.InRange(node.Core.Memory.MemtableBytes, Math.Max(FreshBytes(node), Budget / 2), 3 * Budget);
         var cancelled = client.Cancelled;
         Run(node, client, () => client.Cancelled > cancelled + 100);
 

@@ -29,6 +29,8 @@ public sealed class LongMergeTests : IDisposable
     [Fact]
     public async Task A_checkpoint_is_durable_before_the_compaction_that_it_interrupts_has_ended()
     {
+        using var waiting = new ManualResetEventSlim();
+        _tree.Turns.OnWait = waiting.Set;
         Task? checkpoint = null;
         var counts = new List<int>();
         Write(version: 5);
@@ -37,7 +39,7 @@ public sealed class LongMergeTests : IDisposable
             if (checkpoint is null)
             {
                 checkpoint = Task.Run(() => _tree.Merge());
-                SpinWait.SpinUntil(() => _tree.IsCheckpointWaiting);
+                waiting.Wait(TestContext.Current.CancellationToken);
             }
             else if (operation == SimFileOperation.Rename)
             {

@@ -23,6 +23,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>A command is small, but its job has a copy of the meta. This bounds what a round writes.</summary>
     private const int MetaBytesMax = 1024 * 1024;
 
+    private const int SmallMetaBytesMax = 4 * 1024;
     private const int RetimeRowsMax = 32;
 
     /// <summary>While a herd is held, the other schedules get a round this often. That is well within
@@ -50,6 +51,9 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
     /// <summary>Whether the herd must wait for the node's open rounds. Other schedules pass it.</summary>
     public bool IsHerdHeld { get; set; }
+
+    /// <summary>Whether schedules with large metas must wait, as new jobs do.</summary>
+    public bool IsMemoryShort { get; set; }
 
     /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
     public bool HasNews => OpenCount == 0 && vnode.NextWake is { } wake && !(_wakeSeen <= wake);
@@ -105,6 +109,12 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         {
             var row = vnode.Schedules.Find(keys[i]);
             Invariant.Require(row is not null);
+            if (IsMemoryShort && row.Definition.Content.Meta.Length > SmallMetaBytesMax)
+            {
+                _heldUntil = now + StepMs;
+                continue;
+            }
+
             var command = planner.Plan(keys[i], row, time, IsRoutePaused(row));
             command = command with { IsRouteDeleted = IsRouteDeleted(routes, row) };
             commands.Add((command, Growth.OfOccurrence(keys[i], row)));

@@ -17,6 +17,9 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
     private const int RoundRowsMin = 8;
 
+    /// <summary>This much meta counts as one more schedule of the turn.</summary>
+    private const int BytesPerSchedule = 16 * 1024;
+
     /// <summary>An open round slows a herd for this long. It must exceed the commit time of a saturated node.</summary>
     private const int CountedMs = 200;
 
@@ -160,10 +163,12 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
         return rounds.TrySleep() ? MonoMs.Never : rounds.NextRound(now, time);
     }
 
+    /// <returns>The round's share of <see cref="SchedulesPerTurn"/>.</returns>
     private int ProposeRound(GroupReplica replica, ScheduleRounds rounds, UnixMs time, MonoMs now, NodeOutput output)
     {
         var rowsMax = Math.Clamp(RotationRows / _led.Count, RoundRowsMin, ScheduleRounds.RowsMax);
         var probe = ((JobStateMachine)replica.Machine).Probe;
+        rounds.IsMemoryShort = node.Replicas.Checkpoints.IsShort || replica.Store.IsBehind;
         rounds.Rows.Begin(probe);
         var planned = rounds.Plan(now, time, rounds.IsHerdHeld ? 1 : rowsMax);
         if (rounds.Rows.End(probe, replica.Group) is { } fetch)
@@ -178,8 +183,10 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
         _uncommitted.Add(planned.Count, now);
         var waiter = new Waiter(this, _openRounds.Add((rounds, now)));
+        var bytes = 0L;
         foreach (var (command, growth) in planned)
         {
+            bytes += growth.Bytes;
             var reserved = default(Reservation);
             var verdict = command.Occurrence is null
                 ? ErrorCode.None
@@ -195,6 +202,6 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
             node.Proposer.Add(replica, step, waiter with { Reserved = reserved }, now, output);
         }
 
-        return planned.Count;
+        return planned.Count + (int)(bytes / BytesPerSchedule);
     }
 }

@@ -15,8 +15,11 @@ internal sealed class MergeTurns
 
     public bool IsClosed => _isClosed;
 
+    /// <summary>Called when work begins to wait for its turn. For tests.</summary>
+    public Action? OnWait { get; set; }
+
     /// <summary>Whether a checkpoint waits for a compaction to pause.</summary>
-    public bool IsInterrupted => _interruptCount > 0;
+    private bool IsInterrupted => _interruptCount > 0;
 
     /// <summary>Waits for a turn, and runs work in it.</summary>
     public void Run(Action work, bool interrupts)
@@ -26,6 +29,7 @@ internal sealed class MergeTurns
             _interruptCount += interrupts ? 1 : 0;
             while (_isTaken || (IsPaused && !interrupts))
             {
+                OnWait?.Invoke();
                 Monitor.Wait(_gate);
             }
 

@@ -4,7 +4,7 @@ namespace TimeMachine.Storage.JobStore;
 
 /// <summary>A sorted, immutable run of rows on disk, with its index and the Bloom filter of its keys. Any thread may
 /// read it. Its files are closed when its tree and all snapshots have released it.</summary>
-internal sealed class Segment(TreeFiles files, ResidentIndexes resident)
+internal sealed class Segment(ResidentIndexes resident)
 {
     public const string DataCategory = ".data";
     private int _userCount = 1;
@@ -27,20 +27,6 @@ internal sealed class Segment(TreeFiles files, ResidentIndexes resident)
 
     /// <summary>The memory that the segment needs apart from its filter.</summary>
     public long IndexBytes => Index.ResidentBytes + Data.Blocks.TableBytes + UnsavedIndexBytes;
-
-    public bool TryReadLeaf(int leaf, PooledBytes into, DiskAccess access)
-    {
-        try
-        {
-            return Index.TryReadLeaf(leaf, into, access);
-        }
-        catch (StoreDamagedException)
-        {
-            // The rows may be intact, and the only copy. The next start then builds the index again.
-            files.DeleteIndex(Rows.SegmentId);
-            throw;
-        }
-    }
 
     /// <summary>Keeps the files open for one more user. The segment must not be closed yet.</summary>
     public void Retain() => Interlocked.Increment(ref _userCount);

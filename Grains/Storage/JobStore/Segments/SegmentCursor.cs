@@ -122,7 +122,7 @@ internal sealed class SegmentCursor(Segment segment, DiskAccess access) : IDispo
             return false;
         }
 
-        HasMissed = !segment.TryReadLeaf(number, _leaf, access);
+        HasMissed = !segment.Index.TryReadLeaf(number, _leaf, access);
         if (HasMissed)
         {
             return false;

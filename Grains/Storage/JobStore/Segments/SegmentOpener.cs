@@ -20,7 +20,7 @@ internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, St
         try
         {
             List<byte> unsaved = [];
-            var segment = new Segment(files, shared.Indexes)
+            var segment = new Segment(shared.Indexes)
             {
                 Rows = rows,
                 Data = new CachedFile(data, shared, credit: 1),
@@ -100,6 +100,7 @@ internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, St
 
     private SegmentIndex BuildIndex(DiskRows rows, BlockFile data, List<byte> unsaved)
     {
+        shared.OnBuildingIndex?.Invoke(files.PathOf(rows.SegmentId, SegmentIndex.Category));
         try
         {
             files.ReplaceIndex(rows.SegmentId, file => WriteIndex(file, rows, data));

@@ -61,7 +61,8 @@ public sealed class DisasterSetup : ISimulationSetup
         {
             var node = new SimNode(run, new ClusterPlan(run), observer) { Versions = versions, All = nodes };
             var host = run.AddNode(address, node);
-            node.Attach(host, new MemoryRowDisk(new StoredReplicas(host, run.Swarm.FirstSnapshotKey), node.Meter, node.Reads));
+            var stored = new StoredReplicas(host, run.Swarm.FirstSnapshotKey);
+            node.Attach(host, new MemoryRowDisk(stored, node.Meter, node.Reads));
             nodes.Add(node);
         }
 
