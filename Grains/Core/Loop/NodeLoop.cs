@@ -151,6 +151,7 @@ public sealed partial class NodeLoop : IDisposable
         Answer();
         BeginFetches();
         _output.Clear();
+        Core.Trigger.Load.OnTurn(mono, Now, Core.CallCount);
         return new TurnTimes(planned - mono, applied - planned, stored - applied, Now - stored);
     }
 

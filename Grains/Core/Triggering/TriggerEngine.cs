@@ -94,6 +94,8 @@ public sealed class TriggerEngine
     /// <inheritdoc cref="HerdPace.OpenMax"/>
     internal long HerdOpenMax => _queues.Pace.OpenMax;
 
+    internal ThreadLoad Load => _queues.Pace.Load;
+
     /// <summary>Queues the due jobs, admits them and proposes their claims. Clears and fills the output.</summary>
     public void Advance(MonoMs now, TriggerOutput output)
     {

@@ -61,6 +61,18 @@ public sealed class JobHerdTests
         Assert.InRange(MostUncommitted(), 3 * Limit, 4 * Limit);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public void On_a_busy_thread_slow_commits_raise_the_limit_only_by_the_calls_of_clients(int callCount)
+    {
+        _rig.CommitMs = static () => 30;
+        _rig.Create("soon", 30_000, "other");
+        _rig.Engine.Load.OnTurn(new MonoMs(100), new MonoMs(200), callCount);
+
+        Assert.Equal(Limit + callCount, MostUncommitted(untilMs: 15_000));
+    }
+
     [Fact]
     public void Refused_claims_do_not_use_up_the_limit()
     {
@@ -84,10 +96,10 @@ public sealed class JobHerdTests
     }
 
     /// <summary>Runs until the whole herd has arrived.</summary>
-    private long MostUncommitted()
+    private long MostUncommitted(int untilMs = 5_000)
     {
         var most = 0L;
-        for (var at = DueMs + 100; at < 5_000; at++)
+        for (var at = DueMs + 100; at < untilMs; at++)
         {
             _rig.RunTo(at);
             most = Math.Max(most, _rig.Engine.Counters.ClaimsProposed - _rig.Claims.Count);

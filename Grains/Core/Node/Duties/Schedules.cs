@@ -20,9 +20,6 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     /// <summary>This much meta counts as one more schedule of the turn.</summary>
     private const int BytesPerSchedule = 16 * 1024;
 
-    /// <summary>An open round slows a herd for this long. It must exceed the commit time of a saturated node.</summary>
-    private const int CountedMs = 200;
-
     private readonly SchedulePlanner _planner = new(node.Options.TimeZones);
     private readonly Dictionary<GroupId, ScheduleRounds> _led = [];
 
@@ -31,7 +28,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
 
     /// <summary>All commands of a round have the same token.</summary>
     private readonly Awaited<(ScheduleRounds Rounds, MonoMs ProposedAt)> _openRounds = new();
-    private readonly RecentCommands _uncommitted = new(CountedMs);
+    private readonly RecentCommands _uncommitted = new();
 
     private MonoMs _nextRoundAt = MonoMs.Never;
     private int _firstPlanned;
@@ -67,7 +64,8 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
                 return;
             }
 
-            rounds.IsHerdHeld = rounds.HasHerd && _uncommitted.CountAt(now) >= node.Trigger.HerdOpenMax;
+            rounds.IsHerdHeld = rounds.HasHerd
+                && _uncommitted.CountAt(now, RecentCommands.CountedMsMax) >= node.Trigger.HerdOpenMax;
             if (rounds.IsHerdHeld)
             {
                 // The end of any round brings the next turn, and the first vnode that had to wait begins it.

@@ -25,17 +25,24 @@ internal sealed class HerdPace(TriggerContext context)
     /// <summary>The shortest commits of the current and the previous period; null for a period without one.</summary>
     private (long? Now, long? Before) _fastestMs;
     private MonoMs _periodEnd;
+    private long _pipeCount = context.Options.HerdCommandsMin;
+
+    public ThreadLoad Load { get; } = new();
 
     /// <summary>The most uncommitted commands of a herd. Slow disks or links raise it, because a busy route could
-    /// otherwise never catch up.</summary>
-    public long OpenMax { get; private set; } = context.Options.HerdCommandsMin;
+    /// otherwise never catch up. If the CPU is short, more commands would only slow the commits further, so the herd
+    /// just keeps up with the clients.</summary>
+    public long OpenMax =>
+        Load.IsBusy ? Math.Min(_pipeCount, context.Options.HerdCommandsMin + Load.CallCount) : _pipeCount;
+
+    private int CountedMs => Load.IsBusy ? RecentCommands.CountedMsMax : RecentCommands.CountedMs;
 
     /// <summary>Returns whether a route must wait for the commit of its earlier claims.</summary>
     /// <param name="queue">The route.</param>
     /// <param name="lateMs">The lateness of its next job.</param>
     /// <param name="comingCount">The node's jobs in memory that are not due yet.</param>
     public bool MustYield(RouteQueue queue, long lateMs, int comingCount) =>
-        lateMs >= BehindMs && queue.Uncommitted.CountAt(context.Now) >= OpenMax
+        lateMs >= BehindMs && queue.Uncommitted.CountAt(context.Now, CountedMs) >= OpenMax
         && (comingCount > queue.PendingCount - queue.Jobs.Count
             || context.Now < OthersActiveUntil(queue));
 
@@ -57,7 +64,7 @@ internal sealed class HerdPace(TriggerContext context)
 
         _fastestMs.Now = Math.Min(durationMs, _fastestMs.Now ?? durationMs);
         var fastestMs = Math.Min(_fastestMs.Now.Value, _fastestMs.Before ?? durationMs);
-        OpenMax = context.Options.HerdCommandsMin * Math.Max(fastestMs, QuickCommitMs) / QuickCommitMs;
+        _pipeCount = context.Options.HerdCommandsMin * Math.Max(fastestMs, QuickCommitMs) / QuickCommitMs;
     }
 
     private MonoMs OthersActiveUntil(RouteQueue queue) => _punctual.Queue == queue ? _otherUntil : _punctual.Until;

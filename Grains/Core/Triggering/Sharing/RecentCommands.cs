@@ -2,28 +2,34 @@ namespace TimeMachine.Core.Triggering;
 
 /// <summary>Counts the commands that were proposed recently, and are not committed yet.</summary>
 /// <remarks>Older ones do not count, or a vnode without a majority would hold up the work of all others.</remarks>
-internal sealed class RecentCommands(int countedMs = RecentCommands.CountedMs)
+internal sealed class RecentCommands
 {
     public const int CountedMs = 20;
 
-    /// <summary>Has one item for each millisecond with a proposal, oldest first.</summary>
-    private readonly List<(MonoMs At, int Count)> _proposed = [];
-    private int _count;
+    /// <summary>Exceeds the commit time of a node that is short of CPU.</summary>
+    public const int CountedMsMax = 200;
 
-    public int CountAt(MonoMs now)
+    /// <summary>Has one item for each millisecond with an open command, oldest first.</summary>
+    private readonly List<(MonoMs At, int Count)> _proposed = [];
+
+    public int CountAt(MonoMs now, int countedMs)
     {
-        while (_proposed is [var oldest, ..] && now - oldest.At >= countedMs)
+        var count = 0;
+        for (var i = _proposed.Count - 1; i >= 0 && now - _proposed[i].At < countedMs; i--)
         {
-            _count -= oldest.Count;
-            _proposed.RemoveAt(0);
+            count += _proposed[i].Count;
         }
 
-        return _count;
+        return count;
     }
 
     public void Add(int count, MonoMs now)
     {
-        _count = CountAt(now) + count;
+        while (_proposed is [var oldest, ..] && now - oldest.At >= CountedMsMax)
+        {
+            _proposed.RemoveAt(0);
+        }
+
         if (_proposed is [.., var newest] && newest.At == now)
         {
             _proposed[^1] = (now, newest.Count + count);
@@ -42,7 +48,12 @@ internal sealed class RecentCommands(int countedMs = RecentCommands.CountedMs)
             if (_proposed[i].At == proposedAt)
             {
                 Invariant.Require(_proposed[i].Count > 0);
-                (_proposed[i], _count) = ((proposedAt, _proposed[i].Count - 1), _count - 1);
+                _proposed[i] = (proposedAt, _proposed[i].Count - 1);
+                if (_proposed[i].Count == 0)
+                {
+                    _proposed.RemoveAt(i);
+                }
+
                 return;
             }
         }
