@@ -54,19 +54,20 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
     /// <summary>Continues one open list. Databases take turns, and so do the lists of each.</summary>
     public void Advance(MonoMs now, NodeOutput output)
     {
-        if (!HasWork || !(_fetched.TryDequeue(out var list) || _lists.TryDequeue(out list)))
+        // A list that only begins a fetch has not used the turn. HasWork limits the number of fetches.
+        while (HasWork && (_fetched.TryDequeue(out var list) || _lists.TryDequeue(out list)))
         {
-            return;
-        }
+            if (ReadOn(list, now, output) is { } answer)
+            {
+                node.Calls.Answer(list.Read.Token, answer, output);
+                return;
+            }
 
-        var answer = ReadOn(list, now, output);
-        if (answer is { } last)
-        {
-            node.Calls.Answer(list.Read.Token, last, output);
-        }
-        else if (!list.Rows.IsWaiting)
-        {
-            _lists.Enqueue(list.Read.Call.Owner, list);
+            if (!list.Rows.IsWaiting)
+            {
+                _lists.Enqueue(list.Read.Call.Owner, list);
+                return;
+            }
         }
     }
 
