@@ -209,6 +209,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         progress.Behind >= options.EntriesMax
         || progress.FreshBytes >= options.ReplicaFreshBytesMax
         || progress.Checkpoint < progress.Wanted
+        || progress is { UnwrittenBytes: > 0, Behind: > 0 }
         || (progress.DirtySince is { } since && now - since >= (IsLogShort ? options.RetryMs : options.AgeMsMax));
 
     private void SetFresh(Progress progress, long bytes)

@@ -7,6 +7,9 @@ namespace TimeMachine.Core.Triggering.Due;
 /// then skip them, and the due floor can advance. The jobs return in due order once the route can send.</summary>
 internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueues queues, WaitingJobs waiting)
 {
+    /// <summary>If a route has backlogs in more groups, their pages are smaller.</summary>
+    private const int FullPagesMax = 64;
+
     private readonly Dictionary<long, (RouteQueue Queue, GroupBacklog Backlog)> _backlogScans = [];
     private readonly List<int> _leaving = [];
 
@@ -88,10 +91,13 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
     }
 
     /// <summary>Requests the oldest jobs of each group's backlog. The route is activated when they arrive.</summary>
+    /// <remarks>For a long queue, only the backlogs that hold it up are read. The others would fill the memory.
+    /// </remarks>
     public void Read(RouteQueue queue)
     {
         queue.BlockedSince = null;
         queues.Block(queue, Options.BlockedRetryMs);
+        var isLong = queue.Jobs.Count > Options.RouteQueueKeep;
         foreach (var backlog in queue.Backlogs)
         {
             if (backlog.Cursor.ScanId != 0 && context.Now - backlog.Cursor.ScanSince >= Options.ScanLostMs)
@@ -102,7 +108,8 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
             }
 
             var isOpen = backlog.HasMore && backlog.Group.HeldUntil is null;
-            if (isOpen && backlog.Cursor.ScanId == 0)
+            var isAhead = isLong && backlog.Cursor.Position.Due >= waiting[queue.Jobs.Min.Id].Due;
+            if (isOpen && !isAhead && backlog.Cursor.ScanId == 0)
             {
                 ReadPage(queue, backlog);
             }
@@ -173,6 +180,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
     private void ReadPage(RouteQueue queue, GroupBacklog backlog)
     {
         var cursor = backlog.Cursor;
+        var rowsMax = Math.Clamp(Options.BacklogRows * FullPagesMax / queue.Backlogs.Count, 1, Options.BacklogRows);
         cursor.BeginScan(context.NextId(), default, context.Now);
         _backlogScans.Add(cursor.ScanId, (queue, backlog));
         outbox.Scan(backlog.Group, new ScanRequest(
@@ -182,7 +190,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
             queue.Key,
             cursor.Position,
             default,
-            Options.BacklogRows));
+            rowsMax));
     }
 
     /// <summary>A pause may last a long time, so a paused route keeps no jobs. A held or busy route will soon need its
