@@ -24,7 +24,7 @@ public sealed partial class NodeLoop
 
     private bool MayApply => !_toApply.IsEmpty && !Core.IsApplyHeld;
 
-    private void Apply(EngineOutput engine)
+    private void Apply(EngineOutput engine, MonoMs endAt)
     {
         foreach (var range in engine.Applies)
         {
@@ -32,7 +32,6 @@ public sealed partial class NodeLoop
         }
 
         var (entriesLeft, bytesLeft) = (AppliedEntriesMax, AppliedBytesMax);
-        var endAt = Now + AppliedMsMax;
         while (entriesLeft > 0 && bytesLeft > 0 && MayApply)
         {
             ApplySlice(_toApply.Take(), ref entriesLeft, ref bytesLeft);

@@ -129,7 +129,7 @@ public sealed partial class NodeLoop : IDisposable
 
         _observer.OnStep(LoopStep.Sent, _output);
         var planned = Now;
-        Apply(engine);
+        Apply(engine, planned + AppliedMsMax);
         _observer.OnStep(LoopStep.Applied, _output);
         LoseDamaged();
         Answer();
@@ -151,8 +151,9 @@ public sealed partial class NodeLoop : IDisposable
         Answer();
         BeginFetches();
         _output.Clear();
-        Core.Trigger.Load.OnTurn(mono, Now, Core.CallCount);
-        return new TurnTimes(planned - mono, applied - planned, stored - applied, Now - stored);
+        var ended = Now;
+        Core.Trigger.Load.OnTurn(mono, ended, Core.CallCount);
+        return new TurnTimes(planned - mono, applied - planned, stored - applied, ended - stored);
     }
 
     /// <summary>Closes the stores and snapshots. All background work must have ended.</summary>
