@@ -28,7 +28,6 @@ public sealed partial class NodeHost
     {
         var isOver = StartTimeLimit(limit, token);
         var retryAt = new MonoMs(long.MinValue);
-        _machine.Post(static loop => loop.Core.StopPolls(loop.Output));
         return AskLoopAsync(HandOver, until: left => left == 0 || isOver());
 
         int HandOver(NodeLoop loop)
@@ -42,6 +41,20 @@ public sealed partial class NodeHost
             return PlannedStop.CountLeft(loop);
         }
     }
+
+    /// <summary>Continues or ends a drain. The node's thread evaluates <paramref name="isLeaving"/>, so an older result
+    /// cannot undo a stop that has just begun.</summary>
+    internal void FollowDrain(Func<bool> isLeaving) => _machine.Post(loop =>
+    {
+        if (isLeaving())
+        {
+            PlannedStop.BeginHandovers(loop);
+        }
+        else
+        {
+            PlannedStop.Undo(loop);
+        }
+    });
 
     /// <summary>Stops claiming jobs, and waits for the outcomes of open claims. The time limit and the token end the
     /// wait without an error.</summary>

@@ -26,7 +26,7 @@ internal sealed class Readiness(TimeProvider time)
     public bool IsReady(out string reason)
     {
         reason = _isStopping ? "the node is stopping"
-            : IsDrained ? "the node is drained"
+            : IsDrained ? OwnReadiness.Drained
             : (_notReady, _attendance) switch
             {
                 (OwnReadiness.Unconfirmed, { Length: > 0 } attendance) => $"{OwnReadiness.Unconfirmed}: {attendance}",

@@ -33,6 +33,7 @@ internal sealed partial class SampleLoop(
         do
         {
             timer.Period = pace.PauseOf(Every);
+            host.FollowDrain(() => readiness.IsLeaving);
             var (reason, figures, keyCopy) = await host.SampleAsync(_troubles.Routes, metrics.Routes.Databases)
                 .WaitAsync(stopping);
             keys.Update(keyCopy);
@@ -43,10 +44,6 @@ internal sealed partial class SampleLoop(
             metrics.Show(figures with { IsReady = readiness.IsReady(out _) }, host.Routes);
             _troubles.Look(figures);
             Array.ForEach(figures.ScheduleEvents, LogSchedule);
-            if (readiness.IsDrained)
-            {
-                await host.HandOverAsync(TimeSpan.Zero, stopping).WaitAsync(stopping);
-            }
         }
         while (await timer.WaitForNextTickAsync(stopping));
     }

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Routing;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.RaftLog;
@@ -74,6 +75,18 @@ internal sealed partial class JobRouter : IDisposable
         lock (_gate)
         {
             _leaders.OnMap(map);
+        }
+    }
+
+    /// <summary>Notes the leaders that have sent jobs. A receipt has no time for a try to a former leader.</summary>
+    public void OnPulled(PulledJobs pulled)
+    {
+        lock (_gate)
+        {
+            foreach (var job in pulled.Jobs)
+            {
+                _leaders.OnLeader(job.Group, job.From);
+            }
         }
     }
 

@@ -5,11 +5,24 @@ using TimeMachine.Grains.Cluster;
 namespace TimeMachine.Grains.Routing;
 
 /// <summary>Passes polls to the node's host, which exists only while the node is open.</summary>
-internal sealed class LocalPolls(LocalNode local) : IPolls
+internal sealed class LocalPolls(LocalNode local, LocalRouter router) : IPolls
 {
     public bool IsPullRoute(RouteKey key) => local.Host is { } host && host.Routes.TryGet(key, out var route)
         && route.IsPull;
 
-    public Task<JobAnswer> PullAsync(PollRequest poll, CancellationToken cancellation) =>
-        local.Host?.PullAsync(poll, cancellation) ?? Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
+    public async Task<JobAnswer> PullAsync(PollRequest poll, CancellationToken cancellation)
+    {
+        if (local.Host is not { } host)
+        {
+            return new JobAnswer(ErrorCode.Unavailable);
+        }
+
+        var answer = await host.PullAsync(poll, cancellation).ConfigureAwait(false);
+        if (answer.Body is PulledJobs pulled)
+        {
+            router.Current?.OnPulled(pulled);
+        }
+
+        return answer;
+    }
 }

@@ -10,7 +10,7 @@ public sealed record NodeReport
     /// <summary>The random number that identifies the node's disk.</summary>
     public uint Tag { get; init; }
 
-    /// <summary>Whether leaders may be moved to the node: its clock and disks are good, and it is not stopping.
+    /// <summary>Whether leaders may be moved to the node: its clock, disks and links are good, and it is not stopping.
     /// </summary>
     public bool MayLead { get; init; }
 
@@ -45,6 +45,12 @@ public sealed record NodeReport
     /// <summary>The lateness of the oldest due job that waits only for this node, in ms.</summary>
     public long LatenessMs { get; init; }
 
+    /// <summary>The running nodes to which the node has no working link.</summary>
+    public IReadOnlyList<NodeId> CutFrom { get; init; } = [];
+
+    /// <summary>Whether the syncs of the node's log are so slow that they delay jobs.</summary>
+    public bool IsDiskSlow { get; init; }
+
     /// <summary>Returns the replica id that combines the tag of the node's disk with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
@@ -69,6 +75,12 @@ public sealed record NodeReport
         writer.Bool(LacksRoutes);
         writer.VarI64(UnappliedEntries);
         writer.VarI64(LatenessMs);
+        if (Level >= FeatureLevel.Contacts)
+        {
+            ReportLists.Write(writer, CutFrom, node => writer.VarInt(node.Value));
+            writer.Bool(IsDiskSlow);
+        }
+
         return writer.Written.ToArray();
     }
 
@@ -99,6 +111,15 @@ public sealed record NodeReport
                 LacksRoutes = reader.Bool(),
                 UnappliedEntries = reader.VarI64(),
                 LatenessMs = reader.VarI64(),
+            };
+        }
+
+        if (report.Level >= FeatureLevel.Contacts)
+        {
+            report = report with
+            {
+                CutFrom = ReportLists.Read(ref reader, static (ref ByteReader item) => new NodeId(item.VarInt())),
+                IsDiskSlow = reader.Bool(),
             };
         }
 

@@ -191,24 +191,6 @@ public sealed partial class MultiRaft
         }
     }
 
-    /// <summary>Whether fewer than a majority of the group's voters have disk space for new work.</summary>
-    public bool IsStorageFull(GroupId group)
-    {
-        var core = Require(group).Core;
-        var ready = 0;
-        var voters = 0;
-        foreach (var member in core.Configuration.Members)
-        {
-            if (member.Kind == MemberKind.Voter)
-            {
-                voters++;
-                ready += IsStorageFullOn(member.Node) ? 0 : 1;
-            }
-        }
-
-        return ready < (voters / 2) + 1;
-    }
-
     /// <summary>Whether a node has reported that its disk is down to its reserve and accepts no new work.</summary>
     public bool IsStorageFullOn(NodeId node) =>
         node == Self ? IsOwnStorageFull : _links.TryGetValue(node, out var link) && link.IsStorageFull;

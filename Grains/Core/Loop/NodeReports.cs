@@ -17,7 +17,7 @@ public static class NodeReports
         {
             Node = core.Self,
             Tag = loop.Identity.Tag,
-            MayLead = core.MayLead(now) && !isFull && !isStopping,
+            MayLead = !core.Fitness.IsYielding(now) && core.MayLead(now) && !isFull && !isStopping,
             IsLogLost = loop.IsLogLost,
             IsStorageFull = isFull,
             Level = engine.Level,
@@ -29,6 +29,8 @@ public static class NodeReports
             LacksRoutes = !core.Gate.IsConfirmed(now),
             UnappliedEntries = engine.Groups.Sum(static raft => raft.CommitIndex - raft.AppliedIndex),
             LatenessMs = core.Trigger.FindLate().DelayMs,
+            CutFrom = core.Fitness.CutFrom,
+            IsDiskSlow = core.Fitness.IsDiskSlow,
         };
     }
 

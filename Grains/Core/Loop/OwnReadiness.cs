@@ -9,6 +9,8 @@ public static class OwnReadiness
     /// <summary>The reason of a node that has no contact with a leader of the system group.</summary>
     public const string Unconfirmed = "the system group has not confirmed the routes for a while";
 
+    public const string Drained = "the node is drained";
+
     private const long OldestDueMsMax = 5_000;
 
     /// <summary>Returns why the node cannot send the jobs of the vnodes that it leads; empty if it can.</summary>
@@ -28,6 +30,11 @@ public static class OwnReadiness
         if (core.Engine.LevelMissing is var missing && missing > FeatureLevel.First)
         {
             return VersionTooOldException.TextOf(missing, core.Engine.LevelMax);
+        }
+
+        if (core.IsLeaving)
+        {
+            return Drained;
         }
 
         if (!core.Gate.IsConfirmed(loop.Now))

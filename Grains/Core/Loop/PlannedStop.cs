@@ -3,7 +3,7 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Loop;
 
-/// <summary>Hands over the groups of a node whose process is about to end.</summary>
+/// <summary>Hands over the groups of a node that is drained, or whose process is about to end.</summary>
 public static class PlannedStop
 {
     /// <summary>A node is preferred to another if it leads more than this many times as many groups.</summary>
@@ -12,10 +12,11 @@ public static class PlannedStop
     /// <summary>A preferred node may have this many entries fewer than the other. One round trip sends them.</summary>
     public const int WarmLagEntriesMax = 64;
 
-    /// <summary>Begins a handover for each group that the node leads. The caller repeats this until
-    /// <see cref="CountLeft"/> is 0, because a handover may fail.</summary>
+    /// <summary>Ends the node's polls, and begins a handover for each group that it leads. The caller repeats this
+    /// until <see cref="CountLeft"/> is 0, because a handover may fail.</summary>
     public static void BeginHandovers(NodeLoop loop)
     {
+        loop.Core.IsLeaving = true;
         var leaderCounts = CountLeaders(loop);
         foreach (var raft in loop.Core.Engine.Groups.Where(MayHandOver).ToList())
         {
@@ -27,9 +28,15 @@ public static class PlannedStop
         }
     }
 
-    /// <summary>Counts the groups that the node leads and another could lead, plus one if attempts are open.</summary>
-    public static int CountLeft(NodeLoop loop) =>
-        loop.Core.Engine.Groups.Count(MayHandOver) + (loop.Core.Trigger.HasOpenHere ? 1 : 0);
+    /// <summary>Counts the groups that the node leads and another could lead, plus one if it still has jobs.</summary>
+    public static int CountLeft(NodeLoop loop)
+    {
+        var hasJobs = loop.Core.Trigger.HasOpenHere || loop.Core.HasJobsInTransit;
+        return loop.Core.Engine.Groups.Count(MayHandOver) + (hasJobs ? 1 : 0);
+    }
+
+    /// <summary>Ends a drain that no stop has followed. The keeper brings the leaders back.</summary>
+    public static void Undo(NodeLoop loop) => loop.Core.IsLeaving = false;
 
     private static bool MayHandOver(RaftCore raft) => raft.Role == RaftRole.Leader && raft.Configuration.VoterCount > 1;
 

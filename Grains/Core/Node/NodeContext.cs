@@ -33,6 +33,7 @@ internal sealed class NodeContext
         Proposer = new Proposer(engine, Replicas, Trigger, Usage);
         Reader = new Reader(engine, Replicas);
         Messenger = new Messenger(engine, Replicas);
+        Room = new GroupRoom(engine, Clock, options.Engine.Raft.ElectionMaxMs);
     }
 
     public NodeOptions Options { get; }
@@ -64,6 +65,11 @@ internal sealed class NodeContext
     public Reader Reader { get; }
 
     public Messenger Messenger { get; }
+
+    public GroupRoom Room { get; }
+
+    /// <summary>Whether the node is drained or about to stop. It then refuses pulls, and takes no leaders.</summary>
+    public bool IsLeaving { get; set; }
 
     /// <summary>Draws the random number that a command carries.</summary>
     public ulong NextSalt() => _salts.Next();

@@ -21,6 +21,7 @@ public sealed partial class NodeCore
     private readonly Quotas _quotas;
     private readonly Handovers _handovers;
     private readonly Polls _polls;
+    private readonly Releases _releases;
     private readonly MemoryWaits _memoryWaits;
     private readonly VNodeCalls _vnodeCalls;
     private readonly SystemCalls _systemCalls;
@@ -35,12 +36,15 @@ public sealed partial class NodeCore
         _changeMemory = new ChangeMemory(options.ChangeBytesMax);
         _triggers = new Triggers(_node);
         _systemLeader = new SystemLeader(_node);
-        _handovers = new Handovers(_node);
+        Fitness = new Fitness(_node);
+        _handovers = new Handovers(_node, Fitness);
         var deletions = new RouteDeletions(_node, _systemLeader);
         var routeWaits = new RouteWaits(_node);
         var limitedWrites = new LimitedWrites(_node);
-        var (leases, post) = (new Leases(_node), new PullPost(_node));
-        _polls = new Polls(_node, post);
+        var leases = new Leases(_node, Fitness.Contacts);
+        var post = new PullPost(_node);
+        _releases = new Releases(_node);
+        _polls = new Polls(_node, post, _releases);
         _quotas = new Quotas(_node, limitedWrites);
         _memoryWaits = new MemoryWaits(_node);
         _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases, _memoryWaits);
@@ -53,6 +57,7 @@ public sealed partial class NodeCore
             leases,
             new JobOffers(_node, _triggers, leases, post),
             _polls,
+            _releases,
             new SystemFollower(_node, _systemLeader),
             _systemLeader,
             deletions,
@@ -60,6 +65,7 @@ public sealed partial class NodeCore
             _memoryWaits,
             new BulkOperations(_node),
             _quotas,
+            Fitness,
             _handovers);
     }
 
@@ -111,6 +117,19 @@ public sealed partial class NodeCore
         set => _handovers.Observer = value;
     }
 
+    /// <inheritdoc cref="NodeContext.IsLeaving"/>
+    public bool IsLeaving
+    {
+        get => _node.IsLeaving;
+        set => _node.IsLeaving = value;
+    }
+
+    /// <summary>Whether jobs are on their way to this node's polls, or back. Ending the process would lose them.
+    /// </summary>
+    public bool HasJobsInTransit => _polls.HasJobsInTransit || _releases.Count > 0;
+
+    internal Fitness Fitness { get; }
+
     /// <summary>Serves a call. The response carries <paramref name="token"/>. If it needs no log entry, it is added to
     /// <paramref name="output"/> at once.</summary>
     public void Call(ulong token, GroupId group, GroupCall call, MonoMs now, NodeOutput output)
@@ -136,9 +155,6 @@ public sealed partial class NodeCore
     /// <inheritdoc cref="Polls.End"/>
     public void EndPoll(ulong token, NodeOutput output) => _polls.End(token, output);
 
-    /// <inheritdoc cref="Polls.Stop"/>
-    public void StopPolls(NodeOutput output) => _polls.Stop(output);
-
     /// <inheritdoc cref="TriggerEngine.BeginSend"/>
     public SendAnswer BeginSend(GroupId group, CommandNumber claim, MonoMs now) =>
         _triggers.BeginSend(group, claim, now);
@@ -149,8 +165,8 @@ public sealed partial class NodeCore
     /// <inheritdoc cref="GroupClock.TryNow"/>
     public bool TryDueNow(GroupId group, MonoMs now, out UnixMs time) => _node.Clock.TryNow(group, now, out time);
 
-    /// <inheritdoc cref="Handovers.MayLead"/>
-    public bool MayLead(MonoMs now) => _handovers.MayLead(now);
+    /// <inheritdoc cref="Fitness.MayLead"/>
+    public bool MayLead(MonoMs now) => Fitness.MayLead(now);
 
     /// <inheritdoc cref="Handovers.IsHandingOver"/>
     public bool IsHandingOver(GroupId group) => _handovers.IsHandingOver(group);

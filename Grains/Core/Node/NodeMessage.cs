@@ -34,6 +34,9 @@ public enum NodeMessageKind : byte
 
     /// <summary>A node announces the due jobs of a route, or hands them over; see PullSupply.</summary>
     PullSupply = 10,
+
+    /// <summary>A node lists the nodes whose messages reach it; see ContactList.</summary>
+    Contacts = 11,
 }
 
 /// <summary>A message between nodes outside Raft. It may be lost or duplicated. For permits, <paramref name="Group"/>
@@ -47,14 +50,15 @@ public readonly record struct NodeMessage(
     public const byte Version = 1;
 
     /// <summary>Returns the lowest feature level at which a kind may be sent.</summary>
-    public static FeatureLevel LevelOf(NodeMessageKind kind)
+    public static FeatureLevel LevelOf(NodeMessageKind kind) => kind switch
     {
-        Invariant.Require(kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.PullSupply);
-        return kind >= NodeMessageKind.PullDemand ? FeatureLevel.Pull
-            : kind == NodeMessageKind.UsageCheck ? FeatureLevel.UsageChecks
-            : kind == NodeMessageKind.OpenAttempts ? FeatureLevel.OpenAttempts
-            : FeatureLevel.First;
-    }
+        >= NodeMessageKind.PermitRequest and <= NodeMessageKind.DatabaseUsage => FeatureLevel.First,
+        NodeMessageKind.OpenAttempts => FeatureLevel.OpenAttempts,
+        NodeMessageKind.UsageCheck => FeatureLevel.UsageChecks,
+        NodeMessageKind.PullDemand or NodeMessageKind.PullSupply => FeatureLevel.Pull,
+        NodeMessageKind.Contacts => FeatureLevel.Contacts,
+        _ => throw new InvariantViolationException($"a message of kind {kind} has no level"),
+    };
 
     /// <summary>Encodes the message. The writer serves as a buffer.</summary>
     /// <exception cref="InvariantViolationException">The cluster has not reached the level of its kind.</exception>
@@ -98,7 +102,7 @@ public readonly record struct NodeMessage(
         }
 
         message = new NodeMessage(kind, from, group, replica, bytes.Slice(start, length)) { Level = level };
-        var isKnown = kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.PullSupply;
+        var isKnown = kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.Contacts;
         return isKnown ? ErrorCode.None : ErrorCode.MalformedFormat;
     }
 }

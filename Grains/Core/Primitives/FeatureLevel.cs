@@ -94,8 +94,16 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>Idle groups share one pulse for each pair of nodes. Below this level each sends heartbeats.</summary>
     public static readonly FeatureLevel Pulses = new(3);
 
+    /// <summary>Nodes report their links to each other, and leaders move to nodes that all can reach. Below this level
+    /// a broken link can delay jobs for as long as it lasts.</summary>
+    public static readonly FeatureLevel Contacts = new(4);
+
+    /// <summary>A worker can confirm that a job has arrived before it begins. Below this level a job that is lost on
+    /// its way waits for its first lease.</summary>
+    public static readonly FeatureLevel Receipts = new(4);
+
     /// <summary>The highest level that this version reads.</summary>
-    public static readonly FeatureLevel Newest = new(3);
+    public static readonly FeatureLevel Newest = new(4);
 
     public int CompareTo(FeatureLevel other) => Value.CompareTo(other.Value);
 

@@ -15,4 +15,12 @@ internal static class Backoff
         var jitteredMs = draws.Between(1, Math.Max(1, capMs));
         return Math.Max(jitteredMs, retryAfterMs);
     }
+
+    /// <summary>Returns the time of a retry. A job that expires earlier waits only until no claim is possible, so that
+    /// it expires on time and does not hold back its schedule. <paramref name="expiresAt"/> is 0 for never.</summary>
+    public static UnixMs CutAtExpiry(UnixMs due, UnixMs now, UnixMs expiresAt, TriggerOptions options)
+    {
+        var end = now + Math.Max(0, expiresAt + options.ClaimLeadMs + 1 - now);
+        return expiresAt != default && end < due ? end : due;
+    }
 }

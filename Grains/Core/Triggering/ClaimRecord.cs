@@ -80,6 +80,12 @@ internal sealed class ClaimRecord
     /// <summary>The first lease, in ms; 0 for a webhook.</summary>
     public int LeaseMs => Route is { IsPull: true } ? Math.Min(Route.LeaseMs, Route.TimeoutMs) : 0;
 
+    /// <inheritdoc cref="ClaimJob.AwaitsReceipt"/>
+    public bool AwaitsReceipt { get; set; }
+
+    /// <summary>When the job expires; 0 for never.</summary>
+    public UnixMs ExpiresAt { get; init; }
+
     /// <summary>The number of the hold that this claim probes; 0 if it is not a probe.</summary>
     public int Probe { get; init; }
 

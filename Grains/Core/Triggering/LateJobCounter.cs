@@ -64,7 +64,8 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
             {
                 var due = backlog.Cursor.Position.Due;
                 var lateMs = due == default ? LateJobs.LateAfterMs : backlog.Group.Clock.Now - due;
-                late.Add(reason, Math.Max(1, backlog.FiledCount), lateMs);
+                var isFull = reason == LateReason.NoWorker && queue.FullVNodes.Contains(backlog.Group.Id);
+                late.Add(isFull ? LateReason.DatabaseShare : reason, Math.Max(1, backlog.FiledCount), lateMs);
             }
         }
     }

@@ -25,10 +25,10 @@ public sealed class LateJobs
 
     /// <summary>The lateness of the oldest job that another node could send sooner, in ms.</summary>
     public long OldestOfNodeMs => Math.Max(
-        Math.Max(OldestMsOf(LateReason.None), OldestMsOf(LateReason.Log)), OldestMsOf(LateReason.Clock));
+        Math.Max(OldestMsOf(LateReason.None), OldestMsOf(LateReason.Log)),
+        Math.Max(OldestMsOf(LateReason.Clock), OldestMsOf(LateReason.RoutesUnconfirmed)));
 
-    /// <summary>The lateness of the oldest job that waits for this node's thread or log, however small, in ms.
-    /// </summary>
+    /// <summary>The lateness of the oldest job that waits only for this node, however small, in ms.</summary>
     public long DelayMs { get; private set; }
 
     internal void AddHeld(in HeldRoute route)
@@ -42,7 +42,8 @@ public sealed class LateJobs
 
     internal void Add(LateReason reason, long count, long lateMs)
     {
-        if (count > 0 && reason is LateReason.None or LateReason.Log)
+        var isOfNode = reason is LateReason.None or LateReason.Log or LateReason.Clock or LateReason.RoutesUnconfirmed;
+        if (count > 0 && isOfNode)
         {
             DelayMs = Math.Max(DelayMs, lateMs);
         }

@@ -17,6 +17,10 @@ public sealed record LeadingState(
     /// <summary>Whether the previous leader handed the group over. It will then report its open claims.</summary>
     public bool IsHandedOver { get; init; }
 
+    /// <summary>The leader of the previous term has made this claim and all later ones; null if that is unknown.
+    /// </summary>
+    public CommandNumber? FirstHandedClaim { get; init; }
+
     /// <summary>Copies the values from the applied state.</summary>
     public static LeadingState Of(JobStateMachine reader) => new(
         reader.Applied, reader.DueFloor, [.. reader.OpenClaims], [.. reader.RoutesWithBacklog]);

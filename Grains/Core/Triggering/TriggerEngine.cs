@@ -259,6 +259,8 @@ public sealed class TriggerEngine
         OnLeadingEnded(groupId, now);
         var group = _groups.Add(groupId, term, voterNodes, state.DueFloor);
         group.IsHandedOver = state.IsHandedOver;
+        group.FirstHandedClaim = state.FirstHandedClaim;
+        group.LedSince = now;
         _claims.Inherited.Inherit(group, state.OpenClaims);
         _due.OnLeading(group, state, now);
     }

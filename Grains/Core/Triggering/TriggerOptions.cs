@@ -42,7 +42,7 @@ public sealed record TriggerOptions
     /// <summary>The bytes of jobs on their way to this node's polls, at which it grants no further slots.</summary>
     public long PullBytesMax { get; init; } = 64L << 20;
 
-    /// <summary>The maximum number of jobs that workers hold. One database gets at most half of it.</summary>
+    /// <summary>The maximum number of jobs that workers hold. One route gets at most half of it.</summary>
     public int LeasesMax { get; init; } = 16_384;
 
     /// <summary>The same limit for each vnode that the node leads. It leaves half of

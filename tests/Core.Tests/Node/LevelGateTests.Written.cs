@@ -32,7 +32,7 @@ public sealed partial class LevelGateTests
         WriteJob: Salt TriggerTime Content RouteRevision Fingerprint
         RescheduleJob: Salt TriggerTime RouteRevision
         ClaimJob: Attempt Route RouteRevision RouteCreated Mode TimeoutMs AttemptsMax RetryForMs Due SendBy Supersedes
-          OnDead=1 LeaseMs=3
+          OnDead=1 LeaseMs=3 AwaitsReceipt=4
         ExtendClaim: Claim LeaseMs
         SettleLease: Route Salt
         OnDeadTerms: Route VNodeCount
@@ -100,7 +100,7 @@ public sealed partial class LevelGateTests
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests RetentionShiftMs
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
-          Place IsStopped Route RowState RowCopy OnDead LeaseMs
+          Place IsStopped Route RowState RowCopy OnDead LeaseMs AwaitsReceipt
         JobState: Scheduled Claimed Retrying Delivered Dead Unknown Cancelled Expired
         DeliveryMode: RouteDefault AtLeastOnce AtMostOnce
         OutcomeKind: Complete Retry Dead Unknown Release Abandon Postpone
@@ -139,7 +139,7 @@ public sealed partial class LevelGateTests
         ApiKey: Id Name Revision Sha256 Scopes CreatedAt ExpiresAt
         NodeRecord: Node Name Incarnation IsRetired AdmittedAt
         NodeMessageKind: PermitRequest PermitResponse ForwardOutcomes FenceRequest FenceResponse DatabaseUsage
-          OpenAttempts=1 UsageCheck=2 PullDemand=3 PullSupply=3
+          OpenAttempts=1 UsageCheck=2 PullDemand=3 PullSupply=3 Contacts=4
         NodeMessage: Kind From Group Replica Body Level
         PermitRequest: Node Incarnation Session Sequence AdoptedTerm AdoptedNumber LevelMax RouteRevision
           Demands
@@ -149,9 +149,10 @@ public sealed partial class LevelGateTests
         RouteFence: Route Revision IsForced UnfinishedCount VNodes Floor Code
         DatabaseUse: Jobs Bytes
         UsageCheck: Database Round IsAnswer Applied Pending
-        PullDemand: Route Session Grant SlotCount
+        PullDemand: Route Session Grant SlotCount SendsReceipts
+        ContactList: Session TakesLeaders Heard
         PullSupply: Route Waiting Session Grant LeftCount Handed
-        PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content
+        PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content From
         PeerBatchHeader: From To Lane Session SentBytes SeenSession SeenBytes DueNow WallNow IsStorageFull
           Level
         Lane: Control Data
@@ -185,6 +186,6 @@ public sealed partial class LevelGateTests
         typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms), typeof(UsageCheck),
         typeof(LeaseId), typeof(LeaseView), typeof(LeaseStatus), typeof(WorkResult), typeof(PullDemand),
         typeof(PullSupply), typeof(PulledJob), typeof(TimetableSwitch), typeof(CronDialect), typeof(CalendarInterval),
-        typeof(CalendarUnit),
+        typeof(CalendarUnit), typeof(ContactList),
     ];
 }

@@ -68,6 +68,8 @@ public sealed partial class LevelGateTests
         ["AttemptError.Worker"] = new RecordOutcome { Error = AttemptError.Worker }.LevelNeeded,
         ["NodeMessageKind.PullDemand"] = NodeMessage.LevelOf(NodeMessageKind.PullDemand),
         ["NodeMessageKind.PullSupply"] = NodeMessage.LevelOf(NodeMessageKind.PullSupply),
+        ["NodeMessageKind.Contacts"] = NodeMessage.LevelOf(NodeMessageKind.Contacts),
+        ["ClaimJob.AwaitsReceipt"] = new ClaimJob { LeaseMs = 1, AwaitsReceipt = true }.LevelNeeded,
         ["Route.LeaseMs"] = new PutRoute { Route = NodeWorld.ARoute() with { LeaseMs = 1 } }.LevelNeeded,
         ["RouteFields.LeaseMs"] =
             new PatchRoute { Route = NodeWorld.ARoute(), Fields = Catalog.RouteFields.LeaseMs }.LevelNeeded,

@@ -77,6 +77,13 @@ public sealed record SwarmConfig
     /// <summary>Whether the run loses a majority, the SQL database, or both.</summary>
     public bool HasDisaster => LosesMajority || LosesSql;
 
+    /// <summary>Whether the run has the product's timing and one fault at a time, and checks when jobs arrive.
+    /// </summary>
+    public bool JudgesLateness { get; init; }
+
+    /// <summary>The most open claims of a vnode. Half of them may be leases.</summary>
+    public int VNodeClaimsMax { get; init; } = new Core.Jobs.JobOptions().ClaimsMax;
+
     /// <summary>One letter for the zone of each node; empty if they have none.</summary>
     public string Zones { get; init; } = "";
 

@@ -26,5 +26,6 @@ public static class MutantTable
         .. NotificationMutants.All,
         .. SearchMutants.All,
         .. WorkerMutants.All,
+        .. LatenessMutants.All,
     ];
 }

@@ -33,7 +33,7 @@ internal static class WorkerMutants
             "if (view.IsLease)", "if (view.IsLease && now == MonoMs.Never)"),
         new("leases-never-lapse", "Workers/Leases.cs", "SetTimer(lease, lease.Deadline);\n", "\n") { Rule = Stuck },
         new("lapse-is-no-failure", "Workers/Leases.cs",
-            "lease.IsAtWorker ? OutcomeKind.Retry : OutcomeKind.Postpone", "OutcomeKind.Postpone")
+            "Outcome = OutcomeKind.Retry,", "Outcome = OutcomeKind.Postpone,")
         {
             Rule = "lease-attempts",
         },
@@ -51,5 +51,11 @@ internal static class WorkerMutants
             "claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held", "LeaseStatus.Held") { Rule = "lease-cancel" },
         new("lease-renewed-after-the-timeout", "LeaseCalls.cs",
             "if (time >= lease.TimeoutAt)", "if (time >= lease.TimeoutAt + 60_000)") { Rule = "lease-timeout" },
+        new("receipt-not-stored", "ExtendClaim.cs", ", AwaitsReceipt = false }", " }")
+        {
+            Also = ("LeaseCalls.cs", "if (leases.ClaimOf(lease!).AwaitsReceipt)", "if (lease!.IsOver)"),
+        },
+        new("receipt-expected-from-a-plain-worker", "JobOffers.cs",
+            "= demand.SendsReceipts;", "= node.Engine.Level >= FeatureLevel.Receipts;") { Rule = Broken },
     ];
 }

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Raft;
+using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Runner;
 
@@ -87,8 +88,15 @@ public sealed class GroupHealth : IEventTarget
         var isInRow = _unanswered.TryGetValue(group, out var before) && askedUs - before.LastUs <= PauseUsMax;
         var sinceUs = isInRow ? before.SinceUs : askedUs;
         _unanswered[group] = (sinceUs, nowUs);
-        if (_majorities.GetValueOrDefault(group) is { } majority && KnowsRoutes(majority)
-            && UnexcusedUs(group, Math.Max(sinceUs, majority.SinceUs)) > AnswerUsMax)
+        if (_majorities.GetValueOrDefault(group) is not { } majority || !KnowsRoutes(majority))
+        {
+            _run.World.Count(Excuses.NoMajority);
+            return;
+        }
+
+        var healthySinceUs = Math.Max(sinceUs, majority.SinceUs);
+        _run.World.Count(nowUs - healthySinceUs > AnswerUsMax ? Excuses.SlowSnapshot : Excuses.WriteJudged);
+        if (UnexcusedUs(group, healthySinceUs) > AnswerUsMax)
         {
             _run.World.Violate("write-unanswered", $"group {group} answered no write for "
                 + $"{(nowUs - sinceUs) / 1_000} ms, the last got {code}; nodes {string.Join(' ', majority.Nodes)} are "

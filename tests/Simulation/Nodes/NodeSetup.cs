@@ -36,8 +36,12 @@ public sealed class NodeSetup(
         + (hasSmallLogs ? " --small-logs" : "") + (isRoutine ? " --routines" : "") + (hasWorkers ? " --workers" : "");
 
     /// <inheritdoc/>
-    public ISimulationSetup ForSeed(ulong seed) =>
-        seed % DisasterSetup.Every == 0 && ReplayOptions.Length == 0 ? new DisasterSetup() : this;
+    public ISimulationSetup ForSeed(ulong seed) => ReplayOptions switch
+    {
+        "" when seed % DisasterSetup.Every == 0 => new DisasterSetup(),
+        "" when seed % Lateness.LatenessSetup.Every == 0 => new Lateness.LatenessSetup(),
+        _ => this,
+    };
 
     /// <inheritdoc/>
     public SwarmConfig Adjust(SwarmConfig drawn) => hasSmallLogs ? Swarming.WithSmallLogs(drawn)
@@ -134,11 +138,15 @@ public sealed class NodeSetup(
             return;
         }
 
+        checker.Count = counter => run.World.Count(counter);
         var producer = new SimProducer(run, plan, checker);
         producer.Host = run.AddOutsider(Producer, producer);
         for (var number = 1; number <= WorkerCount; number++)
         {
-            var worker = new SimWorker(run, plan, checker, WorkPlan.Routes[(number + 1) % 2].Key);
+            var worker = new SimWorker(run, plan, checker, WorkPlan.Routes[(number + 1) % 2].Key)
+            {
+                SendsReceipts = number > WorkerCount / 2,
+            };
             worker.Host = run.AddOutsider(Producer + number, worker);
         }
     }

@@ -70,6 +70,7 @@ public sealed class RunJudge : IChecker
         _driver.CheckPlan();
         foreach (var node in _nodes)
         {
+            world.Count(node.MayBeForgotten ? Excuses.ForgottenDisk : Excuses.CatchUpJudged, node.Core is null ? 0 : 1);
             node.CheckSlots();
             node.CheckLevel();
             node.CheckIndexes();

@@ -130,7 +130,7 @@ public sealed partial class SimNode
         }
         else if (_polls.Remove(answer.Token, out var poll))
         {
-            _observer.Jobs.Leases.HandedOut(poll.Request, (answer.Answer.Body as PulledJobs)?.Jobs ?? []);
+            _observer.Jobs.Leases.HandedOut(poll.Request, answer.Answer.Body as PulledJobs ?? new([]));
             _run.Network.Send(Host, poll.Client, CallLane, [], new PollAnswer(poll, answer.Answer));
         }
     }

@@ -8,8 +8,6 @@ namespace TimeMachine.Simulation.Nodes;
 /// <content>What the keeper and a planned stop ask of the node.</content>
 public sealed partial class SimNode
 {
-    private NodeLoop? _stoppingLoop;
-
     /// <summary>The loop of the present process, even while it is frozen; null while the node is down.</summary>
     internal NodeLoop? Loop => _loop;
 
@@ -22,8 +20,8 @@ public sealed partial class SimNode
     /// <summary>Whether the node is kept down: each new process ends before it opens its disk.</summary>
     internal bool IsKeptDown { get; set; }
 
-    /// <summary>Whether the present process is in a planned stop.</summary>
-    internal bool IsStopping => _loop is not null && _stoppingLoop == _loop;
+    /// <summary>Whether the present process is drained, or in a planned stop.</summary>
+    internal bool IsStopping => _loop is { Core.IsLeaving: true };
 
     /// <summary>Whether a fault has ever wiped or changed the node's disks. A report of a missing log may
     /// reach the keeper when the log is back.</summary>
@@ -34,11 +32,7 @@ public sealed partial class SimNode
     internal bool MayBeForgotten => Host.LogDisk.WasReplaced && !_plan.Nodes.Contains(Id);
 
     /// <summary>Begins or continues a planned stop, without a turn.</summary>
-    internal void BeginHandovers()
-    {
-        _stoppingLoop = _loop;
-        PlannedStop.BeginHandovers(_loop!);
-    }
+    internal void BeginHandovers() => PlannedStop.BeginHandovers(_loop!);
 
     /// <summary>Proposes the keeper's admissions and retirements. Their responses are not awaited.</summary>
     internal void Propose(List<SystemCommand> commands)

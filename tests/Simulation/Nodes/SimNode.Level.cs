@@ -138,7 +138,8 @@ public sealed partial class SimNode
         {
             0 => NodeMessageKind.DatabaseUsage,
             1 => NodeMessageKind.OpenAttempts,
-            _ => NodeMessageKind.UsageCheck,
+            2 => NodeMessageKind.UsageCheck,
+            _ => NodeMessageKind.PullSupply,
         };
         if (decoded.Kind > lastKind)
         {
@@ -172,7 +173,8 @@ public sealed partial class SimNode
             or ScheduleCommand or AdvanceSchedule or PutOperation or AdvanceOperation,
         1 => command is PutOperation { SeenStart: not null } or { Kind: > JobCommandKind.AdvanceOperation }
             || HasFieldOfLevel3(command),
-        _ => command.Kind > JobCommandKind.BackfillRun || HasFieldOfLevel3(command),
+        2 => command.Kind > JobCommandKind.BackfillRun || HasFieldOfLevel3(command),
+        _ => command is ClaimJob { AwaitsReceipt: true },
     };
 
     private static bool HasFieldOfLevel3(JobCommand command) => command is AdvanceSchedule { CutsDelay: true }

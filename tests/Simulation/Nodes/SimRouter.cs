@@ -31,6 +31,9 @@ public sealed class SimRouter
     public void Submit(SimHost host, GroupId group, GroupCall call, ulong token) =>
         _router.Submit(group, call, host.Clock.Mono, token);
 
+    /// <inheritdoc cref="LeaderCache.OnLeader"/>
+    public void OnLeader(GroupId group, NodeId node) => _leaders.OnLeader(group, node);
+
     /// <summary>Handles a node's response.</summary>
     public void OnMessage(SimHost host, in SimMessage message)
     {

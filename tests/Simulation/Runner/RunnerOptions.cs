@@ -18,6 +18,7 @@ public sealed record RunnerOptions
           --mixed                      begin every run with nodes of two versions; else one run in four does
           --routines                   let an operator perform a routine in every run; else one run in six has one
           --disasters                  lose a majority or the SQL database in every run; else one run in 13 does
+          --lateness                   judge lateness under a lasting fault in every run; else one run in 11 does
           --workers                    give every run pull routes and workers; else one run in four has them
           --small-logs                 use small logs, and enough jobs to fill them
           --files                      keep job stores in the product's own files, on disks in memory: slow
@@ -65,6 +66,9 @@ public sealed record RunnerOptions
     /// <summary>Whether every run loses a majority or the SQL database.</summary>
     public bool HasDisasters { get; init; }
 
+    /// <summary>Whether every run checks when its jobs arrive.</summary>
+    public bool JudgesLateness { get; init; }
+
     /// <summary>Whether every run has pull routes and workers.</summary>
     public bool HasWorkers { get; init; }
 
@@ -85,7 +89,7 @@ public sealed record RunnerOptions
             var name = args[i];
             var value = i + 1 < args.Count ? args[i + 1] : "";
             if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs" or "--routines"
-                or "--workers" or "--disasters" or "--sizes")
+                or "--workers" or "--disasters" or "--sizes" or "--lateness")
             {
                 options = name switch
                 {
@@ -96,6 +100,7 @@ public sealed record RunnerOptions
                     "--small-logs" => options with { HasSmallLogs = true },
                     "--workers" => options with { HasWorkers = true },
                     "--disasters" => options with { HasDisasters = true },
+                    "--lateness" => options with { JudgesLateness = true },
                     "--routines" => options with { IsRoutine = true },
                     _ => options with { RunsMutants = true },
                 };

@@ -15,9 +15,13 @@ public static class Setups
     public static ISimulationSetup For(RunnerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return options.IsKernelOnly ? new ToySetup()
-            : options.HasDisasters ? new Nodes.DisasterSetup()
-            : new Nodes.NodeSetup(
-                options.HasFiles, options.IsMixed, options.HasSmallLogs, options.IsRoutine, options.HasWorkers);
+        return options switch
+        {
+            { IsKernelOnly: true } => new ToySetup(),
+            { HasDisasters: true } => new Nodes.DisasterSetup(),
+            { JudgesLateness: true } => new Lateness.LatenessSetup(),
+            _ => new Nodes.NodeSetup(
+                options.HasFiles, options.IsMixed, options.HasSmallLogs, options.IsRoutine, options.HasWorkers),
+        };
     }
 }

@@ -89,7 +89,8 @@ public static class Simulator
         }
 
         var seedCount = (int)Math.Min(options.SeedCount ?? MutantRunner.SeedsDefault, int.MaxValue);
-        var runner = new MutantRunner(CoreSources.Load(), typeof(Setups), print);
+        var setups = options.JudgesLateness ? typeof(Lateness.LatenessSetup) : typeof(Setups);
+        var runner = new MutantRunner(CoreSources.Load(), setups, print);
         var results = runner.RunAll(chosen, options.FirstSeed, seedCount, options.ThreadCount);
         foreach (var line in MutantReport.Lines(results, seedCount, runner.SeedsNotCounted))
         {

@@ -4,6 +4,7 @@ using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Node;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Checkers.Jobs;
+using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Workers;
 
@@ -17,6 +18,9 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     private readonly Dictionary<JobKey, JobRecord> _jobs = [];
     private readonly Dictionary<(JobKey Key, CommandNumber Claim), LeaseRecord> _leases = [];
     private long _badClockUs = long.MinValue;
+
+    /// <summary>Counts how often a rule has judged or excused.</summary>
+    public Action<Counter> Count { get; set; } = static _ => { };
 
     private long NowUs => violations.NowUs;
 
@@ -51,8 +55,10 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     }
 
     /// <summary>A node answers a poll.</summary>
-    public void HandedOut(PollRequest poll, IReadOnlyList<PulledJob> jobs)
+    public void HandedOut(PollRequest poll, PulledJobs response)
     {
+        var jobs = response.Jobs;
+        Require(poll.SendsReceipts || !response.AwaitsReceipts, "lease-receipt", "a plain poll is asked for receipts");
         Require(jobs.Count <= poll.JobsMax, "lease-slots", $"a poll for {poll.JobsMax} jobs gets {jobs.Count}");
         foreach (var pulled in jobs)
         {
@@ -62,14 +68,13 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
                 continue;
             }
 
-            var job = _jobs[pulled.Key];
             Require(lease.HandedUs is null, "lease-twice", $"{lease} reaches a second worker");
-            var isRepeat = lease.Mode == DeliveryMode.AtMostOnce && job.Handed.Exists(old => !old.MayBeReleased);
-            Require(!isRepeat, "lease-twice", $"{lease} repeats an at-most-once job");
-            job.Handed.Add(lease);
             lease.HandedUs = NowUs;
-            CheckTime(job, lease);
-            Promise(lease, NowUs + (1_000L * pulled.LeaseMs));
+            if (!response.AwaitsReceipts)
+            {
+                Begin(_jobs[pulled.Key], lease);
+                Promise(lease, NowUs + (1_000L * pulled.LeaseMs));
+            }
         }
     }
 
@@ -90,6 +95,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         }
         else if (answer.Body is LeaseView { Status: not LeaseStatus.TimedOut } view)
         {
+            Begin(job, lease);
             Promise(lease, sentUs + (1_000L * view.LeaseMs));
             var isStopped = job.StoppedUs < sentUs;
             reach.Hit(Reach.WorkerToldOfCancel, isStopped ? 1 : 0);
@@ -97,12 +103,16 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             var overUs = sentUs - lease.HandedUs - (1_000L * WorkPlan.TimeoutMs);
             var isOver = overUs > (10 * options.ClockErrorUs) + ClockSpreadUs(NowUs - lease.HandedUs!.Value);
             Require(!isOver || _badClockUs >= sentUs, "lease-timeout", $"{lease} is renewed {overUs / 1_000} ms late");
+            Count(isOver ? Excuses.WrongClock : Excuses.TimeoutJudged);
         }
         else if (answer.IsOk && call is EndLease { Result: WorkResult.Done })
         {
             Require(job.State == JobState.Delivered, "lease-report", $"{lease} is done, the job is {job.State}");
         }
     }
+
+    /// <summary>Returns whether a job has a claim, or has had one that was not released.</summary>
+    public bool WasClaimed(JobKey key) => _jobs[key].State != JobState.Scheduled;
 
     /// <summary>A create or a cancel has succeeded.</summary>
     public void Acknowledged(JobKey key, in JobAnswer answer)
@@ -141,7 +151,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         (job.State, job.Open) = (state, isOpen ? null : job.Open);
         job.DueMs = isOpen ? Math.Max(job.DueMs, outcome.Due.Value) : job.DueMs;
         var isLapse = outcome.Error is AttemptError.LeaseExpired or AttemptError.LeaderLost;
-        if (isOpen && (isLapse || outcome is not SettleLease))
+        var isTakenBack = outcome.Outcome == OutcomeKind.Release && lease?.MayBeReleased != true;
+        if (isOpen && (isLapse || isTakenBack || outcome is not SettleLease))
         {
             EndUnreported(lease, $"{outcome.Outcome} with {outcome.Error}");
         }
@@ -149,6 +160,18 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         job.FailedCount += isOpen && outcome.Error is AttemptError.LeaseExpired or AttemptError.Worker ? 1 : 0;
         var isLate = job.FailedCount >= WorkPlan.AttemptsMax && state == JobState.Retrying;
         Require(!isLate, "lease-attempts", $"{outcome.Key} is tried again after {job.FailedCount} failures");
+    }
+
+    /// <summary>Called when a worker may run a job: with the poll's response, or with that to its receipt.</summary>
+    private void Begin(JobRecord job, LeaseRecord lease)
+    {
+        if (!job.Handed.Contains(lease))
+        {
+            var isRepeat = lease.Mode == DeliveryMode.AtMostOnce && job.Handed.Exists(old => !old.MayBeReleased);
+            Require(!isRepeat, "lease-twice", $"{lease} repeats an at-most-once job");
+            job.Handed.Add(lease);
+            CheckTime(job, lease);
+        }
     }
 
     private void EndUnreported(LeaseRecord? lease, string how)
@@ -176,6 +199,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         {
             // A create that needed a second try may be stored after its job's time.
             var leastUs = Math.Min(lateUs + (options.CommonClock?.RangeUs(NowUs).LeastUs ?? 0), NowUs - job.StoredUs);
+            Count(Excuses.LeaseLateJudged);
             Require(leastUs <= PunctualUs, "lease-late", $"{lease} reaches an idle worker after {leastUs / 1_000} ms");
         }
     }

@@ -27,6 +27,9 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
     /// <summary>The worker's machine.</summary>
     public SimHost Host { get; set; } = null!;
 
+    /// <summary>Whether the worker offers to extend each lease before it begins the job.</summary>
+    public bool SendsReceipts { get; init; }
+
     private long NowUs => run.World.NowUs;
 
     /// <inheritdoc/>
@@ -68,7 +71,8 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
     {
         _node = _isPolling || Misbehaves(oneIn: 20) ? 1 + _draws.Index(run.Swarm.NodeCount) : _node;
         (_isPolling, _pollUs) = (true, NowUs + (WaitMs * 1_000) + AgainUs);
-        var call = new PollCall(Host.Address, ++_poll, new PollRequest(route, SlotCount - _running.Count, WaitMs));
+        var request = new PollRequest(route, SlotCount - _running.Count, WaitMs) { SendsReceipts = SendsReceipts };
+        var call = new PollCall(Host.Address, ++_poll, request);
         run.Network.Send(Host, _node, SimNode.CallLane, [], call);
     }
 
@@ -81,7 +85,7 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
         }
 
         (_isPolling, _pollUs) = (false, NowUs);
-        foreach (var job in pulled.Jobs.Where(static job => WorkOf(job) != Work.Deadly))
+        foreach (var job in pulled.Jobs.Where(job => pulled.AwaitsReceipts || WorkOf(job) != Work.Deadly))
         {
             var endUs = NowUs + (1_000 * WorkOf(job) switch
             {
@@ -89,7 +93,8 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
                 Work.Endless => 3 * WorkPlan.TimeoutMs,
                 _ => _draws.Between(0, 50),
             });
-            _running.Add(new RunningJob(job, endUs) { NextUs = Math.Min(endUs, NowUs + AgainUs) });
+            var nextUs = pulled.AwaitsReceipts ? NowUs : Math.Min(endUs, NowUs + AgainUs);
+            _running.Add(new RunningJob(job, endUs) { NextUs = nextUs, NeedsReceipt = pulled.AwaitsReceipts });
         }
 
         if (Misbehaves(oneIn: 60))
@@ -121,7 +126,7 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
         }
 
         running.NextUs = long.MaxValue;
-        if (NowUs < running.EndUs)
+        if (running.NeedsReceipt || NowUs < running.EndUs)
         {
             var leaseMs = _draws.Chance(1, 3) ? (int)_draws.Between(1_000, 9_000) : 0;
             Submit(running, new ExtendLease { Key = job.Key, Lease = job.Lease, LeaseMs = leaseMs });
@@ -153,6 +158,11 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
         }
 
         var isFinal = answer.IsOk || answer.Code == ErrorCode.TooLate;
+        if (running.NeedsReceipt && isFinal)
+        {
+            OnReceipt(running, answer);
+        }
+
         if (call is EndLease && isFinal && !Misbehaves(oneIn: 10))
         {
             _running.Remove(running);
@@ -163,7 +173,21 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
         }
 
         var renewUs = answer.Body is LeaseView { LeaseMs: > 0 } view ? view.LeaseMs * 300L : AgainUs;
-        running.NextUs = call is EndLease ? NowUs + AgainUs : Math.Min(running.EndUs, NowUs + renewUs);
+        var isRepeat = call is EndLease || running.NeedsReceipt;
+        running.NextUs = isRepeat ? NowUs + AgainUs : Math.Min(running.EndUs, NowUs + renewUs);
+    }
+
+    private void OnReceipt(RunningJob running, in JobAnswer answer)
+    {
+        running.NeedsReceipt = false;
+        if (!answer.IsOk || WorkOf(running.Job) == Work.Deadly)
+        {
+            _running.Remove(running);
+        }
+        else if (answer.Body is not LeaseView { Status: LeaseStatus.Held })
+        {
+            running.Result = WorkResult.Release;
+        }
     }
 
     private sealed class RunningJob(PulledJob job, long endUs)
@@ -174,6 +198,8 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
 
         /// <summary>When to extend or end the lease; the maximum while a call is open.</summary>
         public long NextUs { get; set; }
+
+        public bool NeedsReceipt { get; set; }
 
         public WorkResult? Result { get; set; }
     }

@@ -35,13 +35,14 @@ public sealed record StopCheck
         var isUnavoidable = endangered.Count > 0 && endangered.TrueForAll(IsAtItsBest);
         var missed = plan.Nodes.Where(other => other.Node != node
             && (leaving.Contains(other.Node) || (other.IsIn && reports.Of(other.Node) is null)));
+        var full = plan.Nodes.Where(other => IsFuller(other.Node));
         return new StopCheck
         {
             Endangered = endangered,
             IsOutageUnavoidable = isUnavoidable,
             LeaderCount = reports.Leaders.Count(leader => leader.Node == node),
             Reason = endangered.Count == 0 ? "every vnode and the system group keep their majority"
-                : $"{NameOf(endangered)} would have no majority: {CauseOf(isUnavoidable, [.. missed])}",
+                : $"{NameOf(endangered)} would have no majority: {CauseOf(isUnavoidable, [.. missed], [.. full])}",
         };
 
         bool IsEndangered(GroupId group)
@@ -63,7 +64,11 @@ public sealed record StopCheck
             && copies.HasAllVoters(leader);
 
         bool Stays(ReplicaStatus member) =>
-            member.Node != node && !leaving.Contains(member.Node) && copies.IsCopy(member);
+            member.Node != node && !IsFuller(member.Node) && !leaving.Contains(member.Node) && copies.IsCopy(member);
+
+        // Stopping a full node takes no room from its groups, and may be the way to enlarge its disk.
+        bool IsFuller(NodeId other) =>
+            reports.Of(other) is { IsStorageFull: true } && reports.Of(node) is { IsStorageFull: false };
     }
 
     /// <summary>Names some groups, which must be in ascending order.</summary>
@@ -72,8 +77,20 @@ public sealed record StopCheck
         : groups.Count == 1 ? "the system group"
         : $"{groups.Count - 1} vnodes and the system group";
 
-    private static string CauseOf(bool isUnavoidable, List<KeeperNode> missed) =>
-        isUnavoidable ? $"the cluster keeps fewer than {Copies.TolerantVotersMin} replicas"
-        : missed.Count == 0 ? "other replicas are missing or still catch up"
-        : $"down, drained or stopping: {string.Join(", ", missed.Select(static node => node.Name))}";
+    private static string CauseOf(bool isUnavoidable, List<KeeperNode> missed, List<KeeperNode> full)
+    {
+        if (isUnavoidable)
+        {
+            return $"the cluster keeps fewer than {Copies.TolerantVotersMin} replicas";
+        }
+
+        if (missed.Count > 0)
+        {
+            return $"down, drained or stopping: {NamesOf(missed)}";
+        }
+
+        return full.Count > 0 ? $"storage full: {NamesOf(full)}" : "other replicas are missing or still catch up";
+    }
+
+    private static string NamesOf(List<KeeperNode> nodes) => string.Join(", ", nodes.Select(static node => node.Name));
 }

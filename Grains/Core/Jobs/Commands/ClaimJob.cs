@@ -46,8 +46,16 @@ public sealed record ClaimJob : VersionCommand
     /// <summary>The length of the first lease, in ms, if a worker gets the job; 0 for a webhook.</summary>
     public int LeaseMs { get; init; }
 
-    public override FeatureLevel LevelNeeded =>
-        LeaseMs > 0 ? FeatureLevel.Pull : OnDead is null ? FeatureLevel.First : FeatureLevel.OnDead;
+    /// <summary>Whether the worker begins the job only after an <see cref="ExtendClaim"/> is committed.</summary>
+    public bool AwaitsReceipt { get; init; }
+
+    public override FeatureLevel LevelNeeded => this switch
+    {
+        { AwaitsReceipt: true } => FeatureLevel.Receipts,
+        { LeaseMs: > 0 } => FeatureLevel.Pull,
+        { OnDead: not null } => FeatureLevel.OnDead,
+        _ => FeatureLevel.First,
+    };
 
     internal static ClaimJob Read(in CommandHead head, ref ByteReader reader) => new()
     {
@@ -58,9 +66,10 @@ public sealed record ClaimJob : VersionCommand
         Route = reader.Route(),
         RouteRevision = reader.Number(),
         RouteCreated = reader.Number(),
-        Mode = ClaimMode.Read(ref reader, out var onDead, out var leaseMs),
+        Mode = ClaimMode.Read(ref reader, out var onDead, out var leaseMs, out var awaitsReceipt),
         OnDead = onDead,
         LeaseMs = leaseMs,
+        AwaitsReceipt = awaitsReceipt,
         TimeoutMs = reader.VarInt(),
         AttemptsMax = reader.VarInt(),
         RetryForMs = reader.VarI64(),
@@ -77,7 +86,7 @@ public sealed record ClaimJob : VersionCommand
         writer.Bytes(Route.Bytes);
         writer.VarI64(RouteRevision.Value);
         writer.VarI64(RouteCreated.Value);
-        ClaimMode.Write(writer, Mode, OnDead, LeaseMs);
+        ClaimMode.Write(writer, Mode, OnDead, LeaseMs, AwaitsReceipt);
         writer.VarInt(TimeoutMs);
         writer.VarInt(AttemptsMax);
         writer.VarI64(RetryForMs);
@@ -112,6 +121,7 @@ public sealed record ClaimJob : VersionCommand
             Place = JobPlace.Of(row),
             OnDead = OnDead,
             LeaseMs = LeaseMs,
+            AwaitsReceipt = AwaitsReceipt,
             Route = row.Route,
             RowState = row.State,
             RowCopy = LeaseMs > 0 ? vnode.Jobs.CopyOf(row) : null,

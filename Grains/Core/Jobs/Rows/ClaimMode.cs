@@ -8,10 +8,15 @@ internal static class ClaimMode
 {
     private const int OnDeadFlag = 0x80;
     private const int LeaseFlag = 0x40;
+    private const int ReceiptFlag = 0x20;
 
-    public static void Write(ByteWriter writer, DeliveryMode mode, OnDeadTerms? onDead, int leaseMs)
+    public static void Write(
+        ByteWriter writer, DeliveryMode mode, OnDeadTerms? onDead, int leaseMs, bool awaitsReceipt)
     {
-        writer.U8((byte)((byte)mode | (onDead is null ? 0 : OnDeadFlag) | (leaseMs == 0 ? 0 : LeaseFlag)));
+        var flags = onDead is null ? 0 : OnDeadFlag;
+        flags |= leaseMs == 0 ? 0 : LeaseFlag;
+        flags |= awaitsReceipt ? ReceiptFlag : 0;
+        writer.U8((byte)((byte)mode | flags));
         if (onDead is not null)
         {
             writer.Bytes(onDead.Route.Bytes);
@@ -24,13 +29,16 @@ internal static class ClaimMode
         }
     }
 
-    public static DeliveryMode Read(ref ByteReader reader, out OnDeadTerms? onDead, out int leaseMs)
+    public static DeliveryMode Read(
+        ref ByteReader reader, out OnDeadTerms? onDead, out int leaseMs, out bool awaitsReceipt)
     {
         var flags = reader.U8();
-        var (mode, isLease) = ((DeliveryMode)(flags & ~(OnDeadFlag | LeaseFlag)), (flags & LeaseFlag) != 0);
+        var mode = (DeliveryMode)(flags & ~(OnDeadFlag | LeaseFlag | ReceiptFlag));
+        var isLease = (flags & LeaseFlag) != 0;
+        awaitsReceipt = (flags & ReceiptFlag) != 0;
         onDead = (flags & OnDeadFlag) == 0 ? null : new(reader.Route(), reader.VarInt(JobPlacement.VNodesMax));
         leaseMs = isLease ? reader.VarInt() : 0;
-        if (mode > DeliveryMode.AtMostOnce || onDead is { VNodeCount: 0 } || (isLease && leaseMs == 0))
+        if (mode > DeliveryMode.AtMostOnce || onDead is { VNodeCount: 0 } || ((isLease || awaitsReceipt) && leaseMs == 0))
         {
             reader.Fail();
         }

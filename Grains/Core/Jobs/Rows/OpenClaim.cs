@@ -40,6 +40,9 @@ internal sealed record OpenClaim
     /// not replicated: a new leader waits for this length again.</summary>
     public int LeaseMs { get; init; }
 
+    /// <summary>Whether it is certain that no worker has begun the job. Any leader may then release it.</summary>
+    public bool AwaitsReceipt { get; init; }
+
     /// <summary>The route in the job's row. It is not encoded.</summary>
     public RouteKey Route { get; init; }
 
@@ -64,7 +67,7 @@ internal sealed record OpenClaim
         writer.VarI64(Version.Value);
         writer.VarI64(Number.Value);
         writer.VarInt(Attempt);
-        ClaimMode.Write(writer, Mode, OnDead, LeaseMs);
+        ClaimMode.Write(writer, Mode, OnDead, LeaseMs, AwaitsReceipt);
         writer.VarI64(RouteRevision.Value);
         writer.VarInt(TimeoutMs);
         writer.VarInt(AttemptsMax);
@@ -81,9 +84,10 @@ internal sealed record OpenClaim
         Version = reader.Number(),
         Number = reader.Number(),
         Attempt = reader.VarInt(),
-        Mode = ClaimMode.Read(ref reader, out var onDead, out var leaseMs),
+        Mode = ClaimMode.Read(ref reader, out var onDead, out var leaseMs, out var awaitsReceipt),
         OnDead = onDead,
         LeaseMs = leaseMs,
+        AwaitsReceipt = awaitsReceipt,
         RouteRevision = reader.Number(),
         TimeoutMs = reader.VarInt(),
         AttemptsMax = reader.VarInt(),

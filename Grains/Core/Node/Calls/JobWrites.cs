@@ -17,7 +17,7 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
         }
 
         var isNewWork = request.IsNewWork;
-        if (isNewWork && node.Engine.IsStorageFull(group))
+        if (isNewWork && node.Room.IsFull(group, now))
         {
             OpenCalls.Refuse(token, ErrorCode.StorageFull, output);
             return;

@@ -10,7 +10,7 @@ internal sealed class RestoreWrites(NodeContext node, LimitedWrites limited) : I
     {
         var hasTime = node.Clock.TryNow(group, now, out var time);
         var refusal = call.PayloadBytes > JobContent.MetaBytesMax ? ErrorCode.InvalidRequest
-            : node.Engine.IsStorageFull(group) ? ErrorCode.StorageFull
+            : node.Room.IsFull(group, now) ? ErrorCode.StorageFull
             : hasTime ? ErrorCode.None
             : ErrorCode.Overloaded;
         if (refusal != ErrorCode.None)

@@ -51,7 +51,7 @@ internal sealed class ScheduleWrites(NodeContext node, KeyReads reads, RouteWait
     /// <summary>Refuses a change whose jobs could not be stored or sent.</summary>
     private ErrorCode RefusalOf(GroupId group, ScheduleCommand command, MonoMs now, NodeOutput output)
     {
-        if (command is not (PauseSchedule or DeleteSchedule) && node.Engine.IsStorageFull(group))
+        if (command is not (PauseSchedule or DeleteSchedule) && node.Room.IsFull(group, now))
         {
             return ErrorCode.StorageFull;
         }

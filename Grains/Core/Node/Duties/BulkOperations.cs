@@ -128,7 +128,7 @@ internal sealed class BulkOperations(NodeContext node) : Duty, IWaiterOwner
         var operation = upkeep.Jobs.IsIndexed ? upkeep.NextOperation() : null;
 
         // A cancel or a delete is allowed on a full disk, because it frees space.
-        if (node.Engine.IsStorageFull(group) && operation is not { Spec.IsRemoval: true })
+        if (node.Room.IsFull(group, now) && operation is not { Spec.IsRemoval: true })
         {
             Requeue(upkeep, isHeld: true, now);
             return;

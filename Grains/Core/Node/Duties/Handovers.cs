@@ -4,23 +4,19 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Node;
 
 /// <summary>
-/// Gives up leadership: on request, or because this node has a bad clock, a hanging log disk or a log that is down to
-/// its reserve. In a planned transfer, running attempts stay on this node, which reports them to the new leader, so a
-/// responsive recipient gets no duplicates.
+/// Gives up leadership: on request, or because this node lacks <see cref="Fitness"/> or its storage is full. In a
+/// planned transfer, running attempts stay on this node, which reports them to the new leader, so a responsive
+/// recipient gets no duplicates.
 /// </summary>
-internal sealed class Handovers(NodeContext node) : Duty
+internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
 {
     private const int FitnessCheckMs = 200;
+    private const int TakerLagEntriesMax = 64;
     private MonoMs _nextFitnessCheck;
     private bool _wasFit = true;
 
     /// <summary>Called with the group and its term when a handover begins.</summary>
     public Action<GroupId, Term>? Observer { get; set; }
-
-    /// <summary>Whether this node's clock and log disk are healthy enough to lead. Heartbeats need no disk, so without
-    /// this check a leader with a hanging disk would keep leading but complete no write.</summary>
-    public bool MayLead(MonoMs now) =>
-        node.Clock.Due.MayLead(now) && node.Engine.UnsyncedMs(now) <= 3 * node.Options.Engine.Raft.ElectionMaxMs;
 
     /// <summary>Whether a group's leadership is being transferred to another node.</summary>
     public bool IsHandingOver(GroupId group) =>
@@ -54,14 +50,14 @@ internal sealed class Handovers(NodeContext node) : Duty
             _nextFitnessCheck = now + FitnessCheckMs;
             node.Clock.ForgetPeersIfAlone();
             LeadOnlyWhenFit(now);
-            LeadOnlyWithRoom(now);
+            YieldToBetterNodes(now);
         }
     }
 
     /// <summary>An unhealthy node does not campaign, and steps down wherever it is not the only voter.</summary>
     private void LeadOnlyWhenFit(MonoMs now)
     {
-        var mayLead = MayLead(now);
+        var mayLead = fitness.MayLead(now);
         if (mayLead && _wasFit)
         {
             // A new replica may campaign from its start, so there is nothing to change.
@@ -85,10 +81,11 @@ internal sealed class Handovers(NodeContext node) : Duty
         }
     }
 
-    /// <summary>If this node's storage is full, hands its groups over to reachable voters that have room.</summary>
-    private void LeadOnlyWithRoom(MonoMs now)
+    /// <summary>Hands the groups of a full or impaired node over. A group without a better voter stays here.</summary>
+    private void YieldToBetterNodes(MonoMs now)
     {
-        if (!node.Engine.IsStorageFullOn(node.Self))
+        var isFull = node.Engine.IsStorageFullOn(node.Self);
+        if (!isFull && !fitness.IsImpaired)
         {
             return;
         }
@@ -96,20 +93,32 @@ internal sealed class Handovers(NodeContext node) : Duty
         foreach (var replica in node.Replicas.InOrder)
         {
             var core = node.Engine.Find(replica.Group)!;
-            if (core.Role != RaftRole.Leader || IsHandingOver(replica.Group))
+            if (core.Role == RaftRole.Leader && !IsHandingOver(replica.Group))
             {
-                continue;
-            }
-
-            foreach (var member in core.Configuration.Members)
-            {
-                var mayTake = member.Kind == MemberKind.Voter && member.Node != node.Self
-                    && core.IsHeard(member.Replica, now) && !node.Engine.IsStorageFullOn(member.Node);
-                if (mayTake && Begin(replica.Group, member.Replica, now))
-                {
-                    break;
-                }
+                Yield(core, isFull, now);
             }
         }
     }
+
+    private void Yield(RaftCore core, bool isFull, MonoMs now)
+    {
+        var members = core.Configuration.Members;
+        for (var i = 0; i < members.Length; i++)
+        {
+            // Each group begins with another member, which spreads the leaders.
+            var member = members[(core.Group.Value + i) % members.Length];
+            var isBetter = isFull
+                ? !node.Engine.IsStorageFullOn(member.Node)
+                : fitness.Contacts.TakesLeaders(member.Node, now) && IsCaughtUp(core, member.Replica);
+            if (isBetter && core.IsHeard(member.Replica, now) && Begin(core.Group, member.Replica, now))
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>A group accepts no change during a handover, so it must not wait for a member that is far behind.
+    /// </summary>
+    private static bool IsCaughtUp(RaftCore core, ReplicaId replica) =>
+        core.TryGetProgress(replica, out var match, out _) && core.CommitIndex - match <= TakerLagEntriesMax;
 }

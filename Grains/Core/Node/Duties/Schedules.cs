@@ -136,7 +136,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     {
         const int BlockedRetryMs = 100;
         var group = replica.Group;
-        if (!node.Clock.TryNow(group, now, out var time) || node.Engine.IsStorageFull(group)
+        if (!node.Clock.TryNow(group, now, out var time) || node.Room.IsFull(group, now)
             || node.Engine.Level < FeatureLevel.Schedules)
         {
             return now + BlockedRetryMs;

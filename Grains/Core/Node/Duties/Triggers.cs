@@ -17,6 +17,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
     private readonly List<DueJob> _scanned = [];
     private readonly Queue<(ScanRequest Request, RowWait Rows)> _scans = new();
     private readonly Queue<(ScanRequest Request, RowWait Rows)> _fetched = new();
+    private readonly Dictionary<GroupId, (Term Term, CommandNumber Claim)> _firstClaims = [];
     private int _fetchingCount;
 
     /// <summary>Counts created, dead and unknown jobs.</summary>
@@ -75,6 +76,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
         }
 
         var effects = CollectionsMarshal.AsSpan(applied.Output.Effects);
+        NoteFirstClaim(replica, effects);
         node.Trigger.OnApplied(replica.Group, replica.Point.Term, effects, now);
         if (applied.IsArmed)
         {
@@ -91,7 +93,12 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
     {
         if (replica.Machine is JobStateMachine jobs)
         {
-            var state = LeadingState.Of(jobs) with { IsHandedOver = core.FollowsTransfer };
+            var isKnown = _firstClaims.TryGetValue(replica.Group, out var first);
+            var state = LeadingState.Of(jobs) with
+            {
+                IsHandedOver = core.FollowsTransfer,
+                FirstHandedClaim = isKnown && first.Term.Value + 1 == core.Term.Value ? first.Claim : null,
+            };
             node.Trigger.OnLeading(replica.Group, core.Term, state, node.Clock.VotersOf(core.Configuration), now);
         }
     }
@@ -137,6 +144,24 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
         }
 
         return node.Trigger.BeginSend(group, claim, isStillLeader, now);
+    }
+
+    /// <summary>Remembers the first claim that a replica has applied in the newest term that has claims.</summary>
+    private void NoteFirstClaim(GroupReplica replica, ReadOnlySpan<JobEffect> effects)
+    {
+        if (_firstClaims.GetValueOrDefault(replica.Group).Term == replica.Point.Term)
+        {
+            return;
+        }
+
+        foreach (ref readonly var effect in effects)
+        {
+            if (effect.Kind == JobEffectKind.Claimed)
+            {
+                _firstClaims[replica.Group] = (replica.Point.Term, effect.Claim);
+                return;
+            }
+        }
     }
 
     private void Propose(in TriggerProposal proposal, MonoMs now)

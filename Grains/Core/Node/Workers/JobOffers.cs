@@ -89,6 +89,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
             // A duplicate must not be spent twice. A grant that was overtaken lapses at its sender.
             watcher.LastGrant = demand.Grant;
             var grant = Routes.Open(demand.Route, demand.SlotCount);
+            grant.AwaitsReceipts = demand.SendsReceipts;
             _offers.Add(new Offer(watcher, demand.Grant, grant, now + PullTiming.UnspentMs));
         }
     }
@@ -120,7 +121,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         var keptCount = 0;
         for (var i = 0; i < grant.Claims.Count; i++)
         {
-            if (!TryEnd(grant.Claims[i], now, output))
+            if (!TryEnd(grant.Claims[i], offer.Watcher.Node, now, output))
             {
                 grant.Claims[keptCount++] = grant.Claims[i];
             }
@@ -138,7 +139,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
 
     /// <summary>Hands a claim's job over if it is due, and passes the same check as a webhook.</summary>
     /// <returns>False if the claim still waits for its commit or its time.</returns>
-    private bool TryEnd(ClaimRecord claim, MonoMs now, NodeOutput output)
+    private bool TryEnd(ClaimRecord claim, NodeId front, MonoMs now, NodeOutput output)
     {
         if (claim.Group.IsOver || claim.Stage != ClaimStage.Ready)
         {
@@ -158,7 +159,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         {
             _handed.Add(JobOf(claim));
             Routes.OnHandedOver(claim);
-            leases.OnHandedOver(claim.Group.Id, claim.Number, claim.SentAt, output);
+            leases.OnHandedOver(claim, front, now, output);
         }
 
         return true;

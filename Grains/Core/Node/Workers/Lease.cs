@@ -27,15 +27,22 @@ internal sealed class Lease
     /// <summary>When the attempt reaches the route's timeout.</summary>
     public required UnixMs TimeoutAt { get; init; }
 
-    /// <summary>When the job left for its worker. A later leader knows only the time of the claim.</summary>
+    /// <summary>When the receipt came, or else when the job left for its worker. A later leader knows only the time
+    /// of the claim.</summary>
     public required UnixMs SentAt { get; set; }
 
     /// <summary>When the lease lapses.</summary>
     public required MonoMs Deadline { get; set; }
 
-    /// <summary>Whether this leader has handed the job over, or heard from its worker. Otherwise the job may never
-    /// have left the previous leader.</summary>
+    /// <summary>The node of the worker's poll, and when the job left for it; null if this leader has not sent it.
+    /// </summary>
+    public (NodeId Node, MonoMs At)? HandedTo { get; set; }
+
+    /// <summary>Whether the worker has called this leader about the job.</summary>
     public bool IsAtWorker { get; set; }
+
+    /// <summary>Whether the start of the attempt will be recorded with the worker's receipt.</summary>
+    public bool BeginsWithReceipt { get; set; }
 
     /// <summary>Whether its lapse is proposed. It cannot be renewed any more.</summary>
     public bool IsLapsing { get; set; }

@@ -33,8 +33,10 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         var waiter = new Waiter(this, _extends.Add((token, group, extend)));
 
         // The lease must not lapse while the call waits. Only a leader that is confirmed afterwards may say whether it
-        // is held or lost, and its successor must find the length in the log.
-        if (Renew(lease, now, time) is { Status: not LeaseStatus.TimedOut } held && held.LeaseMs < leaseMs)
+        // is held or lost, and its successor must find the receipt and the length in the log.
+        var view = Renew(lease, now, time);
+        var isReceipt = view is not null && leases.ClaimOf(lease!).AwaitsReceipt;
+        if (isReceipt || (view is { Status: not LeaseStatus.TimedOut } && view.LeaseMs < leaseMs))
         {
             var command = new ExtendClaim { Time = time, Key = call.Key, Claim = call.Lease.Claim, LeaseMs = leaseMs };
             node.Proposer.Add(node.Replicas[group], command, waiter, now, output);
@@ -48,12 +50,34 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
         var (call, group, extend) = _extends.Take(token);
-        var result = !answer.IsOk ? answer
-            : !leases.Knows(group) || !node.Clock.TryNow(group, now, out var time) ? new JobAnswer(ErrorCode.NotLeader)
-            : Renew(leases.Find(group, extend.Key, extend.Lease), now, time) is { } view
-                ? new JobAnswer(ErrorCode.None) { Body = view }
-                : new JobAnswer(ErrorCode.TooLate);
-        node.Calls.Answer(call, result, output);
+        node.Calls.Answer(call, answer.IsOk ? EndExtend(group, extend, now, output) : answer, output);
+    }
+
+    private JobAnswer EndExtend(GroupId group, ExtendLease extend, MonoMs now, NodeOutput output)
+    {
+        if (!leases.Knows(group) || !node.Clock.TryNow(group, now, out var time))
+        {
+            return new JobAnswer(ErrorCode.NotLeader);
+        }
+
+        var lease = leases.Find(group, extend.Key, extend.Lease);
+        if (Renew(lease, now, time) is not { } view)
+        {
+            return new JobAnswer(ErrorCode.TooLate);
+        }
+
+        if (leases.ClaimOf(lease!).AwaitsReceipt)
+        {
+            // The call came while a lapse was proposed, and that proposal has failed. The next try commits the receipt.
+            return new JobAnswer(ErrorCode.Overloaded);
+        }
+
+        if (lease!.BeginsWithReceipt)
+        {
+            Leases.Begin(lease, time, output);
+        }
+
+        return new JobAnswer(ErrorCode.None) { Body = view };
     }
 
     /// <summary>Renews a lease for its stored length.</summary>
@@ -72,7 +96,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         }
 
         var claim = leases.ClaimOf(lease);
-        var deadline = now + PermitTiming.Waited(claim.LeaseMs);
+        var deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : PermitTiming.Waited(claim.LeaseMs));
         lease.Deadline = deadline > lease.Deadline ? deadline : lease.Deadline;
         return new LeaseView(claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held, claim.LeaseMs);
     }

@@ -11,7 +11,7 @@ namespace TimeMachine.Core.Node;
 /// <summary>Keeps the deadlines of the leases in the vnodes that this node leads, and ends those that lapse.</summary>
 /// <remarks>Deadlines are not replicated. A new leader gives each lease its full length again, so neither a change of
 /// leader nor an outage takes a job from a worker that is alive.</remarks>
-internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
+internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaiterOwner
 {
     private const int LapseAgainMs = 50;
     private const int StaleTimersMin = 256;
@@ -35,10 +35,25 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
     public OpenClaim ClaimOf(Lease lease) =>
         ((JobStateMachine)node.Replicas[lease.Group].Machine).VNode.Jobs.ClaimOf(lease.Key)!;
 
-    public void OnHandedOver(GroupId group, CommandNumber claim, UnixMs at, NodeOutput output)
+    public void OnHandedOver(ClaimRecord claim, NodeId front, MonoMs now, NodeOutput output)
     {
-        var lease = _leases[(group, claim)];
-        (lease.SentAt, lease.IsAtWorker) = (at, true);
+        var lease = _leases[(claim.Group.Id, claim.Number)];
+        lease.HandedTo = (front, now);
+        if (lease.BeginsWithReceipt)
+        {
+            lease.Deadline = now + PullTiming.ReceiptMs;
+        }
+        else
+        {
+            Begin(lease, claim.SentAt, output);
+        }
+    }
+
+    /// <summary>Records the start of an attempt, and so its lateness.</summary>
+    public static void Begin(Lease lease, UnixMs at, NodeOutput output)
+    {
+        lease.BeginsWithReceipt = false;
+        lease.SentAt = at;
         output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, at - lease.Due));
     }
 
@@ -55,14 +70,9 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         DurationMs = (int)Math.Clamp(time - (lease?.SentAt ?? time), 0, int.MaxValue),
     };
 
-    /// <summary>Returns when a failed job is due again. If it expires earlier, it waits only until no claim is
-    /// possible, so that it does not hold back its schedule.</summary>
-    public UnixMs RetryTimeOf(Lease lease, UnixMs time, long? delayMs)
-    {
-        var due = time + (delayMs ?? BackoffMs(lease));
-        var end = lease.ExpiresAt + node.Options.Trigger.ClaimLeadMs + 1;
-        return lease.ExpiresAt != default && end < due ? end : due;
-    }
+    /// <summary>Returns when a failed job is due again.</summary>
+    public UnixMs RetryTimeOf(Lease lease, UnixMs time, long? delayMs) =>
+        Backoff.CutAtExpiry(time + (delayMs ?? BackoffMs(lease)), time, lease.ExpiresAt, node.Options.Trigger);
 
     /// <summary>Draws the backoff after a failure, in ms. A job whose route is gone has none, and ends at once.
     /// </summary>
@@ -174,6 +184,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         GroupReplica replica, OpenClaim claim, (ulong Salt, UnixMs Due, int FailedCount, UnixMs Expiry) job, MonoMs now)
     {
         var sentAt = claim.At > job.Due ? claim.At : job.Due;
+        var firstMs = PermitTiming.Waited(PullTiming.ArrivalMs + claim.LeaseMs);
         var lease = new Lease
         {
             Group = replica.Group,
@@ -186,10 +197,11 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
             FailedCount = job.FailedCount,
             SentAt = sentAt,
             TimeoutAt = sentAt + claim.TimeoutMs,
-            Deadline = now + PermitTiming.Waited(PullTiming.ArrivalMs + claim.LeaseMs),
+            Deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : firstMs),
+            BeginsWithReceipt = claim.AwaitsReceipt,
         };
         _leases.Add((lease.Group, claim.Number), lease);
-        node.Trigger.Pull.AddLeases(claim.Route, change: 1);
+        node.Trigger.Pull.AddLeases(lease.Group, claim.Route, change: 1);
         SetTimer(lease, lease.Deadline);
     }
 
@@ -197,7 +209,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
     {
         lease.IsOver = true;
         _leases.Remove((lease.Group, lease.Id.Claim));
-        node.Trigger.Pull.AddLeases(lease.Id.Route, change: -1);
+        node.Trigger.Pull.AddLeases(lease.Group, lease.Id.Route, change: -1);
     }
 
     private void RemoveAll(GroupId group)
@@ -224,14 +236,38 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
             return;
         }
 
-        // A lapse counts as a failure, so that a job that kills its workers becomes dead.
         lease.IsLapsing = true;
-        var command = CommandOf(lease.Key, lease.Id, lease, time) with
+        Settle(lease.Group, lease, LapseOf(lease, now, time), call: null, now, output);
+    }
+
+    private SettleLease LapseOf(Lease lease, MonoMs now, UnixMs time)
+    {
+        var command = CommandOf(lease.Key, lease.Id, lease, time);
+        if (ClaimOf(lease).AwaitsReceipt)
         {
-            Outcome = lease.IsAtWorker ? OutcomeKind.Retry : OutcomeKind.Postpone,
-            Error = lease.IsAtWorker ? AttemptError.LeaseExpired : AttemptError.LeaderLost,
-            Due = lease.IsAtWorker ? RetryTimeOf(lease, time, delayMs: null) : time,
-        };
-        Settle(lease.Group, lease, command, call: null, now, output);
+            return command with { Outcome = OutcomeKind.Release };
+        }
+
+        if (!HasArrived(lease, now))
+        {
+            // The job keeps its due time, so the next attempt shows how late it is.
+            return command with { Outcome = OutcomeKind.Postpone, Error = AttemptError.LeaderLost, Due = lease.Due };
+        }
+
+        // This lapse counts as a failure, so that a job that kills its workers becomes dead.
+        var due = RetryTimeOf(lease, time, delayMs: null);
+        return command with { Outcome = OutcomeKind.Retry, Error = AttemptError.LeaseExpired, Due = due };
+    }
+
+    /// <summary>Without a call of its worker, a job counts as arrived if no node or link on its way has failed.
+    /// </summary>
+    private bool HasArrived(Lease lease, MonoMs now)
+    {
+        if (lease.IsAtWorker || lease.HandedTo is not var (front, at))
+        {
+            return lease.IsAtWorker;
+        }
+
+        return node.Engine.Level < FeatureLevel.Contacts || contacts.IsSteadySince(front, at, now);
     }
 }

@@ -31,6 +31,9 @@ internal sealed class OpenGrants
         return grant.Number;
     }
 
+    /// <summary>Returns whether a known grant is for workers that send receipts.</summary>
+    public bool SendsReceipts(long number) => _grants.TryGetValue(number, out var grant) && grant.Route.SendsReceipts;
+
     /// <summary>Notes a message about a grant. <paramref name="isLate"/> is whether the grant has lapsed.</summary>
     /// <returns>False if the message may be a duplicate.</returns>
     public bool TryTake(NodeId from, PullSupply supply, MonoMs now, out bool isLate)

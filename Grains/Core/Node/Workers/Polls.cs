@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Node;
 /// <summary>The workers' side of pull routes. A node with polls watches their route on all nodes, grants the polls'
 /// free slots to the nodes that announce jobs, and passes the arriving jobs to the polls. No vnode is polled.</summary>
 /// <remarks>See docs/adr/0039-workers-pull-under-leases.md.</remarks>
-internal sealed class Polls(NodeContext node, PullPost post) : Duty
+internal sealed class Polls(NodeContext node, PullPost post, Releases releases) : Duty
 {
     /// <summary>A poll waits at least this long, in ms, because even a waiting job needs a commit.</summary>
     private const int WaitMsMin = 100;
@@ -14,26 +14,29 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
     /// <summary>A response takes no further job once it has this many bytes.</summary>
     private const int ResponseBytesMax = 3 << 20;
 
-    private readonly Dictionary<RouteKey, RoutePolls> _routes = [];
+    private const int GatherCheckMs = 10;
+    private readonly Dictionary<(RouteKey Route, bool SendsReceipts), RoutePolls> _routes = [];
     private readonly WaitingPolls _waiting = new(node.Options.PollsMax);
     private readonly OpenGrants _grants = new();
     private readonly List<RoutePolls> _news = [];
     private readonly PullMemory _memory = new(node.Options.Trigger.PullBytesMax);
     private readonly List<RoutePolls> _waitingForMemory = [];
     private readonly Queue<(RoutePolls Route, MonoMs Until)> _holds = new();
+    private readonly Queue<(RoutePolls Route, MonoMs Until)> _gathering = new();
     private readonly List<(NodeId Node, int SlotCount)> _shares = [];
     private readonly List<NodeId> _peers = [];
-    private readonly CommandBatch _releases = new();
     private MonoMs _watchAt;
-    private bool _isStopped;
 
     /// <summary>The bytes of the jobs that wait for a poll, or are expected from open grants.</summary>
     public long HeldBytes => _memory.Bytes;
 
+    /// <summary>Whether a job waits for a poll, or an open grant may still bring one.</summary>
+    public bool HasJobsInTransit => _holds.Count > 0 || _grants.NextDeadline != MonoMs.Never;
+
     public override bool HasWork(MonoMs now) => _news.Count > 0 || post.OwnSupplies.Count > 0;
 
     public override MonoMs NextDeadline(MonoMs now) => _routes.Count == 0 ? MonoMs.Never : MonoMs.Min(
-        _watchAt, _waiting.NextDeadline, _grants.NextDeadline, _holds.Count > 0 ? _holds.Peek().Until : MonoMs.Never);
+        _watchAt, _waiting.NextDeadline, _grants.NextDeadline, MonoMs.Min(FirstOf(_holds), FirstOf(_gathering)));
 
     /// <summary>Begins a worker's poll. The response carries <paramref name="token"/>, and its body is a
     /// <see cref="PulledJobs"/>. A webhook route is refused with InvalidRequest.</summary>
@@ -45,9 +48,11 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
             return;
         }
 
-        if (!_routes.TryGetValue(poll.Route, out var route))
+        var sendsReceipts = poll.SendsReceipts && node.Engine.Level >= FeatureLevel.Receipts;
+        if (!_routes.TryGetValue((poll.Route, sendsReceipts), out var route))
         {
-            _routes.Add(poll.Route, route = new RoutePolls(poll.Route, _memory));
+            route = new RoutePolls(poll.Route, _memory) { SendsReceipts = sendsReceipts };
+            _routes.Add((poll.Route, sendsReceipts), route);
             Watch(route, output);
         }
 
@@ -58,13 +63,6 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
 
     /// <summary>Ends a poll without jobs, because its worker is gone. Does nothing if it has its response.</summary>
     public void End(ulong token, NodeOutput output) => _waiting.Answer(token, [], output);
-
-    /// <summary>Ends all polls and refuses new ones, because the node is about to stop.</summary>
-    public void Stop(NodeOutput output)
-    {
-        _isStopped = true;
-        _waiting.EndThrough(MonoMs.Never, output);
-    }
 
     public override ErrorCode? Receive(in NodeMessage message, MonoMs now, NodeOutput output)
     {
@@ -95,9 +93,14 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
             Note(lapsed);
         }
 
-        while (_holds.TryPeek(out var hold) && (hold.Until <= now || _isStopped))
+        while (_holds.TryPeek(out var hold) && (hold.Until <= now || node.IsLeaving))
         {
             ReleaseHeld(_holds.Dequeue().Route, hold.Until, now, output);
+        }
+
+        while (FirstOf(_gathering) <= now)
+        {
+            Note(_gathering.Dequeue().Route);
         }
 
         foreach (var route in _news)
@@ -113,12 +116,15 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
         }
 
         _news.Clear();
-        _waiting.EndThrough(now, output);
+        _waiting.EndThrough(node.IsLeaving ? MonoMs.Never : now, output);
         WatchAll(now, output);
     }
 
+    private static MonoMs FirstOf(Queue<(RoutePolls Route, MonoMs Until)> timers) =>
+        timers.TryPeek(out var first) ? first.Until : MonoMs.Never;
+
     private ErrorCode RefusalOf(RouteKey key, MonoMs now) =>
-        _isStopped || !node.Gate.IsConfirmed(now) ? ErrorCode.Unavailable
+        node.IsLeaving || !node.Gate.IsConfirmed(now) ? ErrorCode.Unavailable
         : !node.Routes.TryGet(key, out var route) ? ErrorCode.RouteNotFound
         : !route.IsPull ? ErrorCode.InvalidRequest
         : node.Engine.Level < FeatureLevel.Pull ? ErrorCode.Unavailable
@@ -137,6 +143,7 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
     private void Take(NodeId from, PullSupply supply, MonoMs now, NodeOutput output)
     {
         var isLate = false;
+        var sendsReceipts = _grants.SendsReceipts(supply.Grant);
         var isNew = supply.Session == node.Gate.Session
             && (supply.Grant == 0 || _grants.TryTake(from, supply, now, out isLate));
         if (!isNew)
@@ -144,27 +151,33 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
             return;
         }
 
-        var route = _routes.GetValueOrDefault(supply.Route);
+        var route = _routes.GetValueOrDefault((supply.Route, sendsReceipts));
         foreach (var job in supply.Handed.Jobs)
         {
+            job.From = from;
             if (isLate || route is null)
             {
-                Release(job, from, now, output);
+                releases.Add(job, now, output);
                 continue;
             }
 
-            route.Hold(new HeldJob(job, from, now + PullTiming.HoldMs));
+            route.Hold(new HeldJob(job, now + PullTiming.HoldMs));
         }
 
+        NoteSupply(route, from, supply, now);
+        NoteSupply(_routes.GetValueOrDefault((supply.Route, !sendsReceipts)), from, supply, now);
+        if (route is { Jobs.Count: > 0 } && supply.Handed.Jobs.Count > 0)
+        {
+            _holds.Enqueue((route, now + PullTiming.HoldMs));
+        }
+    }
+
+    private void NoteSupply(RoutePolls? route, NodeId from, PullSupply supply, MonoMs now)
+    {
         if (route is not null)
         {
             route.OnSupply(from, supply.Waiting, now);
             Note(route);
-        }
-
-        if (route is { Jobs.Count: > 0 } && supply.Handed.Jobs.Count > 0)
-        {
-            _holds.Enqueue((route, now + PullTiming.HoldMs));
         }
     }
 
@@ -175,6 +188,12 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
         var mayHandOver = node.Gate.IsConfirmed(now) && node.Routes.TryGet(route.Key, out var known) && !known.IsPaused;
         while (mayHandOver && route.Jobs.Count > 0 && route.Polls.First?.Value is { } poll)
         {
+            if (route.IsGathering(poll, now))
+            {
+                _gathering.Enqueue((route, now + GatherCheckMs));
+                return;
+            }
+
             var jobs = new List<PulledJob>(Math.Min(poll.JobsMax, route.Jobs.Count));
             for (var bytes = 0; jobs.Count < poll.JobsMax && bytes < ResponseBytesMax && route.Jobs.Count > 0;)
             {
@@ -193,7 +212,8 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
         foreach (var (leader, slotCount) in _shares)
         {
             var number = _grants.Add(route, leader, slotCount, now);
-            post.Send(leader, new PullDemand(route.Key, node.Gate.Session, number, slotCount), output);
+            var demand = new PullDemand(route.Key, node.Gate.Session, number, slotCount, route.SendsReceipts);
+            post.Send(leader, demand, output);
         }
 
         if (!route.WaitsForMemory && route.RoomBytes <= 0)
@@ -229,34 +249,10 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
     {
         while (route.Jobs.TryPeek(out var held) && held.Until <= until)
         {
-            Release(route.TakeHeld(), held.From, now, output);
+            releases.Add(route.TakeHeld(), now, output);
+            route.ReleasedAt = now;
             Note(route);
         }
-    }
-
-    /// <summary>Returns a job that no worker has seen. If the message is lost, the job's lease lapses.</summary>
-    private void Release(PulledJob job, NodeId from, MonoMs now, NodeOutput output)
-    {
-        var time = node.Clock.TryNow(job.Group, now, out var due) ? due : node.Clock.Due.Own(now);
-        _releases.Clear();
-        _releases.Level = node.Engine.Level;
-        _releases.TryAdd(node.Trigger.WithRetention(new RecordOutcome
-        {
-            Time = time,
-            Key = job.Key,
-            Version = job.Lease.Version,
-            Claim = job.Lease.Claim,
-            Outcome = OutcomeKind.Release,
-            At = time,
-        }));
-        if ((node.Messenger.LeaderOf(job.Group) ?? from) is var leader && leader == node.Self)
-        {
-            node.Engine.Propose(job.Group, _releases.Payload, out _);
-            return;
-        }
-
-        var body = _releases.Payload.ToArray();
-        output.Messages.Add(node.Messenger.Wrap(leader, NodeMessageKind.ForwardOutcomes, job.Group, body));
     }
 
     /// <summary>Repeats the watches, and forgets the routes that have had no poll for a while.</summary>
@@ -276,7 +272,7 @@ internal sealed class Polls(NodeContext node, PullPost post) : Duty
             }
             else if (route is { GrantedCount: 0, Jobs.Count: 0 })
             {
-                _routes.Remove(route.Key);
+                _routes.Remove((route.Key, route.SendsReceipts));
             }
         }
     }

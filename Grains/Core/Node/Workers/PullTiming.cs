@@ -22,9 +22,19 @@ public static class PullTiming
     /// <summary>How long a job waits for a poll, if the one for which it was claimed has returned.</summary>
     public const int HoldMs = 100;
 
+    /// <summary>How long a poll's first job may wait for the other open grants.</summary>
+    public const int GatherMs = 50;
+
+    /// <summary>The polls of a route wait like that for this time after one of its jobs has found no poll.</summary>
+    public const int GathersForMs = 60_000;
+
     /// <summary>The time that a leader adds to a first lease. It covers the grant, the wait for a poll, and 200 ms for
     /// the response. So a worker may count the first lease from when it has the job.</summary>
     public const int ArrivalMs = GrantMs + HoldMs + 200;
+
+    /// <summary>How long a leader waits for a job's receipt. It then releases the job, which no worker has begun.
+    /// </summary>
+    public const int ReceiptMs = 1_000;
 
     /// <summary>The most jobs of one route that are on their way to the polls of one node.</summary>
     public const int RouteJobsMax = 2_048;

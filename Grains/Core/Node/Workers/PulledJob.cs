@@ -5,7 +5,11 @@ using TimeMachine.Core.Jobs;
 namespace TimeMachine.Core.Node;
 
 /// <summary>A worker's request for up to <paramref name="JobsMax"/> jobs. It waits for the first one.</summary>
-public readonly record struct PollRequest(RouteKey Route, int JobsMax, int WaitMs);
+public readonly record struct PollRequest(RouteKey Route, int JobsMax, int WaitMs)
+{
+    /// <summary>Whether the worker offers to extend each lease before it begins the job.</summary>
+    public bool SendsReceipts { get; init; }
+}
 
 /// <summary>A due job on its way to a worker.</summary>
 public sealed record PulledJob
@@ -31,6 +35,9 @@ public sealed record PulledJob
     public required int TimeoutMs { get; init; }
 
     public required JobContent Content { get; init; }
+
+    /// <summary>The leader that has handed the job over. It is not encoded: the node with the poll sets it.</summary>
+    public NodeId From { get; internal set; }
 
     /// <summary>About the size of the job in a message or a response.</summary>
     internal int Bytes =>
@@ -65,6 +72,9 @@ public sealed record PulledJob
 /// <summary>The body of a poll's result. It is empty if no job was due in time.</summary>
 public sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs) : IAnswerBody
 {
+    /// <summary>Whether the worker may begin a job only after an extend has succeeded. It is not encoded.</summary>
+    public bool AwaitsReceipts { get; init; }
+
     public void Write(ByteWriter writer)
     {
         writer.VarInt(Jobs.Count);

@@ -6,8 +6,8 @@ namespace TimeMachine.Core.Node;
 /// <summary>A poll that waits for jobs.</summary>
 internal sealed record Poll(ulong Token, RoutePolls Route, int JobsMax, MonoMs Deadline);
 
-/// <summary>A job that waits for a poll. <paramref name="From"/> is the node that has handed it over.</summary>
-internal readonly record struct HeldJob(PulledJob Job, NodeId From, MonoMs Until);
+/// <summary>A job that waits for a poll.</summary>
+internal readonly record struct HeldJob(PulledJob Job, MonoMs Until);
 
 /// <summary>The polls of one route on this node, and the jobs that are announced or on their way to them.</summary>
 /// <remarks>A job is claimed for the route and not for one poll, because a poll returns with its first job.</remarks>
@@ -24,6 +24,10 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
 
     public RouteKey Key => key;
 
+    /// <summary>Whether the polls' workers send receipts. Their jobs must never reach a worker that sends none, so a
+    /// route with both kinds of workers has two instances.</summary>
+    public bool SendsReceipts { get; init; }
+
     /// <summary>The waiting polls, oldest first.</summary>
     public LinkedList<Poll> Polls { get; } = [];
 
@@ -37,6 +41,9 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
 
     /// <summary>The route is watched until this time, so that a worker's next poll finds it announced.</summary>
     public MonoMs WatchedUntil { get; set; }
+
+    /// <summary>When a job was last released because no poll came for it.</summary>
+    public MonoMs? ReleasedAt { get; set; }
 
     /// <summary>Whether the route waits for its turn in <see cref="Node.Polls"/>.</summary>
     public bool HasNews { get; set; }
@@ -72,6 +79,14 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
         AddBytes(-job.Bytes);
         return job;
     }
+
+    /// <summary>Returns whether a poll should wait a moment for the jobs of other leaders. A worker that pulls only
+    /// between its batches would otherwise always get those of the quickest leader, and the others would starve.
+    /// </summary>
+    public bool IsGathering(Poll poll, MonoMs now) =>
+        now - ReleasedAt < PullTiming.GathersForMs && GrantedCount > 0 && Jobs.Count < poll.JobsMax
+        && poll.Deadline - now > PullTiming.GatherMs
+        && Jobs.Peek().Until - now > PullTiming.HoldMs - PullTiming.GatherMs;
 
     public void OnSupply(NodeId node, Supply supply, MonoMs now)
     {

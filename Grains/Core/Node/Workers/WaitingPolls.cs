@@ -34,7 +34,8 @@ internal sealed class WaitingPolls(int pollsMax)
         entry.List!.Remove(entry);
         _deadlines.Remove((entry.Value.Deadline.Value, token));
         Count(entry.Value, change: -1);
-        var answer = new JobAnswer(ErrorCode.None) { Body = new PulledJobs(jobs) };
+        var body = new PulledJobs(jobs) { AwaitsReceipts = entry.Value.Route.SendsReceipts };
+        var answer = new JobAnswer(ErrorCode.None) { Body = body };
         output.Answers.Add(new CallAnswer(token, answer, default));
     }
 

@@ -23,6 +23,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
     {
         claim.Slots = ClaimSlots.NodeAndGate;
         claim.Pool = queues.Shares.Take(claim.Queue!);
+        CountLease(claim, change: 1);
         queues.Memory.Take(claim.Queue!, claim.Bytes);
         claim.Queue!.Uncommitted.Add(1, context.Now);
     }
@@ -66,6 +67,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         claim.Slots = ClaimSlots.None;
         var queue = claim.Queue!;
         queues.Shares.Free(queue, claim.Pool);
+        CountLease(claim, change: -1);
         queues.Memory.Free(queue, claim.Bytes);
 
         // Stale timers and forwarded outcomes may refer to the claim for much longer.
@@ -128,6 +130,14 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         }
 
         return null;
+    }
+
+    private void CountLease(ClaimRecord claim, int change)
+    {
+        if (claim.Pool == ClaimPool.Lease)
+        {
+            queues.VNodeLeases.Add(claim.Group.Id, claim.Queue!, change);
+        }
     }
 
     private MonoMs ProposalTimeOf(ClaimRecord claim) => claim.SendDeadline - context.Options.SendWithinMs;

@@ -12,7 +12,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 internal sealed class InheritedClaims(
     TriggerContext context, WaitingJobs waiting, ClaimTable table, DeposedClaims deposed, Outcomes outcomes)
 {
-    /// <summary>During the longer wait, the voters are checked this often.</summary>
+    /// <summary>During the longer wait, the other nodes are checked this often.</summary>
     private const int CheckEveryMs = 50;
 
     /// <summary>A node can make a claim up to this many ms after the last batch that reached this node.</summary>
@@ -119,22 +119,15 @@ internal sealed class InheritedClaims(
     }
 
     /// <summary>Returns whether the node that made a claim may have stopped responding.</summary>
-    /// <remarks>A claim does not name its node, and may come from any earlier leader. So this checks each voter that
-    /// still responded when the claim was made.</remarks>
+    /// <remarks>A claim does not name its node, and may come from any earlier leader. So this checks each node that
+    /// still responded when the claim was made, even if it has left the group. A claim of the previous leader is known
+    /// to have had its node until the handover.</remarks>
     private bool MayHaveSilentHolder(ClaimRecord claim)
     {
-        var clock = claim.Group.Clock;
-        var ageMs = clock.Now - claim.Inherited.At;
-        foreach (var voter in clock.Voters)
-        {
-            if (context.Clock.SilentMs(voter, context.Now) is { } silentMs
-                && silentMs >= Options.HandoverSilenceMs && silentMs <= ageMs + LastBatchMsMax)
-            {
-                return true;
-            }
-        }
-
-        return false;
+        var group = claim.Group;
+        var isOfPredecessor = claim.Number >= group.FirstHandedClaim;
+        var aliveAgoMs = isOfPredecessor ? context.Now - group.LedSince : group.Clock.Now - claim.Inherited.At;
+        return context.Clock.HasSilentPeer(Options.HandoverSilenceMs, aliveAgoMs + LastBatchMsMax, context.Now);
     }
 
     private static ClaimRecord RecordOf(LedGroup group, in ClaimView view) => new()

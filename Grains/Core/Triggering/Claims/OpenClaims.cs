@@ -52,6 +52,7 @@ internal sealed class OpenClaims
             Attempt = job.AttemptCount + 1,
             Mode = job.Mode == DeliveryMode.RouteDefault ? route.Mode : job.Mode,
             Due = job.Due,
+            ExpiresAt = job.ExpiresAt,
             Bytes = job.Bytes,
             Route = route,
             Queue = job.Queue,
@@ -89,6 +90,12 @@ internal sealed class OpenClaims
     public void OnRefused(LedGroup group, in JobEffect effect)
     {
         _context.Counters.ClaimsRefused++;
+        if (effect.Code == ErrorCode.Overloaded)
+        {
+            // The vnode has no room for any claim. While it is suspended, its due jobs count as late.
+            _due.SuspendClaims(group);
+        }
+
         if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
         {
             _table.Settle(claim);
@@ -280,6 +287,7 @@ internal sealed class OpenClaims
         SendBy = time + Options.SendWithinMs,
         Supersedes = claim.Supersedes,
         LeaseMs = claim.LeaseMs,
+        AwaitsReceipt = claim.AwaitsReceipt,
         OnDead = claim.Route.OnDead.IsEmpty ? null : new OnDeadTerms(claim.Route.OnDead, Options.VNodeCount),
     };
 

@@ -33,6 +33,7 @@ internal sealed class Outcomes(
             : claim.Group.Clock.Now;
         var hasHistory = outbox.Level >= FeatureLevel.History
             && (kind != OutcomeKind.Complete || context.Routes.KeepsDelivered(claim.Route!));
+        var due = kind is OutcomeKind.Retry or OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default;
         var outcome = claim.OutcomeOf(kind) with
         {
             HttpStatus = result.HttpStatus,
@@ -42,7 +43,7 @@ internal sealed class Outcomes(
             KeepsDelivered = hasHistory && kind == OutcomeKind.Complete,
             Message = hasHistory ? result.Message : null,
             TraceId = hasHistory ? result.TraceId : 0,
-            Due = kind is OutcomeKind.Retry or OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default,
+            Due = Backoff.CutAtExpiry(due, dueNow, claim.ExpiresAt, Options),
         };
         Resolve(claim, outcome);
     }

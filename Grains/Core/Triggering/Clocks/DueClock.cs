@@ -61,6 +61,10 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
     public long? SilentMs(NodeId peer, MonoMs mono) =>
         IndexOf(peer) is >= 0 and var at ? mono - _peers[at].ReceivedAt : null;
 
+    /// <summary>Returns whether the age of any peer's last reading is within a range, in ms.</summary>
+    public bool HasSilentPeer(long silentMsMin, long silentMsMax, MonoMs mono) =>
+        _peers.Exists(peer => mono - peer.ReceivedAt >= silentMsMin && mono - peer.ReceivedAt <= silentMsMax);
+
     /// <summary>This node's due clock.</summary>
     /// <exception cref="InvariantViolationException">No sample was taken yet.</exception>
     public UnixMs Own(MonoMs mono)

@@ -107,9 +107,8 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
                 backlog.Group.EndScan();
             }
 
-            var isOpen = backlog.HasMore && backlog.Group.HeldUntil is null;
             var isAhead = isLong && backlog.Cursor.Position.Due >= waiting[queue.Jobs.Min.Id].Due;
-            if (isOpen && !isAhead && backlog.Cursor.ScanId == 0)
+            if (queue.IsOpen(backlog) && !isAhead && backlog.Cursor.ScanId == 0)
             {
                 ReadPage(queue, backlog);
             }
@@ -175,6 +174,20 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         outbox.MaintenanceLeft -= _leaving.Count;
         _leaving.ForEach(Spill);
         return _leaving.Count > 0 && queue.Jobs.Count > keep;
+    }
+
+    /// <summary>Moves one job to its backlog, so that the jobs behind it can go first.</summary>
+    /// <returns>False if this turn has already ended or spilled the maximum number of jobs.</returns>
+    public bool TrySpill(int id)
+    {
+        if (outbox.MaintenanceLeft <= 0)
+        {
+            return false;
+        }
+
+        outbox.MaintenanceLeft--;
+        Spill(id);
+        return true;
     }
 
     private void ReadPage(RouteQueue queue, GroupBacklog backlog)

@@ -148,10 +148,16 @@ internal sealed class Admission(
 
         if (job.IsExpired)
         {
-            return EndOrWait(queue, id, JobCommandKind.Expire);
+            return ContinueIf(TryEnd(id, JobCommandKind.Expire), queue);
         }
 
         var reason = FindObstacle(queue, out var route);
+        var needsLease = reason == LateReason.None && route.IsPull && job.Supersedes == CommandNumber.None;
+        if (needsLease && !queues.VNodeLeases.TryEnter(job.Group.Id, queue))
+        {
+            return ContinueIf(due.Backlogs.TrySpill(id), queue);
+        }
+
         if (reason == LateReason.None && !queues.Memory.HasRoom(queue, queues.Shares.PoolOf(queue), job.Bytes))
         {
             BlockForMemory(queue);
@@ -172,7 +178,7 @@ internal sealed class Admission(
 
         if (reason == LateReason.RouteUnknown && context.Now - job.QueuedAt >= Options.RouteGoneMs)
         {
-            return EndOrWait(queue, id, JobCommandKind.RouteGone);
+            return ContinueIf(TryEnd(id, JobCommandKind.RouteGone), queue);
         }
 
         Block(queue, reason);
@@ -261,15 +267,15 @@ internal sealed class Admission(
         return !context.Gate.HasCapacity(route.Key, context.Now);
     }
 
-    private bool EndOrWait(RouteQueue queue, int id, JobCommandKind kind)
+    /// <summary>Blocks a route until the next turn, unless its first job has left the queue.</summary>
+    private bool ContinueIf(bool hasLeft, RouteQueue queue)
     {
-        if (!TryEnd(id, kind))
+        if (!hasLeft)
         {
             queues.Block(queue, 1);
-            return false;
         }
 
-        return true;
+        return hasLeft;
     }
 
     /// <summary>Proposes to end a job without an attempt. The job stays in memory until that is applied.</summary>

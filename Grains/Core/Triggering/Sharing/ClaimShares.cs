@@ -18,6 +18,7 @@ internal sealed class ClaimShares(TriggerContext context)
 
     private const int ReserveOpensInMs = 60_000;
     private readonly ClaimCounts _claims = new();
+    private readonly LeaseBudget _leases = new();
 
     /// <summary>The number of claims that hold a slot.</summary>
     public int ClaimCount => _claims.Total + _claims[ClaimPool.Lease];
@@ -27,6 +28,8 @@ internal sealed class ClaimShares(TriggerContext context)
     public bool IsFull => FreeCount <= ClaimsMax / 16;
 
     private int ClaimsMax => context.Options.ClaimsMax;
+
+    private int LeasesMax => Math.Min(context.Options.LeasesMax, context.Options.LeasesPerVNodeMax * context.LedCount);
 
     private int FreeCount => ClaimsMax - _claims.Total;
 
@@ -76,12 +79,18 @@ internal sealed class ClaimShares(TriggerContext context)
     /// quick route may use up the configured limit of its database.</summary>
     public bool HasRoom(RouteQueue route)
     {
-        var (database, pool) = (route.Database, PoolOf(route));
+        if (route.IsPull)
+        {
+            return _leases.HasRoom(route, LeasesMax);
+        }
+
+        var database = route.Database;
+        var pool = PoolOf(route);
         var room = RoomOf(database, pool, IsNewcomer(route));
         var leftCount = pool is ClaimPool.Slow or ClaimPool.Unearned
             ? room
             : FairShareOf(database) - database.Claims.Total;
-        return room > 0 && (pool == ClaimPool.Lease || route.ClaimCount <= leftCount);
+        return room > 0 && route.ClaimCount <= leftCount;
     }
 
     /// <returns>The pool from which the claim was taken.</returns>
@@ -95,9 +104,10 @@ internal sealed class ClaimShares(TriggerContext context)
     public void Free(RouteQueue route, ClaimPool pool) => Add(route, pool, -1);
 
     /// <summary>Counts a lease that begins or ends.</summary>
-    public void AddLeases(DatabaseShare database, int change)
+    public void AddLeases(RouteQueue route, int change)
     {
-        database.Claims.LeaseCount += change;
+        _leases.Add(route, change);
+        route.Database.Claims.LeaseCount += change;
         _claims.LeaseCount += change;
     }
 
@@ -106,6 +116,10 @@ internal sealed class ClaimShares(TriggerContext context)
         route.ClaimCount += change;
         route.Database.Claims.Add(pool, change);
         _claims.Add(pool, change);
+        if (pool == ClaimPool.Lease)
+        {
+            _leases.Add(route, change);
+        }
     }
 
     private bool IsNewcomer(RouteQueue route) => context.Now - route.WaitsSince < NewcomerMs;
@@ -118,8 +132,7 @@ internal sealed class ClaimShares(TriggerContext context)
     {
         if (pool == ClaimPool.Lease)
         {
-            var leasesMax = Math.Min(context.Options.LeasesMax, context.Options.LeasesPerVNodeMax * context.LedCount);
-            return Half(leasesMax - _claims.Leased - database.Claims.Leased);
+            return _leases.HasRoom(database, LeasesMax) ? 1 : 0;
         }
 
         var room = ShareOf(database) - database.Claims.Total;

@@ -54,6 +54,10 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>The grants that have unspent slots, oldest first.</summary>
     public List<Grant> Grants { get; } = [];
 
+    /// <summary>The vnodes that have no room for another lease of the route. Their due jobs wait in the backlogs.
+    /// </summary>
+    public HashSet<GroupId> FullVNodes { get; } = [];
+
     /// <summary>The number of the route's claims that hold a slot of the node.</summary>
     public int ClaimCount { get; set; }
 
@@ -96,6 +100,10 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public GroupBacklog? FindBacklog(LedGroup group) => Backlogs.Find(backlog => backlog.Group == group);
 
+    /// <summary>Returns whether a backlog has unread jobs, and its vnode may claim them.</summary>
+    public bool IsOpen(GroupBacklog backlog) =>
+        backlog.HasMore && backlog.Group.HeldUntil is null && !FullVNodes.Contains(backlog.Group.Id);
+
     public void LeaveTurns() => Turn.List?.Remove(Turn);
 
     public void Adopt(Catalog.Route route)
@@ -121,8 +129,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         UnixMs? oldest = null;
         foreach (var backlog in Backlogs)
         {
-            var isOpen = backlog.HasMore && backlog.Group.HeldUntil is null;
-            if (isOpen && !(oldest <= backlog.Cursor.Position.Due))
+            if (IsOpen(backlog) && !(oldest <= backlog.Cursor.Position.Due))
             {
                 oldest = backlog.Cursor.Position.Due;
             }

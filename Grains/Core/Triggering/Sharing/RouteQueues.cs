@@ -17,6 +17,8 @@ internal sealed class RouteQueues(TriggerContext context)
 
     public ClaimMemory Memory { get; } = new(context.Options.ClaimBytesMax);
 
+    public VNodeLeases VNodeLeases => field ??= new(Options.LeasesPerVNodeMax, OnSupplied);
+
     public HerdPace Pace { get; } = new(context);
 
     /// <summary>The databases with active routes, in the order of their turns.</summary>
@@ -166,7 +168,8 @@ internal sealed class RouteQueues(TriggerContext context)
     private bool TryForget(RouteQueue queue)
     {
         var isUsed = queue.Jobs.Count > 0 || queue.Backlogs.Count > 0 || queue.ClaimCount > 0 || queue.PendingCount > 0;
-        if (isUsed || queue.Overflows.Count > 0 || queue.IsActive || context.Routes.TryGet(queue.Key, out _))
+        var isWaiting = queue.Overflows.Count > 0 || queue.FullVNodes.Count > 0 || queue.IsActive;
+        if (isUsed || isWaiting || context.Routes.TryGet(queue.Key, out _))
         {
             return false;
         }

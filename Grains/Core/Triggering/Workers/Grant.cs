@@ -12,6 +12,9 @@ internal sealed class Grant(RouteQueue queue, int slotCount)
 
     public int UnspentCount { get; private set; } = slotCount;
 
+    /// <summary>Whether the workers confirm each job before they begin it.</summary>
+    public bool AwaitsReceipts { get; set; }
+
     /// <summary>The claims whose jobs have not left the node yet.</summary>
     public List<ClaimRecord> Claims { get; } = [];
 
@@ -22,6 +25,7 @@ internal sealed class Grant(RouteQueue queue, int slotCount)
 
     public void Spend(ClaimRecord claim)
     {
+        claim.AwaitsReceipt = AwaitsReceipts;
         Claims.Add(claim);
         _spentBytes += claim.Bytes;
         if (--UnspentCount == 0 || IsFull)

@@ -30,7 +30,8 @@ internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, Wai
         var oldest = count > 0 ? waiting[queue.Jobs.Min.Id].Due : new UnixMs(long.MaxValue);
         foreach (var backlog in queue.Backlogs)
         {
-            Add(backlog.HasMore ? Math.Max(context.Options.BacklogRows, backlog.FiledCount) : 0, backlog.Cursor);
+            var mayClaim = backlog.HasMore && !queue.FullVNodes.Contains(backlog.Group.Id);
+            Add(mayClaim ? Math.Max(context.Options.BacklogRows, backlog.FiledCount) : 0, backlog.Cursor);
         }
 
         foreach (var overflow in queue.Overflows.Values)
@@ -71,10 +72,12 @@ internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, Wai
     /// <summary>The number of jobs that workers hold, for each route that has any.</summary>
     public IReadOnlyDictionary<RouteKey, int> LeasesByRoute => _leases;
 
-    /// <summary>Counts a lease against the budget of its route's database.</summary>
-    public void AddLeases(RouteKey route, int change)
+    /// <summary>Counts a lease against the budgets of the node and of its vnode.</summary>
+    public void AddLeases(GroupId group, RouteKey route, int change)
     {
-        queues.Shares.AddLeases(queues.Of(route).Database, change);
+        var queue = queues.Of(route);
+        queues.Shares.AddLeases(queue, change);
+        queues.VNodeLeases.Add(group, queue, change);
         ref var count = ref CollectionsMarshal.GetValueRefOrAddDefault(_leases, route, out _);
         count += change;
         if (count == 0)

@@ -1,5 +1,3 @@
-using TimeMachine.Simulation.Checkers;
-using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Faults;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Runner;
@@ -53,20 +51,7 @@ public sealed class DisasterSetup : ISimulationSetup
         ArgumentNullException.ThrowIfNull(run);
         var world = run.World;
         world.ReplayOptions = " --disasters";
-        var checks = new JobCheckOptions { CommonClock = world.CommonClock };
-        var observer = new SimObserver(world.Seed, checks, () => NodeSetup.EpochUs + world.NowUs, world.Violate);
-        var nodes = new List<SimNode>();
-        var versions = new VersionMix(run, nodes, isMixed: false);
-        for (var address = 1; address <= run.Swarm.NodeCount; address++)
-        {
-            var node = new SimNode(run, new ClusterPlan(run), observer) { Versions = versions, All = nodes };
-            var host = run.AddNode(address, node);
-            var stored = new StoredReplicas(host, run.Swarm.FirstSnapshotKey);
-            node.Attach(host, new MemoryRowDisk(stored, node.Meter, node.Reads));
-            nodes.Add(node);
-        }
-
-        nodes[..run.Swarm.InitialNodeCount].ForEach(static node => node.Host.StartAfter(0));
+        var (nodes, _) = PlainNodes.Start(run, () => new ClusterPlan(run));
         var sql = new SimSql(run, nodes);
         var ledger = new JobLedger(run, sql.Plan);
         world.AddChecker(new DisasterOperator(new DisasterCluster(run, nodes, sql, ledger)));

@@ -2,7 +2,7 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs.Commands;
 
-/// <summary>Records that a claim's lease has become longer. A renewal of the same length needs no command.</summary>
+/// <summary>Records a claim's receipt, or that its lease has become longer. Other renewals need no command.</summary>
 /// <remarks>The length never falls. Requests may overtake each other, so a worker may still rely on a longer one.
 /// </remarks>
 public sealed record ExtendClaim : KeyedCommand
@@ -29,9 +29,11 @@ public sealed record ExtendClaim : KeyedCommand
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {
-        if (vnode.Jobs.ClaimOf(Key) is { LeaseMs: > 0 } claim && claim.Number == Claim && claim.LeaseMs < LeaseMs)
+        if (vnode.Jobs.ClaimOf(Key) is { LeaseMs: > 0 } claim && claim.Number == Claim
+            && (claim.AwaitsReceipt || claim.LeaseMs < LeaseMs))
         {
-            vnode.Jobs.PutClaim(claim with { LeaseMs = LeaseMs }, vnode.Jobs.Find(Key)!);
+            var extended = claim with { LeaseMs = Math.Max(claim.LeaseMs, LeaseMs), AwaitsReceipt = false };
+            vnode.Jobs.PutClaim(extended, vnode.Jobs.Find(Key)!);
         }
 
         return vnode.Done();

@@ -1,0 +1,39 @@
+using System.Linq;
+
+namespace TimeMachine.Core.Cluster;
+
+/// <summary>Finds the faults that delay jobs although every group has its leader and its copies.</summary>
+internal static class DelayProblems
+{
+    private const int LatenessMsMax = 5_000;
+    private const int LinksNamedMax = 10;
+
+    public static IEnumerable<HealthProblem> Find(List<KeeperNode> nodes, ClusterReports reports)
+    {
+        var links = (
+            from one in nodes
+            from other in nodes
+            where one.Node.Value < other.Node.Value && (IsCut(one, other) || IsCut(other, one))
+            select $"{one.Name} and {other.Name}").Take(LinksNamedMax).ToList();
+        if (links.Count > 0)
+        {
+            yield return new("links_down", $"These running nodes cannot reach each other: {string.Join("; ", links)}.");
+        }
+
+        if (NamesOf(static report => report.IsDiskSlow) is { Length: > 0 } slow)
+        {
+            yield return new("disk_slow", $"The log disks of these nodes are slow: {slow}.");
+        }
+
+        if (NamesOf(static report => report.LatenessMs > LatenessMsMax) is { Length: > 0 } late)
+        {
+            yield return new("jobs_late", $"Due jobs have waited over {LatenessMsMax / 1_000} s for: {late}.");
+        }
+
+        bool IsCut(KeeperNode one, KeeperNode other) => reports.Of(one.Node)?.CutFrom.Contains(other.Node) == true;
+
+        string NamesOf(Predicate<NodeReport> isNamed) => string.Join(", ", nodes
+            .Where(node => reports.Of(node.Node) is { } report && isNamed(report))
+            .Select(static node => node.Name));
+    }
+}

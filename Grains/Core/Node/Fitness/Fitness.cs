@@ -1,0 +1,106 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>Finds out whether this node delays the jobs of the groups that it leads, and exchanges the result with the
+/// other nodes. Raft alone keeps any leader that reaches a majority.</summary>
+/// <remarks>See docs/adr/0044-leaders-move-to-nodes-that-can-send.md.</remarks>
+internal sealed class Fitness : Duty
+{
+    /// <summary>A node is silent, and a fault is lasting, after this many intervals.</summary>
+    private const int IntervalsMin = 3;
+
+    private const int SlowGapMs = 2_000;
+    private const int HoldMs = 5_000;
+    private readonly NodeContext _node;
+    private readonly ByteWriter _writer = new();
+    private readonly List<NodeId> _peers = [];
+    private readonly Symptom _cut;
+    private readonly Symptom _slow;
+    private readonly Symptom _unconfirmed;
+    private List<NodeId> _cutFrom = [];
+    private MonoMs _nextRound;
+
+    public Fitness(NodeContext node)
+    {
+        _node = node;
+        var lastingMs = IntervalsMin * IntervalMs;
+        Contacts = new Contacts(node.Self, lastingMs);
+        _cut = new Symptom(lastingMs, gapMs: 0, HoldMs);
+        _slow = new Symptom(lastingMs, SlowGapMs, HoldMs);
+        _unconfirmed = new Symptom(lastingMs, gapMs: 0, holdMs: 0);
+    }
+
+    public Contacts Contacts { get; }
+
+    /// <summary>The running nodes to which this node has no working link.</summary>
+    public IReadOnlyList<NodeId> CutFrom => _cut.IsLasting ? _cutFrom : [];
+
+    /// <summary>Whether syncs of the log keep taking longer than the shortest election timeout.</summary>
+    public bool IsDiskSlow => _slow.IsLasting;
+
+    /// <summary>Whether a fit node would deliver this node's jobs sooner.</summary>
+    public bool IsImpaired => _cut.IsLasting || _slow.IsLasting || _unconfirmed.IsLasting;
+
+    private int IntervalMs => _node.Options.Engine.Raft.ElectionMinMs;
+
+    /// <summary>Whether this node's clock and log disk are healthy enough to lead. Heartbeats need no disk, so without
+    /// this check a leader with a hanging disk would keep leading but complete no write.</summary>
+    public bool MayLead(MonoMs now) =>
+        _node.Clock.Due.MayLead(now) && _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs;
+
+    /// <summary>Whether this node would pass on a group that it gets. If all nodes are impaired, none does.</summary>
+    public bool IsYielding(MonoMs now) => IsImpaired && _peers.Exists(peer => Contacts.TakesLeaders(peer, now));
+
+    /// <remarks>The duty has no timer. It uses the turns of the heartbeats, so an idle node wakes no more often.
+    /// </remarks>
+    public override void Advance(MonoMs now, NodeOutput output)
+    {
+        _slow.Observe(_node.Engine.UnsyncedMs(now) > IntervalMs, now);
+        if (now >= _nextRound && _node.Engine.Level >= FeatureLevel.Contacts)
+        {
+            _nextRound = now + IntervalMs;
+            RunRound(now, output);
+        }
+    }
+
+    public override ErrorCode? Receive(in NodeMessage message, MonoMs now, NodeOutput output)
+    {
+        if (message.Kind != NodeMessageKind.Contacts)
+        {
+            return null;
+        }
+
+        if (ContactList.Decode(message.Body.Span) is not { } list || message.From == _node.Self)
+        {
+            return ErrorCode.MalformedFormat;
+        }
+
+        Contacts.Take(message.From, list, now);
+        return ErrorCode.None;
+    }
+
+    private void RunRound(MonoMs now, NodeOutput output)
+    {
+        _node.Messenger.FindPeers(_peers);
+        _cutFrom = _peers.FindAll(peer => Contacts.IsCutFrom(peer, now));
+        _cut.Observe(_cutFrom.Count > 0, now);
+        _unconfirmed.Observe(!_node.Gate.IsConfirmed(now), now);
+
+        var heard = _peers.FindAll(peer => Contacts.IsHeard(peer, now));
+        _writer.Clear();
+        new ContactList(_node.Gate.Session, TakesLeaders(now), heard).Write(_writer);
+        foreach (var peer in _peers)
+        {
+            _node.Messenger.Post(peer, NodeMessageKind.Contacts, _writer.WrittenMemory, output);
+        }
+    }
+
+    /// <summary>A suspicion is enough to refuse leaders. Otherwise two nodes with the same fault would exchange theirs.
+    /// </summary>
+    private bool TakesLeaders(MonoMs now)
+    {
+        var isSuspected = _cut.IsSuspected || _slow.IsSuspected || _unconfirmed.IsSuspected;
+        return !isSuspected && !_node.IsLeaving && MayLead(now) && !_node.Engine.IsStorageFullOn(_node.Self);
+    }
+}

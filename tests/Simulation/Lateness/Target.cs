@@ -1,0 +1,49 @@
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Simulation.Workers;
+using TimeMachine.Simulation.Workload;
+
+namespace TimeMachine.Simulation.Lateness;
+
+/// <summary>A route, and its recipient or its only worker.</summary>
+internal sealed class Target(Route route)
+{
+    /// <summary>The first lease of the workers that send no receipts.</summary>
+    public const int PlainLeaseMs = 2_000;
+
+    public Route Route => route;
+
+    /// <summary>The node on which the worker pulls; 0 for a webhook.</summary>
+    public int Home { get; private init; }
+
+    public bool SendsReceipts { get; private init; }
+
+    /// <summary>Whether the worker takes all jobs that it can get, and ends none. They share one vnode.</summary>
+    public bool IsHoarding { get; private init; }
+
+    /// <summary>Whether the worker is running jobs, and so has no room.</summary>
+    public bool IsBusy { get; set; }
+
+    /// <summary>Returns a webhook route, a hoarding worker, and two workers for each node. No job may fail once.
+    /// </summary>
+    public static List<Target> AllOf(int nodeCount)
+    {
+        var hook = new Route { Key = RouteKey.Of(JobPlan.Database, "hook"), WebhookUrl = "http://recipient.test/hook" };
+        var hoard = PullRoute("hoard", kind: 0) with { AttemptsMax = WorkPlan.AttemptsMax };
+        List<Target> all = [new(hook), new(hoard) { Home = 1, IsHoarding = true }];
+        for (var node = 1; node <= nodeCount; node++)
+        {
+            all.Add(new(PullRoute($"plain-{node}", node) with { LeaseMs = PlainLeaseMs }) { Home = node });
+            all.Add(new(PullRoute($"receipts-{node}", node + 1)) { Home = node, SendsReceipts = true });
+        }
+
+        return all;
+    }
+
+    private static Route PullRoute(string id, int kind) => WorkPlan.Routes[kind % WorkPlan.Routes.Count] with
+    {
+        Key = RouteKey.Of(WorkPlan.Database, id),
+        LeaseMs = WorkPlan.TimeoutMs,
+        AttemptsMax = 1,
+    };
+}
