@@ -88,6 +88,18 @@ public sealed class StopCheckTests
         Assert.Equal(ReportedCluster.VNodeCount + 1, Check(1).LeaderCount);
     }
 
+    [Fact]
+    public void While_one_of_three_nodes_is_full_only_that_one_may_stop()
+    {
+        var all = _cluster.Reports.All.Select(report => report with { IsStorageFull = report.Node.Value == 3 });
+        var reports = new ClusterReports(all);
+
+        var beside = StopCheck.Of(new NodeId(2), _cluster.Plan, reports, new HashSet<NodeId>());
+
+        Assert.Equal("10 vnodes and the system group would have no majority: storage full: n3", beside.Reason);
+        Assert.True(StopCheck.Of(new NodeId(3), _cluster.Plan, reports, new HashSet<NodeId>()).MayStop);
+    }
+
     private StopCheck Check(int node, params int[] leaving) => StopCheck.Of(
         new NodeId(node), _cluster.Plan, _cluster.Reports, leaving.Select(other => new NodeId(other)).ToHashSet());
 }

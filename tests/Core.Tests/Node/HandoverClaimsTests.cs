@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Raft;
 using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Tests.Node;
@@ -148,6 +149,37 @@ public sealed class HandoverClaimsTests
         _world.Run(400);
 
         Assert.Equal((0, 1), (sendCountInGrace, _new.Sends.Count));
+    }
+
+    [Fact]
+    public void A_node_that_failed_between_the_claim_and_the_handover_does_not_shorten_the_wait()
+    {
+        BeginSend(DeliveryMode.AtLeastOnce);
+        _world.IsLost = message => message.From == _third.Id || message.To == _third.Id;
+        _world.Run(1_000);
+        var isThird = _world.IsLost;
+
+        _world.IsLost = message => isThird(message) || (message.From == _old.Id && !message.IsBatch);
+        HandOver(_old, _new);
+        _world.Run(1_500);
+
+        Assert.Equal(0, _new.Core.Trigger.Counters.ClaimsProposed);
+    }
+
+    [Fact]
+    public void The_job_is_sent_again_within_a_second_if_the_old_leader_is_lost_after_its_removal()
+    {
+        BeginSend(DeliveryMode.AtLeastOnce);
+        HandOver(_old, _new);
+        _world.Run(50);
+        var removal = new ConfigurationChange(ConfigurationChangeKind.Remove, new((ulong)_old.Id.Value), _old.Id);
+        Assert.Equal(ProposeStatus.Accepted, _new.Core.Engine.ProposeConfiguration(Group, removal, out _));
+        _world.Run(50);
+
+        _world.IsLost = message => message.From == _old.Id || message.To == _old.Id;
+        _world.Run(1_000);
+
+        Assert.Single(_new.Sends);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using TimeMachine.Simulation.Lateness;
 using TimeMachine.Simulation.Mutants;
 using TimeMachine.Simulation.Runner;
 
@@ -93,6 +94,16 @@ public sealed class MutantTests
 
         Assert.True(result.IsCaught, MutantReport.Line(result));
         Assert.Equal(rule, result.Checker);
+    }
+
+    [Fact]
+    public void Late_webhooks_are_seen_by_the_first_ordinary_seed_that_judges_lateness()
+    {
+        var mutant = MutantTable.All.Single(candidate => candidate.Name == "webhooks-three-seconds-late");
+
+        var result = new MutantRunner(CoreSources.Load(), typeof(Setups), _ => { }).Run(mutant, LatenessSetup.Every, 1);
+
+        Assert.True(result.IsCaught, MutantReport.Line(result));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Lateness;
 using TimeMachine.Simulation.Nodes;
 using TimeMachine.Simulation.Runner;
 
@@ -34,6 +35,19 @@ public sealed class NodeRunTests
 
         Assert.Empty(result.Violations);
         Assert.True(result.Counters[CounterCatalog.All.Single(counter => counter.Name == figure)] > 0);
+    }
+
+    /// <summary>Consecutive seeds have different faults, so these have all.</summary>
+    [Fact]
+    public void Jobs_arrive_on_time_under_each_lasting_fault()
+    {
+        var lines = new List<string>();
+
+        var totals = new SeedRunner(() => new LatenessSetup(), 2, lines.Add).Run(1, 8, double.MaxValue);
+
+        Assert.True(totals.Violations.Count == 0, string.Join('\n', lines));
+        var judged = CounterCatalog.All.Single(counter => counter.Name == "judged: late-after-fault");
+        Assert.True(totals.Counters[judged] > 1_000);
     }
 
     [Fact]

@@ -1,0 +1,72 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Triggering;
+
+namespace TimeMachine.Core.Tests.Node;
+
+/// <summary>A pull route whose jobs may not fail once, and a vnode on all three nodes.</summary>
+internal sealed class PullWorld
+{
+    public const int VNode = 2;
+    public static readonly GroupId Group = NodeWorld.VNode(VNode);
+    private ulong _token = 1_000_000;
+
+    public PullWorld(DeliveryMode mode = DeliveryMode.AtLeastOnce, int leaseMs = 600_000, TriggerOptions? limits = null)
+    {
+        World = new NodeWorld(limits);
+        First = World.AddReplicated(VNode);
+        Front = World.Nodes.First(node => node != First);
+        Third = World.Nodes.Last(node => node != First);
+        World.RunUntil(() => World.Nodes.TrueForAll(static node => node.Core.Engine.Level == FeatureLevel.Newest));
+        var route = NodeWorld.ARoute() with
+        {
+            WebhookUrl = "",
+            Mode = mode,
+            LeaseMs = leaseMs,
+            TimeoutMs = 600_000,
+            AttemptsMax = 1,
+        };
+        Assert.True(World.Answer(World.Ask(World.Leader!, NodeWorld.Put(1) with { Route = route })).IsOk);
+        World.Run(1_500);
+    }
+
+    public NodeWorld World { get; }
+
+    /// <summary>The vnode's first leader.</summary>
+    public TestNode First { get; }
+
+    public TestNode Front { get; }
+
+    public TestNode Third { get; }
+
+    public TestNode Leader => World.Nodes.Where(node => node.Leads(Group))
+        .MaxBy(node => node.Core.Engine.Find(Group)!.Term.Value)!;
+
+    public void CreateDue(string id = "1") => Assert.True(World.Answer(World.Create(Leader, VNode, id, 0)).IsOk);
+
+    public JobState State() => World.Answer(World.Get(Leader, VNode, "1")).State;
+
+    public ulong BeginPull(TestNode node, bool sendsReceipts = false, int waitMs = 2_000)
+    {
+        var poll = new PollRequest(NodeWorld.Mail, JobsMax: 100, waitMs) { SendsReceipts = sendsReceipts };
+        node.Core.Pull(++_token, poll, World.Now, node.Output);
+        return _token;
+    }
+
+    public IReadOnlyList<PulledJob> Pull(TestNode node, bool sendsReceipts = false, int waitMs = 2_000) =>
+        Assert.IsType<PulledJobs>(World.Answer(BeginPull(node, sendsReceipts, waitMs)).Body).Jobs;
+
+    public JobAnswer Extend(PulledJob job) => Call(new ExtendLease { Key = job.Key, Lease = job.Lease });
+
+    public JobAnswer Finish(PulledJob job) =>
+        Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Done });
+
+    public void Isolate(TestNode node) => World.IsLost = message => message.From == node.Id || message.To == node.Id;
+
+    private JobAnswer Call(LeaseCall call)
+    {
+        Leader.Core.Call(++_token, Group, call, World.Now, Leader.Output);
+        return World.Answer(_token);
+    }
+}
