@@ -34,6 +34,10 @@ public sealed class ClusterReports
     /// <summary>Returns a node's report; null if it is missing.</summary>
     public NodeReport? Of(NodeId node) => _byNode.GetValueOrDefault(node);
 
+    /// <summary>Returns whether either of two nodes reports the link between them as broken.</summary>
+    public bool IsCut(NodeId one, NodeId other) =>
+        Of(one)?.CutFrom.Contains(other) == true || Of(other)?.CutFrom.Contains(one) == true;
+
     /// <summary>Returns a group's leader, or the one of the newer term if two were reported; null if none was.
     /// </summary>
     public GroupLeader? LeaderOf(GroupId group) => _leaders.GetValueOrDefault(group);

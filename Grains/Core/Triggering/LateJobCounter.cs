@@ -18,7 +18,10 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
                 late.AddHeld(new HeldRoute(queue.Key, queue.LastError, queue.LastStatus));
             }
 
-            AddQueued(late, queue, isConfirmed ? ReasonOf(queue) : LateReason.RoutesUnconfirmed);
+            // The jobs of a route that was blocked before would wait with confirmed routes too.
+            var isBlocked = queue.BlockedSince is not null && queue.WaitsFor != LateReason.None;
+            var unconfirmed = isBlocked ? queue.WaitsFor : LateReason.RoutesUnconfirmed;
+            AddQueued(late, queue, isConfirmed ? ReasonOf(queue) : unconfirmed);
         }
 
         foreach (var group in groups.All)

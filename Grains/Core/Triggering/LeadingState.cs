@@ -17,9 +17,8 @@ public sealed record LeadingState(
     /// <summary>Whether the previous leader handed the group over. It will then report its open claims.</summary>
     public bool IsHandedOver { get; init; }
 
-    /// <summary>The leader of the previous term has made this claim and all later ones; null if that is unknown.
-    /// </summary>
-    public CommandNumber? FirstHandedClaim { get; init; }
+    /// <summary>The leader of the previous term, and its first claim; null if that is unknown.</summary>
+    public (NodeId Node, CommandNumber FirstClaim)? Predecessor { get; init; }
 
     /// <summary>Copies the values from the applied state.</summary>
     public static LeadingState Of(JobStateMachine reader) => new(

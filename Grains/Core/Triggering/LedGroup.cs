@@ -14,10 +14,8 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// <inheritdoc cref="LeadingState.IsHandedOver"/>
     public bool IsHandedOver { get; set; }
 
-    /// <inheritdoc cref="LeadingState.FirstHandedClaim"/>
-    public CommandNumber? FirstHandedClaim { get; set; }
-
-    public MonoMs LedSince { get; set; }
+    /// <inheritdoc cref="LeadingState.Predecessor"/>
+    public (NodeId Node, CommandNumber FirstClaim)? Predecessor { get; set; }
 
     /// <summary>Whether the leadership has ended. The remaining claims only wait for their outcomes.</summary>
     public bool IsOver { get; set; }

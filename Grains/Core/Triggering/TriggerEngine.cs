@@ -259,8 +259,7 @@ public sealed class TriggerEngine
         OnLeadingEnded(groupId, now);
         var group = _groups.Add(groupId, term, voterNodes, state.DueFloor);
         group.IsHandedOver = state.IsHandedOver;
-        group.FirstHandedClaim = state.FirstHandedClaim;
-        group.LedSince = now;
+        group.Predecessor = state.Predecessor;
         _claims.Inherited.Inherit(group, state.OpenClaims);
         _due.OnLeading(group, state, now);
     }

@@ -46,6 +46,8 @@ internal sealed class GrowthBenchmark(TimerOptions options, TextWriter output)
 
         // The first warm-up has not read the disk.
         await callers.RepeatAsync(options.WarmUp / 4, old.ReadAsync);
+        trial.Result.Add("reads/s just after the fill", await callers.RepeatAsync(options.Length, old.ReadAsync));
+        await trial.RestAsync();
         var reads = await StoreReads.ReadAsync(trial);
         trial.Result.Add("reads/s", await callers.RepeatAsync(options.Length, old.ReadAsync));
         trial.Result.Add("cancels/s", await callers.RepeatAsync(options.Length, old.CancelAsync, old.LeftCount));

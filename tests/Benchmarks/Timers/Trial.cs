@@ -11,6 +11,8 @@ namespace TimeMachine.Benchmarks.Timers;
 internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, WorkloadResult Result)
 {
     private const int KeyLength = 48;
+    private static readonly TimeSpan RestSample = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RestMax = TimeSpan.FromMinutes(5);
 
     public static async Task<WorkloadResult> RunAsync(string name, TimerOptions options, Func<Trial, Task> measure)
     {
@@ -47,6 +49,26 @@ internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, Workloa
         await new JobFill(Nodes, jobs).StoreAsync(0, count);
         Result.Add("fill, s", watch.Elapsed.TotalSeconds);
         await Console.Error.WriteLineAsync($"  {count:N0} jobs are stored in process {Cluster.Nodes[0].ProcessId}");
+    }
+
+    /// <summary>Waits until the first node has been nearly idle for a while. A large fill leaves merges behind.
+    /// </summary>
+    public async Task RestAsync()
+    {
+        using var node = Process.GetProcessById(Cluster.Nodes[0].ProcessId);
+        using var timer = new PeriodicTimer(RestSample);
+        var watch = Stopwatch.StartNew();
+        TimeSpan before;
+        do
+        {
+            before = node.TotalProcessorTime;
+            await timer.WaitForNextTickAsync();
+            Nodes.RequireRunning();
+            node.Refresh();
+        }
+        while (node.TotalProcessorTime - before > RestSample / 5 && watch.Elapsed < RestMax);
+
+        Result.Add("rest, s", watch.Elapsed.TotalSeconds);
     }
 
     private async Task MeasureAsync(Func<Trial, Task> measure)

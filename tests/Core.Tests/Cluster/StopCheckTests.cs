@@ -100,6 +100,17 @@ public sealed class StopCheckTests
         Assert.True(StopCheck.Of(new NodeId(3), _cluster.Plan, reports, new HashSet<NodeId>()).MayStop);
     }
 
+    [Fact]
+    public void The_only_node_that_reaches_both_ends_of_a_broken_link_may_not_stop()
+    {
+        var all = _cluster.Reports.All;
+        var reports = new ClusterReports([all[0], all[1], all[2] with { CutFrom = [new NodeId(2)] }]);
+
+        var checks = all.Select(report => StopCheck.Of(report.Node, _cluster.Plan, reports, new HashSet<NodeId>()));
+
+        Assert.Equal([false, true, true], checks.Select(check => check.MayStop));
+    }
+
     private StopCheck Check(int node, params int[] leaving) => StopCheck.Of(
         new NodeId(node), _cluster.Plan, _cluster.Reports, leaving.Select(other => new NodeId(other)).ToHashSet());
 }

@@ -13,7 +13,7 @@ internal static class DelayProblems
         var links = (
             from one in nodes
             from other in nodes
-            where one.Node.Value < other.Node.Value && (IsCut(one, other) || IsCut(other, one))
+            where one.Node.Value < other.Node.Value && reports.IsCut(one.Node, other.Node)
             select $"{one.Name} and {other.Name}").Take(LinksNamedMax).ToList();
         if (links.Count > 0)
         {
@@ -29,8 +29,6 @@ internal static class DelayProblems
         {
             yield return new("jobs_late", $"Due jobs have waited over {LatenessMsMax / 1_000} s for: {late}.");
         }
-
-        bool IsCut(KeeperNode one, KeeperNode other) => reports.Of(one.Node)?.CutFrom.Contains(other.Node) == true;
 
         string NamesOf(Predicate<NodeReport> isNamed) => string.Join(", ", nodes
             .Where(node => reports.Of(node.Node) is { } report && isNamed(report))

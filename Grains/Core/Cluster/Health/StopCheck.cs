@@ -36,13 +36,15 @@ public sealed record StopCheck
         var missed = plan.Nodes.Where(other => other.Node != node
             && (leaving.Contains(other.Node) || (other.IsIn && reports.Of(other.Node) is null)));
         var full = plan.Nodes.Where(other => IsFuller(other.Node));
+        var isCut = reports.All.Any(static report => report.CutFrom.Count > 0);
+        var cause = CauseOf(isUnavoidable, [.. missed], [.. full], isCut);
         return new StopCheck
         {
             Endangered = endangered,
             IsOutageUnavoidable = isUnavoidable,
             LeaderCount = reports.Leaders.Count(leader => leader.Node == node),
             Reason = endangered.Count == 0 ? "every vnode and the system group keep their majority"
-                : $"{NameOf(endangered)} would have no majority: {CauseOf(isUnavoidable, [.. missed], [.. full])}",
+                : $"{NameOf(endangered)} would have no majority: {cause}",
         };
 
         bool IsEndangered(GroupId group)
@@ -55,7 +57,15 @@ public sealed record StopCheck
             }
 
             var voters = leader.Members.Where(static member => member.IsVoter).ToList();
-            return voters.Exists(voter => voter.Node == node) && voters.Count(Stays) <= voters.Count / 2;
+            return voters.Exists(voter => voter.Node == node) && CountLinked(voters) <= voters.Count / 2;
+        }
+
+        // The present leader may be the only node that reaches all others.
+        int CountLinked(List<ReplicaStatus> voters)
+        {
+            var staying = voters.FindAll(Stays);
+            var counts = staying.Select(one => staying.Count(other => !reports.IsCut(one.Node, other.Node)));
+            return counts.DefaultIfEmpty().Max();
         }
 
         bool IsAtItsBest(GroupId group) => copies.WantedOf(group) < Copies.TolerantVotersMin
@@ -77,7 +87,7 @@ public sealed record StopCheck
         : groups.Count == 1 ? "the system group"
         : $"{groups.Count - 1} vnodes and the system group";
 
-    private static string CauseOf(bool isUnavoidable, List<KeeperNode> missed, List<KeeperNode> full)
+    private static string CauseOf(bool isUnavoidable, List<KeeperNode> missed, List<KeeperNode> full, bool isCut)
     {
         if (isUnavoidable)
         {
@@ -87,6 +97,11 @@ public sealed record StopCheck
         if (missed.Count > 0)
         {
             return $"down, drained or stopping: {NamesOf(missed)}";
+        }
+
+        if (isCut)
+        {
+            return "a link between other nodes is broken";
         }
 
         return full.Count > 0 ? $"storage full: {NamesOf(full)}" : "other replicas are missing or still catch up";

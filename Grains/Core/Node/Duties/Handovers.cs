@@ -93,28 +93,31 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
         foreach (var replica in node.Replicas.InOrder)
         {
             var core = node.Engine.Find(replica.Group)!;
-            if (core.Role == RaftRole.Leader && !IsHandingOver(replica.Group))
+            var mustYield = core.Role == RaftRole.Leader && !IsHandingOver(replica.Group);
+            if (mustYield && !TryYield(core, isRoomEnough: false, now) && isFull)
             {
-                Yield(core, isFull, now);
+                TryYield(core, isRoomEnough: true, now);
             }
         }
     }
 
-    private void Yield(RaftCore core, bool isFull, MonoMs now)
+    private bool TryYield(RaftCore core, bool isRoomEnough, MonoMs now)
     {
         var members = core.Configuration.Members;
         for (var i = 0; i < members.Length; i++)
         {
             // Each group begins with another member, which spreads the leaders.
             var member = members[(core.Group.Value + i) % members.Length];
-            var isBetter = isFull
+            var isBetter = isRoomEnough
                 ? !node.Engine.IsStorageFullOn(member.Node)
                 : fitness.Contacts.TakesLeaders(member.Node, now) && IsCaughtUp(core, member.Replica);
             if (isBetter && core.IsHeard(member.Replica, now) && Begin(core.Group, member.Replica, now))
             {
-                return;
+                return true;
             }
         }
+
+        return false;
     }
 
     /// <summary>A group accepts no change during a handover, so it must not wait for a member that is far behind.

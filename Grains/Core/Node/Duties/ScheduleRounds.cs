@@ -111,7 +111,6 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
             Invariant.Require(row is not null);
             if (IsMemoryShort && row.Definition.Content.Meta.Length > SmallMetaBytesMax)
             {
-                _heldUntil = now + StepMs;
                 continue;
             }
 
@@ -119,6 +118,11 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
             command = command with { IsRouteDeleted = IsRouteDeleted(routes, row) };
             commands.Add((command, Growth.OfOccurrence(keys[i], row)));
             bytes += row.Definition.Content.Meta.Length;
+        }
+
+        if (commands.Count == 0 && keys.Count > 0)
+        {
+            _heldUntil = now + StepMs;
         }
 
         _plannedAt = now;

@@ -17,7 +17,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
     private readonly List<DueJob> _scanned = [];
     private readonly Queue<(ScanRequest Request, RowWait Rows)> _scans = new();
     private readonly Queue<(ScanRequest Request, RowWait Rows)> _fetched = new();
-    private readonly Dictionary<GroupId, (Term Term, CommandNumber Claim)> _firstClaims = [];
+    private readonly Dictionary<GroupId, (Term Term, NodeId Node, CommandNumber Claim)> _firstClaims = [];
     private int _fetchingCount;
 
     /// <summary>Counts created, dead and unknown jobs.</summary>
@@ -76,7 +76,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
         }
 
         var effects = CollectionsMarshal.AsSpan(applied.Output.Effects);
-        NoteFirstClaim(replica, effects);
+        NoteFirstClaim(replica, core, effects);
         node.Trigger.OnApplied(replica.Group, replica.Point.Term, effects, now);
         if (applied.IsArmed)
         {
@@ -93,11 +93,12 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
     {
         if (replica.Machine is JobStateMachine jobs)
         {
-            var isKnown = _firstClaims.TryGetValue(replica.Group, out var first);
+            var first = _firstClaims.GetValueOrDefault(replica.Group);
+            var isOfLastTerm = first.Node != NodeId.None && first.Term.Value + 1 == core.Term.Value;
             var state = LeadingState.Of(jobs) with
             {
                 IsHandedOver = core.FollowsTransfer,
-                FirstHandedClaim = isKnown && first.Term.Value + 1 == core.Term.Value ? first.Claim : null,
+                Predecessor = isOfLastTerm ? (first.Node, first.Claim) : null,
             };
             node.Trigger.OnLeading(replica.Group, core.Term, state, node.Clock.VotersOf(core.Configuration), now);
         }
@@ -146,19 +147,19 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
         return node.Trigger.BeginSend(group, claim, isStillLeader, now);
     }
 
-    /// <summary>Remembers the first claim that a replica has applied in the newest term that has claims.</summary>
-    private void NoteFirstClaim(GroupReplica replica, ReadOnlySpan<JobEffect> effects)
+    /// <summary>Remembers the first claim of the present term that a replica applies, and its leader.</summary>
+    private void NoteFirstClaim(GroupReplica replica, RaftCore core, ReadOnlySpan<JobEffect> effects)
     {
-        if (_firstClaims.GetValueOrDefault(replica.Group).Term == replica.Point.Term)
+        if (replica.Point.Term != core.Term || _firstClaims.GetValueOrDefault(replica.Group).Term == core.Term)
         {
             return;
         }
 
         foreach (ref readonly var effect in effects)
         {
-            if (effect.Kind == JobEffectKind.Claimed)
+            if (effect.Kind == JobEffectKind.Claimed && node.Messenger.LeaderOf(replica.Group) is { } leader)
             {
-                _firstClaims[replica.Group] = (replica.Point.Term, effect.Claim);
+                _firstClaims[replica.Group] = (core.Term, leader, effect.Claim);
                 return;
             }
         }

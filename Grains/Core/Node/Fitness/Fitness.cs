@@ -10,7 +10,6 @@ internal sealed class Fitness : Duty
     /// <summary>A node is silent, and a fault is lasting, after this many intervals.</summary>
     private const int IntervalsMin = 3;
 
-    private const int SlowGapMs = 2_000;
     private const int HoldMs = 5_000;
     private readonly NodeContext _node;
     private readonly ByteWriter _writer = new();
@@ -27,7 +26,7 @@ internal sealed class Fitness : Duty
         var lastingMs = IntervalsMin * IntervalMs;
         Contacts = new Contacts(node.Self, lastingMs);
         _cut = new Symptom(lastingMs, gapMs: 0, HoldMs);
-        _slow = new Symptom(lastingMs, SlowGapMs, HoldMs);
+        _slow = new Symptom(2 * lastingMs, gapMs: 2 * IntervalMs, HoldMs);
         _unconfirmed = new Symptom(lastingMs, gapMs: 0, holdMs: 0);
     }
 

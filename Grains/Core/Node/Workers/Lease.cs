@@ -44,6 +44,9 @@ internal sealed class Lease
     /// <summary>Whether the start of the attempt will be recorded with the worker's receipt.</summary>
     public bool BeginsWithReceipt { get; set; }
 
+    /// <summary>Counts the receipts that wait for their commit. The lease does not lapse meanwhile.</summary>
+    public int OpenReceiptCount { get; set; }
+
     /// <summary>Whether its lapse is proposed. It cannot be renewed any more.</summary>
     public bool IsLapsing { get; set; }
 

@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Node;
 /// <summary>Serves the calls of workers that extend or end their leases.</summary>
 internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 {
-    private readonly Awaited<(ulong Token, GroupId Group, ExtendLease Call)> _extends = new();
+    private readonly Awaited<(ulong Token, GroupId Group, ExtendLease Call, Lease? Receipt)> _extends = new();
 
     public void Serve(ulong token, GroupId group, LeaseCall call, MonoMs now, NodeOutput output)
     {
@@ -30,12 +30,14 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 
         var extend = (ExtendLease)call;
         var leaseMs = Math.Min(extend.LeaseMs, RouteLimits.LeaseMsMax);
-        var waiter = new Waiter(this, _extends.Add((token, group, extend)));
 
         // The lease must not lapse while the call waits. Only a leader that is confirmed afterwards may say whether it
         // is held or lost, and its successor must find the receipt and the length in the log.
         var view = Renew(lease, now, time);
         var isReceipt = view is not null && leases.ClaimOf(lease!).AwaitsReceipt;
+        var receipt = isReceipt ? lease : null;
+        receipt?.OpenReceiptCount += 1;
+        var waiter = new Waiter(this, _extends.Add((token, group, extend, receipt)));
         if (isReceipt || (view is { Status: not LeaseStatus.TimedOut } && view.LeaseMs < leaseMs))
         {
             var command = new ExtendClaim { Time = time, Key = call.Key, Claim = call.Lease.Claim, LeaseMs = leaseMs };
@@ -49,7 +51,8 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
-        var (call, group, extend) = _extends.Take(token);
+        var (call, group, extend, receipt) = _extends.Take(token);
+        receipt?.OpenReceiptCount -= 1;
         node.Calls.Answer(call, answer.IsOk ? EndExtend(group, extend, now, output) : answer, output);
     }
 
@@ -90,12 +93,13 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         }
 
         lease.IsAtWorker = true;
+        var claim = leases.ClaimOf(lease);
         if (time >= lease.TimeoutAt)
         {
-            return new LeaseView(LeaseStatus.TimedOut, LeaseMs: 0);
+            // A job that has not begun will be released, and must not pay for the wait.
+            return claim.AwaitsReceipt ? null : new LeaseView(LeaseStatus.TimedOut, LeaseMs: 0);
         }
 
-        var claim = leases.ClaimOf(lease);
         var deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : PermitTiming.Waited(claim.LeaseMs));
         lease.Deadline = deadline > lease.Deadline ? deadline : lease.Deadline;
         return new LeaseView(claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held, claim.LeaseMs);

@@ -230,7 +230,8 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     {
         // Another leader may have renewed the lease since its term.
         var isCurrent = Knows(lease.Group) && node.Replicas[lease.Group].ArmedTerm == lease.Term;
-        if (now < lease.Deadline || !isCurrent || !node.Clock.TryNow(lease.Group, now, out var time))
+        var mayLapse = now >= lease.Deadline && isCurrent && lease.OpenReceiptCount == 0;
+        if (!mayLapse || !node.Clock.TryNow(lease.Group, now, out var time))
         {
             SetTimer(lease, now < lease.Deadline ? lease.Deadline : now + LapseAgainMs);
             return;

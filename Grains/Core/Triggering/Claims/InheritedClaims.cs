@@ -119,15 +119,18 @@ internal sealed class InheritedClaims(
     }
 
     /// <summary>Returns whether the node that made a claim may have stopped responding.</summary>
-    /// <remarks>A claim does not name its node, and may come from any earlier leader. So this checks each node that
-    /// still responded when the claim was made, even if it has left the group. A claim of the previous leader is known
-    /// to have had its node until the handover.</remarks>
+    /// <remarks>A claim does not name its node. Unless it is from the previous leader, this checks each node that still
+    /// responded when the claim was made, even if it has left the group.</remarks>
     private bool MayHaveSilentHolder(ClaimRecord claim)
     {
         var group = claim.Group;
-        var isOfPredecessor = claim.Number >= group.FirstHandedClaim;
-        var aliveAgoMs = isOfPredecessor ? context.Now - group.LedSince : group.Clock.Now - claim.Inherited.At;
-        return context.Clock.HasSilentPeer(Options.HandoverSilenceMs, aliveAgoMs + LastBatchMsMax, context.Now);
+        if (group.Predecessor is var (holder, firstClaim) && claim.Number >= firstClaim)
+        {
+            return context.Clock.SilentMs(holder, context.Now) >= Options.HandoverSilenceMs;
+        }
+
+        var ageMs = group.Clock.Now - claim.Inherited.At;
+        return context.Clock.HasSilentPeer(Options.HandoverSilenceMs, ageMs + LastBatchMsMax, context.Now);
     }
 
     private static ClaimRecord RecordOf(LedGroup group, in ClaimView view) => new()

@@ -176,10 +176,16 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         return _leaving.Count > 0 && queue.Jobs.Count > keep;
     }
 
-    /// <summary>Moves one job to its backlog, so that the jobs behind it can go first.</summary>
+    /// <summary>Moves one job to its backlog, or else postpones it, so that later jobs can go first.</summary>
     /// <returns>False if this turn has already ended or spilled the maximum number of jobs.</returns>
-    public bool TrySpill(int id)
+    public bool TrySetAside(int id)
     {
+        if (!MaySpill(waiting[id]))
+        {
+            waiting.Postpone(id, Options.BlockedRetryMs);
+            return true;
+        }
+
         if (outbox.MaintenanceLeft <= 0)
         {
             return false;

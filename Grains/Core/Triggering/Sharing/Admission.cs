@@ -155,7 +155,7 @@ internal sealed class Admission(
         var needsLease = reason == LateReason.None && route.IsPull && job.Supersedes == CommandNumber.None;
         if (needsLease && !queues.VNodeLeases.TryEnter(job.Group.Id, queue))
         {
-            return ContinueIf(due.Backlogs.TrySpill(id), queue);
+            return ContinueIf(due.Backlogs.TrySetAside(id), queue);
         }
 
         if (reason == LateReason.None && !queues.Memory.HasRoom(queue, queues.Shares.PoolOf(queue), job.Bytes))

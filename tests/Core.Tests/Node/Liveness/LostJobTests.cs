@@ -1,3 +1,4 @@
+using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Tests.Node;
@@ -36,6 +37,22 @@ public sealed class LostJobTests
 
         Assert.Empty(pull.Pull(pull.Third, sendsReceipts: true, waitMs: 5_000));
         Assert.Equal(JobState.Delivered, pull.Finish(job).State);
+    }
+
+    [Fact]
+    public void A_timely_receipt_may_take_long_to_commit()
+    {
+        var pull = new PullWorld();
+        pull.CreateDue();
+        var job = Assert.Single(pull.Pull(pull.Front, sendsReceipts: true));
+        var receipt = new ExtendLease { Key = job.Key, Lease = job.Lease };
+
+        pull.First.IsApplyHeld = true;
+        pull.First.Core.Call(999, PullWorld.Group, receipt, pull.World.Now, pull.First.Output);
+        pull.World.Run(1_500);
+        pull.First.IsApplyHeld = false;
+
+        Assert.True(pull.World.Answer(999).IsOk);
     }
 
     [Fact]
