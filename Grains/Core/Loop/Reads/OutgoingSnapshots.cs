@@ -13,24 +13,25 @@ internal sealed class OutgoingSnapshots(NodeLoop loop, IBackground background, F
     /// <summary>These stay open until their read has ended, even if their transfer ends first.</summary>
     private readonly HashSet<Snapshot> _reading = [];
 
+    /// <summary>The transfers that wait for the rows which opening their snapshot will read.</summary>
+    private readonly HashSet<ulong> _preparing = [];
+
     public void ReadChunk(ChunkRead read)
     {
-        if (loop.Core.Find(read.Group) is not { IsDamaged: false } replica)
+        if (read.Offset == 0 && loop.Core.Find(read.Group) is { IsDamaged: false } replica
+            && replica.ProbeCheckpoint(new RowWait(FetchPriority.Bulk)) is { } fetch)
         {
-            GiveUp(read);
+            _preparing.Add(read.SnapshotId);
+            loop.Output.Fetches.Add(fetch with { Resume = (_, _) => EndPreparing(read) });
             return;
         }
 
-        if ((_open.GetValueOrDefault(read.SnapshotId) ?? TryOpen(read, replica)) is { } snapshot)
-        {
-            var isFree = _reading.Add(snapshot);
-            Invariant.Require(isFree);
-            background.Fetch(FetchPriority.Bulk, () => Fill(snapshot, read));
-        }
+        BeginRead(read);
     }
 
     public void End(ulong id)
     {
+        _preparing.Remove(id);
         if (_open.Remove(id, out var snapshot) && !_reading.Contains(snapshot))
         {
             snapshot.Rows.Dispose();
@@ -46,6 +47,34 @@ internal sealed class OutgoingSnapshots(NodeLoop loop, IBackground background, F
         foreach (var snapshot in _open.Values.Union(_reading))
         {
             snapshot.Rows.Dispose();
+        }
+    }
+
+    private void EndPreparing(ChunkRead read)
+    {
+        if (_preparing.Remove(read.SnapshotId))
+        {
+            BeginRead(read);
+        }
+        else
+        {
+            GiveUp(read);
+        }
+    }
+
+    private void BeginRead(ChunkRead read)
+    {
+        if (loop.Core.Find(read.Group) is not { IsDamaged: false } replica)
+        {
+            GiveUp(read);
+            return;
+        }
+
+        if ((_open.GetValueOrDefault(read.SnapshotId) ?? TryOpen(read, replica)) is { } snapshot)
+        {
+            var isFree = _reading.Add(snapshot);
+            Invariant.Require(isFree);
+            background.Fetch(FetchPriority.Bulk, () => Fill(snapshot, read));
         }
     }
 

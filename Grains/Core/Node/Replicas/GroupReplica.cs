@@ -68,17 +68,26 @@ public sealed class GroupReplica(
     /// <summary>Returns whether the rows that a checkpoint reads are cached. If not, it begins a fetch.</summary>
     internal bool TryPrepareCheckpoint(NodeOutput output)
     {
-        if (Machine is JobStateMachine jobs && Store.Cache is not null && !CheckpointRows.IsWaiting)
+        if (!CheckpointRows.IsWaiting && ProbeCheckpoint(CheckpointRows) is { } fetch)
         {
-            CheckpointRows.Begin(jobs.Probe);
-            jobs.VNode.Jobs.Index.Counters.ProbePending();
-            if (CheckpointRows.End(jobs.Probe, Group) is { } fetch)
-            {
-                output.Fetches.Add(fetch);
-            }
+            output.Fetches.Add(fetch);
         }
 
         return !CheckpointRows.IsWaiting;
+    }
+
+    /// <summary>Returns the fetch of the rows that <see cref="WriteCheckpoint"/> reads; null if they are cached.
+    /// </summary>
+    internal RowFetch? ProbeCheckpoint(RowWait rows)
+    {
+        if (Machine is not JobStateMachine jobs || Store.Cache is null)
+        {
+            return null;
+        }
+
+        rows.Begin(jobs.Probe);
+        jobs.VNode.Jobs.Index.Counters.ProbePending();
+        return rows.End(jobs.Probe, Group);
     }
 
     /// <summary>Applies the next committed entry. Adds responses and effects in the order of its commands.</summary>
