@@ -8,6 +8,16 @@ public sealed partial class JobStateMachine
 {
     internal RowProbe Probe => Jobs.Probe;
 
+    /// <summary>Returns the loads of the rows that <see cref="Load"/> reads first.</summary>
+    internal static Action[] ProbeState(IRowStore store)
+    {
+        var probe = new RowProbe(store);
+        probe.Begin();
+        probe.Has(RowKeys.Meta);
+        probe.Has(JobIndex.StateKey);
+        return probe.End();
+    }
+
     /// <summary>Probes the rows of an entry's commands.</summary>
     /// <returns>The commands, which are valid as long as the payload; null if none were decoded.</returns>
     internal IReadOnlyList<JobCommand>? ProbeEntry(in Entry entry)

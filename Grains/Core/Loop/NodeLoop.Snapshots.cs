@@ -1,5 +1,7 @@
 using System.Linq;
 using TimeMachine.Core.Engine;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
@@ -136,7 +138,7 @@ public sealed partial class NodeLoop
         try
         {
             var store = snapshot.Install!.Finish();
-            _background.Post(() => EndInstall(snapshot, store));
+            _background.Post(() => FetchState(snapshot, store));
         }
         catch (DiskFullException)
         {
@@ -148,6 +150,19 @@ public sealed partial class NodeLoop
             _background.Post(() => EndInstall(snapshot, store: null));
         }
     });
+
+    /// <summary>If the fetch fails, opening the replica reads the rows again, and handles the error.</summary>
+    private void FetchState(IncomingSnapshot snapshot, IReplicaStore store)
+    {
+        if (snapshot.Group.IsSystem || JobStateMachine.ProbeState(store.Rows) is not { Length: > 0 } loads)
+        {
+            EndInstall(snapshot, store);
+            return;
+        }
+
+        var fetch = new RowFetch(snapshot.Group, FetchPriority.Due, loads);
+        new RowLoads(fetch, _background, (_, _) => EndInstall(snapshot, store)).Begin();
+    }
 
     private void EndInstall(IncomingSnapshot snapshot, IReplicaStore? store)
     {

@@ -107,6 +107,14 @@ public sealed class FixedBugTests
     }
 
     [Fact]
+    public void Other_threads_read_the_rows_that_many_snapshots_need()
+    {
+        var result = SeedRunner.RunOne(650052, new NodeSetup());
+
+        Assert.Empty(result.Violations);
+    }
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));

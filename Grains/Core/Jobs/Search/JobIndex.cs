@@ -15,7 +15,7 @@ internal sealed class JobIndex(IRowStore store, RowProbe probe)
     private const int EntryBytes = 20;
 
     private const byte FormatVersion = 1;
-    private static readonly byte[] StateKey = [RowSpace.Meta, (byte)'i'];
+    public static readonly byte[] StateKey = [RowSpace.Meta, (byte)'i'];
     private readonly ByteWriter _key = new();
     private readonly ByteWriter _value = new();
 
