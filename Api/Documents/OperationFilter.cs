@@ -5,6 +5,7 @@ using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints;
+using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Documents;
@@ -31,6 +32,11 @@ internal sealed class OperationFilter : IOperationFilter
         }
 
         operation.Parameters = [.. operation.Parameters, .. HeadersOf(rules, takesKey)];
+        if (metadata.OfType<ReceiptsHeaderAttribute>().SingleOrDefault() is { } receipts)
+        {
+            operation.Parameters.Add(Header(ReceiptsHeaderAttribute.Name, receipts.Description));
+        }
+
         operation.RequestBody = rules.Body is null ? null : BodyOf(rules, rules.Body, context);
         operation.Security = rules.Scope == ApiScope.None
             ? null

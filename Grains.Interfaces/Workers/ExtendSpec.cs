@@ -19,4 +19,9 @@ public sealed record ExtendSpec
     /// <inheritdoc cref="PullSpec.Worker"/>
     [Id(2)]
     public string? Worker { get; init; }
+
+    /// <summary>Whether the jobs wait for this reply before they begin. Known results then wait at most 250 ms for the
+    /// others, which are returned as <see cref="LeaseState.Unavailable"/>.</summary>
+    [Id(3)]
+    public bool IsReceipt { get; init; }
 }

@@ -17,4 +17,8 @@ public sealed record PullSpec
     /// <summary>The name under which operators see the worker: 1 to 256 code points.</summary>
     [Id(2)]
     public string? Worker { get; init; }
+
+    /// <summary>Whether the worker offers receipts. It must then obey <see cref="PullReply.AwaitsReceipts"/>.</summary>
+    [Id(3)]
+    public bool SendsReceipts { get; init; }
 }

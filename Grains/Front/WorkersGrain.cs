@@ -21,9 +21,6 @@ internal sealed class WorkersGrain(
     IPolls polls, IVNodes vnodes, WorkerRoster roster, NodeServiceOptions options, TimeProvider time)
     : Grain, IWorkersGrain
 {
-    /// <summary>One vnode without a leader must not delay the results of other leases until they lapse.</summary>
-    private static readonly TimeSpan ExtendMax = TimeSpan.FromSeconds(2);
-
     /// <summary>The grain's key. Code that uses the class without Orleans sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
@@ -36,19 +33,22 @@ internal sealed class WorkersGrain(
 
         var key = RouteKey.Of(Database, route);
         NoteWorker(key, pull.Worker);
-        var answer = await polls.PullAsync(new PollRequest(key, pull.JobsMax, pull.WaitMs), cancellationToken);
-        if (answer.Body is not PulledJobs { Jobs: var jobs })
+        var begunAt = time.GetTimestamp();
+        var poll = new PollRequest(key, pull.JobsMax, pull.WaitMs) { SendsReceipts = pull.SendsReceipts };
+        var result = await polls.PullAsync(poll, cancellationToken);
+        if (result.Answer.Body is not PulledJobs pulled)
         {
-            return new PullReply { Error = ErrorOf(answer.Code, key) };
+            return new PullReply { Error = ErrorOf(result.Answer.Code, key) };
         }
 
-        var leased = jobs.Select(job => LeaseForms.JobOf(job, options.Webhooks.Cluster)).ToImmutableArray();
-        if (!cancellationToken.IsCancellationRequested || leased.IsEmpty)
+        var leased = pulled.Jobs.Select(job => LeaseForms.JobOf(job, options.Webhooks.Cluster)).ToImmutableArray();
+        var reply = new PullReply { Jobs = leased, AwaitsReceipts = pulled.AwaitsReceipts, WaitedMs = result.WaitedMs };
+        var isTooLate = cancellationToken.IsCancellationRequested || reply.IsStale(time.GetElapsedTime(begunAt));
+        if (!isTooLate || leased.IsEmpty)
         {
-            return new PullReply { Jobs = leased };
+            return reply;
         }
 
-        // The caller no longer waits for the reply.
         await SettleAsync(route, [.. leased.Select(static job => new Settlement(job.Lease, WorkOutcome.Release))]);
         return new PullReply();
     }
@@ -65,8 +65,7 @@ internal sealed class WorkersGrain(
         var answers = leases.ConvertAll(one => vnodes.AskAsync(
             ShardMap.VNodeOf(one.Key, vnodes.Count),
             new ExtendLease { Key = one.Key, Lease = one.Lease, LeaseMs = extend.LeaseMs ?? 0 }));
-        using var limit = new CancellationTokenSource(ExtendMax, time);
-        await Task.WhenAny(Task.WhenAll(answers), Task.Delay(Timeout.Infinite, limit.Token));
+        await ExtendWait.ForAsync(answers, extend.IsReceipt, time);
         var results = ImmutableArray.CreateBuilder<LeaseResult>(answers.Count);
         foreach (var answer in answers)
         {

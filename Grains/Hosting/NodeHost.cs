@@ -28,6 +28,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     private readonly List<Func<bool>> _waits = [];
     private readonly Thread _thread;
     private ulong _nextToken;
+    private long _turnBegunAt;
     private volatile bool _isEnding;
     private volatile bool _isClosed;
 
@@ -83,13 +84,32 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     /// <param name="poll">The route and the limits.</param>
     /// <param name="cancellation">Ends the wait early. The answer may still have jobs.</param>
     /// <returns>An answer whose body is a <see cref="PulledJobs"/>, or a refusal.</returns>
-    internal async Task<JobAnswer> PullAsync(PollRequest poll, CancellationToken cancellation)
+    internal async Task<PollResult> PullAsync(PollRequest poll, CancellationToken cancellation)
     {
+        var begunAt = _time.GetTimestamp();
+        var waitedMs = 0L;
         var (token, answer) = BeginCall();
-        _machine.Post(loop => loop.Core.Pull(token, poll, loop.Now, loop.Output));
+        _machine.Post(loop =>
+        {
+            _callbacks.Add(token, OnAnswer);
+            loop.Core.Pull(token, poll, loop.Now, loop.Output);
+        });
         await using var ending = cancellation.Register(
             () => _machine.Post(loop => loop.Core.EndPoll(token, loop.Output)));
-        return (await answer.ConfigureAwait(false)).Answer;
+        var answered = await answer.ConfigureAwait(false);
+        return new PollResult(answered.Answer, waitedMs);
+
+        void OnAnswer(CallAnswer result)
+        {
+            // The process may have been frozen since the core checked the jobs' age, so the whole turn counts as age.
+            waitedMs = Math.Max(0, (long)_time.GetElapsedTime(begunAt, _turnBegunAt).TotalMilliseconds);
+
+            // A poll that the closing node has not served is canceled like any other open call.
+            if (result.Answer.Code != ErrorCode.OutcomeUnknown && _calls.TryRemove(token, out var call))
+            {
+                call.TrySetResult(result);
+            }
+        }
     }
 
     /// <summary>Runs a function on the node's thread. Only this folder, tests and benchmarks may call it.</summary>
@@ -217,6 +237,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         {
             while (!_isEnding)
             {
+                _turnBegunAt = _time.GetTimestamp();
                 _machine.Turn();
                 _peers.Flush();
                 Replicas.Follow(_machine.Loop.Core.Replicas);

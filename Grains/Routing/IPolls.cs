@@ -1,5 +1,6 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
+using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Routing;
 
@@ -10,6 +11,6 @@ internal interface IPolls
     /// <summary>Whether the node knows a route as a pull route.</summary>
     public bool IsPullRoute(RouteKey key);
 
-    /// <inheritdoc cref="Hosting.NodeHost.PullAsync"/>
-    public Task<JobAnswer> PullAsync(PollRequest poll, CancellationToken cancellation);
+    /// <inheritdoc cref="NodeHost.PullAsync"/>
+    public Task<PollResult> PullAsync(PollRequest poll, CancellationToken cancellation);
 }

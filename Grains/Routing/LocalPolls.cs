@@ -1,6 +1,7 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Routing;
 
@@ -10,19 +11,19 @@ internal sealed class LocalPolls(LocalNode local, LocalRouter router) : IPolls
     public bool IsPullRoute(RouteKey key) => local.Host is { } host && host.Routes.TryGet(key, out var route)
         && route.IsPull;
 
-    public async Task<JobAnswer> PullAsync(PollRequest poll, CancellationToken cancellation)
+    public async Task<PollResult> PullAsync(PollRequest poll, CancellationToken cancellation)
     {
         if (local.Host is not { } host)
         {
-            return new JobAnswer(ErrorCode.Unavailable);
+            return new PollResult(new JobAnswer(ErrorCode.Unavailable));
         }
 
-        var answer = await host.PullAsync(poll, cancellation).ConfigureAwait(false);
-        if (answer.Body is PulledJobs pulled)
+        var result = await host.PullAsync(poll, cancellation).ConfigureAwait(false);
+        if (result.Answer.Body is PulledJobs pulled)
         {
             router.Current?.OnPulled(pulled);
         }
 
-        return answer;
+        return result;
     }
 }

@@ -4,7 +4,12 @@ namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>The jobs that the worker now holds.</summary>
 /// <param name="Jobs">Empty if no job was due in time.</param>
-internal sealed record PulledJobsResponse([property: MaxLength(Limits.LeasesMax)] IEnumerable<PulledJobResponse> Jobs);
+internal sealed record PulledJobsResponse([property: MaxLength(Limits.LeasesMax)] IEnumerable<PulledJobResponse> Jobs)
+{
+    /// <summary>If true, extend the leases at once, and begin only the jobs that are then <c>held</c>. Absent unless
+    /// the pull has offered receipts and the cluster supports them.</summary>
+    public bool? AwaitsReceipts { get; init; }
+}
 
 /// <summary>A due job with its lease.</summary>
 internal readonly struct PulledJobResponse(LeasedJob job)

@@ -4,7 +4,8 @@ using TimeMachine.Api.Http;
 namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>The operations of workers on pull routes.</summary>
-internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApplicationLifetime life)
+internal sealed class WorkerEndpoints(
+    IWorkerCalls calls, KeyRing keys, IHostApplicationLifetime life, TimeProvider clock)
 {
     private const string Route = "/route/{db}/{id}";
     private const int PullBytesMax = 4 * 1_024;
@@ -23,6 +24,8 @@ internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApp
     [Body("""{"max":1,"wait_ms":1000,"worker":"swagger"}""", IsOptional = true, BytesMax = PullBytesMax,
         IsFreedEarly = true)]
     [Errors(ErrorCodes.RouteNotFound)]
+    [ReceiptsHeader("`true` offers receipts: the worker obeys `awaits_receipts`. A job that is lost on its way then "
+        + "returns after 1 s, and no attempt counts.")]
     private async Task<ApiResult<PulledJobsResponse>> PullAsync(
         string db, string id, PullRequest body, ApiCall call, HttpContext http)
     {
@@ -33,10 +36,12 @@ internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApp
 
         var workers = calls.Of(db);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, life.ApplicationStopping);
+        var pull = body.Spec with { SendsReceipts = ReceiptsHeaderAttribute.IsSetIn(http.Request) };
+        var begunAt = clock.GetTimestamp();
         PullReply reply;
         try
         {
-            reply = await workers.PullAsync(id, body.Spec, end.Token);
+            reply = await workers.PullAsync(id, pull, end.Token);
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
@@ -51,6 +56,12 @@ internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApp
             return isAllowed ? Refusals.Unavailable : Refusals.Of(ErrorCodes.Unauthorized);
         }
 
+        if (reply.IsStale(clock.GetElapsedTime(begunAt)))
+        {
+            await ReleaseAsync(db, id, reply);
+            reply = new PullReply();
+        }
+
         // A pull may wait for long, so it cannot reserve its memory in advance.
         if (!call.Response.TryReserve(reply.Jobs.Sum(static job => job.Meta.Length)))
         {
@@ -58,15 +69,22 @@ internal sealed class WorkerEndpoints(IWorkerCalls calls, KeyRing keys, IHostApp
             return Refusals.TooManyResponses;
         }
 
-        return new(new PulledJobsResponse(reply.Jobs.Select(static job => new PulledJobResponse(job))), reply.Error);
+        var jobs = reply.Jobs.Select(static job => new PulledJobResponse(job));
+        return new(new PulledJobsResponse(jobs) { AwaitsReceipts = reply.AwaitsReceipts ? true : null }, reply.Error);
     }
 
     /// <summary>Extend leases</summary>
     /// <remarks>Keeps jobs for longer, and shows whether they were cancelled. A lease counts from when you sent this
     /// request. Repeating the request is safe.</remarks>
     [Body("""{"leases":["AQICAAAAAAAAAABvcmRlcnMAc3dhZ2dlci0x"],"lease_ms":30000}""", BytesMax = Limits.LeasesBytesMax)]
-    private async Task<ApiResult<LeaseResultsResponse>> ExtendAsync(string db, string id, ExtendRequest body) =>
-        WorkerRules.Check(body.Spec) ?? ResultsOf(await calls.Of(db).ExtendAsync(id, body.Spec));
+    [ReceiptsHeader("`true`: the jobs wait for this response before they begin. Known results then wait at most 250 ms "
+        + "for the others, which are returned as `unavailable`.")]
+    private async Task<ApiResult<LeaseResultsResponse>> ExtendAsync(
+        string db, string id, ExtendRequest body, HttpContext http)
+    {
+        var extend = body.Spec with { IsReceipt = ReceiptsHeaderAttribute.IsSetIn(http.Request) };
+        return WorkerRules.Check(extend) ?? ResultsOf(await calls.Of(db).ExtendAsync(id, extend));
+    }
 
     /// <summary>Report how jobs have ended</summary>
     /// <remarks>Repeating the request is safe. A job that is <c>done</c> after its lease has lapsed still becomes

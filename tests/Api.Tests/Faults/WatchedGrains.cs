@@ -25,6 +25,9 @@ internal sealed class WatchedGrains
     /// <summary>The refusal for all calls about one job; null for none.</summary>
     public ErrorReply? Refusal { get; set; }
 
+    /// <summary>Runs between a pull and its caller, and may change the reply; null for none.</summary>
+    public Func<PullReply, PullReply>? OnPulled { get; set; }
+
     public int CountOf(string method) => _calls.Count(call => call.Method == method);
 
     /// <summary>Returns all arguments of a type that grains have received, in order.</summary>
@@ -36,6 +39,13 @@ internal sealed class WatchedGrains
         if (Fault is { } fault && (FaultyMethod ?? method.Name) == method.Name)
         {
             throw fault;
+        }
+
+        if (OnPulled is { } change && method.ReturnType == typeof(Task<PullReply>))
+        {
+            return PullAsync();
+
+            async Task<PullReply> PullAsync() => change(await (Task<PullReply>)method.Invoke(grain, arguments)!);
         }
 
         return Refusal is { } refusal && method.ReturnType == typeof(Task<JobReply>)

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using TimeMachine.Api.Tests.Hosting;
+using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Tests.Operations;
 
@@ -201,6 +202,66 @@ public sealed class WorkerTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("at_least_once")]
+    [InlineData("at_most_once")]
+    public async Task A_job_without_its_receipt_returns_after_a_second_and_has_had_no_attempt(string mode)
+    {
+        await SendAsync("PATCH", Route, $$"""{"mode":"{{mode}}","lease_ms":600000}""");
+        var pulled = await OfferReceiptsAsync("true");
+
+        await AdvanceAsync(1.5);
+
+        Assert.True((bool?)pulled["awaits_receipts"]);
+        Assert.Equal("lost", await ExtendAsync($"{pulled["jobs"]![0]!["lease"]}"));
+        Assert.Equal(1, (int)Assert.Single(await PullAsync())!["attempt"]!);
+    }
+
+    [Fact]
+    public async Task A_receipt_obtains_the_lease_of_the_route()
+    {
+        var lease = $"{(await OfferReceiptsAsync("true"))["jobs"]![0]!["lease"]}";
+
+        var body = $$"""{"leases":["{{lease}}"]}""";
+        var receipt = await _host.SendAsync("POST", Route + "/extend", body, ("Time-Machine-Receipts", "true"));
+        await AdvanceAsync(4.9);
+
+        Assert.Equal("""[{"status":"held","lease_ms":5000}]""", receipt.Json["results"]!.ToJsonString());
+        Assert.True(Assert.Single(_host.Grains.Received<ExtendSpec>()).IsReceipt);
+        Assert.Equal("held", await ExtendAsync(lease));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("false")]
+    public async Task A_worker_that_offers_no_receipts_keeps_its_whole_first_lease(string offer)
+    {
+        var pulled = await OfferReceiptsAsync(offer);
+
+        await AdvanceAsync(4.9);
+
+        Assert.False(pulled.AsObject().ContainsKey("awaits_receipts"));
+        Assert.Equal("held", await ExtendAsync($"{pulled["jobs"]![0]!["lease"]}"));
+    }
+
+    [Theory]
+    [InlineData(3_000, 1, "claimed")]
+    [InlineData(3_001, 0, "scheduled")]
+    public async Task A_job_that_is_too_old_for_its_response_is_released(int pullMs, int jobCount, string state)
+    {
+        await AdvanceAsync(60);
+        _host.Grains.OnPulled = reply =>
+        {
+            _host.Clock.Advance(TimeSpan.FromMilliseconds(pullMs));
+            return reply with { WaitedMs = 2_000 };
+        };
+
+        var jobs = await PullAsync();
+
+        Assert.Equal(jobCount, jobs.Count);
+        Assert.Equal(state, (string?)(await SendAsync("GET", Job))["state"]);
+    }
+
+    [Theory]
     [InlineData("POST", "/pull", """{"max":1001}""", "max")]
     [InlineData("POST", "/pull", """{"wait_ms":-1}""", "wait_ms")]
     [InlineData("POST", "/extend", """{"leases":[]}""", "leases")]
@@ -232,6 +293,12 @@ public sealed class WorkerTests : IAsyncLifetime
 
     private async Task<JsonArray> PullAsync(string route = Route) =>
         (await SendAsync("POST", route + "/pull", """{"max":10}"""))["jobs"]!.AsArray();
+
+    private async Task<JsonNode> OfferReceiptsAsync(string offer)
+    {
+        await AdvanceAsync(60);
+        return (await _host.SendAsync("POST", Route + "/pull", "{}", ("Time-Machine-Receipts", offer))).Json;
+    }
 
     /// <summary>Waits until the job is due, or until an earlier lease has lapsed and its backoff is over.</summary>
     private async Task<string> LeaseAsync()

@@ -1002,6 +1002,9 @@ class PulledJobs(TypedDict):
     """The jobs that the worker now holds."""
     jobs: 'list[PulledJob]'
     """Empty if no job was due in time."""
+    awaits_receipts: NotRequired['bool | None']
+    """If true, extend the leases at once, and begin only the jobs that are then `held`. Absent unless the pull has
+    offered receipts and the cluster supports them."""
 
 
 class Recovery(TypedDict):
@@ -2621,13 +2624,15 @@ class Api:
         db: str,
         id: str,
         body: Pull,
+        *,
+        time_machine_receipts: str | None = None,
     ) -> PulledJobs:
         """Wait for due jobs"""
         return cast("PulledJobs", self._send(
             "POST", "/route/{db}/{id}/pull",
             {"db": db, "id": id},
             {},
-            {},
+            {"Time-Machine-Receipts": time_machine_receipts},
             body))
 
     def extend_leases(
@@ -2635,13 +2640,15 @@ class Api:
         db: str,
         id: str,
         body: Extend,
+        *,
+        time_machine_receipts: str | None = None,
     ) -> LeaseResults:
         """Extend leases"""
         return cast("LeaseResults", self._send(
             "POST", "/route/{db}/{id}/extend",
             {"db": db, "id": id},
             {},
-            {},
+            {"Time-Machine-Receipts": time_machine_receipts},
             body))
 
     def settle_jobs(
@@ -3047,7 +3054,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /route/{db}/{id}/test": ["error", "message", "ms"],
     "POST /route/{db}/{id}/pause": ["version", "warning"],
     "POST /route/{db}/{id}/resume": ["version", "warning"],
-    "POST /route/{db}/{id}/pull": ["jobs"],
+    "POST /route/{db}/{id}/pull": ["awaits_receipts", "jobs"],
     "POST /route/{db}/{id}/extend": ["results"],
     "POST /route/{db}/{id}/settle": ["results"],
     "GET /activity/{db}": ["complete", "lateness", "minutes", "now", "routes"],

@@ -1,6 +1,7 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Grains.Activities;
+using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Routing;
 
 namespace TimeMachine.Testing.Node;
@@ -15,8 +16,8 @@ internal sealed partial class SteppedNode : IPolls
 
     bool IPolls.IsPullRoute(RouteKey key) => Read(loop => loop.Core.Routes.TryGet(key, out var route) && route.IsPull);
 
-    Task<JobAnswer> IPolls.PullAsync(PollRequest poll, CancellationToken cancellation) =>
-        Task.FromResult(Call(1, (token, _) =>
+    Task<PollResult> IPolls.PullAsync(PollRequest poll, CancellationToken cancellation) =>
+        Task.FromResult(new PollResult(Call(1, (token, _) =>
         {
             // A job that is claimed ahead of its time would wait for this pull, and be released when none follows.
             var hasDueJob = HasDueJob(poll.Route);
@@ -27,7 +28,7 @@ internal sealed partial class SteppedNode : IPolls
             }
 
             _loop.Core.EndPoll(token, _loop.Output);
-        })[0]);
+        })[0]));
 
     void Core.Loop.ILoopOutlets.Record(List<WorkerAttempt> attempts)
     {

@@ -43,7 +43,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /route/{db}/{id}/test": ["error","message","ms"],
   "POST /route/{db}/{id}/pause": ["version","warning"],
   "POST /route/{db}/{id}/resume": ["version","warning"],
-  "POST /route/{db}/{id}/pull": ["jobs"],
+  "POST /route/{db}/{id}/pull": ["awaits_receipts","jobs"],
   "POST /route/{db}/{id}/extend": ["results"],
   "POST /route/{db}/{id}/settle": ["results"],
   "GET /activity/{db}": ["complete","lateness","minutes","now","routes"],

@@ -2880,6 +2880,8 @@ export interface components {
         PulledJobs: {
             /** @description Empty if no job was due in time. */
             jobs: components["schemas"]["PulledJob"][];
+            /** @description If true, extend the leases at once, and begin only the jobs that are then `held`. Absent unless the pull has offered receipts and the cluster supports them. */
+            awaits_receipts?: boolean | null;
         };
         /** @description A request for a report, or its confirmation. */
         Recovery: {
@@ -7602,7 +7604,10 @@ export interface operations {
     pullJobs: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description `true` offers receipts: the worker obeys `awaits_receipts`. A job that is lost on its way then returns after 1 s, and no attempt counts. */
+                "Time-Machine-Receipts"?: string;
+            };
             path: {
                 /**
                  * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
@@ -7673,7 +7678,10 @@ export interface operations {
     extendLeases: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description `true`: the jobs wait for this response before they begin. Known results then wait at most 250 ms for the others, which are returned as `unavailable`. */
+                "Time-Machine-Receipts"?: string;
+            };
             path: {
                 /**
                  * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.

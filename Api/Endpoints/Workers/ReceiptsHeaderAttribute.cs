@@ -1,0 +1,14 @@
+namespace TimeMachine.Api.Endpoints.Workers;
+
+/// <summary>Documents what the header of receipts means for an operation.</summary>
+/// <remarks>It is a header because nodes of version 0.2.0 refuse unknown fields and query parameters.</remarks>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class ReceiptsHeaderAttribute(string description) : Attribute
+{
+    public const string Name = "Time-Machine-Receipts";
+
+    public string Description => description;
+
+    public static bool IsSetIn(HttpRequest request) =>
+        bool.TryParse(request.Headers[Name].ToString(), out var isSet) && isSet;
+}
