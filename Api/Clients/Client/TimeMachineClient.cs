@@ -46,7 +46,7 @@ public sealed partial class TimeMachineClient : IDisposable
     /// <see cref="TimeMachineBuilder.AddWorker(string, int)"/>.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
     public JobWorker Worker(string route, WorkerOptions? options = null, string? database = null) => new(
-        new WorkerCalls(this, _connection.Nodes.Staying(), RestPath.Of("route", database ?? Database, route)),
+        new WorkerCalls(this, _connection, RestPath.Of("route", database ?? Database, route)),
         options ?? new WorkerOptions(),
         _connection.Time);
 

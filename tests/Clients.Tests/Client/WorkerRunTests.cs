@@ -14,7 +14,7 @@ public sealed class WorkerRunTests : HttpMessageHandler
     private readonly ConcurrentQueue<string> _settled = new();
     private readonly ConcurrentQueue<string> _errors = new();
     private WorkerOptions _options = new();
-    private TimeProvider _time = TimeProvider.System;
+    private WorkClock _time = new();
     private string _extended = "held";
     private int _leftCount;
 
@@ -132,11 +132,28 @@ public sealed class WorkerRunTests : HttpMessageHandler
             """)!.AsObject()));
         using var client = new TimeMachineClient(new() { Urls = { "http://a" }, Handler = this, RetryClock = _time });
         var worker = client.Worker("r", _options with { OnError = (text, _) => _errors.Enqueue(text) });
-        await worker.RunAsync(handler, _stop.Token);
+        await worker.RunAsync(HandleAsync, _stop.Token);
+
+        Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+        {
+            _time.Start();
+            return handler(job, token);
+        }
+    }
+
+    /// <summary>Stands still until a job begins, so that the first pull is prompt on a slow machine too.</summary>
+    private class WorkClock : TimeProvider
+    {
+        private long _startedAt;
+
+        public void Start() => Interlocked.CompareExchange(ref _startedAt, base.GetTimestamp(), 0);
+
+        public override long GetTimestamp() =>
+            Interlocked.Read(ref _startedAt) is > 0 and var startedAt ? base.GetTimestamp() - startedAt : 0;
     }
 
     /// <summary>Stretches the worker's last wait of 5 s, so that a report is in time on a slow machine too.</summary>
-    private sealed class PatientClock : TimeProvider
+    private sealed class PatientClock : WorkClock
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
             base.CreateTimer(callback, state, dueTime == TimeSpan.FromSeconds(5) ? 60 * dueTime : dueTime, period);

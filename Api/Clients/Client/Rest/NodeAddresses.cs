@@ -32,6 +32,15 @@ internal sealed class NodeAddresses(IEnumerable<string> urls, TimeProvider time)
         }
     }
 
+    /// <summary>Returns the address that is so many places after the node that is next in turn.</summary>
+    public string UrlAfter(int nodeCount)
+    {
+        lock (_gate)
+        {
+            return this[(_next + nodeCount) % Count];
+        }
+    }
+
     /// <summary>Chooses a certain node, unless it is avoided.</summary>
     public bool TryChoose(int node)
     {

@@ -135,6 +135,7 @@ internal sealed class RestConnection : IDisposable
         Add("tracestate", trace.State);
         Add(Leaders.Header, request.OnLeads is null ? null : "?");
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
+        Add("Time-Machine-Receipts", request.UsesReceipts ? "true" : null);
         return message;
 
         void Add(string name, string? value)

@@ -34,6 +34,9 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// <summary>Whether the request sets a timer, and so may replace a retrying job.</summary>
     internal bool IsSet { get; init; }
 
+    /// <summary>Whether a pull offers receipts, or an extend is one.</summary>
+    internal bool UsesReceipts { get; init; }
+
     internal KeyUse KeyUse { get; init; }
 
     internal bool IsChange => Method != HttpMethod.Get;

@@ -22,8 +22,14 @@ internal sealed class HeldJob(PulledJob job, TimeSpan pulledAt)
     public TimeSpan ValidUntil { get; set; } = pulledAt + job.FirstLease;
 
     /// <summary>When to extend the lease; the maximum while a request is open, or if none would help.</summary>
-    public TimeSpan ExtendAt { get; set; } =
-        pulledAt + (job.FirstLease / 4 < FirstExtendMax ? job.FirstLease / 4 : FirstExtendMax);
+    public TimeSpan ExtendAt { get; set; } = pulledAt + FirstExtendOf(job.FirstLease);
+
+    /// <summary>Replaces the first lease by the one that a receipt has obtained.</summary>
+    public void Confirm(TimeSpan sentAt, TimeSpan lease)
+    {
+        ValidUntil = sentAt + lease;
+        ExtendAt = sentAt + FirstExtendOf(lease);
+    }
 
     /// <summary>Cancels the token once. The handler's callbacks run on the thread pool.</summary>
     public void Cancel(string reason, WorkerOptions options)
@@ -33,6 +39,8 @@ internal sealed class HeldJob(PulledJob job, TimeSpan pulledAt)
             _ = CancelAsync(options);
         }
     }
+
+    private static TimeSpan FirstExtendOf(TimeSpan lease) => lease / 4 < FirstExtendMax ? lease / 4 : FirstExtendMax;
 
     private async Task CancelAsync(WorkerOptions options)
     {

@@ -39,8 +39,8 @@ public sealed class JobWorker
     /// <returns>False if no job was due.</returns>
     internal async Task<bool> RunOneAsync(JobHandler handler, CancellationToken cancellationToken)
     {
-        var jobs = await _calls.PullAsync(1, TimeSpan.Zero, _options.Name, cancellationToken).ConfigureAwait(false);
-        if (jobs is not [var job])
+        var pulled = await _calls.PullOneAsync(_options.Name, cancellationToken).ConfigureAwait(false);
+        if (pulled.Jobs is not [var job])
         {
             return false;
         }

@@ -15,17 +15,15 @@ internal sealed class LeaseKeeper(WorkerCalls calls, WorkerOptions options, Time
     private readonly HashSet<HeldJob> _held = [];
     private readonly long _begun = time.GetTimestamp();
 
-    private TimeSpan Now => time.GetElapsedTime(_begun);
+    /// <summary>The time since the start of the worker.</summary>
+    public TimeSpan Now => time.GetElapsedTime(_begun);
 
-    public HeldJob Hold(PulledJob job)
+    public void Hold(HeldJob job)
     {
-        var held = new HeldJob(job, Now);
         lock (_held)
         {
-            _held.Add(held);
+            _held.Add(job);
         }
-
-        return held;
     }
 
     public void Drop(HeldJob job)

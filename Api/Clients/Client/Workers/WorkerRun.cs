@@ -9,6 +9,9 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
     /// <summary>A stopping worker awaits its pull, because the response may have jobs. So a pull is short.</summary>
     private static readonly TimeSpan PullWait = TimeSpan.FromSeconds(2);
 
+    /// <summary>The leases of a slower pull may have lapsed, so they are extended before their jobs begin.</summary>
+    private static readonly TimeSpan PromptPullMax = PullWait + TimeSpan.FromMilliseconds(500);
+
     private static readonly TimeSpan PullPause = TimeSpan.FromSeconds(2);
 
     /// <summary>How long canceled handlers may take to end, and their reports to arrive.</summary>
@@ -18,6 +21,12 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
     private readonly SemaphoreSlim _free = new(options.Slots);
     private readonly LeaseKeeper _keeper = new(calls, options, time);
     private readonly List<Task> _running = [];
+    private readonly List<Task> _confirming = [];
+
+    /// <summary>Ends the open receipts after a stop, or after the cluster has refused the worker.</summary>
+    private readonly CancellationTokenSource _ending = new();
+
+    private Receipts Receipts => field ??= new(calls, options, time, _keeper);
 
     private ReportPace Pace => field ??= new(time, () => 2 * _free.CurrentCount > options.Slots);
 
@@ -26,6 +35,7 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
     public async Task RunAsync(CancellationToken stop)
     {
         using var ended = new CancellationTokenSource();
+        using var stopping = stop.Register(_ending.Cancel);
         using var threads = new ReservedThreads(options.Slots);
         var background = Task.WhenAll(_keeper.RunAsync(ended.Token), Settler.RunAsync(ended.Token));
         try
@@ -34,9 +44,10 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
         }
         finally
         {
+            await _ending.CancelAsync().ConfigureAwait(false);
             await EndJobsAsync().ConfigureAwait(false);
             await ended.CancelAsync().ConfigureAwait(false);
-            await background.ConfigureAwait(false);
+            await Task.WhenAll([background, .. _confirming]).ConfigureAwait(false);
         }
     }
 
@@ -69,7 +80,11 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
         }
     }
 
-    public void Dispose() => _free.Dispose();
+    public void Dispose()
+    {
+        _free.Dispose();
+        _ending.Dispose();
+    }
 
     private async Task PullAllAsync(CancellationToken stop)
     {
@@ -85,12 +100,7 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
 
             // Only this loop takes slots, so the count can only rise meanwhile.
             _free.Release();
-            foreach (var job in await TryPullAsync(stop, overdue.Token).ConfigureAwait(false))
-            {
-                await _free.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-                _running.Add(RunJobAsync(_keeper.Hold(job), isReleased: stop.IsCancellationRequested));
-            }
-
+            await PullOnceAsync(stop, overdue.Token).ConfigureAwait(false);
             Pace.OnSlotsTaken();
             if (_running.Count > 2 * options.Slots)
             {
@@ -99,31 +109,71 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
         }
     }
 
-    private async Task<IReadOnlyList<PulledJob>> TryPullAsync(CancellationToken stop, CancellationToken overdue)
+    private async Task PullOnceAsync(CancellationToken stop, CancellationToken overdue)
+    {
+        var sentAt = _keeper.Now;
+        if (await TryPullAsync(stop, overdue).ConfigureAwait(false) is not { Jobs.Count: > 0 } pulled)
+        {
+            return;
+        }
+
+        var pulledAt = _keeper.Now;
+        var jobs = pulled.Jobs.Select(job => new ArrivedJob(new HeldJob(job, pulledAt))).ToList();
+        if (pulled.AwaitsReceipts || pulledAt - sentAt > PromptPullMax)
+        {
+            _confirming.RemoveAll(static pull => pull.IsCompletedSuccessfully);
+            _confirming.Add(Receipts.ConfirmAsync(jobs, _ending.Token));
+        }
+        else
+        {
+            jobs.ForEach(static job => job.Verdict.SetResult(JobVerdict.Begin));
+        }
+
+        foreach (var job in jobs)
+        {
+            await _free.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+            _running.Add(RunJobAsync(job, stop));
+        }
+    }
+
+    private async Task<PulledJobs?> TryPullAsync(CancellationToken stop, CancellationToken overdue)
     {
         try
         {
-            return await calls.PullAsync(_free.CurrentCount, PullWait, options.Name, overdue).ConfigureAwait(false);
+            return await calls.PullAsync(_free.CurrentCount, PullWait, options.Name, Receipts.IsOffered, overdue)
+                .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (overdue.IsCancellationRequested)
         {
-            return [];
+            return null;
         }
         catch (TimeMachineException error) when (error.Error.IsTransient || error.Code == RequestError.RouteNotFound)
         {
             options.OnError?.Invoke($"No jobs can be pulled. The worker tries again. {error.Error.Message}", null);
             await Task.Delay(PullPause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return [];
+            return null;
         }
     }
 
     /// <summary>A job keeps its slot and its lease until the cluster has its report.</summary>
-    private async Task RunJobAsync(HeldJob held, bool isReleased)
+    private async Task RunJobAsync(ArrivedJob job, CancellationToken stop)
     {
-        var settlement = isReleased
-            ? Settlement.Release(held.Job)
-            : await Task.Run(() => HandleAsync(handler, held, options)).ConfigureAwait(false);
-        await Settler.SettleAsync(held.Job, settlement).ConfigureAwait(false);
+        var held = job.Held;
+        var verdict = await job.Verdict.Task.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        if (verdict == JobVerdict.Begin)
+        {
+            _keeper.Hold(held);
+        }
+
+        if (verdict != JobVerdict.Drop)
+        {
+            var settlement = verdict == JobVerdict.Release || stop.IsCancellationRequested
+                ? Settlement.Release(held.Job)
+                : await Task.Run(() => HandleAsync(handler, held, options), CancellationToken.None)
+                    .ConfigureAwait(false);
+            await Settler.SettleAsync(held.Job, settlement).ConfigureAwait(false);
+        }
+
         _keeper.Drop(held);
         _free.Release();
     }

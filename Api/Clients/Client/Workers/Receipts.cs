@@ -1,0 +1,131 @@
+namespace TimeMachine.Client;
+
+/// <summary>Extends the leases of a pull before its jobs begin, and decides whether pulls offer that. Thread-safe.
+/// </summary>
+internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimeProvider time, LeaseKeeper keeper)
+{
+    /// <summary>After so many pulls in a row of which no job could begin, the worker pauses its offer.</summary>
+    private const int FailedPullsMax = 2;
+
+    private static readonly TimeSpan OfferPause = TimeSpan.FromMinutes(1);
+
+    /// <summary>A leader waits 1 s for a receipt, so a second node can still be in time.</summary>
+    private static readonly TimeSpan FirstTryMax = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan TryPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Jobs that have no result after this time are released.</summary>
+    private static readonly TimeSpan RepeatFor = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private TimeSpan _offeredFrom;
+    private int _failedPullCount;
+
+    public bool IsOffered
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return keeper.Now >= _offeredFrom;
+            }
+        }
+    }
+
+    /// <summary>Gives each job of one pull its verdict, as soon as that is known.</summary>
+    public async Task ConfirmAsync(IReadOnlyList<ArrivedJob> jobs, CancellationToken stop)
+    {
+        var parts = jobs.Chunk(WorkerCalls.LeasesMax).Select(part => ConfirmPartAsync([.. part], stop));
+        var haveBegun = await Task.WhenAll(parts).ConfigureAwait(false);
+        if (!stop.IsCancellationRequested && CountPull(hasBegun: haveBegun.Contains(true)))
+        {
+            options.OnError?.Invoke(
+                "No job of two pulls in a row could begin. The worker pulls without receipts for a minute.", null);
+        }
+    }
+
+    /// <returns>Whether any job may begin.</returns>
+    private async Task<bool> ConfirmPartAsync(List<ArrivedJob> open, CancellationToken stop)
+    {
+        var endAt = keeper.Now + RepeatFor;
+        var hasBegun = false;
+        for (var tryIndex = 0; keeper.Now < endAt && !stop.IsCancellationRequested; tryIndex++)
+        {
+            var sentAt = keeper.Now;
+            var results = await TrySendAsync(open, tryIndex, stop).ConfigureAwait(false);
+            foreach (var (job, result) in open.Zip(results))
+            {
+                hasBegun |= Apply(job, result, sentAt);
+            }
+
+            open.RemoveAll(static job => job.Verdict.Task.IsCompleted);
+            if (open.Count == 0)
+            {
+                return hasBegun;
+            }
+
+            await Task.Delay(TryPause * (tryIndex + 1), time, stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (!stop.IsCancellationRequested)
+        {
+            options.OnError?.Invoke($"{open.Count} jobs are released, because no node confirmed their leases.", null);
+        }
+
+        open.ForEach(static job => job.Verdict.SetResult(JobVerdict.Release));
+        return hasBegun;
+    }
+
+    /// <returns>No results if the request has failed.</returns>
+    private async Task<IReadOnlyList<LeaseResult>> TrySendAsync(
+        List<ArrivedJob> jobs, int tryIndex, CancellationToken stop)
+    {
+        var body = new ExtendBody(jobs.ConvertAll(static job => job.Held.Job.Lease), Length: null, options.Name);
+        try
+        {
+            var limit = tryIndex == 0 ? FirstTryMax : WorkerCalls.TryMax;
+            return await calls.SendReceiptAsync(body, tryIndex, limit, stop).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is TimeMachineException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
+
+    /// <returns>Whether the job may begin.</returns>
+    private bool Apply(ArrivedJob job, LeaseResult result, TimeSpan sentAt)
+    {
+        // A response that has used up half of its lease is repeated: the job might have to stop at once.
+        if (result is { Status: LeaseResult.Held, Length: { } lease } && keeper.Now - sentAt < lease / 2)
+        {
+            job.Held.Confirm(sentAt, lease);
+            job.Verdict.SetResult(JobVerdict.Begin);
+            return true;
+        }
+
+        if (result.Status is LeaseResult.Lost or LeaseResult.Cancelled or LeaseResult.TimedOut)
+        {
+            job.Verdict.SetResult(result.Status == LeaseResult.Lost ? JobVerdict.Drop : JobVerdict.Release);
+        }
+
+        return false;
+    }
+
+    /// <returns>Whether a pause of the offer begins.</returns>
+    private bool CountPull(bool hasBegun)
+    {
+        lock (_gate)
+        {
+            _failedPullCount = hasBegun || !IsOffered ? 0 : _failedPullCount + 1;
+            if (_failedPullCount < FailedPullsMax)
+            {
+                return false;
+            }
+
+            _failedPullCount = 0;
+            _offeredFrom = keeper.Now + OfferPause;
+            return true;
+        }
+    }
+}

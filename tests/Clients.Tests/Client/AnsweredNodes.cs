@@ -1,0 +1,71 @@
+using System.Collections.Concurrent;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
+using Microsoft.Extensions.Time.Testing;
+
+namespace TimeMachine.Clients.Tests.Client;
+
+/// <summary>Nodes that keep each request of a worker open until the test responds.</summary>
+internal sealed class AnsweredNodes : HttpMessageHandler
+{
+    /// <summary>Ends a test that would otherwise hang.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<string, Channel<OpenRequest>> _open = new();
+    private readonly TaskCompletionSource<object> _lastPull = new();
+
+    public WorkerClock Time { get; } = new();
+
+    /// <summary>The request that <see cref="NextAsync"/> has returned last.</summary>
+    public OpenRequest Last { get; private set; } = null!;
+
+    public async Task<OpenRequest> NextAsync(string action)
+    {
+        Last = await RequestsOf(action).Reader.ReadAsync().AsTask().WaitAsync(Patience);
+        return Last;
+    }
+
+    /// <summary>Ends all open and later pulls without jobs.</summary>
+    public void EndPulls() => _lastPull.SetResult(new { jobs = Array.Empty<int>() });
+
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var body = (await request.Content!.ReadFromJsonAsync<JsonNode>(cancellationToken))!;
+        var open = new OpenRequest(request.RequestUri!.Host, request.Headers.Contains("Time-Machine-Receipts"), body);
+        var action = request.RequestUri.Segments[^1];
+        RequestsOf(action).Writer.TryWrite(open);
+        var response = action == "pull" ? Task.WhenAny(open.Response, _lastPull.Task).Unwrap() : open.Response;
+        return new HttpResponseMessage { Content = JsonContent.Create(await response.WaitAsync(cancellationToken)) };
+    }
+
+    private Channel<OpenRequest> RequestsOf(string action) =>
+        _open.GetOrAdd(action, static _ => Channel.CreateUnbounded<OpenRequest>());
+
+    /// <summary>Time limits follow the test. The worker's short pauses end by themselves.</summary>
+    internal sealed class WorkerClock : FakeTimeProvider
+    {
+        private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(250);
+        private long _skippedTicks;
+
+        /// <summary>Moves the time without firing any timer.</summary>
+        public void Skip(TimeSpan time) => Interlocked.Add(ref _skippedTicks, time.Ticks);
+
+        public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skippedTicks);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            dueTime >= TimeSpan.Zero && dueTime <= PauseMax
+                ? System.CreateTimer(callback, state, dueTime, period)
+                : base.CreateTimer(callback, state, dueTime, period);
+    }
+}
+
+internal sealed record OpenRequest(string Host, bool UsesReceipts, JsonNode Body)
+{
+    private readonly TaskCompletionSource<object> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public Task<object> Response => _response.Task;
+
+    public void Respond(object body) => _response.SetResult(body);
+}
