@@ -27,7 +27,7 @@ class Node:
         self.jobs, self.extended, self.settled, self.left = jobs, extended, list(settled), len(jobs)
         self.maxes, self.reports, self.stop, self.lock = [], [], threading.Event(), threading.Lock()
 
-    def pull_jobs(self, _db, _route, body):
+    def pull_jobs(self, _db, _route, body, **_headers):
         self.maxes.append(body["max"])
         if not self.jobs:
             self.stop.wait()
@@ -47,7 +47,7 @@ class Node:
         return {"results": [{"status": status} for _ in body["jobs"]]}
 
     def work(self, handler, slots=16, stop_within=600):
-        WorkerRun(self, self, "d", "r", handler, slots, "w", stop_within).run(self.stop)
+        WorkerRun(self, self, None, "d", "r", handler, slots, "w", stop_within).run(self.stop)
         return sorted(self.reports, key=lambda report: report["lease"])
 
 
@@ -94,7 +94,7 @@ class WorkerTests(unittest.TestCase):
             os.kill(os.getpid(), signal.SIGTERM)
             until_cancelled(job, cancelled)
 
-        WorkerRun(node, node, "d", "r", handler, slots=1, name="w", stop_within=0).run(None)
+        WorkerRun(node, node, None, "d", "r", handler, slots=1, name="w", stop_within=0).run(None)
         self.assertIn("the worker stops", node.reports[0]["error"])
         self.assertEqual(signal.getsignal(signal.SIGTERM), signal.SIG_DFL)
 
@@ -102,7 +102,7 @@ class WorkerTests(unittest.TestCase):
         node, refusal = Node([]), TimeMachineError("No.")
         refusal.status = 403
 
-        def refuse(*_):
+        def refuse(*_, **_headers):
             raise refusal
 
         node.pull_jobs = refuse

@@ -257,9 +257,15 @@ class TimeMachine:
         :param stop_within: For how many seconds a stopping worker lets its jobs run before it cancels them.
         """
         # A node responds to an extend within 2 s. The next node then still has time before a first lease ends.
-        hasty = Api(replace(self._retries, retry_for=0.001, try_timeout=2.5).send)
+        hasty = replace(self._retries, retry_for=0.001, try_timeout=2.5)
+
+        def api_of_try(index: int, timeout: float) -> Api:
+            return Api(hasty.once(index, timeout).send)
+
         name = name or f"{socket.gethostname()}-{os.getpid()}"
-        WorkerRun(self.api, hasty, self.database, route, handler, slots, name, stop_within).run(stop)
+        worker = WorkerRun(
+            self.api, Api(hasty.send), api_of_try, self.database, route, handler, slots, name, stop_within)
+        worker.run(stop)
 
 
 def _job_of(meta: Any, route: str, id: str | None, options: JobOptions) -> JobSpec:

@@ -22,11 +22,17 @@ class HeldJob:
 
     job: PulledJob
     timeout_at: float
-    valid_until: float
-    extend_at: float
-    """Infinite while a request is open, or if none would help."""
+    valid_until: float = math.inf
+    extend_at: float = math.inf
+    """Infinite before the job begins, while a request is open, or if none would help."""
     cancelled: threading.Event = field(default_factory=threading.Event)
     reason: str = ""
+
+    def keep(self, since: float, lease_ms: int) -> None:
+        """Lets the keeper watch and extend a lease that has begun at a time."""
+        lease = lease_ms / 1000
+        self.valid_until = since + lease
+        self.extend_at = since + min(lease / 4, 1)
 
     def cancel(self, reason: str) -> None:
         self.reason = self.reason or reason
@@ -46,8 +52,7 @@ class LeaseKeeper:
         return len(self._held)
 
     def hold(self, job: PulledJob) -> HeldJob:
-        now, lease = time.monotonic(), job["lease_ms"] / 1000
-        held = HeldJob(job, now + job["timeout_ms"] / 1000, now + lease, now + min(lease / 4, 1))
+        held = HeldJob(job, time.monotonic() + job["timeout_ms"] / 1000)
         with self.changed:
             self._held.add(held)
         return held

@@ -57,6 +57,11 @@ class Retries:
             version = error.details["version"]
         return self._send_without_key(request, version, is_set)
 
+    def once(self, node_count: int, try_timeout: float) -> "Retries":
+        """Returns a copy that makes one try, on the node that is so many places after the current one."""
+        url = self.urls[(self._node + node_count) % len(self.urls)]
+        return replace(self, urls=[url], retry_for=0, try_timeout=try_timeout)
+
     def _send_without_key(self, request: Request, version: int, is_set: bool) -> Any:
         """A job remembers only 64 keys a minute. Without a key, only If-Match makes a change safe to repeat. A replace
         or a move creates a new version, so its repeat is refused. A cancel keeps the version, but its repeat cannot

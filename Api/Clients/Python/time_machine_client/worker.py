@@ -9,9 +9,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TypeAlias
 
-from .api import Api, Extend, LeaseResult, Pull, PulledJob, Settlement
+from .api import Api, Extend, LeaseResult, Pull, PulledJob, PulledJobs, Settlement
 from .errors import GiveUp, RetryLater, TimeMachineError
 from .leases import LEASES_MAX, TICK, HeldJob, LeaseKeeper
+from .receipts import Receipts, Verdict
 
 Handler: TypeAlias = Callable[[PulledJob, threading.Event], object]
 """Does one job. If it raises an exception, the attempt fails with its text: see also GiveUp and RetryLater.
@@ -20,6 +21,8 @@ any longer to stop. A handler that then leaves its work undone must raise an exc
 
 PULL_WAIT = 2
 """A stopping worker awaits its pull, because the response may have jobs. So a pull is short."""
+PROMPT_PULL_MAX = PULL_WAIT + 0.5
+"""The leases of a slower pull may have lapsed, so they are extended before their jobs begin."""
 LAST_WAIT = 5
 """For how many seconds cancelled handlers may continue, and their reports may be on their way."""
 SETTLERS = 4
@@ -38,6 +41,8 @@ class WorkerRun:
     api: Api
     hasty_api: Api
     """It gives each node one short try, so that a lease outlasts a node that hangs."""
+    api_of_try: Callable[[int, float], Api]
+    """Takes the index of a try and its timeout. Try 0 goes to the node of the pulls, and each repeat to the next."""
     database: str
     route: str
     handler: Handler
@@ -45,6 +50,8 @@ class WorkerRun:
     name: str
     stop_within: float
     _reports: queue.SimpleQueue[tuple[HeldJob, Settlement] | None] = field(default_factory=queue.SimpleQueue)
+    _stop: threading.Event = field(default_factory=threading.Event)
+    _is_ending: bool = False
     _ended: threading.Event = field(default_factory=threading.Event)
 
     def __post_init__(self) -> None:
@@ -53,16 +60,22 @@ class WorkerRun:
         if inspect.iscoroutinefunction(self.handler):
             raise TypeError(NOT_PLAIN)
         self._keeper = LeaseKeeper(self._extend, self._warn)
+        self._receipts = Receipts(self._send_receipt, self._decide, self._is_stopping, self._warn)
 
     def run(self, stop: threading.Event | None) -> None:
         with _stop_of(stop) as stopping:
+            self._stop = stopping
             threading.Thread(target=self._keeper.run, args=[self._ended], daemon=True).start()
             for _ in range(SETTLERS):
                 threading.Thread(target=self._settle_all, daemon=True).start()
             try:
                 self._pull_all(stopping)
             finally:
+                self._is_ending = True
                 self._end_jobs()
+
+    def _is_stopping(self) -> bool:
+        return self._is_ending or self._stop.is_set()
 
     def _warn(self, text: str) -> None:
         log.warning("Worker of the route %s: %s", self.route, text)
@@ -71,28 +84,50 @@ class WorkerRun:
         body: Extend = {"leases": leases, "lease_ms": LEASE_MS, "worker": self.name}
         return self.hasty_api.extend_leases(self.database, self.route, body)["results"]
 
+    def _send_receipt(self, leases: list[str], try_index: int, timeout: float) -> list[LeaseResult]:
+        body: Extend = {"leases": leases, "worker": self.name}
+        api = self.api_of_try(try_index, timeout)
+        return api.extend_leases(self.database, self.route, body, time_machine_receipts="true")["results"]
+
     def _pull_all(self, stop: threading.Event) -> None:
         while not stop.is_set():
             with self._keeper.changed:
                 if not self._keeper.changed.wait_for(lambda: len(self._keeper) < self.slots, TICK):
                     continue
-            for held in [self._keeper.hold(job) for job in self._try_pull(stop)]:
-                if stop.is_set():
-                    self._reports.put((held, {"lease": held.job["lease"], "outcome": "release"}))
-                else:
-                    threading.Thread(target=self._run_job, args=[held], daemon=True).start()
+            self._pull_once(stop)
 
-    def _try_pull(self, stop: threading.Event) -> list[PulledJob]:
+    def _pull_once(self, stop: threading.Event) -> None:
+        sent_at = time.monotonic()
+        pulled = self._try_pull(stop)
+        pulled_at = time.monotonic()
+        jobs = [self._keeper.hold(job) for job in pulled["jobs"]]
+        if jobs and (pulled.get("awaits_receipts") or pulled_at - sent_at > PROMPT_PULL_MAX):
+            threading.Thread(target=self._receipts.confirm, args=[jobs], daemon=True).start()
+            return
+        for held in jobs:
+            held.keep(pulled_at, held.job["lease_ms"])
+            self._decide(held, "begin")
+
+    def _decide(self, held: HeldJob, verdict: Verdict) -> None:
+        if verdict == "drop":
+            self._keeper.drop(held)
+        elif verdict == "release" or self._is_stopping():
+            self._reports.put((held, {"lease": held.job["lease"], "outcome": "release"}))
+        else:
+            threading.Thread(target=self._run_job, args=[held], daemon=True).start()
+
+    def _try_pull(self, stop: threading.Event) -> PulledJobs:
         free = min(self.slots - len(self._keeper), 1000)
         body: Pull = {"max": free, "wait_ms": PULL_WAIT * 1000, "worker": self.name}
+        offer = "true" if self._receipts.is_offered else None
         try:
-            return self.hasty_api.pull_jobs(self.database, self.route, body)["jobs"]
+            return self.hasty_api.pull_jobs(self.database, self.route, body, time_machine_receipts=offer)
         except TimeMachineError as error:
             if not error.is_transient and error.code != "E010":
                 raise
             self._warn(f"No jobs can be pulled. The worker tries again. {error}")
             stop.wait(PULL_WAIT)
-            return []
+            return {"jobs": []}
 
     def _run_job(self, held: HeldJob) -> None:
         report: Settlement = {"lease": held.job["lease"], "outcome": "done"}

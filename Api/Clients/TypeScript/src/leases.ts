@@ -1,5 +1,6 @@
 import { TimeMachineError } from './errors.js';
 import { parseExact } from './json.js';
+import { Receipts, type ArrivedJob, type Verdict } from './receipts.js';
 import { Retries, type Options } from './retries.js';
 import type { components } from './schema.js';
 
@@ -12,15 +13,16 @@ export interface Holder {
   name: string;
 }
 
-/** Asks for up to so many jobs, or says that a job is settled. */
-export type LeaseOrder = { pull: number } | { drop: string };
+/** Asks for up to so many jobs, says that a job is settled, or says that no further job may begin. */
+export type LeaseOrder = { pull: number } | { drop: string } | { isStopping: true };
 
 /** The parts of an error that can be passed to another thread. */
 export type Refusal = Pick<TimeMachineError, 'message' | 'status' | 'code' | 'details'>;
 
-/** The result of a pull, a job that must stop, or an extend that has failed. */
+/** The result of a pull, whether one of its jobs may begin, a job that must stop, or an extend that has failed. */
 export type LeaseNews =
   | { pulled: Schemas['PulledJob'][] | Refusal }
+  | { lease: string; verdict: Verdict }
   | { lease: string; stop: string }
   | { error: string };
 
@@ -30,6 +32,8 @@ export const pullWaitMs = 2_000;
 /** The most leases of one request. With the longest ids and errors, they stay within the limit of a body. */
 export const leasesMax = 400;
 
+/** The leases of a slower pull may have lapsed, so they are extended before their jobs begin. */
+const promptPullMsMax = pullWaitMs + 500;
 const tickMs = 100;
 const lengthMs = 30_000;
 /** A cancel reaches the handler within this time. */
@@ -43,9 +47,13 @@ const reasons: Partial<Record<Schemas['LeaseResult']['status'], string>> = {
   lost: 'its lease is lost',
 };
 
-interface Held {
-  lease: string;
-  timeoutAt: number;
+interface Sending {
+  usesReceipts?: boolean;
+  retries?: Retries;
+  signal?: AbortSignal;
+}
+
+interface Held extends ArrivedJob {
   validUntil: number;
   /** Infinity while a request is open, or if none would help. */
   extendAt: number;
@@ -59,6 +67,13 @@ export class LeaseKeeper {
   readonly #held = new Map<string, Held>();
   readonly #retries: Retries;
   readonly #closed = new AbortController();
+  readonly #stopping = new AbortController();
+  readonly #receipts = new Receipts({
+    send: (leases, tryIndex, timeoutMs) => this.#sendReceipt(leases, this.#retries.once(tryIndex, timeoutMs)),
+    begin: (job, sentAt, leaseMs) => this.#begin(job, sentAt, leaseMs),
+    refuse: ({ lease }, verdict) => this.tell({ lease, verdict }),
+    warn: (error) => this.tell({ error }),
+  }, this.#stopping.signal);
   readonly #timer = setInterval(() => this.#tick(), tickMs);
 
   constructor(private readonly holder: Holder, private readonly tell: (news: LeaseNews) => void) {
@@ -69,8 +84,10 @@ export class LeaseKeeper {
   take(order: LeaseOrder): void {
     if ('drop' in order) {
       this.#held.delete(order.drop);
-    } else {
+    } else if ('pull' in order) {
       void this.#pull(order.pull);
+    } else {
+      this.#stopping.abort();
     }
   }
 
@@ -81,13 +98,10 @@ export class LeaseKeeper {
 
   async #pull(max: number): Promise<void> {
     try {
-      const { jobs } = (await this.#post('pull', { max, wait_ms: pullWaitMs })) as Schemas['PulledJobs'];
-      const at = now();
-      for (const { lease, lease_ms: leaseMs, timeout_ms: timeoutMs } of jobs) {
-        const extendAt = at + Math.min(leaseMs / 4, 1_000);
-        this.#held.set(lease, { lease, timeoutAt: at + timeoutMs, validUntil: at + leaseMs, extendAt });
-      }
-      this.tell({ pulled: jobs });
+      const sentAt = now();
+      const sending = { usesReceipts: this.#receipts.isOffered };
+      const pulled = (await this.#post('pull', { max, wait_ms: pullWaitMs }, sending)) as Schemas['PulledJobs'];
+      this.#accept(pulled, sentAt);
     } catch (error) {
       const { message, status, code, details } =
         error instanceof TimeMachineError ? error : new TimeMachineError(String(error));
@@ -95,16 +109,41 @@ export class LeaseKeeper {
     }
   }
 
-  async #post(action: string, body: Schemas['Pull'] | Schemas['Extend']): Promise<unknown> {
+  #accept({ jobs, awaits_receipts: awaitsReceipts }: Schemas['PulledJobs'], sentAt: number): void {
+    const at = now();
+    const arrived = jobs.map((job) => ({ lease: job.lease, timeoutAt: at + job.timeout_ms }));
+    this.tell({ pulled: jobs });
+    if (!awaitsReceipts && at - sentAt <= promptPullMsMax) {
+      arrived.forEach((job, index) => this.#begin(job, at, jobs[index].lease_ms));
+      return;
+    }
+    const parts: ArrivedJob[][] = [];
+    while (arrived.length > 0) parts.push(arrived.splice(0, leasesMax));
+    if (parts.length > 0) void this.#receipts.confirm(parts);
+  }
+
+  #begin(job: ArrivedJob, since: number, leaseMs: number): void {
+    this.#held.set(job.lease, { ...job, validUntil: since + leaseMs, extendAt: since + Math.min(leaseMs / 4, 1_000) });
+    this.tell({ lease: job.lease, verdict: 'begin' });
+  }
+
+  async #sendReceipt(leases: string[], retries: Retries): Promise<Schemas['LeaseResult'][]> {
+    const sending = { usesReceipts: true, retries, signal: this.#stopping.signal };
+    return ((await this.#post('extend', { leases }, sending)) as Schemas['LeaseResults']).results;
+  }
+
+  async #post(action: string, body: Schemas['Pull'] | Schemas['Extend'], sending: Sending = {}): Promise<unknown> {
+    const { usesReceipts, retries = this.#retries, signal = this.#closed.signal } = sending;
     const { options, route, name } = this.holder;
     const path = [options.database ?? 'default', route].map(encodeURIComponent).join('/');
     const request = new Request(`http://cluster/route/${path}/${action}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ ...body, worker: name }),
-      signal: this.#closed.signal,
+      signal,
     });
-    return parseExact(await (await this.#retries.send(request, `/route/{db}/{id}/${action}`)).text());
+    if (usesReceipts) request.headers.set('time-machine-receipts', 'true');
+    return parseExact(await (await retries.send(request, `/route/{db}/{id}/${action}`)).text());
   }
 
   #tick(): void {

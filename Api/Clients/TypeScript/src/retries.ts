@@ -72,6 +72,12 @@ export class Retries {
     }
   }
 
+  /** Returns a copy that makes one try, on the node that is so many places after the current one. */
+  once(nodeCount: number, tryTimeoutMs: number): Retries {
+    const urls = this.#urls[(this.#node + nodeCount) % this.#urls.length];
+    return new Retries({ ...this.options, urls, tryTimeoutMs, retryForMs: 0, gather: false });
+  }
+
   /**
    * A job remembers only 64 keys a minute. Without a key, only If-Match makes a change safe to repeat. A replace or a
    * move creates a new version, so its repeat is refused. A cancel keeps the version, but its repeat cannot cancel a

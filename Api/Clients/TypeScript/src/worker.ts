@@ -6,6 +6,7 @@ import type { Client } from 'openapi-fetch';
 import { GiveUp, RetryLater, TimeMachineError } from './errors.js';
 import type { Handler, WorkerJob, WorkOptions } from './handler.js';
 import { LeaseKeeper, leasesMax, pullWaitMs, type Holder, type LeaseNews, type LeaseOrder, type Refusal } from './leases.js';
+import type { Verdict } from './receipts.js';
 import type { Options } from './retries.js';
 import type { components, paths } from './schema.js';
 
@@ -20,6 +21,7 @@ const settlesMax = 4;
 /** One run of a worker, from its first pull until its last job is settled. */
 export class WorkerRun<Meta> {
   readonly #running = new Map<string, { abort: AbortController; ended: Promise<void> }>();
+  readonly #undecided = new Map<string, (verdict: Verdict) => void>();
   readonly #reports: { settlement: Settlement; job: string; end: () => void }[] = [];
   readonly #ended = new AbortController();
   readonly #params;
@@ -55,12 +57,14 @@ export class WorkerRun<Meta> {
     const onStop = () => (stop.abort(), this.#wake());
     const signals = this.work.signal ? [] : ['SIGTERM', 'SIGINT'];
     const keeper = await this.#startKeeper();
+    stop.signal.addEventListener('abort', () => keeper.take({ isStopping: true }));
     signals.forEach((name) => process.once(name, onStop));
     this.work.signal?.addEventListener('abort', onStop, { signal: this.#ended.signal });
     try {
       if (!this.work.signal?.aborted) await this.#pullAll(keeper, stop.signal);
     } finally {
       signals.forEach((name) => process.off(name, onStop));
+      stop.abort();
       await this.#endJobs();
       this.#ended.abort();
       keeper.close();
@@ -72,6 +76,7 @@ export class WorkerRun<Meta> {
     const onNews = (news: LeaseNews) => {
       if ('pulled' in news) this.#onPulled(news.pulled);
       else if ('error' in news) this.#onError(news.error);
+      else if ('verdict' in news) this.#undecided.get(news.lease)?.(news.verdict);
       else this.#abort(news.lease, news.stop);
     };
     if (this.#holder.options.fetch) return new LeaseKeeper(this.#holder, onNews);
@@ -89,24 +94,33 @@ export class WorkerRun<Meta> {
         await new Promise<void>((resolve) => (this.#wake = resolve));
         continue;
       }
-      for (const job of await this.#tryPull(keeper, stop)) {
-        const abort = new AbortController();
-        const ended = this.#runJob(job, abort.signal, stop.aborted).then(() => {
-          keeper.take({ drop: job.lease });
-          this.#running.delete(job.lease);
-          this.#wake();
-        });
-        this.#running.set(job.lease, { abort, ended });
-      }
+      await this.#tryPull(keeper, stop);
     }
   }
 
-  async #tryPull(keeper: Keeper, stop: AbortSignal): Promise<WorkerJob<Meta>[]> {
+  #accept(job: WorkerJob<Meta>, keeper: Keeper, stop: AbortSignal): void {
+    const abort = new AbortController();
+    const decided = new Promise<Verdict>((resolve) => this.#undecided.set(job.lease, resolve));
+    const ended = decided.then(async (verdict) => {
+      this.#undecided.delete(job.lease);
+      if (verdict !== 'drop') await this.#runJob(job, abort.signal, verdict === 'release' || stop.aborted);
+      keeper.take({ drop: job.lease });
+      this.#running.delete(job.lease);
+      this.#wake();
+    });
+    this.#running.set(job.lease, { abort, ended });
+  }
+
+  async #tryPull(keeper: Keeper, stop: AbortSignal): Promise<void> {
     const result = await new Promise<unknown[] | Refusal>((resolve) => {
-      this.#onPulled = resolve;
+      this.#onPulled = (pulled) => {
+        // The verdicts may follow before this promise continues, so the jobs are accepted here.
+        if (Array.isArray(pulled)) pulled.forEach((job) => this.#accept(job as WorkerJob<Meta>, keeper, stop));
+        resolve(pulled);
+      };
       keeper.take({ pull: Math.min(this.#slots - this.#running.size, 1_000) });
     });
-    if (Array.isArray(result)) return result as WorkerJob<Meta>[];
+    if (Array.isArray(result)) return;
     const error = Object.assign(new TimeMachineError(result.message), result);
     if (!error.isTransient && error.code !== 'E010') throw error;
     this.#onError(`No jobs can be pulled. The worker tries again. ${error.message}`, error);
@@ -114,7 +128,6 @@ export class WorkerRun<Meta> {
     stop.addEventListener('abort', () => paused.abort(), { signal: paused.signal });
     await within(stop.aborted ? 0 : pullWaitMs, once(paused.signal, 'abort'));
     paused.abort();
-    return [];
   }
 
   /** A job keeps its slot and its lease until the cluster has its report. */
