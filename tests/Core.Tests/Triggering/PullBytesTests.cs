@@ -60,7 +60,7 @@ public sealed class PullBytesTests
         var route = new RoutePolls(RouteKey.Of(database, "r"), _memory) { WantedCount = pollCount * 1_000 };
         for (var i = 0; i < 30; i++)
         {
-            route.Hold(new HeldJob(JobOf(metaBytes), default, default));
+            route.Hold(new HeldJob(JobOf(metaBytes), default));
             route.TakeHeld();
             route.OnSupply(new NodeId(1 + (i % 3)), new Supply(10_000, default), default);
         }
