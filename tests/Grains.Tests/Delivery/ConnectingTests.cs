@@ -202,6 +202,18 @@ public sealed class ConnectingTests
     }
 
     [Theory]
+    [InlineData(0, 0, false)]
+    [InlineData(1, 1, true)]
+    [InlineData(1, 20, false)]
+    public void An_unchanged_counter_of_acknowledged_bytes_is_proof_unless_it_is_0(int before, int after, bool isProof)
+    {
+        var earlier = new TcpState(IsEstablished: true, (ulong)before);
+        var later = new TcpState(IsEstablished: false, (ulong)after);
+
+        Assert.Equal(isProof, later.ProvesNoAckSince(earlier));
+    }
+
+    [Theory]
     [InlineData(DeliveryMode.AtMostOnce, 0, 2)]
     [InlineData(DeliveryMode.AtLeastOnce, 4_000, 1)]
     [InlineData(DeliveryMode.AtLeastOnce, 40_000, 2)]

@@ -16,8 +16,7 @@ internal sealed class Connection : IDisposable
     private readonly bool _isTls13;
     private long _idleSince;
     private long? _checkedAt;
-    private ulong _ackedBytes;
-    private bool _isProvable;
+    private TcpState _stateAtBegin;
     private volatile bool _isWritten;
 
     /// <summary>Takes ownership of the socket and its stream. A TLS handshake must already be complete.</summary>
@@ -86,8 +85,7 @@ internal sealed class Connection : IDisposable
     /// <summary>Starts an exchange, and closes the connection if it exceeds <paramref name="limit"/>.</summary>
     public void Begin(TimeSpan limit)
     {
-        _isProvable = TcpState.TryRead(_socket, out var state);
-        _ackedBytes = state.AckedBytes;
+        _ = TcpState.TryRead(_socket, out _stateAtBegin);
         _isWritten = false;
         _deadline.Start(limit);
     }
@@ -126,8 +124,7 @@ internal sealed class Connection : IDisposable
     /// only after the read reached the end of the stream: the packet that closes a connection also acknowledges the
     /// bytes that arrived.
     /// </summary>
-    public bool WasClosedUnread() =>
-        _isProvable && TcpState.TryRead(_socket, out var state) && state.AckedBytes == _ackedBytes;
+    public bool WasClosedUnread() => TcpState.TryRead(_socket, out var state) && state.ProvesNoAckSince(_stateAtBegin);
 
     public void Dispose()
     {

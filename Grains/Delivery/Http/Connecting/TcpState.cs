@@ -14,6 +14,10 @@ internal readonly record struct TcpState(bool IsEstablished, ulong AckedBytes)
     private const int AckedBytesAt = 120;
     private const byte Established = 1;
 
+    /// <summary>Whether the remote kernel has provably acknowledged no byte since an earlier state.</summary>
+    /// <remarks>Linux counts the SYN, so its counter is at least 1. gVisor always reports 0.</remarks>
+    public bool ProvesNoAckSince(TcpState earlier) => AckedBytes > 0 && AckedBytes == earlier.AckedBytes;
+
     /// <returns>False if the system does not provide the state, or the socket is closed.</returns>
     public static bool TryRead(Socket socket, out TcpState state)
     {
