@@ -27,6 +27,8 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
             loop => loop.Core.Replicas.Count(replica => !replica.Group.IsSystem)),
         new("quiet_replicas", "Replicas on the node that are idle, and need no heartbeats.",
             loop => loop.Core.Engine.QuietCount),
+        new("cut_links", "Running nodes with which this node cannot exchange messages.",
+            loop => NodeReports.CountCutLinks(loop)),
         new("damaged_vnodes", "Vnodes whose replica on the node is damaged or lost, and not replaced yet.",
             loop => loop.DamagedCount),
         new("disk_errors_total", "File operations that failed, and that the node repeats.",

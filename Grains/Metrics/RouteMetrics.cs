@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Core.Triggering.Due;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Hosting;
 
@@ -15,6 +16,7 @@ internal sealed class RouteMetrics
     private volatile HashSet<RouteKey> _held = [];
     private volatile IReadOnlyList<KeyValuePair<string, long>> _pending = [];
     private volatile Dictionary<RouteTally, long> _leases = [];
+    private volatile Dictionary<RouteTally, RouteLag> _lags = [];
 
     public RouteMetrics(Meter meter, int routesMax, TimeProvider time)
     {
@@ -46,6 +48,14 @@ internal sealed class RouteMetrics
             MeasureLeases,
             description: "Jobs of the pull route that workers hold, in the vnodes that the node leads.");
         meter.CreateObservableGauge(
+            "route_due_jobs",
+            () => MeasureLags(static lag => lag.Count),
+            description: "Due jobs of the route that wait for an attempt, in the vnodes that the node leads.");
+        meter.CreateObservableGauge(
+            "route_oldest_due_seconds",
+            () => MeasureLags(static lag => lag.OldestMs / 1_000.0),
+            description: "How long the oldest waiting job of the route has been due.");
+        meter.CreateObservableGauge(
             "jobs_pending", MeasurePending, description: "Unfinished jobs of the vnodes that the node leads.");
     }
 
@@ -76,7 +86,25 @@ internal sealed class RouteMetrics
         {
             _tallies.Of(route).Add(counts);
         }
+
+        _lags = LagsOf(figures.Late);
     }
+
+    /// <summary>An idle route reports 0, because an autoscaler may treat a missing series as an error.</summary>
+    private Dictionary<RouteTally, RouteLag> LagsOf(LateJobs late)
+    {
+        var lags = _tallies.All.ToDictionary(static route => route.Value, static _ => default(RouteLag));
+        foreach (var (route, lag) in late.ByRoute)
+        {
+            var tally = _tallies.Of(route);
+            lags[tally] = lags.GetValueOrDefault(tally).Plus(lag);
+        }
+
+        return lags;
+    }
+
+    private IEnumerable<Measurement<double>> MeasureLags(Func<RouteLag, double> read) =>
+        _lags.Select(route => new Measurement<double>(read(route.Value), route.Key.Database, route.Key.Route));
 
     private IEnumerable<Measurement<long>> MeasureAttempts()
     {

@@ -25,6 +25,9 @@ tests:
       - { series: 'timemachine_clock_skew_seconds{instance="node1"}', values: '0.01x30' }
       - { series: 'timemachine_schedule_lag_seconds{instance="node1"}', values: '0.1x30' }
       - { series: 'timemachine_schedule_skipped_total{instance="node1", reason="paused"}', values: '0+1x30' }
+      - { series: 'timemachine_cut_links{instance="node1"}', values: '0x30' }
+      - { series: 'timemachine_jobs_expired_total{instance="node1"}', values: '3x30' }
+      - { series: 'timemachine_late_oldest_seconds{instance="node1", reason="no_worker"}', values: '20x30' }
     promql_expr_test:
       - { expr: 'count(ALERTS) or vector(0)', eval_time: 30m, exp_samples: [{ labels: '{}', value: 0 }] }
   - name: a node that is cut off raises no alert for the cluster
@@ -71,10 +74,34 @@ tests:
       - { series: 'timemachine_schedule_skipped_total{instance="node2", reason="limit"}', values: '0+1x30' }
       - { series: 'timemachine_sql_usable{instance="node2"}', values: '0x30' }
       - { series: 'timemachine_sql_repairs_total{instance="node2"}', values: '0x20 1x10' }
+      - { series: 'timemachine_cut_links{instance="node2"}', values: '1x30' }
+      - { series: 'timemachine_jobs_expired_total{instance="node2"}', values: '0x25 1x5' }
+      - { series: 'timemachine_late_oldest_seconds{instance="node2", reason="no_worker"}', values: '0+60x30' }
     promql_expr_test:
       - expr: 'count(ALERTS{alertstate="firing"})'
         eval_time: 30m
-        exp_samples: [{ labels: '{}', value: 13 }]
+        exp_samples: [{ labels: '{}', value: 16 }]
+  - name: only an active pull route with due jobs and no worker on any node lacks a worker
+    interval: 1m
+    input_series:
+      - { series: 'timemachine_route_due_jobs{instance="node1", db="shop", route="alone"}', values: '4x9' }
+      - { series: 'timemachine_route_workers{instance="node1", db="shop", route="alone"}', values: '0x9' }
+      - { series: 'timemachine_route_due_jobs{instance="node1", db="shop", route="served"}', values: '4x9' }
+      - { series: 'timemachine_route_workers{instance="node1", db="shop", route="served"}', values: '0x9' }
+      - { series: 'timemachine_route_due_jobs{instance="node1", db="shop", route="paused"}', values: '4x9' }
+      - { series: 'timemachine_route_workers{instance="node1", db="shop", route="paused"}', values: '0x9' }
+      - { series: 'timemachine_route_workers{instance="node2", db="shop", route="served"}', values: '1x9' }
+      - { series: 'timemachine_route_paused{instance="node1", db="shop", route="paused"}', values: '1x9' }
+      - { series: 'timemachine_route_due_jobs{instance="node1", db="shop", route="idle"}', values: '0x9' }
+      - { series: 'timemachine_route_workers{instance="node1", db="shop", route="idle"}', values: '0x9' }
+      - { series: 'timemachine_route_due_jobs{instance="node1", db="shop", route="hook"}', values: '4x9' }
+    alert_rule_test:
+      - alertname: TimeMachineNoWorker
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: critical, db: shop, route: alone }
+            exp_annotations:
+              summary: "Route shop/alone has due jobs, but no worker"
   - name: a route that fails is named, whichever node sends its jobs
     interval: 1m
     input_series:

@@ -38,6 +38,13 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} is not ready"
           description: "GET /readyz on the node shows the reason."
+      - alert: TimeMachineLinkCut
+        expr: timemachine_cut_links > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.instance }} cannot exchange messages with {{ $value }} running nodes"
+          description: "'tm cluster health' names the pairs. Check the network and the firewalls between them."
       - alert: TimeMachineJobsLate
         expr: max by (instance) (timemachine_oldest_due_unsent_seconds) > 5
         for: 1m
@@ -83,6 +90,29 @@ groups:
         annotations:
           summary: "Jobs of route {{ $labels.db }}/{{ $labels.route }} became dead or unknown"
           description: "Repair the recipient, then send the jobs again with redrive."
+      - alert: TimeMachineJobsExpire
+        expr: sum by (job) (increase(timemachine_jobs_expired_total[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs have expired before they were delivered"
+          description: "'tm job search DB --state expired' lists them with their routes."
+      - alert: TimeMachineNoWorker
+        expr: >-
+          sum by (job, db, route) (timemachine_route_due_jobs) > 0
+          and sum by (job, db, route) (timemachine_route_workers) == 0
+          unless max by (job, db, route) (timemachine_route_paused) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Route {{ $labels.db }}/{{ $labels.route }} has due jobs, but no worker"
+      # This rule also covers the routes that have no series of their own.
+      - alert: TimeMachineWorkersBehind
+        expr: max by (job) (timemachine_late_oldest_seconds{reason="no_worker"}) > 600
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs have waited {{ $value | humanizeDuration }} for a worker"
+          description: "timemachine_route_oldest_due_seconds shows the route. Start more workers."
       - alert: TimeMachineStorageFull
         expr: timemachine_storage_full > 0
         labels: { severity: critical }

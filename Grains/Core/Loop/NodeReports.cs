@@ -34,6 +34,9 @@ public static class NodeReports
         };
     }
 
+    /// <summary>Returns the number of running nodes to which the node has no working link.</summary>
+    public static int CountCutLinks(NodeLoop loop) => loop.Core.Fitness.CutFrom.Count;
+
     /// <summary>Returns whether the node leads the system group and is in contact with a quorum. Such a node runs the
     /// keeper.</summary>
     public static bool LeadsSystem(NodeLoop loop) =>

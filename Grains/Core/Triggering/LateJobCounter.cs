@@ -50,12 +50,12 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
         if (queue.Jobs.Count > 0)
         {
             var lateMs = Math.Max(LateMsOf(queue.Jobs.Min.Id), LateMsOf(queue.Jobs.Max.Id));
-            late.Add(reason, queue.Jobs.Count, lateMs);
+            late.Add(queue.Key, reason, queue.Jobs.Count, lateMs);
         }
 
         foreach (var overflow in queue.Overflows.Values)
         {
-            late.Add(reason, overflow.DueCount, overflow.LateMs);
+            late.Add(queue.Key, reason, overflow.DueCount, overflow.LateMs);
         }
 
         foreach (var backlog in queue.Backlogs)
@@ -65,7 +65,8 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
                 var due = backlog.Cursor.Position.Due;
                 var lateMs = due == default ? LateJobs.LateAfterMs : backlog.Group.Clock.Now - due;
                 var isFull = reason == LateReason.NoWorker && queue.FullVNodes.Contains(backlog.Group.Id);
-                late.Add(isFull ? LateReason.DatabaseShare : reason, Math.Max(1, backlog.FiledCount), lateMs);
+                var cause = isFull ? LateReason.DatabaseShare : reason;
+                late.Add(queue.Key, cause, Math.Max(1, backlog.FiledCount), lateMs);
             }
         }
     }
@@ -107,7 +108,7 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
         {
             if (!waiting[id].IsQueued)
             {
-                late.Add(reason, 1, now - waiting[id].Due);
+                late.Add(waiting[id].Queue.Key, reason, 1, now - waiting[id].Due);
             }
         }
     }

@@ -1,3 +1,6 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering.Due;
+
 namespace TimeMachine.Core.Triggering;
 
 /// <summary>The due jobs that a node has not sent yet, by reason. A job counts once it is a second late.</summary>
@@ -9,6 +12,10 @@ public sealed class LateJobs
     private const int HeldMax = 1_000;
     private readonly Figure[] _figures = new Figure[(int)LateReason.Herd + 1];
     private readonly List<HeldRoute> _held = [];
+    private readonly Dictionary<RouteKey, RouteLag> _byRoute = [];
+
+    /// <summary>The routes that have due jobs, including jobs that are less than a second late.</summary>
+    public IReadOnlyDictionary<RouteKey, RouteLag> ByRoute => _byRoute;
 
     /// <summary>The number of held routes, including those that <see cref="Held"/> omits.</summary>
     public int HeldRoutes { get; private set; }
@@ -37,6 +44,15 @@ public sealed class LateJobs
         if (_held.Count < HeldMax)
         {
             _held.Add(route);
+        }
+    }
+
+    internal void Add(RouteKey route, LateReason reason, long count, long lateMs)
+    {
+        Add(reason, count, lateMs);
+        if (lateMs >= 0 && count > 0)
+        {
+            _byRoute[route] = _byRoute.GetValueOrDefault(route).Plus(new RouteLag(count, lateMs));
         }
     }
 

@@ -139,6 +139,9 @@ public sealed class FairnessTests
         Assert.InRange(late.CountOf(LateReason.DatabaseShare), 1_000, 9_000);
         Assert.InRange(late.OldestMsOf(LateReason.Paused), 5_500, 6_100);
         Assert.Equal(0, late.OldestOfNodeMs);
+        var paused = late.ByRoute.Single(static route => route.Key.Id == "paused").Value;
+        Assert.Equal(30, paused.Count);
+        Assert.Equal(late.OldestMsOf(LateReason.Paused), paused.OldestMs);
     }
 
     private static TriggerRig ARig()

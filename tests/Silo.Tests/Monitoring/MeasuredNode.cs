@@ -47,6 +47,8 @@ public sealed partial class MeasuredNode : IAsyncLifetime
         await node.Probe.WaitForAsync("/metrics", static () => false, "timemachine_jobs_pending{db=\"shop\"}");
         await node.Probe.WaitForAsync("/metrics", static () => false, "timemachine_cluster_health 1\n");
         await node.WaitForNewestLevelAsync();
+        await SendAsync(node, HttpMethod.Put, "/route/shop/work", """{"type":"pull"}""");
+        await node.Probe.WaitForAsync("/metrics", static () => false, "timemachine_route_workers{");
         await SendAsync(node, HttpMethod.Post, "/backup/record", "");
         await node.Probe.WaitForAsync("/metrics", static () => false, "\ntimemachine_backup_age_seconds ");
         (_, Text) = await node.Probe.GetAsync("/metrics");
