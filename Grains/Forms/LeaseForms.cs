@@ -23,7 +23,7 @@ internal static class LeaseForms
             Lease = TextOf(job.Key, job.Lease),
             Collection = job.Key.Collection,
             Id = id,
-            WebhookId = WebhookIds.Of(cluster, job.Group, job.Lease.Version, job.Lease.Salt),
+            WebhookId = WebhookIds.Of(cluster, job.Group, job.Lease.Version, job.Lease.Salt, job.Content),
             Attempt = job.Attempt,
             Fence = job.Lease.Claim.Value,
             TriggerTimeMs = job.TriggerTime.Value,

@@ -1,4 +1,5 @@
 using System.Globalization;
+using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Forms;
 
@@ -8,7 +9,11 @@ internal static class WebhookIds
     /// <summary>Versions are log positions, which start over in a new cluster and after a restore. The salt keeps the
     /// key unique even then. A job of format 1 has no salt, and keeps the key that its recipient may already know.
     /// </summary>
-    public static string Of(string cluster, GroupId group, CommandNumber version, ulong salt) => salt == 0
-        ? string.Create(CultureInfo.InvariantCulture, $"{cluster}_{group.VNode.Value}_{version.Value}")
-        : string.Create(CultureInfo.InvariantCulture, $"{cluster}_{group.VNode.Value}_{version.Value}_{salt:x16}");
+    public static string Of(string cluster, GroupId group, CommandNumber version, ulong salt, JobContent content)
+    {
+        var vnode = content.OriginVNode ?? group.VNode.Value;
+        return salt == 0
+            ? string.Create(CultureInfo.InvariantCulture, $"{cluster}_{vnode}_{version.Value}")
+            : string.Create(CultureInfo.InvariantCulture, $"{cluster}_{vnode}_{version.Value}_{salt:x16}");
+    }
 }

@@ -131,10 +131,11 @@ internal sealed class BackupGrain(
         GroupCall call = isOfSchedules ? new ListSchedules { Range = range } : new ListBackupRows { Range = range };
         var answer = await vnodes.AskAsync(new VNodeId(vnode), call);
         var nextVNode = isOfSchedules && vnode == vnodes.Count - 1 ? 0 : position.VNode + 1;
+        VNodeId? source = vnodes.Level >= FeatureLevel.Origins ? new VNodeId(vnode) : null;
         return answer.Body switch
         {
             ListPage<ScheduleView> page => ReplyOf("schedules", page, BackupPage.Encode(page.Items)),
-            ListPage<BackupRow> page => ReplyOf("jobs", page, BackupPage.Encode(page.Items)) with
+            ListPage<BackupRow> page => ReplyOf("jobs", page, BackupPage.Encode(page.Items, source)) with
             {
                 DueMs = [.. page.Items.Where(IsUnfinished).Select(static job => job.Due.Value)],
             },

@@ -242,7 +242,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         if (answer.Body is JobView { Salt: { } salt } job)
         {
             var group = GroupId.Of(ShardMap.VNodeOf(job.Key, vnodes.Count));
-            var webhookId = WebhookIds.Of(cluster, group, job.Version, salt);
+            var webhookId = WebhookIds.Of(cluster, group, job.Version, salt, job.Content);
             return reply with { Job = reply.Job! with { WebhookId = webhookId } };
         }
 

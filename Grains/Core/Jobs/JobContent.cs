@@ -13,6 +13,7 @@ public sealed record JobContent
     private const int NominalFlag = 0x40;
     private const int TagsFlag = 0x20;
     private const int TraceStateFlag = 0x10;
+    private const int OriginFlag = 0x08;
 
     /// <summary>The content of requests that write no job.</summary>
     public static JobContent None { get; } = new();
@@ -40,17 +41,26 @@ public sealed record JobContent
     /// <summary>The tags by which searches find the job. A finished job keeps them.</summary>
     public JobTags Tags { get; init; }
 
+    /// <summary>The vnode in the job's <c>webhook-id</c>, if a restore has moved the job out of it.</summary>
+    public ushort? OriginVNode { get; init; }
+
     /// <summary>The lowest feature level at which other nodes can read this content.</summary>
-    public FeatureLevel LevelNeeded => TraceState.Length > 0 ? FeatureLevel.TraceStates
-        : !Tags.IsEmpty ? FeatureLevel.Search
-        : Nominal != default ? FeatureLevel.Schedules
-        : Trace.IsNone ? FeatureLevel.First
-        : FeatureLevel.Traces;
+    public FeatureLevel LevelNeeded => FeatureLevel.First
+        .With(FeatureLevel.Traces, !Trace.IsNone)
+        .With(FeatureLevel.Schedules, Nominal != default)
+        .With(FeatureLevel.Search, !Tags.IsEmpty)
+        .With(FeatureLevel.TraceStates, TraceState.Length > 0)
+        .With(FeatureLevel.Origins, OriginVNode is not null);
 
     /// <summary>Returns the content without the fields that a cluster at this level cannot read.</summary>
-    public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded ? this
-        : TraceState.Length > 0 ? (this with { TraceState = "" }).AtLevel(level)
-        : this with { Tags = default, Nominal = default, Trace = level >= FeatureLevel.Traces ? Trace : default };
+    public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded ? this : this with
+    {
+        Trace = level >= FeatureLevel.Traces ? Trace : default,
+        Nominal = level >= FeatureLevel.Schedules ? Nominal : default,
+        Tags = level >= FeatureLevel.Search ? Tags : default,
+        TraceState = level >= FeatureLevel.TraceStates ? TraceState : "",
+        OriginVNode = level >= FeatureLevel.Origins ? OriginVNode : null,
+    };
 
     /// <summary>Returns the part that remains when a job can no longer be sent.</summary>
     public JobContent WithoutBody() => this with { Meta = default, Trace = default, TraceState = "" };
@@ -95,7 +105,7 @@ public sealed record JobContent
     internal void WriteOptions(ByteWriter writer)
     {
         var flags = (Trace.IsNone ? 0 : TraceFlag) | (Nominal == default ? 0 : NominalFlag)
-            | (TraceState.Length == 0 ? 0 : TraceStateFlag);
+            | (TraceState.Length == 0 ? 0 : TraceStateFlag) | (OriginVNode is null ? 0 : OriginFlag);
         writer.U8((byte)((byte)Mode | flags | (Tags.IsEmpty ? 0 : TagsFlag)));
         if (!Trace.IsNone)
         {
@@ -116,12 +126,17 @@ public sealed record JobContent
         {
             TraceStates.Write(writer, TraceState);
         }
+
+        if (OriginVNode is { } origin)
+        {
+            writer.VarInt(origin);
+        }
     }
 
     internal static Options ReadOptions(ref ByteReader reader)
     {
         var flags = reader.U8();
-        var mode = (DeliveryMode)(flags & ~(TraceFlag | NominalFlag | TagsFlag | TraceStateFlag));
+        var mode = (DeliveryMode)(flags & ~(TraceFlag | NominalFlag | TagsFlag | TraceStateFlag | OriginFlag));
         if (mode > DeliveryMode.AtMostOnce)
         {
             reader.Fail();
@@ -136,7 +151,8 @@ public sealed record JobContent
         }
 
         var traceState = (flags & TraceStateFlag) == 0 ? null : TraceStates.Read(ref reader);
-        return new Options(mode, trace, nominal, tags, traceState);
+        var origin = (flags & OriginFlag) == 0 ? null : (ushort?)reader.VarInt(JobPlacement.VNodesMax - 1);
+        return new Options(mode, trace, nominal, tags, traceState) { OriginVNode = origin };
     }
 
     internal static JobContent Of(RouteKey route, in Options options, ReadOnlyMemory<byte> meta, long expireAfterMs) =>
@@ -148,10 +164,14 @@ public sealed record JobContent
             TraceState = options.TraceState ?? "",
             Nominal = options.Nominal,
             Tags = options.Tags,
+            OriginVNode = options.OriginVNode,
             Meta = meta,
             ExpireAfterMs = expireAfterMs,
         };
 
     internal readonly record struct Options(
-        DeliveryMode Mode, TraceContext Trace, UnixMs Nominal, JobTags Tags, string? TraceState = null);
+        DeliveryMode Mode, TraceContext Trace, UnixMs Nominal, JobTags Tags, string? TraceState = null)
+    {
+        public ushort? OriginVNode { get; init; }
+    }
 }

@@ -102,8 +102,18 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// its way waits for its first lease.</summary>
     public static readonly FeatureLevel Receipts = new(4);
 
+    /// <summary>Backups record the vnode of each job, and a restored job keeps it in its <c>webhook-id</c>. Below this
+    /// level a restore with another number of vnodes changes that id.</summary>
+    public static readonly FeatureLevel Origins = new(4);
+
+    /// <summary>A recovery's report counts the entries that the survivors have not applied.</summary>
+    public static readonly FeatureLevel UnappliedCounts = new(4);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(4);
+
+    /// <summary>Returns the higher of this level and that of a feature, if the feature is used.</summary>
+    public FeatureLevel With(FeatureLevel feature, bool isUsed) => isUsed && feature > this ? feature : this;
 
     public int CompareTo(FeatureLevel other) => Value.CompareTo(other.Value);
 

@@ -297,6 +297,45 @@ public sealed class JobRestoreTests
         Assert.Equal(300, ApplyAll(requests).Sum(answer => answer.RestoredCount));
     }
 
+    [Theory]
+    [InlineData(9, 4, 9)]
+    [InlineData(0, 4, null)]
+    [InlineData(9, 3, null)]
+    public void A_job_that_moves_to_another_vnode_remembers_its_origin_from_level_4(int source, int level, int? origin)
+    {
+        _old.Create("a", Hour);
+        var plan = PlanOf(_old) with { Level = new FeatureLevel((ushort)level) };
+
+        ApplyAll(plan.RequestsFor(PageOf(_old, new VNodeId(source))));
+        _new.Restart();
+
+        Assert.Equal(origin, _new.Get("a")!.Content.OriginVNode);
+    }
+
+    [Fact]
+    public void A_second_restore_keeps_the_first_origin()
+    {
+        _old.Create("a", Hour);
+        ApplyAll(PlanOf(_old).RequestsFor(PageOf(_old, new VNodeId(9))));
+
+        var request = Assert.Single(PlanOf(_new).RequestsFor(PageOf(_new, new VNodeId(5))));
+
+        Assert.True(RestoreBlock.TryRead(request.Block, out var block));
+        Assert.Equal((ushort)9, block.Jobs[0].Row.Content.OriginVNode);
+    }
+
+    [Fact]
+    public void The_bytes_of_an_origin_are_fixed()
+    {
+        var options = new TimeMachine.Core.Encoding.ByteWriter();
+
+        new JobContent { OriginVNode = 9 }.WriteOptions(options);
+        var page = BackupPage.Encode([], new VNodeId(9));
+
+        Assert.Equal("0809", Convert.ToHexString(options.Written));
+        Assert.Equal("01010009", Convert.ToHexString(page.AsSpan(..^sizeof(uint))));
+    }
+
     [Fact]
     public void A_changed_page_and_a_malformed_request_change_nothing()
     {
@@ -337,9 +376,9 @@ public sealed class JobRestoreTests
         return ((ListPage<BackupRow>)new ListBackupRows { Range = all }.Read(vnode.Machine).Last()?.Body!).Items;
     }
 
-    private static BackupPage PageOf(AVnode vnode)
+    private static BackupPage PageOf(AVnode vnode, VNodeId? source = null)
     {
-        Assert.Equal(ErrorCode.None, BackupPage.TryRead(BackupPage.Encode(Listed(vnode)), out var page));
+        Assert.Equal(ErrorCode.None, BackupPage.TryRead(BackupPage.Encode(Listed(vnode), source), out var page));
         return page!;
     }
 

@@ -68,7 +68,7 @@ public sealed partial class LevelGateTests
         QueryKind: Jobs Count Histogram Collections Routes Operations
         VNodeQuery: Kind Filter After AfterName Limit StepMs
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
-        JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1
+        JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1 OriginVNode=4
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         KeyedCall: Key RequestId

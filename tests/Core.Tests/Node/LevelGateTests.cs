@@ -31,6 +31,7 @@ public sealed partial class LevelGateTests
             new RestoreRoute { Route = NodeWorld.ARoute(), ChecksLimits = true }.LevelNeeded,
         ["JobContent.Trace"] = new JobContent { Trace = ATrace }.LevelNeeded,
         ["JobContent.TraceState"] = new JobContent { TraceState = "a=1" }.LevelNeeded,
+        ["JobContent.OriginVNode"] = new JobContent { OriginVNode = 0 }.LevelNeeded,
         ["JobContent.Nominal"] = new JobContent { Nominal = new UnixMs(1) }.LevelNeeded,
         ["JobCommandKind.PutSchedule"] = Jobs.ScheduleCodecTests.Samples[0].LevelNeeded,
         ["Timetable.Dialect"] = Jobs.ScheduleCodecTests.OfLevel3[0].LevelNeeded,
@@ -105,6 +106,17 @@ public sealed partial class LevelGateTests
     private static TraceContext ATrace => new(TraceId: 1, ParentId: 1, Flags: 0);
 
     private static OperationSpec ASpec => new() { Id = 1, Action = BulkAction.Run, Filter = new() { Database = "d" } };
+
+    [Fact]
+    public void The_highest_level_of_the_used_features_is_needed_in_any_order()
+    {
+        var needed = FeatureLevel.First
+            .With(FeatureLevel.Pull, isUsed: true)
+            .With(FeatureLevel.Origins, isUsed: false)
+            .With(FeatureLevel.OnDead, isUsed: true);
+
+        Assert.Equal(FeatureLevel.Pull, needed);
+    }
 
     [Fact]
     public void Every_kind_and_field_that_is_written_has_a_level()

@@ -26,6 +26,46 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
     }
 
     [Fact]
+    public async Task Jobs_keep_their_webhook_ids_in_a_cluster_with_another_number_of_vnodes()
+    {
+        var file = Path.Combine(_tm.Directory, "moved");
+        var ids = Enumerable.Range(0, 8).ToList();
+
+        var before = await ReadIdsAsync(vnodeCount: 2,
+        [
+            $"route set moved hook {Nowhere}",
+            .. ids.Select(static id => $"job create moved orders --id {id} --route hook --in 1h"),
+            $"backup create '{file}' --db moved",
+        ]);
+        var after = await ReadIdsAsync(vnodeCount: 5, [$"backup restore '{file}' --db moved"]);
+
+        Assert.Equal(before, after);
+
+        async Task<List<string>> ReadIdsAsync(int vnodeCount, string[] commands)
+        {
+            using var place = new NodePlace();
+            await using var own = new RunningNode(
+                place, $"--Node:VNodes={vnodeCount}", "--Webhooks:AllowLoopback=true");
+            using var tm = new TmShell(new Uri(own.Url));
+            await own.WaitUntilReadyAsync();
+            await own.WaitForNewestLevelAsync();
+            foreach (var command in commands)
+            {
+                await tm.OutputAsync(command);
+            }
+
+            var found = new List<string>();
+            foreach (var id in ids)
+            {
+                var job = JsonNode.Parse(await tm.OutputAsync($"job get moved orders {id} -o json"))!;
+                found.Add(job["webhook_id"]!.GetValue<string>());
+            }
+
+            return found;
+        }
+    }
+
+    [Fact]
     public async Task Only_a_good_backup_replaces_an_old_one()
     {
         var old = Path.Combine(_tm.Directory, "db-rotated-19700101T000000Z.backup");

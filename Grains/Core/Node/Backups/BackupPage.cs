@@ -46,13 +46,12 @@ public sealed record BackupPage
 
     internal IReadOnlyList<StoredJob> Jobs { get; init; } = [];
 
-    public static byte[] Encode(IReadOnlyList<BackupRow> jobs) =>
-        Encode(BackupKind.Jobs, jobs, static (writer, job) =>
-        {
-            writer.Bytes(job.Key.Bytes);
-            writer.Bool(job.State == JobState.Claimed);
-            writer.Bytes(job.Row.Span);
-        });
+    /// <summary>The vnode that held the jobs; null if the backup has not recorded it.</summary>
+    internal VNodeId? VNode { get; init; }
+
+    /// <summary>Encodes a page of jobs. Their vnode needs <see cref="FeatureLevel.Origins"/>.</summary>
+    public static byte[] Encode(IReadOnlyList<BackupRow> jobs, VNodeId? vnode = null) =>
+        Encode(BackupKind.Jobs, jobs, WriteJob, vnode);
 
     public static byte[] Encode(IReadOnlyList<ScheduleView> schedules) =>
         Encode(BackupKind.Schedules, schedules, static (writer, schedule) =>
@@ -94,11 +93,24 @@ public sealed record BackupPage
 
         var kind = (BackupKind)reader.U8();
         var read = Read(kind, reader.VarInt(RecordsMax), content, ref reader);
+        if (read is { Kind: BackupKind.Jobs } && reader.Remaining > 0)
+        {
+            read = read with { VNode = new VNodeId(reader.VarInt(JobPlacement.VNodesMax - 1)) };
+        }
+
         page = reader.AtEnd ? read : null;
         return page is null ? ErrorCode.MalformedFormat : ErrorCode.None;
     }
 
-    private static byte[] Encode<T>(BackupKind kind, IReadOnlyList<T> records, Action<ByteWriter, T> write)
+    private static void WriteJob(ByteWriter writer, BackupRow job)
+    {
+        writer.Bytes(job.Key.Bytes);
+        writer.Bool(job.State == JobState.Claimed);
+        writer.Bytes(job.Row.Span);
+    }
+
+    private static byte[] Encode<T>(
+        BackupKind kind, IReadOnlyList<T> records, Action<ByteWriter, T> write, VNodeId? vnode = null)
     {
         Invariant.Require(records.Count <= RecordsMax);
         var writer = new ByteWriter(64 * 1024);
@@ -108,6 +120,11 @@ public sealed record BackupPage
         foreach (var record in records)
         {
             write(writer, record);
+        }
+
+        if (vnode is { } source)
+        {
+            writer.VarInt(source.Value);
         }
 
         writer.U32(Crc32C.Of(writer.Written));

@@ -74,7 +74,7 @@ public sealed record JobRestore
             }
 
             var place = (VNodeOf(job.Key), job.Key.Database);
-            var row = Prepare(job);
+            var row = Prepare(job, page.VNode);
             _writer.Clear();
             row.Write(_writer);
             var size = job.Key.Bytes.Length + _writer.Length;
@@ -141,9 +141,17 @@ public sealed record JobRestore
             .Encode(),
     };
 
-    private JobRow Prepare(in StoredJob job)
+    /// <summary>The vnode is a part of the <c>webhook-id</c>, so a job that moves remembers its first one.</summary>
+    private JobContent ContentOf(in StoredJob job, VNodeId? source)
     {
-        var row = job.Row with { InBacklog = false, Content = job.Row.Content.AtLevel(Level), Salt = SaltOf(job) };
+        var origin = job.Row.Content.OriginVNode ?? (ushort?)source?.Value;
+        var content = job.Row.Content with { OriginVNode = origin == VNodeOf(job.Key).Value ? null : origin };
+        return content.AtLevel(Level);
+    }
+
+    private JobRow Prepare(in StoredJob job, VNodeId? source)
+    {
+        var row = job.Row with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
         if (Level < FeatureLevel.Pull)
         {
             var known = new List<AttemptRecord>(row.Attempts).FindAll(static one => !one.IsOfWorker);
