@@ -237,9 +237,7 @@ internal sealed class RoutesGrain(
         };
         if (command.LevelNeeded > systemGroup.Level)
         {
-            var feature = values.IsPull ? "Pull routes can be used"
-                : command.LevelNeeded == FeatureLevel.History ? "keep_responses and keep_delivered can be set"
-                : "on_dead can be set";
+            var feature = FeatureOf(command);
             return new RouteReply { Error = Replies.NeedsLevel(feature, command.LevelNeeded), Id = spec.Id };
         }
 
@@ -312,5 +310,19 @@ internal sealed class RoutesGrain(
         RouteCodec.Write(writer, values);
         writer.VarInt((int)fields);
         return XxHash64.HashToUInt64(writer.Written);
+    }
+
+    /// <summary>Names the newest feature that a command uses. Its level cannot, because features share levels.
+    /// </summary>
+    private static string FeatureOf(EditRoute command)
+    {
+        var patched = command is PatchRoute ? command.Fields : default;
+        if (command.Route.IsPull || (patched & CoreFields.LeaseMs) != 0)
+        {
+            return "Pull routes can be used";
+        }
+
+        var keeps = command.Route.KeepsResponses || command.Route.KeepsDelivered || (patched & CoreFields.Keeps) != 0;
+        return keeps ? "keep_responses and keep_delivered can be set" : "on_dead can be set";
     }
 }

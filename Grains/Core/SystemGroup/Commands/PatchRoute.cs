@@ -9,10 +9,10 @@ public sealed record PatchRoute : EditRoute
 {
     public override SystemCommandKind Kind => SystemCommandKind.PatchRoute;
 
-    public override FeatureLevel LevelNeeded => Route.IsPull || (Fields & RouteFields.LeaseMs) != 0 ? FeatureLevel.Pull
-        : (Fields & RouteFields.Keeps) != 0 || base.LevelNeeded == FeatureLevel.History ? FeatureLevel.History
-        : (Fields & RouteFields.OnDead) != 0 ? FeatureLevel.OnDead
-        : base.LevelNeeded;
+    public override FeatureLevel LevelNeeded => base.LevelNeeded
+        .With(FeatureLevel.OnDead, (Fields & RouteFields.OnDead) != 0)
+        .With(FeatureLevel.Pull, (Fields & RouteFields.LeaseMs) != 0)
+        .With(FeatureLevel.History, (Fields & RouteFields.Keeps) != 0);
 
     internal static PatchRoute Read(ref ByteReader reader) => new()
     {

@@ -10,10 +10,10 @@ public abstract record WriteRoute : SystemCommand
     /// <summary>The leader's default limit of routes per database; 0 for no limit.</summary>
     public int RoutesMax { get; init; }
 
-    public override FeatureLevel LevelNeeded => Route.KeepsResponses || Route.KeepsDelivered ? FeatureLevel.History
-        : Route.IsPull ? FeatureLevel.Pull
-        : Route.OnDead.IsEmpty ? FeatureLevel.First
-        : FeatureLevel.OnDead;
+    public override FeatureLevel LevelNeeded => FeatureLevel.First
+        .With(FeatureLevel.OnDead, !Route.OnDead.IsEmpty)
+        .With(FeatureLevel.Pull, Route.IsPull)
+        .With(FeatureLevel.History, Route.KeepsResponses || Route.KeepsDelivered);
 
     public override SystemCommand WithRoutesMax(int routesMax) => this with { RoutesMax = routesMax };
 
