@@ -51,4 +51,10 @@ public sealed record LostGroup
     /// <summary>The unfinished jobs of the surviving replica, or its routes in the system group.</summary>
     [Id(4)]
     public long KeptCount { get; init; }
+
+    /// <summary>The log entries that the surviving replica has not applied. They are kept too, but
+    /// <see cref="KeptUntilMs"/> and <see cref="KeptCount"/> do not include them. It is 0 below feature level 4.
+    /// </summary>
+    [Id(5)]
+    public long UnappliedCount { get; init; }
 }

@@ -131,6 +131,7 @@ internal sealed partial class RecoveryGrain(LocalNode local, ILogger<RecoveryGra
                 HasSurvivor = order.HasSurvivor,
                 KeptUntilMs = order.KeptUntil.Value,
                 KeptCount = order.ItemCount,
+                UnappliedCount = order.UnappliedCount,
             }),
         ],
         AbsentNodes = [.. plan.Nodes.Select(static node => node.Name).Except(active)],

@@ -28,17 +28,30 @@ internal readonly struct RecoveryReportResponse(RecoveryReply reply)
     [
         .. RisksOfVNodes([.. reply.Groups.Where(static group => group.VNode is not null)]),
         .. reply.Groups.Where(static group => group.VNode is null).Select(RiskOfSystem),
+        .. NoteUnapplied([.. reply.Groups.Where(static group => group.UnappliedCount > 0)]),
     ];
+
+    private static bool IsEmpty(LostGroup group) => group is { KeptUntilMs: 0, UnappliedCount: 0 };
+
+    private static IEnumerable<string> NoteUnapplied(List<LostGroup> groups)
+    {
+        if (groups.Count > 0)
+        {
+            yield return $"{groups.Count} surviving replicas have {groups.Sum(static group => group.UnappliedCount)} "
+                + "log entries that are not applied yet, as after a restart. The recovery keeps them too. So these "
+                + "replicas are complete at least until complete_at, and may hold many more jobs than kept_count.";
+        }
+    }
 
     private static IEnumerable<string> RisksOfVNodes(List<LostGroup> vnodes)
     {
-        if (vnodes.Count(static vnode => vnode.KeptUntilMs == 0) is > 0 and var emptyCount)
+        if (vnodes.Count(IsEmpty) is > 0 and var emptyCount)
         {
             yield return $"{emptyCount} vnodes have no surviving replica with data. All their jobs and schedules may "
                 + "be lost.";
         }
 
-        if (vnodes.FindAll(static vnode => vnode.KeptUntilMs > 0) is { Count: > 0 } kept)
+        if (vnodes.FindAll(static vnode => !IsEmpty(vnode)) is { Count: > 0 } kept)
         {
             yield return $"{kept.Count} vnodes may lose the changes of jobs and schedules that were acknowledged after "
                 + $"{TextOf(kept.Min(static vnode => vnode.KeptUntilMs))}. A cancelled or replaced job may return and "
@@ -48,14 +61,15 @@ internal readonly struct RecoveryReportResponse(RecoveryReply reply)
         }
     }
 
-    private static string RiskOfSystem(LostGroup system) => system.KeptUntilMs == 0
+    private static string RiskOfSystem(LostGroup system) => IsEmpty(system)
         ? "The system group has no surviving replica with data. All routes, limits of databases and stored API keys "
             + "may be lost. Jobs of a lost route become dead when they are due, and can be redriven."
         : "The system group may lose the changes of routes, databases and API keys that were acknowledged after "
             + $"{TextOf(system.KeptUntilMs)}. A revoked key may be valid again, and a paused route may send.";
 
-    private static string TextOf(long timeMs) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(timeMs).ToString("u", CultureInfo.InvariantCulture);
+    private static string TextOf(long timeMs) => timeMs == 0
+        ? "an unknown time"
+        : DateTimeOffset.FromUnixTimeMilliseconds(timeMs).ToString("u", CultureInfo.InvariantCulture);
 }
 
 /// <summary>A vnode or the system group that has lost its majority.</summary>

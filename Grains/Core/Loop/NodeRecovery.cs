@@ -101,6 +101,7 @@ public static class NodeRecovery
             Voters = [.. voters.Select(static member => member.Replica)],
             AppliedAt = appliedAt,
             ItemCount = itemCount,
+            UnappliedCount = engine.Level >= FeatureLevel.UnappliedCounts ? raft.Log.LastIndex - raft.AppliedIndex : 0,
         };
     }
 }

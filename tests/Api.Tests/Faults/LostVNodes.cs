@@ -10,7 +10,7 @@ internal sealed class LostVNodes : IRecoveryGrain
     {
         Groups =
         [
-            new LostGroup { Node = "node1", HasSurvivor = true, KeptUntilMs = 1_893_456_060_000, KeptCount = 2 },
+            new LostGroup { Node = "node1", HasSurvivor = true, UnappliedCount = 40 },
             new LostGroup { VNode = 3, Node = "node1", HasSurvivor = true, KeptUntilMs = 1_893_456_000_999 },
             new LostGroup { VNode = 7, Node = "node2" },
         ],

@@ -21,6 +21,7 @@ public sealed class RecoveryTests
             static risk => Assert.StartsWith("1 vnodes have no surviving replica", risk, StringComparison.Ordinal),
             static risk => Assert.Contains("after 2030-01-01 00:00:00Z", risk, StringComparison.Ordinal),
             static risk => Assert.Contains("may be sent again", risk, StringComparison.Ordinal),
-            static risk => Assert.Contains("after 2030-01-01 00:01:00Z", risk, StringComparison.Ordinal));
+            static risk => Assert.Contains("after an unknown time", risk, StringComparison.Ordinal),
+            static risk => Assert.Contains("have 40 log entries", risk, StringComparison.Ordinal));
     }
 }

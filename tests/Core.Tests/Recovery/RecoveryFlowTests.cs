@@ -30,6 +30,25 @@ public sealed class RecoveryFlowTests
     }
 
     [Fact]
+    public void The_report_counts_the_entries_that_a_restarted_survivor_keeps_but_has_not_applied()
+    {
+        var cluster = new LoopCluster();
+        cluster.Run(3_000);
+        Assert.True(cluster.Create("kept").IsOk);
+        cluster.Run(100);
+        cluster.Kill(2);
+        cluster.Kill(3);
+        cluster.Start(1, cluster.Kill(1));
+        cluster.Run(1_000);
+
+        var order = cluster.Recover().Restarts[1];
+
+        Assert.Equal(0, order.ItemCount);
+        Assert.InRange(order.UnappliedCount, 1, order.LastIndex.Value);
+        Assert.NotNull(cluster.Find("kept"));
+    }
+
+    [Fact]
     public void Groups_without_a_survivor_restart_empty_and_reuse_no_version()
     {
         var lost = new LostMajority();

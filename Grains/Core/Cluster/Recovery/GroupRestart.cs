@@ -32,6 +32,9 @@ public sealed record GroupRestart
     /// <inheritdoc cref="Survivor.ItemCount"/>
     public long ItemCount { get; init; }
 
+    /// <inheritdoc cref="Survivor.UnappliedCount"/>
+    public long UnappliedCount { get; init; }
+
     /// <summary>Encodes the order for its node, without the fields that only inform the operator.</summary>
     public byte[] Encode()
     {

@@ -97,6 +97,7 @@ public sealed class MajorityRecovery
         LastIndex = best.Replica.LastIndex,
         KeptUntil = new UnixMs(Math.Max(0, best.Replica.AppliedAt.Value - ClockMarginMs)),
         ItemCount = best.Replica.ItemCount,
+        UnappliedCount = best.Replica.UnappliedCount,
     };
 
     /// <summary>The id must be the same each time that this is decided, because the operator confirms it.</summary>

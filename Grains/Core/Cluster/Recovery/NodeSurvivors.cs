@@ -1,3 +1,4 @@
+using System.Linq;
 using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Cluster;
@@ -20,6 +21,14 @@ public sealed record NodeSurvivors(
         writer.U16(LevelMax.Value);
         writer.VarI64(Numbered.Value);
         ReportLists.Write(writer, Replicas, replica => replica.Write(writer));
+        if (Replicas.Any(static replica => replica.UnappliedCount > 0))
+        {
+            foreach (var replica in Replicas)
+            {
+                writer.VarI64(replica.UnappliedCount);
+            }
+        }
+
         return writer.Written.ToArray();
     }
 
@@ -33,6 +42,12 @@ public sealed record NodeSurvivors(
             new FeatureLevel(reader.U16()),
             new LogIndex(reader.VarI64()),
             ReportLists.Read(ref reader, Survivor.Read));
-        return reader.Failed ? null : node;
+        var replicas = node.Replicas.ToArray();
+        for (var i = 0; i < replicas.Length && reader.Remaining > 0; i++)
+        {
+            replicas[i] = replicas[i] with { UnappliedCount = reader.VarI64() };
+        }
+
+        return reader.Failed ? null : node with { Replicas = replicas };
     }
 }

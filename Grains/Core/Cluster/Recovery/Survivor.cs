@@ -32,6 +32,11 @@ public sealed record Survivor
     /// <summary>The number of its unfinished jobs, or of its routes in the system group.</summary>
     public long ItemCount { get; init; }
 
+    /// <summary>The entries of its log that it has not applied. A recovery keeps them too. It is 0 below
+    /// <see cref="FeatureLevel.UnappliedCounts"/>.</summary>
+    /// <remarks><see cref="NodeSurvivors"/> encodes it.</remarks>
+    public long UnappliedCount { get; init; }
+
     /// <summary>Orders replicas by how up to date their logs are (Raft paper 5.4.1).</summary>
     internal (Term, LogIndex) LogEnd => (LastTerm, LastIndex);
 
