@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -15,7 +14,6 @@ namespace TimeMachine.Api.Tests.EndToEnd;
 /// <summary>The REST interface before a real node on a real disk, with a recipient for its webhooks.</summary>
 public class RealCluster : IAsyncLifetime
 {
-    private const int PatienceMs = 300_000;
     private readonly RawRecipient _recipient = new(Manner.Answer);
     private readonly HttpClient _client = new();
     private SiloCluster? _silos;
@@ -77,13 +75,15 @@ public class RealCluster : IAsyncLifetime
     internal async Task<ApiAnswer> SendAsync(
         string method, string path, string? body = null, params (string Name, string Value)[] headers)
     {
-        for (var watch = Stopwatch.StartNew(); ;)
+        for (var poll = new Poll(); ;)
         {
             var answer = await SendOnceAsync(method, path, body, headers);
-            if (answer.Status != 503 || watch.ElapsedMilliseconds > PatienceMs)
+            if (answer.Status != 503)
             {
                 return answer;
             }
+
+            await poll.PauseAsync(answer.Text);
         }
     }
 
@@ -93,7 +93,7 @@ public class RealCluster : IAsyncLifetime
 
     internal async Task<JsonNode> UntilAsync(string path, Func<JsonNode, bool> isReached)
     {
-        for (var watch = Stopwatch.StartNew(); ;)
+        for (var poll = new Poll(); ;)
         {
             var answer = await SendAsync("GET", path);
             if (isReached(answer.Json))
@@ -101,7 +101,7 @@ public class RealCluster : IAsyncLifetime
                 return answer.Json;
             }
 
-            Assert.True(watch.ElapsedMilliseconds < PatienceMs, answer.Text);
+            await poll.PauseAsync(answer.Text);
         }
     }
 

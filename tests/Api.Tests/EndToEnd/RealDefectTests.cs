@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using TimeMachine.Api.Tests.Hosting;
 
 namespace TimeMachine.Api.Tests.EndToEnd;
@@ -6,7 +5,6 @@ namespace TimeMachine.Api.Tests.EndToEnd;
 public sealed class RealDefectTests(DefectiveCluster cluster) : IClassFixture<DefectiveCluster>
 {
     private const string Job = """{"delay_ms":3600000,"route":"hook","meta":1}""";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     [Theory]
     [InlineData("IJobsGrain.CreateManyAsync", "POST", "/job/shop/c/batch", $"[{Job}]", "E017")]
@@ -21,13 +19,14 @@ public sealed class RealDefectTests(DefectiveCluster cluster) : IClassFixture<De
         cluster.Break(grainMethod);
 
         // A node does not call the grain of a vnode that it leads, so the request may have to be repeated.
-        var watch = Stopwatch.StartNew();
+        var poll = new Poll();
         ApiAnswer answer;
         do
         {
             answer = await cluster.SendOnceAsync(method, path, body, []);
+            await poll.PauseAsync("No grain has thrown.");
         }
-        while (!cluster.HasThrown && watch.Elapsed < Patience);
+        while (!cluster.HasThrown);
 
         Assert.Equal((500, code), (answer.Status, answer.Code));
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -15,7 +14,6 @@ namespace TimeMachine.Api.Tests.EndToEnd;
 /// <summary>Stored keys on three real nodes, each with its REST interface, and in a REST process beside them.</summary>
 public sealed class RealKeyTests : IAsyncLifetime
 {
-    private const int PatienceMs = 300_000;
     private readonly FixedClock _clock = new();
     private readonly HttpClient _client = new();
     private readonly List<WebApplication> _nodes = [];
@@ -79,17 +77,19 @@ public sealed class RealKeyTests : IAsyncLifetime
     private async Task<ApiAnswer> SendAsync(
         WebApplication app, string method, string path, string key, string? body = null)
     {
-        for (var watch = Stopwatch.StartNew(); ;)
+        for (var poll = new Poll(); ;)
         {
             using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(app.Urls.First() + path));
             request.Headers.Add("Authorization", "Bearer " + key);
             request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, ApiHost.Json);
             using var response = await _client.SendAsync(request);
             var answer = await ApiAnswer.ReadAsync(response);
-            if (answer.Status != 503 || watch.ElapsedMilliseconds > PatienceMs)
+            if (answer.Status != 503)
             {
                 return answer;
             }
+
+            await poll.PauseAsync(answer.Text);
         }
     }
 

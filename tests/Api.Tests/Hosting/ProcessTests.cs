@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
@@ -12,7 +11,6 @@ public sealed class ProcessTests
 {
     private const string Gateway = "--TimeMachine:Client:Gateways:0=127.0.0.1:1";
     private const string Remote = "--TimeMachine:Client:Gateways:0=10.0.0.1:30001";
-    private const int PatienceMs = 300_000;
 
     private const string Anonymous = "--TimeMachine:Api:AllowAnonymous=true";
 
@@ -176,15 +174,14 @@ public sealed class ProcessTests
 
     private static async Task<Uri> ListeningAsync(WebApplication app)
     {
-        for (var watch = Stopwatch.StartNew(); ;)
+        for (var poll = new Poll(); ;)
         {
             if (app.Urls.FirstOrDefault() is { } url && new Uri(url) is { Port: > 0 } address)
             {
                 return address;
             }
 
-            Assert.True(watch.ElapsedMilliseconds < PatienceMs, "It does not listen.");
-            await Task.Yield();
+            await poll.PauseAsync("It does not listen.");
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
@@ -12,8 +11,6 @@ namespace TimeMachine.Grains.Tests.Cluster;
 /// <summary>Silos and Orleans clients: what a .NET service sees.</summary>
 public sealed class ClusterTests
 {
-    private const int PatienceMs = 300_000;
-
     [Fact]
     public async Task A_job_of_one_node_arrives_and_is_told_as_delivered()
     {
@@ -279,13 +276,15 @@ public sealed class ClusterTests
     private static async Task<List<JobEvent>> ReadEventsAsync(SiloCluster cluster, string cursor, int deliveredCount)
     {
         var selector = new JobSelector();
-        var (events, watch) = (new List<JobEvent>(), Stopwatch.StartNew());
+        var events = new List<JobEvent>();
+        var poll = new Poll();
         while (events.Count(change => change.State == JobStatus.Delivered) < deliveredCount)
         {
             var page = await cluster.Client.Activity("shop").ReadAsync(selector, cursor);
-            Assert.True(!page.IsGap && watch.ElapsedMilliseconds < PatienceMs);
+            Assert.False(page.IsGap);
             events.AddRange(page.Events);
             cursor = page.IsOk ? page.Cursor : cursor;
+            await poll.PauseAsync("Events are missing.");
         }
 
         return events;
@@ -299,9 +298,9 @@ public sealed class ClusterTests
 
     private static async Task<Job> UntilAsync(IJobsGrain jobs, string id, JobStatus state)
     {
-        for (var watch = Stopwatch.StartNew(); ;)
+        for (var poll = new Poll(); ;)
         {
-            Assert.True(watch.ElapsedMilliseconds < PatienceMs, $"{id} is not {state}");
+            await poll.PauseAsync($"{id} is not {state}");
             var reply = await jobs.GetAsync(id);
             if (reply.Error is { RetryAfterMs: > 0 })
             {
@@ -319,7 +318,7 @@ public sealed class ClusterTests
     /// <summary>Waits until the cluster uses a feature level: a new one begins with the first.</summary>
     private static async Task UntilLevelAsync(SiloCluster cluster, FeatureLevel level)
     {
-        for (var watch = Stopwatch.StartNew(); ;)
+        for (var poll = new Poll(); ;)
         {
             var view = await cluster.Client.Cluster().DescribeAsync();
             if (view.FeatureLevel >= level.Value)
@@ -328,7 +327,7 @@ public sealed class ClusterTests
             }
 
             var holders = string.Join(", ", view.FeatureLevelHeldBy);
-            Assert.True(watch.ElapsedMilliseconds < PatienceMs, $"held by {holders}");
+            await poll.PauseAsync($"held by {holders}");
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.Hosting;
 using Orleans.TestingHost;
@@ -14,7 +13,6 @@ namespace TimeMachine.Grains.Tests.Cluster;
 internal sealed class SiloCluster : IAsyncDisposable
 {
     public const int VNodeCount = 4;
-    private const int PatienceMs = 300_000;
     private readonly string _path = Directory.CreateTempSubdirectory("time-machine-silos-").FullName;
     private readonly SharedStorage _storage = new();
     private readonly List<InProcessSiloHandle> _restarted = [];
@@ -72,14 +70,12 @@ internal sealed class SiloCluster : IAsyncDisposable
     /// <summary>Asks again and again until it is so.</summary>
     public async Task<ClusterView> WaitForAsync(Func<ClusterView, bool> isSo)
     {
-        var watch = Stopwatch.StartNew();
+        var poll = new Poll();
         ClusterView view;
-        do
+        while (!isSo(view = await Client.Cluster().DescribeAsync()))
         {
-            view = await Client.Cluster().DescribeAsync();
-            Assert.True(watch.ElapsedMilliseconds < PatienceMs, Describe(view));
+            await poll.PauseAsync(Describe(view));
         }
-        while (!isSo(view));
 
         return view;
     }

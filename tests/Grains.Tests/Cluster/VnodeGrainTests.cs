@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using TimeMachine.Grains.Cluster;
@@ -10,7 +9,6 @@ namespace TimeMachine.Grains.Tests.Cluster;
 /// <summary>Each open replica has an active grain, and that grain reports the replica's true status.</summary>
 public sealed class VnodeGrainTests
 {
-    private const int PatienceMs = 300_000;
     private const int GroupCount = SiloCluster.VNodeCount + 1;
 
     [Fact]
@@ -72,7 +70,7 @@ public sealed class VnodeGrainTests
     private static async Task<List<string>> UntilGrainsMatchAsync(SiloCluster cluster, int replicaCount)
     {
         var management = cluster.Services.First().GetRequiredService<IGrainFactory>().GetGrain<IManagementGrain>(0);
-        for (var watch = Stopwatch.StartNew(); ;)
+        for (var poll = new Poll(); ;)
         {
             var open = (await ReadNodesAsync(cluster)).Select(replica => $"{replica.VNode + 1 ?? 0}@{replica.Node}");
             var grains = await management.GetDetailedGrainStatistics(
@@ -84,14 +82,14 @@ public sealed class VnodeGrainTests
                 return active;
             }
 
-            Assert.True(watch.ElapsedMilliseconds < PatienceMs, string.Join(' ', [.. active, "for", .. open]));
+            await poll.PauseAsync(string.Join(' ', [.. active, "for", .. open]));
         }
     }
 
     /// <summary>Waits until the vnodes are idle, so that the cluster's view equals the state of the nodes.</summary>
     private static async Task<List<OpenReplica>> UntilStatusIsTrueAsync(SiloCluster cluster)
     {
-        for (var watch = Stopwatch.StartNew(); ;)
+        for (var poll = new Poll(); ;)
         {
             var shown = (await cluster.Client.Cluster().DescribeAsync()).Replicas.Where(IsOfVNode).ToList();
             var actual = (await ReadNodesAsync(cluster)).Where(IsOfVNode).ToHashSet();
@@ -100,7 +98,7 @@ public sealed class VnodeGrainTests
                 return shown;
             }
 
-            Assert.True(watch.ElapsedMilliseconds < PatienceMs, string.Join('\n', actual.Except(shown)));
+            await poll.PauseAsync(string.Join('\n', actual.Except(shown)));
         }
 
         static bool IsOfVNode(OpenReplica replica) => replica.VNode is not null;

@@ -181,10 +181,12 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
 
     private static async Task<JobAnswer> AskUntilOkAsync(Func<Task<CallAnswer>> ask)
     {
+        var poll = new Poll();
         JobAnswer answer;
         do
         {
             answer = (await ask().WaitAsync(Patience, TestContext.Current.CancellationToken)).Answer;
+            await poll.PauseAsync($"The last answer was {answer.Code}.");
         }
         while (answer.Code is ErrorCode.NotLeader or ErrorCode.Overloaded or ErrorCode.Unavailable);
 

@@ -24,10 +24,10 @@ public sealed class EndedMembersTests : IDisposable
         }
 
         // A child process that another test is starting can hold a copy of the listener for a moment.
-        var watch = System.Diagnostics.Stopwatch.StartNew();
+        var poll = new Poll();
         while (await SiloPort.ProbeAsync(port, Token) == PortState.Open)
         {
-            Assert.True(watch.Elapsed < TimeSpan.FromMinutes(5), "The port stays open.");
+            await poll.PauseAsync("The port stays open.");
         }
     }
 
