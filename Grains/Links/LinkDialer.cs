@@ -11,6 +11,7 @@ internal sealed partial class LinkDialer(string node, PeerLinkOptions options, T
     private const int QuietFailuresMax = 3;
 
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan UnreachablePauseMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
     private readonly CancellationTokenSource _ending = new();
     private volatile OutboundLink? _link;
@@ -47,6 +48,8 @@ internal sealed partial class LinkDialer(string node, PeerLinkOptions options, T
             }
             catch (Exception error) when (error is not OutOfMemoryException && !ending.IsCancellationRequested)
             {
+                // A request for an offer loses no messages, and shows when the network works again.
+                pause = pause < UnreachablePauseMax ? pause : UnreachablePauseMax;
                 LogNoLink(node, error.Message);
             }
 

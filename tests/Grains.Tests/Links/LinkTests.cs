@@ -27,6 +27,26 @@ public sealed class LinkTests : IDisposable
     }
 
     [Fact]
+    public async Task An_unreachable_node_is_asked_for_a_link_every_second_however_long_it_is_away()
+    {
+        using var dialer = new LinkDialer("node2", new PeerLinkOptions(), _time, NullLogger.Instance);
+        var askedCount = 0;
+
+        dialer.Start(IPAddress.Loopback, () =>
+        {
+            Interlocked.Increment(ref askedCount);
+            throw new TimeoutException();
+        });
+
+        var poll = new Poll();
+        while (Volatile.Read(ref askedCount) < 12)
+        {
+            _time.RunTimersWithin(TimeSpan.FromSeconds(1));
+            await poll.PauseAsync("The dialer pauses for more than a second.");
+        }
+    }
+
+    [Fact]
     public void A_receiver_that_pauses_never_blocks_the_sender_and_then_gets_everything_in_order()
     {
         _mayRead.Reset();
