@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using TimeMachine.Chaos.Links;
 
 namespace TimeMachine.Chaos;
 
@@ -102,7 +103,8 @@ internal sealed class ChaosCluster : IDisposable
         var directory = Path.Combine(_options.Directory, name);
         Directory.CreateDirectory(Path.Combine(directory, "data"));
         Directory.CreateDirectory(Path.Combine(directory, "raft"));
-        var rest = string.Create(invariant, $"http://127.0.0.1:{port}");
+        var address = _options.HasHosts ? HostNetwork.AddressOf(number) : "127.0.0.1";
+        var rest = string.Create(invariant, $"http://{address}:{port}");
         string[] arguments =
         [
             "--config", ConfigFile,
@@ -114,12 +116,16 @@ internal sealed class ChaosCluster : IDisposable
             string.Create(invariant, $"--Listen:SiloPort={port + 1}"),
             string.Create(invariant, $"--Listen:GatewayPort={port + GatewayPortOffset}"),
             .. _options.Zones.Skip(number - 1).Take(1).Select(static zone => $"--Node:Zone={zone}"),
+            .. _options.HasHosts ? HostNetwork.SettingsOf(number) : [],
             .. _options.Settings,
         ];
         var node = new NodeProcess(
             name,
             rest,
-            new NodeBuilds([_options.Silo ?? SiloPath(), .. arguments], OlderBuild(arguments), _options.LimitMib),
+            new NodeBuilds([_options.Silo ?? SiloPath(), .. arguments], OlderBuild(arguments), _options.LimitMib)
+            {
+                Command = _options.HasHosts ? HostNetwork.CommandOn(number, "dotnet") : ["dotnet"],
+            },
             directory,
             _machineLibrary is { } library ? new Machine(library, directory) : null);
         _nodes.Add(node);

@@ -100,6 +100,13 @@ internal sealed record ChaosOptions
     /// <summary>The number of nodes in the run <c>memory</c>, each with a copy of all jobs: 1 or 3.</summary>
     public int Copies { get; init; } = 1;
 
+    /// <summary>The number of cuts in the run <c>links</c>, or of drains and restarts in the run <c>drains</c>: 1 to
+    /// 1,000; null for the default of each run.</summary>
+    public int? Rounds { get; init; }
+
+    /// <summary>Whether each node runs on its own host of a <see cref="Links.HostNetwork"/>.</summary>
+    public bool HasHosts { get; init; }
+
     /// <summary>Reads the command line.</summary>
     /// <returns>Null if it is not valid.</returns>
     public static ChaosOptions? Parse(IReadOnlyList<string> args)
@@ -135,6 +142,7 @@ internal sealed record ChaosOptions
             "--meta-bytes" when isNumber && number is >= 32 and <= 262_144 => this with { MetaBytes = number },
             "--multiple" when isNumber && number is >= 1 and <= 100 => this with { Multiple = number },
             "--copies" when isNumber && number is 1 or 3 => this with { Copies = number },
+            "--rounds" when isNumber && number is >= 1 and <= 1_000 => this with { Rounds = number },
             "--seed" when isNumber => this with { Seed = number },
             "--sql-seconds" when isNumber && number is >= 1 and <= 3_600 => this with { SqlSeconds = number },
             "--jobs" when isNumber && number is >= 10 and <= 1_000_000 => this with { Jobs = number },

@@ -226,7 +226,7 @@ internal sealed class NodeProcess : IDisposable
         string[] arguments = [.. IsOlder ? _builds.Older! : _builds.Newer, .. MoreSettings];
         var start = Descriptors is var (limit, inherited)
             ? new ProcessStartInfo("bash", ["-c", WithFewDescriptors, "bash", $"{limit}", $"{inherited}", .. arguments])
-            : new ProcessStartInfo("dotnet", arguments);
+            : new ProcessStartInfo(_builds.Command[0], [.. _builds.Command.Skip(1), .. arguments]);
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
         foreach (var (name, value) in _machine?.Environment ?? new Dictionary<string, string>())
         {

@@ -5,7 +5,7 @@ const string Usage = """
         [--nodes N] [--triggers N] [--creates N] [--seconds N] [--sql-seconds N] [--away-seconds N] [--jobs N]
         [--gap-ms N] [--late-ms N] [--rate-min N] [--first-port P] [--directory D] [--fault-seconds N] [--seed N]
         [--silo PATH/TimeMachine.Silo.dll] [--older-silo PATH/TimeMachine.Silo.dll]
-        [--limit-mib N] [--meta-bytes N] [--multiple N] [--copies 1|3]
+        [--limit-mib N] [--meta-bytes N] [--multiple N] [--copies 1|3] [--rounds N]
         [--postgres CONNECTION --sql-stop COMMAND --sql-start COMMAND]
     Starts a cluster of processes on this machine, puts it under load (1,000 triggers and 500 creates a second), and
       none     does nothing to it
@@ -47,6 +47,9 @@ const string Usage = """
       node-gone  kills one of four nodes for good, and waits until the cluster has healed
       zone-gone  the same with one of three zones
     Or it runs
+      links    six cuts (--rounds) of a minute (--seconds): each link between three nodes, one way and both ways.
+               Webhooks and workers must be on time again within 5 s (needs Linux, unshare, nsenter and ip)
+      drains   twenty drains and restarts (--rounds) under at-most-once workers; no job may become unknown
       import   tm job import of 1,000,000 jobs (--jobs) and of a tenth of them on one node, and compares its memory
       manual   each tm and curl command of the user manual, in a cluster of the scripts on ports 22000 to 22999
       soak     two hours (--seconds) of --creates, workers and 100 schedules (--jobs), with a fault every five minutes
@@ -70,7 +73,7 @@ foreach (var name in names.Count > 0 ? names : [.. Runs.All.Keys.Except(["none",
     areGood &= await Runs.All[name](options, Console.Out);
 }
 
-if (areGood)
+if (areGood && Directory.Exists(options.Directory))
 {
     Directory.Delete(options.Directory, recursive: true);
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Chaos.Imports;
+using TimeMachine.Chaos.Links;
 using TimeMachine.Chaos.Memory;
 using TimeMachine.Chaos.Routines;
 using TimeMachine.Chaos.Soak;
@@ -45,6 +46,9 @@ internal static class Runs
                 AloneAsync(options with { Nodes = 1 }, cluster => new ImportRun(options, cluster, output).RunAsync()),
             [SoakRun.Name] = static (options, output) =>
                 AloneAsync(SoakRun.Adapt(options), cluster => new SoakRun(options, cluster, output).RunAsync()),
+            [LinksRun.Name] = LinksRun.RunAsync,
+            [DrainsRun.Name] = static (options, output) =>
+                AloneAsync(options, cluster => new DrainsRun(options, cluster, output).RunAsync()),
             [MemoryRun.Name] = MemoryRun.RunAsync,
             [ManualRun.Name] = static (options, output) => ManualRun.RunAsync(options.Directory, output),
             [ClosesRun.Name] = static (options, output) =>
