@@ -36,8 +36,11 @@ jobs:
           path: release
           overwrite: true
 
+  long:
+    uses: ./.github/workflows/long.yml
+
   publish:
-    needs: build
+    needs: [build, long]
     runs-on: ubuntu-24.04
     environment: release
     permissions:
