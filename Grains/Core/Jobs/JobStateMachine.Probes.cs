@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 

@@ -152,9 +152,10 @@ public sealed partial class NodeLoop
     });
 
     /// <summary>If the fetch fails, opening the replica reads the rows again, and handles the error.</summary>
-    private void FetchState(IncomingSnapshot snapshot, IReplicaStore store)
+    private void FetchState(IncomingSnapshot snapshot, IReplicaStore? store)
     {
-        if (snapshot.Group.IsSystem || JobStateMachine.ProbeState(store.Rows) is not { Length: > 0 } loads)
+        var loads = store is null || snapshot.Group.IsSystem ? [] : JobStateMachine.ProbeState(store.Rows);
+        if (loads.Length == 0)
         {
             EndInstall(snapshot, store);
             return;

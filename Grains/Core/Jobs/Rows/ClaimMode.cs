@@ -38,7 +38,8 @@ internal static class ClaimMode
         awaitsReceipt = (flags & ReceiptFlag) != 0;
         onDead = (flags & OnDeadFlag) == 0 ? null : new(reader.Route(), reader.VarInt(JobPlacement.VNodesMax));
         leaseMs = isLease ? reader.VarInt() : 0;
-        if (mode > DeliveryMode.AtMostOnce || onDead is { VNodeCount: 0 } || ((isLease || awaitsReceipt) && leaseMs == 0))
+        var lacksLease = (isLease || awaitsReceipt) && leaseMs == 0;
+        if (mode > DeliveryMode.AtMostOnce || onDead is { VNodeCount: 0 } || lacksLease)
         {
             reader.Fail();
         }
