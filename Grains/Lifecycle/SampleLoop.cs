@@ -30,10 +30,15 @@ internal sealed partial class SampleLoop(
     public async Task RunAsync(NodeHost host, CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(Every, time);
+        var isLeaving = false;
         do
         {
             timer.Period = pace.PauseOf(Every);
-            host.FollowDrain(() => readiness.IsLeaving);
+            if (isLeaving || readiness.IsLeaving)
+            {
+                isLeaving = await host.FollowDrainAsync(() => readiness.IsLeaving).WaitAsync(stopping);
+            }
+
             var (reason, figures, keyCopy) = await host.SampleAsync(_troubles.Routes, metrics.Routes.Databases)
                 .WaitAsync(stopping);
             keys.Update(keyCopy);

@@ -25,8 +25,11 @@ public sealed class ChaosTests : IDisposable
         Assert.True(isGood, output.ToString());
     }
 
-    [Fact]
-    public async Task No_acknowledged_job_is_lost_or_early_when_a_node_is_killed()
+    [Theory]
+    [InlineData("kill")]
+    [InlineData("all")]
+    [InlineData("upgrade")]
+    public async Task No_acknowledged_job_is_lost_or_early(string fault)
     {
         using var output = new StringWriter();
         var options = new ChaosOptions
@@ -40,7 +43,7 @@ public sealed class ChaosTests : IDisposable
             Directory = _directory,
         };
 
-        var isGood = await new ChaosRun(options, output).RunAsync("kill");
+        var isGood = await new ChaosRun(options, output).RunAsync(fault);
 
         Assert.True(isGood, output.ToString());
     }
