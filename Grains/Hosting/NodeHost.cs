@@ -28,7 +28,6 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     private readonly List<Func<bool>> _waits = [];
     private readonly Thread _thread;
     private ulong _nextToken;
-    private long _turnBegunAt;
     private volatile bool _isEnding;
     private volatile bool _isClosed;
 
@@ -44,6 +43,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     {
         (_peers, _sender, _time, _fail) = (peers, sender, time, fail);
         _machine = new NodeMachine(options, files, this, fail, time);
+        Polls = new HostPolls(_machine, time, BeginCall);
         Replicas = new ReplicaHandles(this);
         Replicas.Follow(_machine.Loop.Core.Replicas);
         _thread = new Thread(Run) { Name = $"node {options.Self}" };
@@ -62,6 +62,8 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     /// <inheritdoc cref="NodeMachine.SyncCount"/>
     public long SyncCount => _machine.SyncCount;
 
+    internal HostPolls Polls { get; }
+
     internal StoreResources Stores => _machine.Stores;
 
     internal SlowTurns SlowTurns => _machine.SlowTurns;
@@ -78,38 +80,6 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         var (token, answer) = BeginCall();
         _machine.Post(loop => loop.Call(token, group, call));
         return answer;
-    }
-
-    /// <summary>Waits for due jobs of a pull route.</summary>
-    /// <param name="poll">The route and the limits.</param>
-    /// <param name="cancellation">Ends the wait early. The answer may still have jobs.</param>
-    /// <returns>An answer whose body is a <see cref="PulledJobs"/>, or a refusal.</returns>
-    internal async Task<PollResult> PullAsync(PollRequest poll, CancellationToken cancellation)
-    {
-        var begunAt = _time.GetTimestamp();
-        var waitedMs = 0L;
-        var (token, answer) = BeginCall();
-        _machine.Post(loop =>
-        {
-            _callbacks.Add(token, OnAnswer);
-            loop.Core.Pull(token, poll, loop.Now, loop.Output);
-        });
-        await using var ending = cancellation.Register(
-            () => _machine.Post(loop => loop.Core.EndPoll(token, loop.Output)));
-        var answered = await answer.ConfigureAwait(false);
-        return new PollResult(answered.Answer, waitedMs);
-
-        void OnAnswer(CallAnswer result)
-        {
-            // The process may have been frozen since the core checked the jobs' age, so the whole turn counts as age.
-            waitedMs = Math.Max(0, (long)_time.GetElapsedTime(begunAt, _turnBegunAt).TotalMilliseconds);
-
-            // A poll that the closing node has not served is canceled like any other open call.
-            if (result.Answer.Code != ErrorCode.OutcomeUnknown && _calls.TryRemove(token, out var call))
-            {
-                call.TrySetResult(result);
-            }
-        }
     }
 
     /// <summary>Runs a function on the node's thread. Only this folder, tests and benchmarks may call it.</summary>
@@ -181,6 +151,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         }
         else if (_calls.TryRemove(answer.Token, out var call))
         {
+            Polls.OnAnswer(answer.Token);
             call.TrySetResult(answer);
         }
     }
@@ -237,7 +208,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         {
             while (!_isEnding)
             {
-                _turnBegunAt = _time.GetTimestamp();
+                Polls.OnTurn();
                 _machine.Turn();
                 _peers.Flush();
                 Replicas.Follow(_machine.Loop.Core.Replicas);

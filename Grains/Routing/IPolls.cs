@@ -11,6 +11,6 @@ internal interface IPolls
     /// <summary>Whether the node knows a route as a pull route.</summary>
     public bool IsPullRoute(RouteKey key);
 
-    /// <inheritdoc cref="NodeHost.PullAsync"/>
+    /// <inheritdoc cref="HostPolls.PullAsync"/>
     public Task<PollResult> PullAsync(PollRequest poll, CancellationToken cancellation);
 }

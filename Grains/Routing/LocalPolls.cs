@@ -18,7 +18,7 @@ internal sealed class LocalPolls(LocalNode local, LocalRouter router) : IPolls
             return new PollResult(new JobAnswer(ErrorCode.Unavailable));
         }
 
-        var result = await host.PullAsync(poll, cancellation).ConfigureAwait(false);
+        var result = await host.Polls.PullAsync(poll, cancellation).ConfigureAwait(false);
         if (result.Answer.Body is PulledJobs pulled)
         {
             router.Current?.OnPulled(pulled);
