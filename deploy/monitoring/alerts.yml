@@ -100,6 +100,7 @@ groups:
         expr: >-
           sum by (job, db, route) (timemachine_route_due_jobs) > 0
           and sum by (job, db, route) (timemachine_route_workers) == 0
+          unless sum by (job, db, route) (timemachine_route_leases) > 0
           unless max by (job, db, route) (timemachine_route_paused) > 0
         for: 5m
         labels: { severity: critical }

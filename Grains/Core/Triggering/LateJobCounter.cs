@@ -65,8 +65,9 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
         {
             if (backlog.HasMore)
             {
+                var unreadDue = backlog.KnownSince - LateJobs.LateAfterMs;
                 var due = backlog.Cursor.Position.Due;
-                var lateMs = due == default ? LateJobs.LateAfterMs : backlog.Group.Clock.Now - due;
+                var lateMs = backlog.Group.Clock.Now - (due == default ? unreadDue : due);
                 var isFull = reason == LateReason.NoWorker && queue.FullVNodes.Contains(backlog.Group.Id);
                 var cause = isFull ? LateReason.DatabaseShare : reason;
                 late.Add(queue.Key, cause, Math.Max(1, backlog.FiledCount), lateMs);

@@ -1,6 +1,5 @@
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Loop;
-using TimeMachine.Simulation.Disk;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Nodes;
 

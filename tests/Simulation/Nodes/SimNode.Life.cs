@@ -1,14 +1,9 @@
 using TimeMachine.Core.Engine;
-using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
-using TimeMachine.Core.Triggering;
-using TimeMachine.Simulation.Checkers;
-using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Checkers.Raft;
-using TimeMachine.Simulation.Clocks;
 using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Nodes;

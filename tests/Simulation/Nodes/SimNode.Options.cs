@@ -7,9 +7,7 @@ using TimeMachine.Core.Raft;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Checkers.Jobs;
-using TimeMachine.Simulation.Checkers.Raft;
 using TimeMachine.Simulation.Clocks;
-using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Nodes;
 

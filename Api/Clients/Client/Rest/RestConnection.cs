@@ -44,7 +44,7 @@ internal sealed class RestConnection : IDisposable
         using var timeout = new CancellationTokenSource(limit, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var message = MessageOf(url, request, key);
-        var completion = request.ReadBody is null
+        var completion = request.ReadBody is null && !request.HasLargeResponse
             ? HttpCompletionOption.ResponseContentRead
             : HttpCompletionOption.ResponseHeadersRead;
         try
@@ -53,6 +53,12 @@ internal sealed class RestConnection : IDisposable
             if (request.OnLeads is not null && response.Headers.TryGetValues(Leaders.Header, out var leads))
             {
                 request.OnLeads(leads.First());
+            }
+
+            if (request.HasLargeResponse)
+            {
+                limit = _tryTimeout;
+                timeout.CancelAfter(limit);
             }
 
             var body = await ReadAsync(request, response, either.Token).ConfigureAwait(false);
@@ -75,7 +81,7 @@ internal sealed class RestConnection : IDisposable
                 MayHaveTakenEffect = !isUnsent,
             });
         }
-        catch (IOException error) when (request.ReadBody is not null)
+        catch (IOException error) when (completion == HttpCompletionOption.ResponseHeadersRead)
         {
             return (null, NoResponse(url, error.GetBaseException().Message, error));
         }

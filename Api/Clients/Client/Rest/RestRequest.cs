@@ -37,6 +37,9 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// <summary>Whether a pull offers receipts, or an extend is one.</summary>
     internal bool UsesReceipts { get; init; }
 
+    /// <summary>Whether the body of the response gets the usual time limit anew, once its headers have come.</summary>
+    internal bool HasLargeResponse { get; init; }
+
     internal KeyUse KeyUse { get; init; }
 
     internal bool IsChange => Method != HttpMethod.Get;

@@ -7,6 +7,9 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
     /// <summary>After so many pulls in a row of which no job could begin, the worker pauses its offer.</summary>
     private const int FailedPullsMax = 2;
 
+    /// <summary>The limits of the tries grow slowly, so that one frozen node does not use up a short lease.</summary>
+    private const int LongestTryFactor = 5;
+
     private static readonly TimeSpan OfferPause = TimeSpan.FromMinutes(1);
 
     /// <summary>A leader waits 1 s for a receipt, so a second node can still be in time.</summary>
@@ -20,6 +23,7 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
     private readonly Lock _gate = new();
     private TimeSpan _offeredFrom;
     private int _failedPullCount;
+    private volatile Exception? _lastError;
 
     public bool IsOffered
     {
@@ -70,7 +74,8 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
 
         if (!stop.IsCancellationRequested)
         {
-            options.OnError?.Invoke($"{open.Count} jobs are released, because no node confirmed their leases.", null);
+            var text = $"{open.Count} jobs are released, because no node confirmed their leases.";
+            options.OnError?.Invoke(text, _lastError);
         }
 
         open.ForEach(static job => job.Verdict.SetResult(JobVerdict.Release));
@@ -84,11 +89,13 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
         var body = new ExtendBody(jobs.ConvertAll(static job => job.Held.Job.Lease), Length: null, options.Name);
         try
         {
-            var limit = tryIndex == 0 ? FirstTryMax : WorkerCalls.TryMax;
+            _lastError = null;
+            var limit = FirstTryMax * Math.Min(tryIndex + 1, LongestTryFactor);
             return await calls.SendReceiptAsync(body, tryIndex, limit, stop).ConfigureAwait(false);
         }
         catch (Exception error) when (error is TimeMachineException or OperationCanceledException)
         {
+            _lastError = error;
             return [];
         }
     }

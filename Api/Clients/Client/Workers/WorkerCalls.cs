@@ -23,7 +23,7 @@ internal sealed class WorkerCalls(TimeMachineClient client, RestConnection conne
         int freeCount, TimeSpan wait, string worker, bool offersReceipts, CancellationToken cancellationToken)
     {
         var request = PullOf(freeCount, wait, worker) with { TryTimeout = TryMax, UsesReceipts = offersReceipts };
-        return SendPullAsync(request, cancellationToken);
+        return SendPullAsync(request with { HasLargeResponse = true }, cancellationToken);
     }
 
     /// <summary>Pulls from a test server. It loses no job and has no other node, so the usual time limit applies.

@@ -34,6 +34,7 @@ class Receipts:
     warn: Callable[[str], None]
     _offered_from: float = -math.inf
     _failed_pull_count: int = 0
+    _last_error: str = ""
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
     @property
@@ -63,16 +64,19 @@ class Receipts:
             try_index += 1
             sleep(TRY_PAUSE * try_index)
         if not self.is_stopping():
-            self.warn(f"{len(jobs)} jobs are released, because no node confirmed their leases.")
+            self.warn(f"{len(jobs)} jobs are released, because no node confirmed their leases.{self._last_error}")
         for held in jobs:
             self.decide(held, "release")
 
     def _try(self, jobs: list[HeldJob], index: int, begun: threading.Event) -> list[HeldJob]:
         """Returns the jobs that still have no verdict."""
         sent_at = monotonic()
+        timeout = min(FIRST_TRY_MAX * (index + 1), TRY_MAX)
+        self._last_error = ""
         try:
-            results = self.send([held.job["lease"] for held in jobs], index, FIRST_TRY_MAX if index == 0 else TRY_MAX)
-        except TimeMachineError:
+            results = self.send([held.job["lease"] for held in jobs], index, timeout)
+        except TimeMachineError as error:
+            self._last_error = f" {error}"
             return jobs
         again = []
         for held, result in zip(jobs, results, strict=True):

@@ -35,6 +35,7 @@ const offerPauseMs = 60_000;
 export class Receipts {
   #offeredFrom = -Infinity;
   #failedPullCount = 0;
+  #lastError = '';
 
   constructor(private readonly sender: ReceiptSender, private readonly stop: AbortSignal) {}
 
@@ -62,7 +63,7 @@ export class Receipts {
       await sleep(tryPauseMs * (tryIndex + 1));
     }
     if (!this.stop.aborted) {
-      this.sender.warn(`${open.length} jobs are released, because no node confirmed their leases.`);
+      this.sender.warn(`${open.length} jobs are released, because no node confirmed their leases.${this.#lastError}`);
     }
     for (const job of open) this.sender.refuse(job, 'release');
   }
@@ -71,7 +72,12 @@ export class Receipts {
   async #try(jobs: ArrivedJob[], tryIndex: number, pull: { hasBegun: boolean }): Promise<ArrivedJob[]> {
     const sentAt = performance.now();
     const leases = jobs.map((job) => job.lease);
-    const results = await this.sender.send(leases, tryIndex, tryIndex === 0 ? firstTryMsMax : tryMsMax).catch(() => []);
+    const timeoutMs = Math.min(firstTryMsMax * (tryIndex + 1), tryMsMax);
+    this.#lastError = '';
+    const results = await this.sender.send(leases, tryIndex, timeoutMs).catch((error: unknown) => {
+      this.#lastError = ` ${String(error)}`;
+      return [];
+    });
     const again: ArrivedJob[] = [];
     for (const [index, job] of jobs.entries()) {
       const { status, lease_ms: leaseMs } = results[index] ?? { status: 'unavailable' };

@@ -77,6 +77,8 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 
         if (lease!.BeginsWithReceipt)
         {
+            // If this response is lost, the worker needs time to ask another node before it can begin.
+            lease.Deadline += PullTiming.ArrivalMs;
             Leases.Begin(lease, time, output);
         }
 

@@ -1,5 +1,4 @@
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Node;
 

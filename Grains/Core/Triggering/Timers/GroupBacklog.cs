@@ -9,6 +9,9 @@ internal sealed class GroupBacklog(LedGroup group, DuePosition from)
 
     public ScanCursor Cursor { get; } = new(from);
 
+    /// <summary>When this node learned of the backlog. Its jobs were due before that.</summary>
+    public UnixMs KnownSince { get; } = group.Clock.Now;
+
     public bool HasMore { get; set; } = true;
 
     /// <summary>The number of jobs that were spilled and not yet read since this node became the leader.</summary>
