@@ -15,6 +15,7 @@ public sealed class JobContentTests
         ExpireAfterMs = 5,
         Nominal = new UnixMs(7),
         Tags = JobTags.Of([new("customer", "7")]),
+        OriginVNode = 3,
     };
 
     [Fact]

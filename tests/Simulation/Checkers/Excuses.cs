@@ -6,22 +6,29 @@ namespace TimeMachine.Simulation.Checkers;
 /// a rule never judges. docs/invariants.md explains each excuse.</summary>
 internal static class Excuses
 {
-    public static readonly Counter CalmJudged = Counter.Reach("judged: late-in-calm");
-    public static readonly Counter FaultJudged = Counter.Reach("judged: late-after-fault");
-    public static readonly Counter HiddenJudged = Counter.Reach("judged: late-unreported");
-    public static readonly Counter BusyWorker = Counter.Total("excused: late-in-calm, busy-worker");
-    public static readonly Counter NoReceipt = Counter.Total("excused: late-after-fault, no-receipt");
+    public static readonly Counter CalmJudged = Judged("late-in-calm");
+    public static readonly Counter FaultJudged = Judged("late-after-fault");
+    public static readonly Counter HiddenJudged = Judged("late-unreported");
+    public static readonly Counter BusyWorker = Excused("late-in-calm", "busy-worker");
+    public static readonly Counter NoReceipt = Excused("late-after-fault", "no-receipt");
 
-    public static readonly Counter WriteJudged = Counter.Reach("judged: write-unanswered");
-    public static readonly Counter NoMajority = Counter.Total("excused: write-unanswered, no-majority");
-    public static readonly Counter SlowSnapshot = Counter.Total("excused: write-unanswered, slow-snapshot");
+    public static readonly Counter WriteJudged = Judged("write-unanswered");
+    public static readonly Counter NoMajority = Excused("write-unanswered", "no-majority");
+    public static readonly Counter SlowSnapshot = Excused("write-unanswered", "slow-snapshot");
 
-    public static readonly Counter TimeoutJudged = Counter.Reach("judged: lease-timeout");
-    public static readonly Counter WrongClock = Counter.Total("excused: lease-timeout, wrong-clock");
+    public static readonly Counter TimeoutJudged = Judged("lease-timeout");
+    public static readonly Counter WrongClock = Excused("lease-timeout", "wrong-clock");
 
-    public static readonly Counter LeaseLateJudged = Counter.Reach("judged: lease-late");
-    public static readonly Counter LossyLinks = Counter.Total("excused: lease-late, lossy-links");
+    public static readonly Counter LeaseLateJudged = Judged("lease-late");
+    public static readonly Counter LossyLinks = Excused("lease-late", "lossy-links");
 
-    public static readonly Counter CatchUpJudged = Counter.Reach("judged: not-caught-up");
-    public static readonly Counter ForgottenDisk = Counter.Total("excused: not-caught-up, forgotten-disk");
+    public static readonly Counter CatchUpJudged = Judged("not-caught-up");
+    public static readonly Counter ForgottenDisk = Excused("not-caught-up", "forgotten-disk");
+
+    public static readonly Counter CountJudged = Judged("counts-rows");
+    public static readonly Counter MovedJob = Excused("counts-rows", "moved-job");
+
+    private static Counter Judged(string rule) => Counter.Reach($"judged: {rule}");
+
+    private static Counter Excused(string rule, string excuse) => Counter.Total($"excused: {rule}, {excuse}");
 }

@@ -107,6 +107,7 @@ public sealed class NodeSetup(
         admin.Host = run.AddOutsider(FirstClient - 1, admin);
         AddSchedulerAndSearcher(run, plan, options.MayReplay);
         observer.Jobs.Schedules.HasMixedZones = SimZones.AreMixed(world.Seed);
+        observer.Jobs.Searches.Count = counter => world.Count(counter);
         AddWorkers(run, plan, observer.Jobs.Leases);
         var driver = new ClusterDriver(run, plan, nodes);
         var health = new GroupHealth(run, nodes);

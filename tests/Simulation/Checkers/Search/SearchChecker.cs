@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Workload;
 
 namespace TimeMachine.Simulation.Checkers.Search;
@@ -21,6 +22,9 @@ public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
     ];
 
     private readonly Dictionary<(GroupId, QueryKind), ExpectedCounts> _expected = [];
+
+    /// <summary>Counts how often a rule has judged or excused.</summary>
+    public Action<Counter> Count { get; set; } = static _ => { };
 
     /// <summary>Checks after an entry that the counters by state equal the rows. If the entry has changed a job, also
     /// checks those by route, collection and hour.</summary>
@@ -99,7 +103,11 @@ public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
             excess[cell] = excess.GetValueOrDefault(cell) - count;
         }
 
-        if (excess.Values.Any(count => count < 0) || excess.Values.Sum() > changes.Count)
+        // A count without counters is a search. It can meet a job at its first place, and again after each change.
+        var isSearch = query.Kind is QueryKind.Count or QueryKind.Histogram && !query.Filter.HasCounters;
+        var excessMax = changes.Count + (isSearch ? changed.Count : 0);
+        Count(excess.Values.Sum() > changes.Count ? Excuses.MovedJob : Excuses.CountJudged);
+        if (excess.Values.Any(count => count < 0) || excess.Values.Sum() > excessMax)
         {
             violations.Add("counts-rows", $"{query} of group {rows.Group} differs from the rows by "
                 + $"{string.Join(' ', excess.Where(cell => cell.Value != 0))} after {changes.Count} changes");
