@@ -91,14 +91,7 @@ public sealed class NodeSetup(
             DurationMs = (run.Swarm.FaultsEndUs / 1_000) - 5_000,
         };
         var load = new ClientLoad(world.Draws.Workload.Next(), options, observer);
-        var clients = new List<SimClient>();
-        for (var number = 0; number < options.ClientCount; number++)
-        {
-            var client = new SimClient(run, plan, load, observer.Jobs, number);
-            client.Host = run.AddOutsider(FirstClient + number, client);
-            clients.Add(client);
-        }
-
+        var clients = AddClients(run, plan, load, observer, options.ClientCount);
         var routes = new RouteLoad(world.Draws.Workload.Next(), observer)
         {
             AllowsOnDead = () => HasLevel(nodes, FeatureLevel.OnDead),
@@ -123,6 +116,20 @@ public sealed class NodeSetup(
 
     private static bool HasLevel(List<SimNode> nodes, FeatureLevel level) =>
         nodes.Exists(node => node.Core?.Engine.Level >= level);
+
+    private static List<SimClient> AddClients(
+        SimRun run, ClusterPlan plan, ClientLoad load, SimObserver observer, int count)
+    {
+        var clients = new List<SimClient>();
+        for (var number = 0; number < count; number++)
+        {
+            var client = new SimClient(run, plan, load, observer.Jobs, number);
+            client.Host = run.AddOutsider(FirstClient + number, client);
+            clients.Add(client);
+        }
+
+        return clients;
+    }
 
     private static void AddSchedulerAndSearcher(SimRun run, ClusterPlan plan, Func<bool> mayReplay)
     {
