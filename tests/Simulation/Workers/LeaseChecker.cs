@@ -45,6 +45,9 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
                 _leases.Add((command.Key, number), job.Open = new LeaseRecord(command.Key, number, claim.Mode));
                 job.State = JobState.Claimed;
                 break;
+            case ExtendClaim receipt when _leases.GetValueOrDefault((command.Key, receipt.Claim)) is { } lease:
+                CheckReceipt(lease, _jobs[command.Key].Create.TriggerTime - receipt.Time);
+                break;
             case RecordOutcome outcome when answer.IsOk:
                 Settled(_jobs[command.Key], outcome, answer.State);
                 break;
@@ -70,6 +73,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
             Require(lease.HandedUs is null, "lease-twice", $"{lease} reaches a second worker");
             lease.HandedUs = NowUs;
+            lease.AwaitsReceipt = response.AwaitsReceipts;
+            CheckDue(_jobs[pulled.Key], lease);
             if (!response.AwaitsReceipts)
             {
                 Begin(_jobs[pulled.Key], lease);
@@ -170,7 +175,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             var isRepeat = lease.Mode == DeliveryMode.AtMostOnce && job.Handed.Exists(old => !old.MayBeReleased);
             Require(!isRepeat, "lease-twice", $"{lease} repeats an at-most-once job");
             job.Handed.Add(lease);
-            CheckTime(job, lease);
+            CheckPunctual(job, lease);
         }
     }
 
@@ -190,15 +195,30 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         Require(!(lease.TakenUs < untilUs), "lease-broken", $"{lease} is promised beyond its end");
     }
 
-    private void CheckTime(JobRecord job, LeaseRecord lease)
+    private void CheckDue(JobRecord job, LeaseRecord lease)
     {
-        var lateUs = NowUs - (1_000 * job.Create.TriggerTime.Value);
-        var mostUs = lateUs + (options.CommonClock?.OffsetUsMax ?? 0);
+        var mostUs = LateUsOf(job) + (options.CommonClock?.OffsetUsMax ?? 0);
         Require(mostUs >= -options.ClockErrorUs, "early", $"{lease} is handed out {-mostUs / 1_000} ms early");
+    }
+
+    /// <summary>A receipt is judged when the leader accepts it. Like a webhook on the wire, the response may then
+    /// take any time, in which the clocks may step back.</summary>
+    private void CheckReceipt(LeaseRecord lease, long earlyMs)
+    {
+        var isEarly = lease.AwaitsReceipt && earlyMs > PullTiming.EarlyReceiptMsMax;
+        Require(!isEarly, "early", $"the receipt for {lease} is accepted {earlyMs} ms early");
+        lease.AwaitsReceipt = false;
+    }
+
+    private long LateUsOf(JobRecord job) => NowUs - (1_000 * job.Create.TriggerTime.Value);
+
+    private void CheckPunctual(JobRecord job, LeaseRecord lease)
+    {
         if (job is { Work: Work.Punctual, Handed.Count: 1 })
         {
             // A create that needed a second try may be stored after its job's time.
-            var leastUs = Math.Min(lateUs + (options.CommonClock?.RangeUs(NowUs).LeastUs ?? 0), NowUs - job.StoredUs);
+            var offsetUs = options.CommonClock?.RangeUs(NowUs).LeastUs ?? 0;
+            var leastUs = Math.Min(LateUsOf(job) + offsetUs, NowUs - job.StoredUs);
             Count(Excuses.LeaseLateJudged);
             Require(leastUs <= PunctualUs, "lease-late", $"{lease} reaches an idle worker after {leastUs / 1_000} ms");
         }
@@ -242,6 +262,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         public DeliveryMode Mode => mode;
 
         public long? HandedUs { get; set; }
+
+        public bool AwaitsReceipt { get; set; }
 
         /// <summary>Its worker may rely on it until this time.</summary>
         public long PromisedUs { get; set; }

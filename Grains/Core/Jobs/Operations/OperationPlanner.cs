@@ -62,7 +62,14 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     private bool ReadMarks(OperationRow operation, Func<RouteKey, bool> hasRoute)
     {
         var keys = new List<JobKey>();
-        _marksAfter = vnode.Operations.ScanMarks(operation, _marksAfter, MarksPerRead, keys);
+        var reached = vnode.Operations.ScanMarks(operation, _marksAfter, MarksPerRead, keys);
+        keys.ForEach(key => vnode.Probe.HasJob(key));
+        if (vnode.Jobs.Probe.HasMissed)
+        {
+            return false;
+        }
+
+        _marksAfter = reached;
         keys.ForEach(key => Add(key, vnode.Jobs.Find(key), JobPosition.End, hasRoute));
         return _marksAfter.IsEmpty;
     }

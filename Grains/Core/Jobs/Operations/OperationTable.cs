@@ -14,7 +14,7 @@ namespace TimeMachine.Core.Jobs.Operations;
 /// version exceeds the start. The mark of a cancel or delete also follows its job through moves, by recording the new
 /// version. <c>OperationTests</c> checks this under random changes.
 /// </remarks>
-internal sealed class OperationTable(IRowStore store)
+internal sealed class OperationTable(IRowStore store, RowProbe probe)
 {
     /// <summary>The most unfinished operations of a database. The front enforces a lower limit, so that an operation is
     /// not refused by only some vnodes.</summary>
@@ -136,15 +136,30 @@ internal sealed class OperationTable(IRowStore store)
     /// <summary>Removes a mark. The caller lowers the operation's count.</summary>
     public void DeleteMark(OperationRow operation, JobKey key) => store.Delete(MarkKeyOf(operation.Start, key));
 
-    /// <summary>Adds the marked jobs that follow a key, and returns the key after which to continue.</summary>
+    /// <summary>Probes the marks that a change of a job will read.</summary>
+    public void ProbeMarks(JobKey key)
+    {
+        for (var i = 0; i < _running.Count; i++)
+        {
+            var (start, matcher) = _running[i];
+            if (_rows[start].MarkCount > 0 && matcher.MatchesKey(key.Bytes))
+            {
+                probe.Has(MarkKeyOf(start, key));
+            }
+        }
+    }
+
+    /// <summary>Adds the marked jobs that follow a key. It adds none if the probe misses.</summary>
+    /// <returns>The key after which to continue; empty at the end.</returns>
     public JobKey ScanMarks(OperationRow operation, JobKey after, int rowsMax, List<JobKey> into)
     {
         var rows = new List<StoredRow>();
         byte[] from = [.. MarkKeyOf(operation.Start, after), 0];
-        store.Scan(from, RowKeys.After(MarkKeyOf(operation.Start, default)), rowsMax, rows);
+        var end = RowKeys.After(MarkKeyOf(operation.Start, default));
+        var isCut = probe.HasPage(from, end, rowsMax) && store.ScanPage(from, end, rowsMax, rows);
         var keys = rows.ConvertAll(static row => (Key: RowKeys.JobOf(row.Key.Span[MarkPrefixBytes..]), row.IsDeleted));
         into.AddRange(keys.FindAll(static mark => !mark.IsDeleted).ConvertAll(static mark => mark.Key));
-        return rows.Count < rowsMax ? default : keys[^1].Key;
+        return isCut ? keys[^1].Key : default;
     }
 
     public void Load()

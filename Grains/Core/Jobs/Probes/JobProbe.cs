@@ -69,6 +69,7 @@ internal sealed class JobProbe(JobTable jobs)
         {
             case ClaimJob claim:
                 HasDue(claim.Key, claim.Due, claim.Route);
+                jobs.Operations.ProbeMarks(claim.Key);
                 break;
             case ScheduleCommand or AdvanceSchedule:
                 VisitSchedule(((KeyedCommand)command).Key);
@@ -84,13 +85,13 @@ internal sealed class JobProbe(JobTable jobs)
                 foreach (var item in step.Items)
                 {
                     HasDue(item.Key, item.Due);
-                    VisitScheduleOf(item.Key);
+                    VisitDependents(item.Key);
                 }
 
                 break;
             case KeyedCommand keyed:
                 HasJob(keyed.Key);
-                VisitScheduleOf(keyed.Key);
+                VisitDependents(keyed.Key);
                 break;
         }
     }
@@ -110,6 +111,13 @@ internal sealed class JobProbe(JobTable jobs)
         {
             HasJob(OccurrenceId.KeyOf(key, name));
         }
+    }
+
+    /// <summary>Probes the other rows that a change of a job reads.</summary>
+    private void VisitDependents(JobKey job)
+    {
+        jobs.Operations.ProbeMarks(job);
+        VisitScheduleOf(job);
     }
 
     /// <summary>A finished job of a schedule is compared with the newest one, and may remove the oldest.</summary>

@@ -36,7 +36,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
     public JobIndex Index => field ??= new(store, Probe);
 
-    public OperationTable Operations { get; } = new(store);
+    public OperationTable Operations => field ??= new OperationTable(store, Probe);
 
     /// <summary>The open claims, in no particular order.</summary>
     public Dictionary<JobKey, OpenClaim>.ValueCollection Claims => _claims.Values;

@@ -96,6 +96,12 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 
         lease.IsAtWorker = true;
         var claim = leases.ClaimOf(lease);
+        if (claim.AwaitsReceipt && lease.Due - time > PullTiming.EarlyReceiptMsMax)
+        {
+            // The clocks were set back since the job left. It will be released, and waits for its time again.
+            return null;
+        }
+
         if (time >= lease.TimeoutAt)
         {
             // A job that has not begun will be released, and must not pay for the wait.

@@ -36,6 +36,10 @@ public static class PullTiming
     /// </summary>
     public const int ReceiptMs = 1_000;
 
+    /// <summary>A receipt is refused if the due clock has fallen further behind the job's time than this. Network
+    /// delays and a change of leader move that clock by less.</summary>
+    public const int EarlyReceiptMsMax = 500;
+
     /// <summary>The most jobs of one route that are on their way to the polls of one node.</summary>
     public const int RouteJobsMax = 2_048;
 }
