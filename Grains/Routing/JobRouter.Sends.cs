@@ -41,7 +41,7 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
                 _router.OnAnswer(next.TryId, next.Answer, now);
             }
 
-            sends = _isClosed ? null : Advance();
+            sends = Advance();
         }
 
         SendAll(sends);
@@ -104,15 +104,15 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
     }
 
     /// <summary>Completes a call. If a defect has ended one of its requests, the call throws.</summary>
-    private void Complete<T>(TaskCompletionSource<T>? call, T result, bool hasDefect)
+    private void Complete<T>(TaskCompletionSource<T> call, T result, bool hasDefect)
     {
         if (hasDefect)
         {
-            call?.SetException(new InvalidOperationException("A call to a leader has failed.", _lastDefect));
+            call.SetException(new InvalidOperationException("A call to a leader has failed.", _lastDefect));
         }
         else
         {
-            call?.SetResult(result);
+            call.SetResult(result);
         }
     }
 

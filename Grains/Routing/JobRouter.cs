@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
@@ -7,13 +8,15 @@ using TimeMachine.Grains.RaftLog;
 
 namespace TimeMachine.Grains.Routing;
 
-/// <summary>Sends calls to the leaders of their groups. The core's <see cref="Router"/> decides, this class does the
-/// I/O. Thread-safe.</summary>
+/// <summary>Sends calls to the leaders of their groups. The core's <see cref="QueuedRouter{TCaller}"/> decides, and
+/// this class does the I/O. Thread-safe.</summary>
 internal sealed partial class JobRouter : IDisposable
 {
-    /// <summary>The time to send a batch, in ms. Its caller waits two minutes; the remaining time is for the
-    /// answers.</summary>
-    private const int BatchMsMax = 100_000;
+    /// <summary>A key's own hash has no secret seed, so a client could choose ids that all collide.</summary>
+    private static readonly EqualityComparer<JobKey> SeededKeys = EqualityComparer<JobKey>.Create(
+        static (left, right) => left == right,
+        static key => HashCode.Combine(
+            string.GetHashCode(MemoryMarshal.Cast<byte, char>(key.Bytes)), key.IsEmpty ? 0 : key.Bytes[^1]));
 
     private readonly LocalNode _local;
     private readonly PeerLinks _peers;
@@ -22,17 +25,11 @@ internal sealed partial class JobRouter : IDisposable
     private readonly TimeProvider _time;
     private readonly Lock _gate = new();
     private readonly LeaderCache _leaders;
-    private readonly Router _router;
-    private readonly RouterOutput _output = new();
-    private readonly SplitIntake _intake = null!;
-    private readonly List<QueuedRequest> _expired = [];
-    private readonly Dictionary<ulong, OpenRequest> _requests = [];
+    private readonly QueuedRouter<TaskCompletionSource<JobAnswer>> _router = null!;
     private readonly DelayedRefusals _refusals;
     private readonly ITimer _timer;
     private readonly long _begun;
-    private ulong _lastToken;
-    private ulong _lastBatch;
-    private volatile bool _isClosed;
+    private bool _isClosed;
     private MonoMs _timerAt = new(long.MaxValue);
 
     public JobRouter(
@@ -41,7 +38,6 @@ internal sealed partial class JobRouter : IDisposable
         (_local, _peers, _self, _grains, _time) = (local, peers, self, grains, time);
         _begun = time.GetTimestamp();
         _leaders = new LeaderCache(map);
-        _router = new Router(new RouterOptions(), _leaders, (ulong)_begun);
         _onAnswer = (tryId, answer) => OnAnswer(tryId, answer);
         peers.Replied = _onAnswer;
         _refusals = new DelayedRefusals(time);
@@ -53,7 +49,7 @@ internal sealed partial class JobRouter : IDisposable
     /// <inheritdoc cref="IntakeOptions.WaitingBytesMax"/>
     public required long WaitingBytesMax
     {
-        init => _intake = new SplitIntake(new IntakeOptions { WaitingBytesMax = value }, _leaders);
+        init => _router = new(new IntakeOptions { WaitingBytesMax = value }, _leaders, (ulong)_begun);
     }
 
     /// <inheritdoc cref="Intake.Bytes"/>
@@ -63,7 +59,7 @@ internal sealed partial class JobRouter : IDisposable
         {
             lock (_gate)
             {
-                return _intake.Bytes;
+                return _router.WaitingBytes;
             }
         }
     }
@@ -100,7 +96,7 @@ internal sealed partial class JobRouter : IDisposable
         lock (_gate)
         {
             answer = EnqueueAsync(request);
-            sends = _isClosed ? null : Advance();
+            sends = Advance();
         }
 
         SendAll(sends);
@@ -118,12 +114,9 @@ internal sealed partial class JobRouter : IDisposable
             foreach (var request in requests)
             {
                 answers.Add(EnqueueAsync(request));
-
-                // The intake must not mistake the earlier requests of this list for a backlog.
-                _ = !_isClosed && Submit(Now);
             }
 
-            sends = _isClosed ? null : Advance();
+            sends = Advance();
         }
 
         SendAll(sends);
@@ -148,13 +141,7 @@ internal sealed partial class JobRouter : IDisposable
         List<RouterSend>? sends;
         lock (_gate)
         {
-            if (_isClosed)
-            {
-                return Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
-            }
-
-            _requests.Add(++_lastToken, new OpenRequest(answer, null, 0) { BypassesIntake = true });
-            _router.Submit(group, call, Now, _lastToken);
+            _router.Submit(group, call, answer, Now);
             sends = Advance();
         }
 
@@ -168,8 +155,7 @@ internal sealed partial class JobRouter : IDisposable
     {
         lock (_gate)
         {
-            retryAfterMs = (int)Math.Min(_intake.NewWork.RetryAfterMs(database), int.MaxValue);
-            return _intake.NewWork.MayBegin(database, count, bytes);
+            return _router.MayBegin(database, count, bytes, out retryAfterMs);
         }
     }
 
@@ -182,144 +168,61 @@ internal sealed partial class JobRouter : IDisposable
             return Task.FromResult<JobAnswer[]>([]);
         }
 
-        var id = Interlocked.Increment(ref _lastBatch);
         var done = new TaskCompletionSource<JobAnswer[]>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var batch = new JobBatch(requests, VNodeCount)
+        var batch = new JobBatch(requests, VNodeCount, SeededKeys)
         {
-            Id = id,
-            End = Now + BatchMsMax,
             OnDone = answers => Complete(
                 done, answers, hasDefect: Array.Exists(answers, static one => one.Code == ErrorCode.InternalError)),
         };
         List<RouterSend>? sends;
         lock (_gate)
         {
-            batch.Firsts.ForEach(item => Enqueue(batch, item));
-            sends = _isClosed ? null : Advance();
+            _router.Add(batch, Now);
+            sends = Advance();
         }
 
         SendAll(sends);
         return done.Task;
     }
 
-    /// <summary>Answers all open requests with OutcomeUnknown.</summary>
+    /// <inheritdoc cref="QueuedRouter{TCaller}.Close"/>
     public void Dispose()
     {
-        _timer.Dispose();
         lock (_gate)
         {
             _isClosed = true;
-            foreach (var token in _requests.Keys.ToList())
-            {
-                End(token, new JobAnswer(ErrorCode.OutcomeUnknown));
-            }
+            _timer.Dispose();
+            _router.Close(Now);
+            Advance();
         }
     }
 
-    /// <summary>Advances the router. The caller holds the lock.</summary>
+    /// <summary>Advances the router, and completes the calls that have ended. The caller holds the lock.</summary>
     /// <returns>The messages to send after the lock was released; null if there are none.</returns>
     private List<RouterSend>? Advance()
     {
         var now = Now;
-        _output.Clear();
-        _expired.Clear();
-        _intake.Sweep(now, _expired);
-        foreach (var request in _expired)
+        _router.Advance(now);
+        foreach (var (call, answer) in _router.Results)
         {
-            End(request.Token, new JobAnswer(ErrorCode.Unavailable));
+            Complete(call, answer, hasDefect: answer.Code == ErrorCode.InternalError);
         }
 
-        do
-        {
-            _output.Results.Clear();
-            _router.Advance(now, _output);
-            foreach (var result in _output.Results)
-            {
-                if (!End(result.Token, result.Answer).BypassesIntake)
-                {
-                    _intake.OnEnded(result.Token, result.Answer, now);
-                }
-            }
-        }
-        while (Submit(now));
-
+        _router.Results.Clear();
         SetTimer(now);
-        return _output.Sends.Count > 0 ? [.. _output.Sends] : null;
-    }
-
-    /// <summary>Submits queued requests to the router, as many as the nodes can accept.</summary>
-    /// <returns>Whether any request was submitted.</returns>
-    private bool Submit(MonoMs now)
-    {
-        var hasSubmitted = false;
-        while (_intake.TryTake(out var node, out var queued))
-        {
-            if (_requests.TryGetValue(queued.Token, out var request)
-                && request.Batch?.MaySend(queued.VNode, now) == false)
-            {
-                End(queued.Token, new JobAnswer(ErrorCode.Unavailable));
-                continue;
-            }
-
-            _intake.OnSent(node, queued, now);
-            _router.Submit(queued.Request, now, queued.Token);
-            hasSubmitted = true;
-        }
-
-        return hasSubmitted;
-    }
-
-    private OpenRequest End(ulong token, in JobAnswer answer)
-    {
-        if (_requests.Remove(token, out var request))
-        {
-            Complete(request.Answer, answer, hasDefect: answer.Code == ErrorCode.InternalError);
-            if (request.Batch?.OnResult(request.Item, answer) is { } next)
-            {
-                Enqueue(request.Batch, next);
-            }
-        }
-
-        return request;
+        return _router.Sends.Count > 0 ? [.. _router.Sends] : null;
     }
 
     private Task<JobAnswer> EnqueueAsync(KeyedCall request)
     {
-        if (_isClosed)
-        {
-            return Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
-        }
-
-        if (!_intake.TryAdd(++_lastToken, request, batch: 0, Now))
-        {
-            return _refusals.RefuseAsync(request.PayloadBytes);
-        }
-
         var answer = new TaskCompletionSource<JobAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _requests.Add(_lastToken, new OpenRequest(answer, null, 0));
-        return answer.Task;
-    }
-
-    private void Enqueue(JobBatch batch, int item)
-    {
-        if (!_isClosed)
-        {
-            var isAdded = _intake.TryAdd(++_lastToken, batch.Requests[item], batch.Id, Now);
-            Invariant.Require(isAdded);
-            _requests.Add(_lastToken, new OpenRequest(null, batch, item));
-            return;
-        }
-
-        for (int? next = item; next is not null;)
-        {
-            next = batch.OnResult(next.Value, new JobAnswer(ErrorCode.Unavailable));
-        }
+        return _router.TryAdd(request, answer, Now) ? answer.Task : _refusals.RefuseAsync(request.PayloadBytes);
     }
 
     private void SetTimer(MonoMs now)
     {
-        var next = _router.NextDeadline < _intake.NextDeadline ? _router.NextDeadline : _intake.NextDeadline;
-        if (next < _timerAt)
+        var next = _router.NextDeadline;
+        if (next < _timerAt && !_isClosed)
         {
             _timerAt = next;
             _timer.Change(TimeSpan.FromMilliseconds(Math.Max(1, next - now)), Timeout.InfiniteTimeSpan);
@@ -332,7 +235,7 @@ internal sealed partial class JobRouter : IDisposable
         lock (_gate)
         {
             _timerAt = MonoMs.Never;
-            sends = _isClosed ? null : Advance();
+            sends = Advance();
         }
 
         SendAll(sends);

@@ -1,8 +1,8 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Grains.Routing;
+using TimeMachine.Core.Routing;
 
-namespace TimeMachine.Grains.Tests.Front;
+namespace TimeMachine.Core.Tests.Router;
 
 public sealed class JobBatchTests
 {

@@ -1,22 +1,14 @@
-using System.Runtime.InteropServices;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Routing;
 
-namespace TimeMachine.Grains.Routing;
+namespace TimeMachine.Core.Routing;
 
 /// <summary>The requests of one caller, who waits for all their answers. Requests for the same job are sent one after
-/// another, all others at once. Once the batch has begun, the router's lock guards it.</summary>
-internal sealed class JobBatch
+/// another, all others at once. Not thread-safe.</summary>
+public sealed class JobBatch
 {
     /// <summary>After this number of unanswered rounds, the rest of a batch is no longer sent to the vnode.</summary>
     private const int RoundsMax = 3;
-
-    /// <summary>A key's own hash has no secret seed, so a client could choose ids that all collide.</summary>
-    private static readonly EqualityComparer<JobKey> SeededKeys = EqualityComparer<JobKey>.Create(
-        static (left, right) => left == right,
-        static key => HashCode.Combine(
-            string.GetHashCode(MemoryMarshal.Cast<byte, char>(key.Bytes)), key.IsEmpty ? 0 : key.Bytes[^1]));
 
     private readonly HashSet<VNodeId> _away = [];
     private readonly JobAnswer[] _answers;
@@ -24,13 +16,15 @@ internal sealed class JobBatch
     private readonly int _vnodeCount;
     private int _openCount;
 
-    /// <summary>A batch has at least one request.</summary>
-    public JobBatch(IReadOnlyList<KeyedCall> requests, int vnodeCount)
+    /// <summary>A batch has at least one request. <paramref name="keys"/> affects only the speed.</summary>
+    public JobBatch(IReadOnlyList<KeyedCall> requests, int vnodeCount, IEqualityComparer<JobKey>? keys = null)
     {
-        (Requests, _vnodeCount, _openCount) = (requests, vnodeCount, requests.Count);
+        Requests = requests;
+        _vnodeCount = vnodeCount;
+        _openCount = requests.Count;
         _answers = new JobAnswer[requests.Count];
         _items = new (int?, int, bool)[requests.Count];
-        var lastOfJob = new Dictionary<JobKey, int>(requests.Count, SeededKeys);
+        var lastOfJob = new Dictionary<JobKey, int>(requests.Count, keys);
         for (var item = 0; item < requests.Count; item++)
         {
             if (lastOfJob.TryGetValue(requests[item].Key, out var before))
@@ -46,25 +40,25 @@ internal sealed class JobBatch
         }
     }
 
-    public required ulong Id { get; init; }
-
-    /// <summary>After this time no more requests are sent, because the caller's own timeout follows soon.</summary>
-    public required MonoMs End { get; init; }
-
-    public IReadOnlyList<KeyedCall> Requests { get; }
-
-    /// <summary>The items that wait for no other item.</summary>
-    public List<int> Firsts { get; } = [];
-
     /// <summary>Receives all answers, in the order of the requests. It must not block.</summary>
     public required Action<JobAnswer[]> OnDone { get; init; }
 
-    public bool MaySend(VNodeId vnode, MonoMs now) => now < End && !_away.Contains(vnode);
+    internal ulong Id { get; set; }
+
+    /// <summary>After this time no more requests are sent, because the caller's own timeout follows soon.</summary>
+    internal MonoMs End { get; set; }
+
+    internal IReadOnlyList<KeyedCall> Requests { get; }
+
+    /// <summary>The items that wait for no other item.</summary>
+    internal List<int> Firsts { get; } = [];
+
+    internal bool MaySend(VNodeId vnode, MonoMs now) => now < End && !_away.Contains(vnode);
 
     /// <summary>Handles the router's result for an item. The caller waits for the other items anyway, so an unanswered
     /// request gets further rounds, with the same request id.</summary>
     /// <returns>The item to send now: the same one again, or the next one for its job. Null for none.</returns>
-    public int? OnResult(int item, in JobAnswer answer)
+    internal int? OnResult(int item, in JobAnswer answer)
     {
         ref var state = ref _items[item];
         state.MayTakeEffect |= answer.Code == ErrorCode.OutcomeUnknown;
