@@ -128,31 +128,41 @@ internal sealed class BackupGrain(
             RowsMax = ListRange.RowsMaxMax,
             ItemsMax = ListRange.RowsMaxMax,
         };
-        GroupCall call = isOfSchedules ? new ListSchedules { Range = range } : new ListBackupRows { Range = range };
-        var answer = await vnodes.AskAsync(new VNodeId(vnode), call);
-        var nextVNode = isOfSchedules && vnode == vnodes.Count - 1 ? 0 : position.VNode + 1;
-        VNodeId? source = vnodes.Level >= FeatureLevel.Origins ? new VNodeId(vnode) : null;
-        return answer.Body switch
+        if (isOfSchedules)
         {
-            ListPage<ScheduleView> page => ReplyOf("schedules", page, BackupPage.Encode(page.Items)),
-            ListPage<BackupRow> page => ReplyOf("jobs", page, BackupPage.Encode(page.Items, source)) with
-            {
-                DueMs = [.. page.Items.Where(IsUnfinished).Select(static job => job.Due.Value)],
-            },
-            _ => Refused(answer.Code),
-        };
+            var nextVNode = vnode == vnodes.Count - 1 ? 0 : position.VNode + 1;
+            return await ListAsync(new ListSchedules { Range = range }, "schedules", nextVNode, SchedulesOf);
+        }
 
-        BackupReply ReplyOf<TItem>(string kind, ListPage<TItem> page, byte[] data)
-            where TItem : class, IListItem => new()
+        return await ListAsync(new ListBackupRows { Range = range }, "jobs", position.VNode + 1, JobsOf);
+
+        async Task<BackupReply> ListAsync<TItem>(
+            ListCall<TItem> call, string kind, int nextVNode, Func<IReadOnlyList<TItem>, BackupReply> encode)
+            where TItem : class, IListItem
+        {
+            var answer = await vnodes.AskAsync(new VNodeId(vnode), call);
+            if (answer.BodyOf(call) is not { } page)
+            {
+                return Refused(answer.Code);
+            }
+
+            var next = new BackupCursor(page.Next.IsEmpty ? nextVNode : position.VNode, page.Next.Bytes.ToArray());
+            return encode(page.Items) with
             {
                 Kind = kind,
                 Count = page.Items.Count,
-                Data = data,
                 Offset = answer.Offset.Value,
-                DueMs = [],
-                Cursor = new BackupCursor(page.Next.IsEmpty ? nextVNode : position.VNode, page.Next.Bytes.ToArray())
-                    .Encode(),
+                Cursor = next.Encode(),
             };
+        }
+
+        static BackupReply SchedulesOf(IReadOnlyList<ScheduleView> items) => new() { Data = BackupPage.Encode(items) };
+
+        BackupReply JobsOf(IReadOnlyList<BackupRow> items) => new()
+        {
+            Data = BackupPage.Encode(items, vnodes.Level >= FeatureLevel.Origins ? new VNodeId(vnode) : null),
+            DueMs = [.. items.Where(IsUnfinished).Select(static job => job.Due.Value)],
+        };
     }
 
     private static bool IsUnfinished(BackupRow job) =>

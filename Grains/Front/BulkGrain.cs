@@ -153,7 +153,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     {
         var start = new ChangeOperation(spec) { SeenStart = vnodes.Level >= FeatureLevel.CheckedStarts ? seen : null };
         var first = await vnodes.AskAsync(new VNodeId(0), start);
-        if (first.Body is not OperationRow { Spec: var stored })
+        if (first.BodyOf(start) is not { Spec: var stored })
         {
             return first.Code == ErrorCode.TooManyOperations ? Refusal(first.Code) : Unknown(spec);
         }
@@ -184,7 +184,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         await foreach (var answered in Task.WhenEach(asked))
         {
             var answer = await answered;
-            if ((answer.Body as QueryResult)?.Operations.FirstOrDefault(row => IdOf(row.Spec) == id) is { } row)
+            if (answer.BodyOf(query)?.Operations.FirstOrDefault(row => IdOf(row.Spec) == id) is { } row)
             {
                 return row.Spec;
             }

@@ -141,8 +141,9 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
             return new BackfillReply { Error = invalid };
         }
 
-        var found = await ReadAsync(id);
-        if (found.Body is not ScheduleView view)
+        var get = new GetSchedule { Key = KeyOf(id) };
+        var found = await vnodes.AskAsync(get);
+        if (found.BodyOf(get) is not { } view)
         {
             return new BackfillReply { Error = ErrorOf(found) };
         }
@@ -221,8 +222,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
                 : new JobAnswer(ErrorCode.Unavailable);
 
             // An older leader handles one time, and reports only whether it has created the job.
-            createdCount += Math.Max(answer.RestoredCount, answer.IsNew ? 1 : 0);
-            var handledCount = Math.Max(1, left.Count(command => command.Occurrence.Time <= answer.TriggerTime));
+            createdCount += Math.Max(answer.FilledCount, answer.IsNew ? 1 : 0);
+            var handledCount = Math.Max(1, left.Count(command => command.Occurrence.Time <= answer.FilledThrough));
             left.RemoveRange(0, answer.IsOk ? handledCount : 0);
             error = ErrorOf(answer);
         }
@@ -285,8 +286,9 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
     /// <returns>Null if another change came between.</returns>
     private async Task<ScheduleReply?> TryPatchAsync(ScheduleSpec given, ScheduleFields fields, RequestOptions? options)
     {
-        var found = await ReadAsync(given.Id);
-        if (found.Body is not ScheduleView { Key: var key, Row: var row })
+        var get = new GetSchedule { Key = KeyOf(given.Id) };
+        var found = await vnodes.AskAsync(get);
+        if (found.BodyOf(get) is not { Key: var key, Row: var row })
         {
             return ReplyOf(found);
         }

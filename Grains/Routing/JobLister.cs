@@ -35,8 +35,8 @@ internal sealed class JobLister(IVNodes vnodes)
                 range = range with { After = default };
             }
 
-            var answer = await ahead.Dequeue().ConfigureAwait(false);
-            while (answer.Body is ListPage<TItem> page)
+            var answer = await ahead.Dequeue();
+            while (answer.BodyOf(call) is { } page)
             {
                 var taken = Math.Min(page.Items.Count, limit - items.Count);
                 items.AddRange(page.Items.Take(taken));
@@ -53,7 +53,7 @@ internal sealed class JobLister(IVNodes vnodes)
                     break;
                 }
 
-                answer = await AskAsync(vnode, next, range.BytesMax).ConfigureAwait(false);
+                answer = await AskAsync(vnode, next, range.BytesMax);
             }
 
             if (answer.Body is null)

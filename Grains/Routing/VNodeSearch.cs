@@ -30,30 +30,31 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
 
     /// <summary>Starts or stops an operation on each vnode. The rows are in the order of the vnodes.</summary>
     public Task<OperationRow[]> AskAllAsync(ChangeOperation change) =>
-        AskEachAsync<OperationRow>(Enumerable.Range(0, vnodes.Count), _ => change);
+        AskEachAsync<ChangeOperation, OperationRow>(Enumerable.Range(0, vnodes.Count), _ => change);
 
     private Task<QueryResult[]> AskAsync(IEnumerable<int> asked, Func<int, VNodeQuery> queryOf) =>
-        AskEachAsync<QueryResult>(asked, vnode => new SearchVNode(queryOf(vnode)));
+        AskEachAsync<SearchVNode, QueryResult>(asked, vnode => new SearchVNode(queryOf(vnode)));
 
-    private async Task<TBody[]> AskEachAsync<TBody>(IEnumerable<int> asked, Func<int, GroupCall> callOf)
+    private async Task<TBody[]> AskEachAsync<TCall, TBody>(IEnumerable<int> asked, Func<int, TCall> callOf)
+        where TCall : GroupCall, IReturns<TBody>
         where TBody : class, IAnswerBody
     {
         using var turns = new SemaphoreSlim(ParallelMax);
         var refusal = ErrorCode.None;
         var results = await Task.WhenAll(asked.Select(async vnode =>
         {
-            await turns.WaitAsync().ConfigureAwait(false);
+            await turns.WaitAsync();
             var call = callOf(vnode);
 
             // After a refusal, further reads would be wasted. Further writes still complete more of the work.
             var answer = refusal == ErrorCode.None || !call.IsRead
-                ? await vnodes.AskAsync(new VNodeId(vnode), call).ConfigureAwait(false)
+                ? await vnodes.AskAsync(new VNodeId(vnode), call)
                 : new JobAnswer(refusal);
             refusal = answer.IsOk ? refusal : answer.Code;
             turns.Release();
-            return answer;
-        })).ConfigureAwait(false);
-        return Array.ConvertAll(results, static one => one.Body as TBody ?? throw new QueryRefusedException(one.Code));
+            return (Body: answer.BodyOf(call), answer.Code);
+        }));
+        return Array.ConvertAll(results, static one => one.Body ?? throw new QueryRefusedException(one.Code));
     }
 
     /// <summary>Finds the jobs after a position.</summary>
@@ -70,7 +71,7 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
             {
                 // Otherwise the memory of a search would grow with the number of vnodes.
                 CutToPage(found, limit);
-                await FindInAsync(wave, query, reached, found).ConfigureAwait(false);
+                await FindInAsync(wave, query, reached, found);
             }
 
             // Only vnodes that have not passed the last job of the page can still have one for it.
@@ -87,7 +88,7 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
 
     private async Task FindInAsync(int[] asked, VNodeQuery query, JobPosition[] reached, List<JobView> found)
     {
-        var results = await AskAsync(asked, vnode => query with { After = reached[vnode] }).ConfigureAwait(false);
+        var results = await AskAsync(asked, vnode => query with { After = reached[vnode] });
         foreach (var (vnode, result) in asked.Zip(results))
         {
             found.AddRange(result.Jobs);
@@ -104,7 +105,7 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
         var (asked, begun, total) = (Enumerable.Range(0, vnodes.Count).ToList(), time.GetTimestamp(), 0L);
         do
         {
-            var results = await AskAsync(asked, vnode => query with { After = reached[vnode] }).ConfigureAwait(false);
+            var results = await AskAsync(asked, vnode => query with { After = reached[vnode] });
             foreach (var (vnode, result) in asked.Zip(results))
             {
                 sums[vnode] = Sum([sums[vnode] ?? [], result.Counts]);
@@ -123,7 +124,7 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
     /// <returns>The groups, and the name after which the next page begins; null on the last page.</returns>
     public async Task<(List<CountedGroup> Groups, string? Next)> CountGroupsAsync(VNodeQuery query)
     {
-        var results = await AskAllAsync(query).ConfigureAwait(false);
+        var results = await AskAllAsync(query);
         var next = results.Select(static result => result.GroupsReached).Where(static name => name.Length > 0)
             .MinBy(Utf8, ByBytes);
         var groups = results.SelectMany(static result => result.Groups).GroupBy(static group => group.Name)

@@ -5,9 +5,8 @@ using TimeMachine.Core.Jobs.Operations;
 
 namespace TimeMachine.Core.Calls;
 
-/// <summary>Starts or stops a bulk operation in one vnode. The result's body is its <see cref="OperationRow"/>.
-/// </summary>
-public sealed record ChangeOperation(OperationSpec Spec) : GroupCall
+/// <summary>Starts or stops a bulk operation in one vnode.</summary>
+public sealed record ChangeOperation(OperationSpec Spec) : GroupCall, IReturns<OperationRow>
 {
     public bool IsStop { get; init; }
 

@@ -6,9 +6,8 @@ using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Calls;
 
-/// <summary>Changes a schedule. The body of a success is a <see cref="ScheduleView"/>, unless the schedule is deleted.
-/// </summary>
-public sealed record ChangeSchedule : KeyedCall
+/// <summary>Changes a schedule. A success has a body, unless the schedule is deleted.</summary>
+public sealed record ChangeSchedule : KeyedCall, IReturns<ScheduleView>
 {
     /// <summary>The change. The leader sets its key, request id, time, route revision and salt.</summary>
     public required ScheduleCommand Command { get; init; }

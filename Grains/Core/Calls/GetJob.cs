@@ -2,8 +2,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Calls;
 
-/// <summary>Reads a job. The result's body is a <see cref="JobView"/>.</summary>
-public sealed record GetJob : KeyedRead
+/// <summary>Reads a job.</summary>
+public sealed record GetJob : KeyedRead, IReturns<JobView>
 {
     public override FeatureLevel LevelNeeded => FeatureLevel.First;
 

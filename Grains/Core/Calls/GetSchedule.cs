@@ -3,8 +3,8 @@ using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Calls;
 
-/// <summary>Reads a schedule. The result's body is a <see cref="ScheduleView"/>.</summary>
-public sealed record GetSchedule : KeyedRead
+/// <summary>Reads a schedule.</summary>
+public sealed record GetSchedule : KeyedRead, IReturns<ScheduleView>
 {
     public override FeatureLevel LevelNeeded => FeatureLevel.Schedules;
 

@@ -3,9 +3,9 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Calls;
 
-/// <summary>Asks a vnode for a page of its rows, in the order of their keys. The result's body is a
-/// <see cref="ListPage{TItem}"/>, and its offset is the highest log index in any version of the vnode.</summary>
-public abstract record ListCall<TItem> : LongRead
+/// <summary>Asks a vnode for a page of its rows, in the order of their keys. The result's offset is the highest
+/// log index in any version of the vnode.</summary>
+public abstract record ListCall<TItem> : LongRead, IReturns<ListPage<TItem>>
     where TItem : class, IListItem
 {
     /// <summary>A row that is not in memory may take a tenth of a millisecond or more.</summary>

@@ -4,8 +4,8 @@ using TimeMachine.Core.Jobs.Search;
 
 namespace TimeMachine.Core.Calls;
 
-/// <summary>Runs a query in one vnode. The result's body is a <see cref="QueryResult"/>.</summary>
-public sealed record SearchVNode(VNodeQuery Query) : LongRead
+/// <summary>Runs a query in one vnode.</summary>
+public sealed record SearchVNode(VNodeQuery Query) : LongRead, IReturns<QueryResult>
 {
     /// <summary>Further searches of a database are refused, so that the open ones end in time.</summary>
     private const int OpenSearchesMax = 64;

@@ -3,8 +3,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Calls;
 
-/// <summary>Renews a lease. The result's body is a <see cref="LeaseView"/>.</summary>
-public sealed record ExtendLease : LeaseCall
+/// <summary>Renews a lease.</summary>
+public sealed record ExtendLease : LeaseCall, IReturns<LeaseView>
 {
     /// <summary>The wanted length, in ms; 0 to keep it. A lease never becomes shorter.</summary>
     public int LeaseMs { get; init; }

@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>The answer to a command or a read, with the job's present version and state.</summary>
 public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = default, JobState State = default)
 {
-    /// <summary>Whether the job did not exist before.</summary>
+    /// <summary>Whether the job, schedule, operation or record did not exist before.</summary>
     public bool IsNew { get; init; }
 
     /// <summary>The log index of the change.</summary>
@@ -31,7 +31,7 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>For a fence: the number of the route's unfinished jobs.</summary>
     public long UnfinishedCount { get; init; }
 
-    /// <summary>For a restore or a backfill: the number of jobs that were written.</summary>
+    /// <summary>For a restore: the number of jobs that were written.</summary>
     public int RestoredCount { get; init; }
 
     /// <summary>The data that the call returns, if any. It is not stored.</summary>
@@ -39,6 +39,30 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
 
     /// <summary>Whether <see cref="Code"/> is none.</summary>
     public bool IsOk => Code == ErrorCode.None;
+
+    // The next four share the fields above, because the encoding of an answer is released.
+
+    /// <summary>For the delete of a route: whether it is still in progress.</summary>
+    public bool IsDeletePending { get => IsNew; init => IsNew = value; }
+
+    /// <summary>For a pause, a resume, an admission or a retirement: whether the state has changed.</summary>
+    public bool HasChanged { get => IsNew; init => IsNew = value; }
+
+    /// <summary>For a backfill: the number of new jobs.</summary>
+    public int FilledCount { get => RestoredCount; init => RestoredCount = value; }
+
+    /// <summary>For a backfill: the last nominal time that it has handled.</summary>
+    public UnixMs FilledThrough { get => TriggerTime; init => TriggerTime = value; }
+
+    /// <summary>Returns the body of the answer to a call; null if it has none, as after a refusal.</summary>
+    /// <exception cref="InvariantViolationException">This is the answer to another kind of call.</exception>
+    public TBody? BodyOf<TBody>(IReturns<TBody> call)
+        where TBody : class, IAnswerBody => Body switch
+        {
+            null => null,
+            TBody body => body,
+            _ => throw new InvariantViolationException($"A {call.GetType()} was answered with a {Body.GetType()}."),
+        };
 
     /// <summary>Writes all fields but the body.</summary>
     internal void WriteFields(ByteWriter writer)

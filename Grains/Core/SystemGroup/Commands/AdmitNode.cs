@@ -71,7 +71,7 @@ public sealed record AdmitNode : SystemCommand
         }
 
         system.Put(new NodeRecord(node, Name, Incarnation, IsRetired: false, number));
-        return new JobAnswer(ErrorCode.None, number) { IsNew = true };
+        return new JobAnswer(ErrorCode.None, number) { HasChanged = true };
     }
 
     private JobAnswer AdmitKnown(SystemStateMachine system, NodeRecord known, CommandNumber number)
@@ -93,7 +93,7 @@ public sealed record AdmitNode : SystemCommand
         }
 
         system.Put(known with { Incarnation = Incarnation, IsRetired = false, AdmittedAt = number });
-        return new JobAnswer(ErrorCode.None, number) { IsNew = true };
+        return new JobAnswer(ErrorCode.None, number) { HasChanged = true };
     }
 
     private static NodeId NextId(NodeRegistry nodes)

@@ -4,8 +4,8 @@ using TimeMachine.Core.Jobs;
 namespace TimeMachine.Core.SystemGroup;
 
 /// <summary>Begins the delete of a route: new jobs are refused, and <see cref="RouteDeletion"/> fences the vnodes with
-/// the mark's revision. The answer has that revision, and is new while the delete is in progress. A second delete joins
-/// the first one, unless only the second is forced.</summary>
+/// the mark's revision. The answer has that revision. A second delete joins the first one, unless only the second is
+/// forced.</summary>
 public sealed record MarkRouteDeleting : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.MarkRouteDeleting;
@@ -40,18 +40,18 @@ public sealed record MarkRouteDeleting : SystemCommand
 
         if (present.IsDeleting && (present.IsDeleteForced || !IsForced))
         {
-            return new JobAnswer(ErrorCode.None, present.Revision) { IsNew = true };
+            return new JobAnswer(ErrorCode.None, present.Revision) { IsDeletePending = true };
         }
 
         system.Put(present with { Revision = number, IsDeleting = true, IsDeleteForced = IsForced });
-        return new JobAnswer(ErrorCode.None, number) { IsNew = true };
+        return new JobAnswer(ErrorCode.None, number) { IsDeletePending = true };
     }
 
     /// <summary>A request that joined another delete is not remembered, because no command would settle it.</summary>
     internal override bool IsRemembered(in JobAnswer answer, CommandNumber number) =>
-        !answer.IsNew || answer.Version == number;
+        !answer.IsDeletePending || answer.Version == number;
 
     /// <summary>If another mark has replaced this request's mark, the answer belongs to a different delete.</summary>
     internal override bool IsOutdated(in JobAnswer remembered, SystemStateMachine system) =>
-        remembered.IsNew && system.FindRoute(Key)?.Revision != remembered.Version;
+        remembered.IsDeletePending && system.FindRoute(Key)?.Revision != remembered.Version;
 }

@@ -3,8 +3,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>Removes a node from the cluster. The answer has the number of the node's last admission, and is new unless
-/// the node was already retired.</summary>
+/// <summary>Removes a node from the cluster. The answer has the number of the node's last admission.</summary>
 /// <remarks>It is stored in the layout of <see cref="AdmitNode"/>, with zero for everything but the name.</remarks>
 public sealed record RetireNode : SystemCommand
 {
@@ -26,6 +25,6 @@ public sealed record RetireNode : SystemCommand
         }
 
         system.Put(known with { IsRetired = true });
-        return new JobAnswer(ErrorCode.None, known.AdmittedAt) { IsNew = !known.IsRetired };
+        return new JobAnswer(ErrorCode.None, known.AdmittedAt) { HasChanged = !known.IsRetired };
     }
 }

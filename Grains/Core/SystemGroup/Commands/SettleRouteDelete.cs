@@ -34,7 +34,7 @@ public abstract record SettleRouteDelete : SystemCommand
     /// known.</summary>
     private JobAnswer SettledBefore(SystemStateMachine system, Route? present)
     {
-        if (system.Requests.TryRepeat(RequestId, out var earlier) && !earlier.IsNew)
+        if (system.Requests.TryRepeat(RequestId, out var earlier) && !earlier.IsDeletePending)
         {
             return earlier;
         }

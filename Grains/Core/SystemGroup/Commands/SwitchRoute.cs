@@ -3,7 +3,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>Pauses or resumes a route. The answer has the route's revision, and is new if the state changed.</summary>
+/// <summary>Pauses or resumes a route. The answer has the route's revision.</summary>
 public abstract record SwitchRoute : SystemCommand
 {
     public override FeatureLevel LevelNeeded => FeatureLevel.First;
@@ -38,6 +38,6 @@ public abstract record SwitchRoute : SystemCommand
         }
 
         system.Put(present with { Revision = number, IsPaused = Pauses });
-        return new JobAnswer(ErrorCode.None, number) { IsNew = true };
+        return new JobAnswer(ErrorCode.None, number) { HasChanged = true };
     }
 }

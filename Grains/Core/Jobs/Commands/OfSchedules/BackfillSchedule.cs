@@ -7,8 +7,7 @@ namespace TimeMachine.Core.Jobs.Commands;
 
 /// <summary>Creates the jobs of consecutive past nominal times, except for times that have had one. The jobs are due
 /// now. The filled ranges make a repeat harmless, so the request is not remembered.</summary>
-/// <remarks>The command may handle only its first times. <see cref="JobAnswer.TriggerTime"/> is the last of them, and
-/// <see cref="JobAnswer.RestoredCount"/> is the number of new jobs.</remarks>
+/// <remarks>The command may handle only its first times; see <see cref="JobAnswer.FilledThrough"/>.</remarks>
 public sealed record BackfillSchedule : ScheduleCommand
 {
     /// <summary>The most times of one command. Triggers wait while it is applied.</summary>
@@ -92,7 +91,7 @@ public sealed record BackfillSchedule : ScheduleCommand
         for (var i = 0; i <= Later.Length; i++)
         {
             var occurrence = i == 0 ? Occurrence : Later[i - 1];
-            var range = i == 0 ? Range : new TimeRange(answer.TriggerTime + 1, occurrence.Time);
+            var range = i == 0 ? Range : new TimeRange(answer.FilledThrough + 1, occurrence.Time);
             var (refusal, next) = Fill(vnode, row, occurrence, range, Salt + (ulong)i);
             if (refusal != ErrorCode.None)
             {
@@ -101,11 +100,12 @@ public sealed record BackfillSchedule : ScheduleCommand
                 break;
             }
 
-            var createdCount = answer.RestoredCount + (next is null ? 0 : 1);
-            (row, answer) = (next ?? row, answer with { TriggerTime = occurrence.Time, RestoredCount = createdCount });
+            var createdCount = answer.FilledCount + (next is null ? 0 : 1);
+            answer = answer with { FilledThrough = occurrence.Time, FilledCount = createdCount };
+            row = next ?? row;
         }
 
-        if (answer.RestoredCount == 0)
+        if (answer.FilledCount == 0)
         {
             return answer;
         }
