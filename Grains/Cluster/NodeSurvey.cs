@@ -5,17 +5,20 @@ namespace TimeMachine.Grains.Cluster;
 
 /// <summary>Asks all active nodes at once. A node that does not respond within a second is left out.</summary>
 internal sealed partial class NodeSurvey(
-    LocalNode local, IGrainFactory grains, TimeProvider time, ILogger<NodeSurvey> log)
+    LocalNode local, IGrainFactory grains, TimeProvider time, ILogger<NodeSurvey> log) : INodeDrains
 {
     private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(Keeper.ReportWaitMs);
+
+    public ClusterPlan? Plan => local.Plan;
 
     /// <summary>Collects the reports of the plan's nodes.</summary>
     public async Task<ClusterReports> ReportsAsync(ClusterPlan plan) => new(await AskAllAsync(
         plan, static async node => await node.ReportAsync() is { } bytes ? Decode(bytes) : null));
 
-    /// <summary>Collects the descriptions of the plan's nodes, each with its decoded report.</summary>
     public Task<List<DescribedNode>> DescribeAsync(ClusterPlan plan) => AskAllAsync(plan, static async node =>
         await node.DescribeAsync() is { } found ? new DescribedNode(Decode(found.Report), found) : null);
+
+    public Task DrainAsync(string node, TimeSpan duration) => grains.Node(node).DrainAsync(duration);
 
     private static NodeReport Decode(byte[] bytes) =>
         NodeReport.Decode(bytes) ?? throw new InvalidDataException("This version cannot read the node's report.");

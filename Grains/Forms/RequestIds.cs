@@ -25,6 +25,9 @@ internal static class RequestIds
         _ => null,
     };
 
+    /// <summary>Returns a new id for a request that has no idempotency key.</summary>
+    public static RequestId Draw() => RequestId.Drawn(Process, Interlocked.Increment(ref _sequence));
+
     /// <summary>Returns the id of a request. All repeats with the same idempotency key get the same id.</summary>
     /// <param name="options">The options with the key. Without a key, each call returns a new id.</param>
     /// <param name="content">A hash of the request's content. Reusing the key with other content is refused.</param>
@@ -35,7 +38,7 @@ internal static class RequestIds
     {
         if (options?.IdempotencyKey is not { } key)
         {
-            return RequestId.Drawn(Process, Interlocked.Increment(ref _sequence));
+            return Draw();
         }
 
         var writer = ClearedWriter();

@@ -29,6 +29,9 @@ internal sealed class BackupGrain(
     private const int LongRecordsPerPage = 100;
     private const int BytesPerPage = 1024 * 1024;
 
+    /// <summary>The simulator replaces it with a seeded source.</summary>
+    public Func<RequestId> NewRequestId { get; init; } = RequestIds.Draw;
+
     public async Task<BackupReply> ReadAsync(string? database = null, string? cursor = null)
     {
         if (vnodes.Count is not (> 0 and var vnodeCount))
@@ -260,7 +263,7 @@ internal sealed class BackupGrain(
         }
 
         var answers = await vnodes.AskAllAsync(
-            [.. requests.Select(static request => request with { RequestId = RequestIds.RequestIdOf(null, 0, 0) })]);
+            [.. requests.Select(request => request with { RequestId = NewRequestId() })]);
         var restored = answers.Sum(static answer => answer.RestoredCount + (answer.IsNew ? 1 : 0));
         var failed = Array.FindIndex(answers, static answer => !answer.IsOk);
         return new RestoreReply
@@ -308,28 +311,28 @@ internal sealed class BackupGrain(
         bool Wants(string database) => restore.Database is null || restore.Database == database;
     }
 
-    private static RestoreRoute CommandOf(Route route, JobRestore restore) => new()
+    private RestoreRoute CommandOf(Route route, JobRestore restore) => new()
     {
-        RequestId = RequestIds.RequestIdOf(null, 0, 0),
+        RequestId = NewRequestId(),
         Route = route,
         NumbersFrom = restore.NumbersFrom,
         ChecksLimits = restore.ChecksLimits,
     };
 
-    private static CreateKey CommandOf(ApiKey key, long? expireAtMs)
+    private CreateKey CommandOf(ApiKey key, long? expireAtMs)
     {
         var isShorter = expireAtMs is { } limitMs && (key.ExpiresAt == default || key.ExpiresAt.Value > limitMs);
         return new CreateKey
         {
-            RequestId = RequestIds.RequestIdOf(null, 0, 0),
+            RequestId = NewRequestId(),
             ApiKey = isShorter ? key with { ExpiresAt = new UnixMs(expireAtMs!.Value) } : key,
         };
     }
 
     /// <summary>Limits that were set in this cluster are newer than those of the backup, and stay.</summary>
-    private static PutDatabase CommandOf(Database database) => new()
+    private PutDatabase CommandOf(Database database) => new()
     {
-        RequestId = RequestIds.RequestIdOf(null, 0, 0),
+        RequestId = NewRequestId(),
         Database = database,
         IfMatch = RequestIds.IfMatchOf(new RequestOptions { IfAbsent = true }),
     };

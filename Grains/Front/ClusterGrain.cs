@@ -63,7 +63,7 @@ internal sealed class ClusterGrain(LocalNode local, NodeSurvey survey, HealthSur
                 ErrorCodes.PlanConflict, $"Recording a backup needs feature level {FeatureLevel.BackupTimes}."),
     };
 
-    private NodeStops Stops() => new(local, survey, GrainFactory);
+    private NodeStops Stops() => new(survey);
 
     private IPlanGrain PlanGrain() => GrainFactory.GetGrain<IPlanGrain>(0);
 

@@ -22,6 +22,12 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
     private const int KeyBytes = 32;
     private const int IdBytes = 8;
 
+    /// <summary>The simulator replaces it with a seeded source.</summary>
+    public Func<RequestId> NewRequestId { get; init; } = RequestIds.Draw;
+
+    /// <inheritdoc cref="NewRequestId"/>
+    public Func<int, byte[]> NewBytes { get; init; } = RandomNumberGenerator.GetBytes;
+
     public async Task<ApiKeyReply> CreateAsync(ApiKeySpec key)
     {
         if (KeyRules.Check(key) is { } error)
@@ -36,10 +42,10 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
         }
 
         var nowMs = node.ReadKeys()?.NowMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
-        var secret = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(KeyBytes));
+        var secret = Base64Url.EncodeToString(NewBytes(KeyBytes));
         var record = new ApiKey
         {
-            Id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(IdBytes)),
+            Id = Convert.ToHexStringLower(NewBytes(IdBytes)),
             Name = key.Name,
             Sha256 = SHA256.HashData(Encoding.UTF8.GetBytes(secret)),
             Scopes = [.. key.Scopes],
@@ -48,7 +54,7 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
         };
         var answer = await systemGroup.AskAsync(new CreateKey
         {
-            RequestId = RequestIds.RequestIdOf(null, 0, 0),
+            RequestId = NewRequestId(),
             ApiKey = record,
         });
         if (!answer.IsOk)
@@ -90,7 +96,7 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
 
         var answer = await systemGroup.AskAsync(new DeleteKey
         {
-            RequestId = RequestIds.RequestIdOf(null, 0, 0),
+            RequestId = NewRequestId(),
             KeyId = id,
         });
         return new ApiKeyReply { Error = Replies.ErrorOf(answer) };

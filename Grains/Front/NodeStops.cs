@@ -7,7 +7,7 @@ using TimeMachine.Grains.Interfaces.Validation;
 namespace TimeMachine.Grains.Front;
 
 /// <summary>Checks whether a node may be stopped, and drains it.</summary>
-internal sealed class NodeStops(LocalNode local, NodeSurvey survey, IGrainFactory grains)
+internal sealed class NodeStops(INodeDrains nodes)
 {
     public async Task<StopReply> CheckAsync(string node) => (await SurveyAsync(node)).Check;
 
@@ -31,7 +31,7 @@ internal sealed class NodeStops(LocalNode local, NodeSurvey survey, IGrainFactor
         };
         if (refusal is null)
         {
-            await grains.Node(node).DrainAsync(duration);
+            await nodes.DrainAsync(node, duration);
         }
 
         return refusal;
@@ -41,7 +41,7 @@ internal sealed class NodeStops(LocalNode local, NodeSurvey survey, IGrainFactor
 
     private async Task<(StopReply Check, NodeDescription? Description)> SurveyAsync(string name)
     {
-        var plan = local.Plan;
+        var plan = nodes.Plan;
         if (plan?.Find(name) is not { } planned)
         {
             var error = plan is null
@@ -52,7 +52,7 @@ internal sealed class NodeStops(LocalNode local, NodeSurvey survey, IGrainFactor
         }
 
         var node = new NodeId(planned.Id);
-        var described = await survey.DescribeAsync(plan);
+        var described = await nodes.DescribeAsync(plan);
         var reports = new ClusterReports(described.Select(static other => other.Report));
 
         // A node that cannot be drained shows its stop only by not accepting leaders.

@@ -41,6 +41,9 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         init => _name = value;
     }
 
+    /// <summary>The simulator replaces it with a seeded source.</summary>
+    public Func<RequestId> NewRequestId { get; init; } = RequestIds.Draw;
+
     private UnixMs Now => new(time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>Returns the refusal if some node could not read a request for a schedule.</summary>
@@ -239,8 +242,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
     private async Task<JobAnswer> SendRunAsync(List<BackfillSchedule> left)
     {
         var run = vnodes.Level >= FeatureLevel.BackfillRuns ? BackfillSchedule.Join([.. left]) : left[0];
-        var id = RequestIds.RequestIdOf(null, 0, 0);
-        var request = new ChangeSchedule { Key = run.Key, RequestId = id, Command = run };
+        var request = new ChangeSchedule { Key = run.Key, RequestId = NewRequestId(), Command = run };
 
         // Unlike a single request, a batch is repeated while its outcome is unknown.
         return (await vnodes.AskAllAsync([request]))[0];

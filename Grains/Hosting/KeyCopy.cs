@@ -1,4 +1,5 @@
 using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Loop;
 
 namespace TimeMachine.Grains.Hosting;
 
@@ -7,4 +8,20 @@ namespace TimeMachine.Grains.Hosting;
 /// <param name="SampledAt">The timestamp of the sample.</param>
 /// <param name="AgeMs">The time from sending the last confirmed request to the sample, in ms.</param>
 /// <param name="ClusterTimeMs">The cluster's clock at the sample, in ms since 1970.</param>
-internal sealed record KeyCopy(ApiKeyTable Table, long SampledAt, long AgeMs, long ClusterTimeMs);
+internal sealed record KeyCopy(ApiKeyTable Table, long SampledAt, long AgeMs, long ClusterTimeMs)
+{
+    /// <summary>Samples a node's keys, on its thread. Returns null if they were never confirmed.</summary>
+    public static KeyCopy? Of(NodeLoop loop, long sampledAt)
+    {
+        var core = loop.Core;
+        var now = loop.Now;
+        core.Gate.IsConfirmed(now);
+        if (core.Gate.ConfirmedRequest == 0)
+        {
+            return null;
+        }
+
+        var time = core.TryDueNow(GroupId.System, now, out var due) ? due : core.Clock.Own(now);
+        return new KeyCopy(core.Routes.Keys, sampledAt, now - core.Gate.ConfirmedBy, time.Value);
+    }
+}

@@ -33,15 +33,7 @@ internal static class LoopStops
     /// <returns>Whether the node is still leaving.</returns>
     public static Task<bool> FollowDrainAsync(this NodeHost host, Func<bool> isLeaving) => host.AskLoopAsync(loop =>
     {
-        if (isLeaving())
-        {
-            PlannedStop.BeginHandovers(loop);
-        }
-        else
-        {
-            PlannedStop.Undo(loop);
-        }
-
+        PlannedStop.FollowDrain(loop, isLeaving());
         return loop.Core.IsLeaving;
     });
 

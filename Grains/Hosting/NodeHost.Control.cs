@@ -14,26 +14,13 @@ public sealed partial class NodeHost
     internal async Task<bool> ConfirmRoutesAsync(TimeSpan limit)
     {
         var isOver = StartTimeLimit(limit, CancellationToken.None);
-        var after = await AskLoopAsync(RequestConfirmation).ConfigureAwait(false);
-        return await AskLoopAsync(loop => IsConfirmedAfter(loop, after), until: isConfirmed => isConfirmed || isOver())
-            .ConfigureAwait(false);
+        var proof = await AskLoopAsync(RouteProof.Begin).ConfigureAwait(false);
+        return await AskLoopAsync(proof.IsComplete, until: isDone => isDone || isOver()).ConfigureAwait(false);
     }
 
     internal Func<bool> StartTimeLimit(TimeSpan limit, CancellationToken token)
     {
         var begun = _time.GetTimestamp();
         return () => _time.GetElapsedTime(begun) >= limit || token.IsCancellationRequested;
-    }
-
-    private static long RequestConfirmation(NodeLoop loop)
-    {
-        loop.Core.Gate.AskSoon();
-        return loop.Core.Gate.LastRequest;
-    }
-
-    private static bool IsConfirmedAfter(NodeLoop loop, long request)
-    {
-        loop.Core.Gate.IsConfirmed(loop.Now);
-        return loop.Core.Gate.ConfirmedRequest > request;
     }
 }

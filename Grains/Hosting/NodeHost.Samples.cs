@@ -17,25 +17,12 @@ public sealed partial class NodeHost
         // This is earlier than the sample, which only shortens the time for which the keys are trusted.
         var askedAt = _time.GetTimestamp();
         return AskLoopAsync(
-            loop => (OwnReadiness.ReasonOf(loop), FiguresOf(loop, troubled, databases), KeysOf(loop, askedAt)));
+            loop => (OwnReadiness.ReasonOf(loop), FiguresOf(loop, troubled, databases), KeyCopy.Of(loop, askedAt)));
     }
 
     /// <inheritdoc cref="OwnReadiness.VotingGroupsOf"/>
     internal Task<(HashSet<GroupId> Voting, MonoMs Now)> ReadVotingAsync() =>
         AskLoopAsync(static loop => (OwnReadiness.VotingGroupsOf(loop), loop.Now));
-
-    private static KeyCopy? KeysOf(NodeLoop loop, long askedAt)
-    {
-        var (core, now) = (loop.Core, loop.Now);
-        core.Gate.IsConfirmed(now);
-        if (core.Gate.ConfirmedRequest == 0)
-        {
-            return null;
-        }
-
-        var time = core.TryDueNow(GroupId.System, now, out var due) ? due : core.Clock.Own(now);
-        return new KeyCopy(core.Routes.Keys, askedAt, now - core.Gate.ConfirmedBy, time.Value);
-    }
 
     private static NodeFigures FiguresOf(
         NodeLoop loop, IReadOnlyList<RouteKey> troubled, IReadOnlyList<KeyValuePair<string, byte[]>> databases)

@@ -2,6 +2,7 @@ using Orleans.Concurrency;
 using Orleans.GrainDirectory;
 using Orleans.Placement;
 using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Loop;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Placement;
@@ -15,7 +16,7 @@ namespace TimeMachine.Grains.Recovery;
 [Reentrant]
 internal sealed class NodeRecoveryGrain(LocalNode local) : Grain, INodeRecoveryGrain
 {
-    private static readonly TimeSpan RestartWait = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan RestartWait = TimeSpan.FromMilliseconds(NodeRecovery.RestartWaitMsMax);
 
     private NodeHost Host => local.Host ?? throw new NodeDownException($"'{local.Name}' has not opened its disk.");
 

@@ -1,153 +1,39 @@
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
-using TimeMachine.Core.Cluster;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Recovery;
 
-/// <summary>Collects the survivors for a <see cref="MajorityRecovery"/>, and carries out its decision. It needs the SQL
-/// database and every active node, but no leader.</summary>
+/// <summary>Runs a <see cref="ClusterRecovery"/>, and carries its calls through Orleans.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed partial class RecoveryGrain(LocalNode local, ILogger<RecoveryGrain> log) : Grain, IRecoveryGrain
+internal sealed class RecoveryGrain(LocalNode local, ILogger<RecoveryGrain> log) : Grain, IRecoveryGrain, IRecoveryPorts
 {
-    private const string Again = " Ask for a new report.";
-
     private IPlanGrain Plans => GrainFactory.GetGrain<IPlanGrain>(0);
 
-    public async Task<RecoveryReply> RecoverAsync(string? confirmation)
-    {
-        if (await Plans.ReadAsync() is not { IsFormed: true } plan)
-        {
-            return Refusal(ErrorCodes.Unavailable, "The cluster is not formed yet.");
-        }
+    public Task<RecoveryReply> RecoverAsync(string? confirmation) =>
+        new ClusterRecovery(this, log).RecoverAsync(confirmation);
 
-        var active = await FindActiveAsync(plan);
-        var answers = await Task.WhenAll(active.Select(node => TryAsync(node, DescribeAsync)));
-        var silent = active.Where((_, index) => answers[index] is null).ToList();
-        if (silent.Count > 0 || active.Count == 0)
-        {
-            return Refusal(
-                ErrorCodes.Unavailable,
-                $"These nodes count as running, but have not listed their replicas: {string.Join(", ", silent)}. Wait "
-                + "until they have started or are declared dead. Upgrade a node of an older version. If a node lacks "
-                + "its job stores, put them back or stop it.");
-        }
+    public Task<ClusterPlan?> ReadPlanAsync() => Plans.ReadAsync();
 
-        var recovery = new MajorityRecovery(PlanChange.MapOf(plan), plan.Generations, answers.OfType<NodeSurvivors>());
-        var report = ReportOf(plan, recovery, active);
-        if (FindObstacle(plan, recovery, confirmation) is { } obstacle)
-        {
-            return Refusal(ErrorCodes.PlanConflict, obstacle);
-        }
+    public Task<ErrorReply?> RaiseGenerationsAsync(Dictionary<int, int> generations) =>
+        Plans.RaiseGenerationsAsync(generations);
 
-        return confirmation is null ? report : await CarryOutAsync(plan, recovery, report);
-    }
-
-    private static string? FindObstacle(ClusterPlan plan, MajorityRecovery recovery, string? confirmation) =>
-        recovery switch
-        {
-            { Restarts.Count: 0 } => confirmation is null
-                ? null
-                : "Every vnode and the system group can elect a leader. There is nothing to recover.",
-            _ when recovery.TooOld.Any() =>
-                $"A recovery needs feature level {Generation.Level}, which these nodes do not allow: "
-                + $"{string.Join(", ", recovery.TooOld.Select(node => NameOf(plan, node)))}.",
-            { IsOutOfNumbers: true } => "The versions of this cluster leave no room for another recovery.",
-            _ when confirmation is not null && confirmation != recovery.Confirmation =>
-                "The confirmation is not that of the present report." + Again,
-            _ => null,
-        };
-
-    private async Task<RecoveryReply> CarryOutAsync(ClusterPlan plan, MajorityRecovery recovery, RecoveryReply report)
-    {
-        var raised = recovery.Restarts.ToDictionary(static order => order.Group.Value, order => order.Generation);
-        if (await Plans.RaiseGenerationsAsync(raised) is { } conflict)
-        {
-            return new RecoveryReply { Error = conflict };
-        }
-
-        // A node that has become active meanwhile may have read the previous plan, so the members are read again.
-        var stored = (await Plans.ReadAsync())!;
-        var superseded = await Task.WhenAll((await FindActiveAsync(stored)).Select(node => TryAsync(node, async grain =>
-        {
-            await grain.SupersedeAsync(stored.Generations);
-            return true;
-        })));
-        var restarted = superseded.Contains(false)
-            ? []
-            : await Task.WhenAll(recovery.Restarts.Select(order => RestartAsync(NameOf(plan, order.Node), order)));
-        var doneCount = restarted.Count(static isDone => isDone);
-        return doneCount == recovery.Restarts.Count
-            ? report with { Confirmation = null, IsRecovered = true }
-            : Refusal(
-                ErrorCodes.OutcomeUnknown,
-                $"{doneCount} of {recovery.Restarts.Count} groups are known to have restarted." + Again);
-    }
-
-    private Task<bool> RestartAsync(string node, GroupRestart order)
-    {
-        var keptUntil = DateTimeOffset.FromUnixTimeMilliseconds(order.KeptUntil.Value);
-        LogRestart(order.Group.Value, node, order.Generation, keptUntil);
-        return TryAsync(node, grain => grain.RestartAsync(order.Encode()));
-    }
-
-    private async Task<List<string>> FindActiveAsync(ClusterPlan plan)
+    public async Task<List<string>> FindActiveAsync(ClusterPlan plan)
     {
         await local.Membership.Refresh();
         var members = local.Membership.CurrentSnapshot;
         return [.. plan.Nodes.Select(static node => node.Name).Where(name => members.Find(name) is not null)];
     }
 
-    /// <summary>Returns the default value if a node does not answer. A node of an older version lacks the grain.
-    /// </summary>
-    private async Task<T?> TryAsync<T>(string node, Func<INodeRecoveryGrain, Task<T>> ask)
-    {
-        try
-        {
-            return await ask(GrainFactory.GetGrain<INodeRecoveryGrain>(PinnedKey.Of("recovery", node)));
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            LogNoAnswer(node, error.Message);
-            return default;
-        }
-    }
+    public Task<byte[]> DescribeAsync(string node) => GrainOf(node).DescribeAsync();
 
-    private static async Task<NodeSurvivors> DescribeAsync(INodeRecoveryGrain node) =>
-        NodeSurvivors.Decode(await node.DescribeAsync())
-            ?? throw new InvalidDataException("This version cannot read the node's replicas.");
+    public Task SupersedeAsync(string node, int[] generations) => GrainOf(node).SupersedeAsync(generations);
 
-    private static RecoveryReply ReportOf(ClusterPlan plan, MajorityRecovery recovery, List<string> active) => new()
-    {
-        Groups =
-        [
-            .. recovery.Restarts.Select(order => new LostGroup
-            {
-                VNode = order.Group.IsSystem ? null : order.Group.VNode.Value,
-                Node = NameOf(plan, order.Node),
-                HasSurvivor = order.HasSurvivor,
-                KeptUntilMs = order.KeptUntil.Value,
-                KeptCount = order.ItemCount,
-                UnappliedCount = order.UnappliedCount,
-            }),
-        ],
-        AbsentNodes = [.. plan.Nodes.Select(static node => node.Name).Except(active)],
-        Confirmation = recovery.Restarts.Count > 0 ? recovery.Confirmation : null,
-    };
+    public Task<bool> RestartAsync(string node, byte[] order) => GrainOf(node).RestartAsync(order);
 
-    private static RecoveryReply Refusal(string code, string message) =>
-        new() { Error = new ErrorReply(code, message) };
-
-    private static string NameOf(ClusterPlan plan, NodeId node) =>
-        plan.Nodes.Find(known => known.Id == node.Value)!.Name;
-
-    [LoggerMessage(LogLevel.Warning, "Group {Group} has lost its majority, and is being restarted on node {Node} as "
-        + "generation {Generation}. Changes that were acknowledged after {KeptUntil:O} may be lost.")]
-    private partial void LogRestart(int group, string node, int generation, DateTimeOffset keptUntil);
-
-    [LoggerMessage(LogLevel.Warning, "Node {Node} did not respond during a recovery: {Reason}")]
-    private partial void LogNoAnswer(string node, string reason);
+    private INodeRecoveryGrain GrainOf(string node) =>
+        GrainFactory.GetGrain<INodeRecoveryGrain>(PinnedKey.Of("recovery", node));
 }

@@ -3,6 +3,7 @@ using Orleans.Concurrency;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
@@ -14,7 +15,7 @@ namespace TimeMachine.Grains.Routing;
 internal sealed partial class SystemGroupClient(
     LocalNode local, LocalRouter router, IGrainFactory grains, ILogger<SystemGroupClient> log) : ISystemGroup
 {
-    private static readonly TimeSpan TableWait = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan TableWait = TimeSpan.FromMilliseconds(RouteProof.WaitMsMax);
 
     private readonly List<TaskCompletionSource<RouteTable?>> _readers = [];
     private bool _isProving;

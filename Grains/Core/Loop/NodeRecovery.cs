@@ -12,6 +12,9 @@ namespace TimeMachine.Core.Loop;
 /// <summary>A node's part in a <see cref="MajorityRecovery"/>.</summary>
 public static class NodeRecovery
 {
+    /// <summary>How long <see cref="Restart"/> is repeated for one order, in ms.</summary>
+    public const int RestartWaitMsMax = 6_000;
+
     /// <summary>Describes the node's replicas. The result is a copy.</summary>
     public static NodeSurvivors Describe(NodeLoop loop)
     {

@@ -35,8 +35,19 @@ public static class PlannedStop
         return loop.Core.Engine.Groups.Count(MayHandOver) + (hasJobs ? 1 : 0);
     }
 
-    /// <summary>Ends a drain that no stop has followed. The keeper brings the leaders back.</summary>
-    public static void Undo(NodeLoop loop) => loop.Core.IsLeaving = false;
+    /// <summary>Continues a drain, or ends one that no stop has followed. The keeper then brings the leaders back.
+    /// </summary>
+    public static void FollowDrain(NodeLoop loop, bool isLeaving)
+    {
+        if (isLeaving)
+        {
+            BeginHandovers(loop);
+        }
+        else
+        {
+            loop.Core.IsLeaving = false;
+        }
+    }
 
     private static bool MayHandOver(RaftCore raft) => raft.Role == RaftRole.Leader && raft.Configuration.VoterCount > 1;
 

@@ -1,3 +1,4 @@
+using TimeMachine.Simulation.Front;
 using TimeMachine.Simulation.Lateness;
 using TimeMachine.Simulation.Mutants;
 using TimeMachine.Simulation.Runner;
@@ -6,7 +7,7 @@ namespace TimeMachine.Simulation.Tests.Mutants;
 
 public sealed class MutantTests
 {
-    private static readonly CoreSources Tiny = new(
+    private static readonly ProjectSources Tiny = new(
         "Tiny",
         new Dictionary<string, string>
         {
@@ -49,20 +50,40 @@ public sealed class MutantTests
     [Fact]
     public void Every_mutant_of_the_table_applies_and_compiles()
     {
-        var compiler = new MutantCompiler(CoreSources.Load());
+        var compilers = Enum.GetValues<MutatedProject>()
+            .ToDictionary(project => project, project => new MutantCompiler(ProjectSources.Load(project)));
 
-        Assert.All(MutantTable.All, mutant => Assert.Equal("", compiler.Verify(mutant)));
+        Assert.All(MutantTable.All, mutant => Assert.Equal("", compilers[mutant.Project].Verify(mutant)));
         Assert.Equal(MutantTable.All.Count, MutantTable.All.Select(mutant => mutant.Name).Distinct().Count());
     }
 
     [Fact]
     public void The_unpatched_core_compiled_like_a_mutant_runs_clean()
     {
-        var result = ARunner().RunUnpatched(1, 2);
+        var result = ARunner().RunUnpatched(MutatedProject.Core, 1, 2);
 
         Assert.Equal("", result.Text);
         Assert.False(result.IsCaught);
         Assert.Equal(2, result.SeedsRun);
+    }
+
+    [Fact]
+    public void The_unpatched_grains_compiled_like_a_mutant_run_clean()
+    {
+        var result = new MutantRunner(typeof(FrontSetup), _ => { }).RunUnpatched(MutatedProject.Grains, 1, 2);
+
+        Assert.Equal("", result.Text);
+        Assert.Equal(MutantVerdict.Missed, result.Verdict);
+    }
+
+    [Fact]
+    public void A_mutant_of_the_grains_is_seen_from_the_front()
+    {
+        var mutant = MutantTable.All.Single(candidate => candidate.Name == "backup-skips-a-vnode");
+
+        var result = new MutantRunner(typeof(FrontSetup), _ => { }).Run(mutant, 1, 4);
+
+        Assert.True(result.IsCaught, MutantReport.Line(result));
     }
 
     [Fact]
@@ -90,7 +111,7 @@ public sealed class MutantTests
     {
         var mutant = MutantTable.All.Single(candidate => candidate.Name == name);
 
-        var result = new MutantRunner(CoreSources.Load(), typeof(Setups), _ => { }).Run(mutant, 1, 3);
+        var result = new MutantRunner(typeof(Setups), _ => { }).Run(mutant, 1, 3);
 
         Assert.True(result.IsCaught, MutantReport.Line(result));
         Assert.Equal(rule, result.Checker);
@@ -101,7 +122,7 @@ public sealed class MutantTests
     {
         var mutant = MutantTable.All.Single(candidate => candidate.Name == "webhooks-three-seconds-late");
 
-        var result = new MutantRunner(CoreSources.Load(), typeof(Setups), _ => { }).Run(mutant, LatenessSetup.Every, 1);
+        var result = new MutantRunner(typeof(Setups), _ => { }).Run(mutant, LatenessSetup.Every, 1);
 
         Assert.True(result.IsCaught, MutantReport.Line(result));
     }
@@ -112,7 +133,7 @@ public sealed class MutantTests
         var mutant = new Mutant(
             "nothing", "SplitMix64.cs", "(ulong)bound) >> 64);", "(ulong)bound) >> (2 * 32));");
 
-        var result = new MutantRunner(CoreSources.Load(), typeof(Setups), _ => { }).Run(mutant, 1, 3);
+        var result = new MutantRunner(typeof(Setups), _ => { }).Run(mutant, 1, 3);
 
         Assert.Equal("", result.Text);
         Assert.Equal(MutantVerdict.Missed, result.Verdict);
@@ -134,7 +155,7 @@ public sealed class MutantTests
         Assert.Contains("exception, NOT wheel-missed", MutantReport.Line(result), StringComparison.Ordinal);
     }
 
-    private static MutantRunner ARunner() => new(CoreSources.Load(), typeof(ToySetups), _ => { });
+    private static MutantRunner ARunner() => new(typeof(ToySetups), _ => { });
 
     private static int TwiceOfFive(byte[]? image)
     {

@@ -11,6 +11,7 @@ internal static class Excuses
     public static readonly Counter HiddenJudged = Judged("late-unreported");
     public static readonly Counter BusyWorker = Excused("late-in-calm", "busy-worker");
     public static readonly Counter NoReceipt = Excused("late-after-fault", "no-receipt");
+    public static readonly Counter OverlappingFaults = Excused("late-after-fault", "overlapping-faults");
 
     public static readonly Counter WriteJudged = Judged("write-unanswered");
     public static readonly Counter NoMajority = Excused("write-unanswered", "no-majority");
@@ -27,6 +28,9 @@ internal static class Excuses
 
     public static readonly Counter CountJudged = Judged("counts-rows");
     public static readonly Counter MovedJob = Excused("counts-rows", "moved-job");
+
+    public static readonly Counter QuotaJudged = Judged("front-quota");
+    public static readonly Counter UncountedJobs = Excused("front-quota", "uncounted-jobs");
 
     private static Counter Judged(string rule) => Counter.Reach($"judged: {rule}");
 

@@ -81,6 +81,10 @@ public sealed record SwarmConfig
     /// </summary>
     public bool JudgesLateness { get; init; }
 
+    /// <summary>Whether the clients use the product's grains, and compare the replies with their own records. The
+    /// checkers that follow each job through the logs are off in such a run.</summary>
+    public bool UsesFront { get; init; }
+
     /// <summary>The most open claims of a vnode. Half of them may be leases.</summary>
     public int VNodeClaimsMax { get; init; } = new Core.Jobs.JobOptions().ClaimsMax;
 

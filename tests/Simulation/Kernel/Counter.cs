@@ -11,6 +11,9 @@ public enum CounterKind
 
     /// <summary>An interesting state that was really met; must be above zero over a large run.</summary>
     Reach = 3,
+
+    /// <summary>A kind of command or call that a node has executed; must be above zero over a smaller run.</summary>
+    Executed = 4,
 }
 
 /// <summary>A named counter of all runs. Declare each as a static readonly field: the report lists also untouched
@@ -41,6 +44,9 @@ public sealed class Counter
 
     /// <summary>Declares an interesting state.</summary>
     public static Counter Reach(string name) => Declare(name, CounterKind.Reach);
+
+    /// <summary>Declares a kind of command or call.</summary>
+    public static Counter Executed(string name) => Declare(name, CounterKind.Executed);
 
     private static Counter Declare(string name, CounterKind kind) =>
         CounterCatalog.Declare(name, kind, index => new Counter(name, kind, index));

@@ -32,6 +32,10 @@ internal sealed class LatenessChecker(TimedCluster cluster)
 
     public int WaitingCount => _waiting.Count;
 
+    /// <summary>Whether faults overlap so that no bound holds. The bound after a fault counts from their repair.
+    /// </summary>
+    public bool IsSuspended { get; set; }
+
     private World World => cluster.World;
 
     /// <summary>Called when a fault begins, or when a process ends as planned.</summary>
@@ -64,6 +68,7 @@ internal sealed class LatenessChecker(TimedCluster cluster)
             OnArrived(sends[_sendCount].Info.Key, sends[_sendCount].Info.Attempt);
         }
 
+        _recoveredUs = IsSuspended ? World.NowUs + RecoveryUs : _recoveredUs;
         _waiting.RemoveAll(job => World.NowUs >= job.DueUs && IsOver(job));
     }
 
@@ -73,11 +78,13 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         if (_arrived.Remove(job.Name))
         {
             World.Count(isAfterFault ? Excuses.FaultJudged : Excuses.CalmJudged);
+            World.Count(Excuses.OverlappingFaults, job.WasSuspended ? 1 : 0);
             World.Count(Excuses.BusyWorker, !isAfterFault && World.NowUs - job.DueUs > CalmUsMax ? 1 : 0);
             return true;
         }
 
         CheckReported(job);
+        job.WasSuspended |= IsSuspended;
         job.WaitedUs += World.NowUs < _recoveredUs || job.Target.IsBusy ? 0 : TickUs;
         if (job.WaitedUs <= CalmUsMax)
         {
@@ -131,6 +138,8 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         public long WaitedUs { get; set; }
 
         public bool IsExcused { get; set; }
+
+        public bool WasSuspended { get; set; }
 
         public bool IsReported { get; set; }
     }

@@ -1,19 +1,23 @@
-using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Loop;
+using TimeMachine.Grains.Interfaces;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Nodes;
 
 namespace TimeMachine.Simulation.Lateness;
 
-/// <summary>Leads a run through calm, drains, a restart and a <see cref="LastingFault"/>.</summary>
+/// <summary>Leads a run through calm, drains, a restart, faults that are repaired, and a
+/// <see cref="LastingFault"/>.</summary>
 internal sealed class LatenessScript : IEventTarget, IChecker
 {
     private const int DrainCount = 6;
+    private const int StormCount = 2;
+    private static readonly TimeSpan DrainTime = TimeSpan.FromMinutes(1);
     private static readonly LastingFault[] Faults = Enum.GetValues<LastingFault>();
     private static readonly Counter[] Injected = Array.ConvertAll(Faults, fault => Counter.Fault($"lasting {fault}"));
     private readonly TimedCluster _cluster;
     private readonly TimedProducer _producer;
     private readonly LatenessChecker _checker;
+    private readonly SimDrains _drains;
     private readonly IEnumerator<Wait> _waits;
 
     public LatenessScript(TimedCluster cluster, TimedProducer producer, LatenessChecker checker)
@@ -21,7 +25,8 @@ internal sealed class LatenessScript : IEventTarget, IChecker
         _cluster = cluster;
         _producer = producer;
         _checker = checker;
-        _waits = Begin().Concat(Drain()).Concat(Fail()).GetEnumerator();
+        _drains = new SimDrains(cluster.Run.Tasks, cluster.Plan, cluster.Nodes);
+        _waits = Begin().Concat(Drain()).Concat(Storm()).Concat(Fail()).GetEnumerator();
         _waits.MoveNext();
         World.Schedule(LatenessChecker.TickUs, this, 0);
     }
@@ -69,36 +74,59 @@ internal sealed class LatenessScript : IEventTarget, IChecker
         for (var left = DrainCount - 1; left >= 0; left--)
         {
             var node = Draws.Pick(_cluster.Nodes);
-            yield return new("the stop check", () => MayStop(node));
-            World.Trace($"node {node.Host.Address} is drained");
-            _cluster.Absent = node.Host.Address;
-            yield return new("the handover", () => HandOver(node));
+            yield return new("the drain", () => TryDrain(node, DrainTime));
+            _cluster.Absent.Add(node.Host.Address);
+            yield return new("the handover", () => Check(node) is { IsDrained: true, MayStop: true, LeaderCount: 0 });
             if (left > 0)
             {
-                PlannedStop.Undo(node.Loop!);
+                yield return new("the end of the drain", () => TryDrain(node, TimeSpan.Zero));
             }
             else
             {
+                yield return new("the stop", () => HandOver(node));
+
                 // The routers of the workers need a timeout to find out that the process has ended.
                 _checker.OnDisturbed(isPlanned: true);
                 node.Host.Crash(CrashKind.ProcessKill);
-                yield return new("readiness", () => node.Core is not null && OwnReadiness.ReasonOf(node.Loop!) is "");
             }
 
-            _cluster.Absent = 0;
+            yield return new("readiness", () => IsReady(node));
+            _cluster.Absent.Clear();
             yield return Pause(left > 0 ? Draws.Between(1_500, 3_000) : 7_000);
+        }
+    }
+
+    /// <summary>Injects one to three faults that overlap, and repairs them.</summary>
+    private IEnumerable<Wait> Storm()
+    {
+        for (var round = 0; round < StormCount; round++)
+        {
+            var faults = new TimedFaults(_cluster);
+            for (var count = 1 + Draws.Index(3); count > 0; count--)
+            {
+                faults.Inject(Draws.Pick(TimedFaults.Repairable));
+                _checker.OnDisturbed(isPlanned: false);
+                _checker.IsSuspended = faults.MayCostMajority;
+                yield return Pause(Draws.Between(200, 6_000));
+            }
+
+            faults.Repair();
+            yield return new("the processes", () => _cluster.Running.Count == _cluster.Nodes.Count);
+            _checker.OnDisturbed(isPlanned: false);
+            _checker.IsSuspended = false;
+            yield return new("readiness", () => _cluster.Nodes.TrueForAll(IsReady));
+            _cluster.Absent.Clear();
+            yield return Pause(10_000);
+            yield return new("a healthy cluster", _cluster.IsGreen);
         }
     }
 
     private IEnumerable<Wait> Fail()
     {
         var fault = Faults[World.Seed % (ulong)Faults.Length];
-        var node = Draws.Pick(_cluster.Nodes);
-        var other = Draws.Pick(_cluster.Nodes.FindAll(each => each != node));
-        World.Trace($"fault {fault} node {node.Host.Address} other {other.Host.Address}");
         World.Count(Injected[(int)fault]);
         _checker.OnDisturbed(isPlanned: false);
-        Inject(fault, node.Host, other.Host.Address);
+        var (node, other) = new TimedFaults(_cluster).Inject(fault);
         if (fault == LastingFault.FullDisk)
         {
             yield return new("a full node", () => node.Report().IsStorageFull);
@@ -115,55 +143,22 @@ internal sealed class LatenessScript : IEventTarget, IChecker
         yield return new("the last job", () => _checker.WaitingCount == 0);
     }
 
-    private void Inject(LastingFault fault, SimHost host, int other)
-    {
-        switch (fault)
-        {
-            case LastingFault.CutLink:
-                _cluster.Cut(host.Address, other);
-                _cluster.Cut(other, host.Address);
-                break;
-            case LastingFault.OneWayLink:
-                _cluster.Cut(host.Address, other);
-                break;
-            case LastingFault.SlowDisk:
-                host.LogDisk.SlowSyncUs = Draws.Between(400_000, 1_500_000);
-                break;
-            case LastingFault.HungDisk:
-                host.LogDisk.StalledUntilUs = _cluster.Run.Swarm.EndUs;
-                break;
-            case LastingFault.FullDisk:
-                host.LogDisk.IsFull = true;
-                host.CheckpointDisk.IsFull = true;
-                break;
-            case LastingFault.FrozenNode:
-                _cluster.Absent = host.Address;
-                host.Freeze();
-                break;
-            case LastingFault.DeadNode:
-                _cluster.Absent = host.Address;
-                host.Retire();
-                break;
-            case LastingFault.WrongClock:
-                host.Clock.Step(Draws.Between(1_000_000, 120_000_000) * (Draws.Chance(1, 2) ? 1 : -1));
-                break;
-            default:
-                throw new ArgumentOutOfRangeException(nameof(fault));
-        }
-    }
-
     private void CheckStopBeside(SimNode full, SimNode other)
     {
         var sharesVNode = full.Core!.Engine.Groups
             .Any(raft => !raft.Group.IsSystem && other.Core!.Engine.Find(raft.Group) is not null);
-        if (sharesVNode && MayStop(other))
+        if (sharesVNode && Check(other).MayStop)
         {
             World.Violate("unsafe-step", $"node {other.Host.Address} may stop, but node {full.Host.Address} is full");
         }
     }
 
-    private bool MayStop(SimNode node) =>
-        StopCheck.Of(node.Core!.Self, _cluster.Plan.ForKeeper, _cluster.Collect(), new HashSet<NodeId>()).MayStop;
+    private StopReply Check(SimNode node) => SimDrains.ResultOf(_drains.Stops.CheckAsync(node.Name));
+
+    private bool TryDrain(SimNode node, TimeSpan duration) =>
+        SimDrains.ResultOf(_drains.Stops.DrainAsync(node.Name, duration)) is null;
+
+    private static bool IsReady(SimNode node) => node.Core is not null && OwnReadiness.ReasonOf(node.Loop!) is "";
 
     private static bool HandOver(SimNode node)
     {

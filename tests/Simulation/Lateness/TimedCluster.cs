@@ -15,9 +15,9 @@ internal sealed record TimedCluster(SimRun Run, ClusterPlan Plan, List<SimNode> 
 
     public List<TimedWorker> Workers { get; } = [];
 
-    /// <summary>The node that is drained, stopped or frozen; 0 for none. Only its workers use another node, so that no
+    /// <summary>The nodes that are drained, stopped or frozen. Only their workers use another node, so that no
     /// failover hides a node that seems well but delivers nothing.</summary>
-    public int Absent { get; set; }
+    public HashSet<int> Absent { get; } = [];
 
     public List<SimNode> Running => Nodes.FindAll(static node => node.Core is not null);
 
@@ -26,10 +26,20 @@ internal sealed record TimedCluster(SimRun Run, ClusterPlan Plan, List<SimNode> 
     public bool IsGreen() => ClusterHealth.Of(Plan.ForKeeper, Collect()).Status == HealthStatus.Green;
 
     /// <summary>Cuts one direction of a link. A worker's calls pass through its node, so they are lost too.</summary>
-    public void Cut(int from, int to)
+    /// <returns>The repair.</returns>
+    public Action Cut(int from, int to)
     {
-        Run.Network.Cut(from, to);
-        Workers.FindAll(worker => worker.Home == from).ForEach(worker => Run.Network.Cut(worker.Address, to));
-        Workers.FindAll(worker => worker.Home == to).ForEach(worker => Run.Network.Cut(from, worker.Address));
+        List<(int From, int To)> links =
+        [
+            (from, to),
+            .. Workers.Where(worker => worker.Home == from).Select(worker => (worker.Address, to)),
+            .. Workers.Where(worker => worker.Home == to).Select(worker => (from, worker.Address)),
+        ];
+        links.ForEach(link => Run.Network.Cut(link.From, link.To));
+        return () => links.ForEach(link => Run.Network.Mend(link.From, link.To));
     }
+
+    /// <summary>Returns the node on which a worker pulls: its own, or the next one that is not absent.</summary>
+    public int NodeFor(int home) => Enumerable.Range(home - 1, Nodes.Count).Select(index => 1 + (index % Nodes.Count))
+        .FirstOrDefault(node => !Absent.Contains(node), home);
 }

@@ -73,7 +73,7 @@ internal sealed class TimedWorker : ISimProcess
     {
         _target.IsBusy = false;
         _pollUs = NowUs + PollUsMax;
-        var node = Home == _cluster.Absent ? 1 + (Home % _cluster.Nodes.Count) : Home;
+        var node = _cluster.NodeFor(Home);
         var request = new PollRequest(_target.Route.Key, JobsMax, WaitMs) { SendsReceipts = _target.SendsReceipts };
         _cluster.Run.Network.Send(_host, node, SimNode.CallLane, [], new PollCall(Address, Number: 0, request));
     }

@@ -11,7 +11,7 @@ internal static class LatenessMutants
             Also = ("SendCheck.cs", "waitMs = claim.Due - time;", "waitMs = Math.Abs(claim.Due - time);"),
             Rule = "late-in-calm",
         },
-        new("drain-never-ends", "PlannedStop.cs", "loop.Core.IsLeaving = false;", "_ = loop;"),
+        new("drain-never-ends", "PlannedStop.cs", "loop.Core.IsLeaving = false;", ""),
         new("leader-stays-beside-a-cut-link", "Fitness.cs", "IsImpaired => _cut.IsLasting || ", "IsImpaired => "),
         new("leader-stays-on-a-slow-disk", "Fitness.cs", " || _slow.IsLasting || ", " || "),
         new("cut-link-not-reported", "NodeReports.cs", "CutFrom = core.Fitness.CutFrom,", ""),

@@ -13,11 +13,11 @@ public sealed class MutantCompiler
         LanguageVersion.Latest, DocumentationMode.None, SourceCodeKind.Regular, ["RELEASE", "NET", "NET10_0"]);
 
     private readonly Dictionary<string, SyntaxTree> _trees = new(StringComparer.Ordinal);
-    private readonly CoreSources _sources;
+    private readonly ProjectSources _sources;
     private readonly CSharpCompilation _unpatched;
 
     /// <summary>Parses the sources.</summary>
-    public MutantCompiler(CoreSources sources)
+    public MutantCompiler(ProjectSources sources)
     {
         ArgumentNullException.ThrowIfNull(sources);
         _sources = sources;
@@ -122,10 +122,13 @@ public sealed class MutantCompiler
     private static string Errors(IEnumerable<Diagnostic> diagnostics) => string.Join("; ", diagnostics
         .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error).Take(3));
 
-    private static SyntaxTree Parse(string path, string text) =>
-        CSharpSyntaxTree.ParseText(SourceText.From(text, Encoding.UTF8), Parsing, path);
+    private static SyntaxTree Parse(string path, string text)
+    {
+        var tree = CSharpSyntaxTree.ParseText(SourceText.From(text, Encoding.UTF8), Parsing, path);
+        return tree.WithRootAndOptions(new GeneratedMembers().Visit(tree.GetRoot()), Parsing);
+    }
 
-    private static string Generated(CoreSources sources)
+    private static string Generated(ProjectSources sources)
     {
         var usings = sources.GlobalUsings.Select(name => $"global using {name};");
         var friends = sources.Friends.Select(
@@ -133,12 +136,13 @@ public sealed class MutantCompiler
         return string.Join('\n', [.. usings, .. friends, "[assembly: System.Reflection.AssemblyVersion(\"1.0.0.0\")]"]);
     }
 
-    private static IEnumerable<MetadataReference> References(CoreSources sources)
+    private static IEnumerable<MetadataReference> References(ProjectSources sources)
     {
         var trusted = (string?)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") ?? "";
         return trusted.Split(Path.PathSeparator)
             .Where(path => path.Length > 0)
-            .Where(path => !Path.GetFileName(path).StartsWith("TimeMachine.", StringComparison.Ordinal))
+            .Where(path => !Path.GetFileName(path).StartsWith("TimeMachine.", StringComparison.Ordinal)
+                || sources.Projects.Contains(Path.GetFileNameWithoutExtension(path)))
             .Where(path => Path.GetFileNameWithoutExtension(path) != sources.AssemblyName)
             .Select(path => MetadataReference.CreateFromFile(path));
     }

@@ -4,7 +4,7 @@ using TimeMachine.Simulation.Runner;
 namespace TimeMachine.Simulation.Mutants;
 
 /// <summary>Switches deliberate bugs on, one at a time, and runs ordinary seeds against each.</summary>
-public sealed class MutantRunner(CoreSources sources, Type setupsType, Action<string> print)
+public sealed class MutantRunner(Type setupsType, Action<string> print)
 {
     /// <summary>A bug that so many seeds do not see was missed.</summary>
     public const int SeedsDefault = 500;
@@ -13,7 +13,9 @@ public sealed class MutantRunner(CoreSources sources, Type setupsType, Action<st
     public const int SeedSecondsMax = 300;
 
     private readonly Lock _gate = new();
-    private readonly MutantCompiler _compiler = new(sources);
+    private readonly Lazy<MutantCompiler>[] _compilers = Array.ConvertAll(
+        Enum.GetValues<MutatedProject>(), project => new Lazy<MutantCompiler>(() => new(ProjectSources.Load(project))));
+
     private readonly UnpatchedSeeds _unpatched = new(setupsType);
 
     private delegate (string Checker, string Text)? SeedsRun(ulong firstSeed, int seedCount, long[] progress);
@@ -52,15 +54,17 @@ public sealed class MutantRunner(CoreSources sources, Type setupsType, Action<st
     }
 
     /// <summary>Runs seeds against the unpatched sources, compiled and loaded like a mutant's.</summary>
-    public MutantResult RunUnpatched(ulong firstSeed, int seedCount)
+    public MutantResult RunUnpatched(MutatedProject project, ulong firstSeed, int seedCount)
     {
-        var unpatched = new Mutant("unpatched", "", "", "");
-        return Probe(unpatched, _compiler.Compile(out var error), error, firstSeed, seedCount);
+        var unpatched = new Mutant("unpatched", "", "", "") { Project = project };
+        return Probe(unpatched, CompilerOf(unpatched).Compile(out var error), error, firstSeed, seedCount);
     }
 
     /// <summary>Runs seeds against one mutant.</summary>
     public MutantResult Run(Mutant mutant, ulong firstSeed, int seedCount) =>
-        Probe(mutant, _compiler.Compile(mutant, out var error), error, firstSeed, seedCount);
+        Probe(mutant, CompilerOf(mutant).Compile(mutant, out var error), error, firstSeed, seedCount);
+
+    private MutantCompiler CompilerOf(Mutant mutant) => _compilers[(int)mutant.Project].Value;
 
     private MutantResult Probe(Mutant mutant, byte[]? image, string error, ulong firstSeed, int seedCount)
     {
@@ -70,8 +74,8 @@ public sealed class MutantRunner(CoreSources sources, Type setupsType, Action<st
         }
 
         var began = Stopwatch.GetTimestamp();
-        var shortRun = FreshRun(image, isShortRun: true);
-        var longRun = new Lazy<SeedsRun>(() => FreshRun(image, isShortRun: false));
+        var shortRun = FreshRun(mutant.Project, image, isShortRun: true);
+        var longRun = new Lazy<SeedsRun>(() => FreshRun(mutant.Project, image, isShortRun: false));
         MutantResult? seen = null;
         for (var begun = 0; begun < seedCount;)
         {
@@ -109,9 +113,9 @@ public sealed class MutantRunner(CoreSources sources, Type setupsType, Action<st
     }
 
     /// <summary>Runs seeds in a fresh copy of the simulator over the given assembly.</summary>
-    private SeedsRun FreshRun(byte[] image, bool isShortRun)
+    private SeedsRun FreshRun(MutatedProject project, byte[] image, bool isShortRun)
     {
-        var copy = new SimulatorCopy(setupsType.Assembly, isShortRun, image);
+        var copy = new SimulatorCopy(setupsType.Assembly, isShortRun, ($"TimeMachine.{project}", image));
         var probe = copy.CopyOf<Func<Type, ulong, int, long[], string[]?>>(
             typeof(MutantProbe), nameof(MutantProbe.FirstViolation));
         return (firstSeed, seedCount, progress) =>

@@ -27,5 +27,6 @@ public static class MutantTable
         .. SearchMutants.All,
         .. WorkerMutants.All,
         .. LatenessMutants.All,
+        .. FrontMutants.All,
     ];
 }

@@ -1,7 +1,9 @@
 using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Routing;
+using TimeMachine.Grains.Cluster;
 using TimeMachine.Simulation.Runner;
 
 namespace TimeMachine.Simulation.Nodes;
@@ -50,6 +52,24 @@ public sealed class ClusterPlan
             {
                 yield return GroupId.Of(new VNodeId(vnode));
             }
+        }
+    }
+
+    /// <summary>The plan as the product's grains read it.</summary>
+    internal Grains.Cluster.ClusterPlan Stored
+    {
+        get
+        {
+            var map = new ByteWriter();
+            Target.Write(map);
+            return new PlanContent
+            {
+                VNodeCount = Target.VNodeCount,
+                ReplicaTarget = _run.Swarm.ReplicaCount,
+                IsFormed = true,
+                Nodes = [.. ForKeeper.Nodes.Select(static one => new PlanNode(one.Node.Value, one.Name, one.IsIn))],
+                ShardMap = map.Written.ToArray(),
+            }.ToStored();
         }
     }
 

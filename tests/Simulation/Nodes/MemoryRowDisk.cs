@@ -13,6 +13,10 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter, SimR
 {
     private readonly List<GroupId> _setAside = [];
 
+    /// <summary>Draws whether a store opens without its search index, as one that was converted from format 1.
+    /// </summary>
+    public Func<bool>? LacksIndex { get; init; }
+
     /// <inheritdoc/>
     public bool IsCheckedWhenOpened => false;
 
@@ -29,6 +33,11 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter, SimR
 
         stored.OnOpened(group, replica);
         var rows = stored.Find(group, replica)?.Rows.Clone() ?? new MemoryRowStore();
+        if (!group.IsSystem && rows.Count > 0 && LacksIndex?.Invoke() == true)
+        {
+            DeleteIndex(rows);
+        }
+
         return StoreOf(group, replica, rows);
     }
 
@@ -80,6 +89,15 @@ internal sealed class MemoryRowDisk(StoredReplicas stored, TurnMeter meter, SimR
     {
         // The snapshots were wiped with the checkpoint disk.
         _setAside.Clear();
+    }
+
+    /// <remarks>Format: docs/formats/search.md.</remarks>
+    private static void DeleteIndex(MemoryRowStore rows)
+    {
+        var index = new List<StoredRow>();
+        rows.Scan([RowSpace.Index], [RowSpace.Counters + 1], int.MaxValue, index);
+        index.ForEach(row => rows.Delete(row.Key.Span));
+        rows.Delete([RowSpace.Meta, (byte)'i']);
     }
 
     private static void RequireRoom(StoredReplicas stored)

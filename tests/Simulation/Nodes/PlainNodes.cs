@@ -20,7 +20,10 @@ internal static class PlainNodes
             var node = new SimNode(run, planOf(), observer) { Versions = versions, All = nodes };
             var host = run.AddNode(address, node);
             var stored = new StoredReplicas(host, run.Swarm.FirstSnapshotKey);
-            node.Attach(host, new MemoryRowDisk(stored, node.Meter, node.Reads));
+            node.Attach(host, new MemoryRowDisk(stored, node.Meter, node.Reads)
+            {
+                LacksIndex = () => run.Swarm.UsesFront && world.Draws.Queries.Chance(1, 4),
+            });
             nodes.Add(node);
         }
 

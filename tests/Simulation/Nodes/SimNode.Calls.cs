@@ -3,6 +3,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Workers;
 
 namespace TimeMachine.Simulation.Nodes;
@@ -47,12 +48,18 @@ public sealed partial class SimNode
 
         var call = (ClientCall)attachment;
         _calls.Add(token, call);
+        Executed.CountCall(_run.World, call.Request);
         NoteRead(token, call);
         loop.Call(token, call.Group, call.Request);
     }
 
     private void OnApplied(GroupReplica replica, Entry entry, ApplyOutput output)
     {
+        if (entry.Kind == EntryKind.Commands && _core!.Engine.Find(replica.Group) is { Role: RaftRole.Leader })
+        {
+            Executed.CountEntry(_run.World, replica.Group, entry.Payload);
+        }
+
         if (_run.Swarm.LosesMajority)
         {
             return;
@@ -74,7 +81,7 @@ public sealed partial class SimNode
         }
 
         NoteArmed(replica.Group, output);
-        if (isNew)
+        if (isNew && !_run.Swarm.UsesFront)
         {
             var payload = entry.Kind == EntryKind.Commands ? entry.Payload : default;
             if (_run.World.IsTraceOn)

@@ -108,7 +108,7 @@ public sealed partial class SimNode
         {
             _committedAtRead[token] = shadow.Committed;
         }
-        else if (call.Request is SearchVNode)
+        else if (call.Request is SearchVNode && !_run.Swarm.UsesFront)
         {
             NoteSearch(token, call.Group);
         }
@@ -145,7 +145,8 @@ public sealed partial class SimNode
             CheckInForce(system.Command.Kind, answer);
         }
         else if (answer.IsOk && call.Request is KeyedCall write && !_observer.Jobs.TryGetRequest(write.RequestId, out _)
-            && !_observer.Jobs.Schedules.WasApplied(write.RequestId) && !WorkPlan.Has(write.Key))
+            && !_observer.Jobs.Schedules.WasApplied(write.RequestId) && !WorkPlan.Has(write.Key)
+            && !_run.Swarm.UsesFront)
         {
             _run.World.Violate(
                 "acknowledged-unapplied", $"node {Id} acknowledges a change of {write.Key}, which no replica applied");

@@ -11,6 +11,11 @@ public sealed partial class SimNode
     /// <summary>The loop of the present process, even while it is frozen; null while the node is down.</summary>
     internal NodeLoop? Loop => _loop;
 
+    /// <summary>The node's name in the plan.</summary>
+    internal string Name => $"n{Host.Address}";
+
+    internal Kernel.World World => _run.World;
+
     /// <summary>The plan as the node knows it. Without a <see cref="SimSql"/>, all nodes share one.</summary>
     internal ClusterPlan Plan => _plan;
 

@@ -1,6 +1,4 @@
 using System.Globalization;
-using TimeMachine.Simulation.Disk;
-using TimeMachine.Simulation.Faults;
 using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Runner;
@@ -8,29 +6,23 @@ namespace TimeMachine.Simulation.Runner;
 /// <summary>The report of many runs, and whether it is good enough.</summary>
 /// <param name="totals">The figures of the runs.</param>
 /// <param name="wallSeconds">How long they took.</param>
-/// <param name="hasFiles">Whether the runs used the product's own files.</param>
-public sealed class ReportTable(RunTotals totals, double wallSeconds, bool hasFiles = false)
+/// <param name="isOrdinary">Whether the seeds ran without options. Other runs leave out many states.</param>
+public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrdinary = true)
 {
     /// <summary>From so many seeds on, a fault kind or interesting state that never came is a failure.</summary>
     public const int SeedsForReach = 1_000;
 
-    /// <summary>The simulator injects these faults only into disks without files.</summary>
-    private static readonly Counter[] NotWithFiles =
-    [
-        DiskCounters.BadSector, FaultCounters.Of(FaultKind.BadSector), FaultCounters.Of(FaultKind.RowsAway),
-        FaultCounters.Of(FaultKind.RowsOlder),
-    ];
+    /// <summary>From so many seeds on, a command or call that no node has executed is a failure.</summary>
+    public const int SeedsForCommands = 200;
 
-    /// <summary>The faults and interesting states that could have come, but never did.</summary>
+    /// <summary>The faults, interesting states, commands and calls that never came.</summary>
     public IReadOnlyList<Counter> NeverReached { get; } =
     [
-        .. CounterCatalog.All.Except(hasFiles ? NotWithFiles : [])
-            .Where(counter => counter.Kind != CounterKind.Total && totals.Counters[counter] == 0),
+        .. CounterCatalog.All.Where(counter => counter.Kind != CounterKind.Total && totals.Counters[counter] == 0),
     ];
 
-    /// <summary>Whether nothing was violated, and a large run reached everything.</summary>
-    public bool IsGood =>
-        totals.Violations.Count == 0 && (totals.SeedCount < SeedsForReach || NeverReached.Count == 0);
+    /// <summary>Whether nothing was violated, and a large run of ordinary seeds reached everything.</summary>
+    public bool IsGood => totals.Violations.Count == 0 && !(isOrdinary && NeverReached.Any(IsExpected));
 
     /// <summary>A violation, and how to repeat it, in one line.</summary>
     public static string Line(Violation violation)
@@ -53,20 +45,22 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds, bool hasFi
         yield return Text($"{"seconds",-48} {wallSeconds,14:F1}");
         foreach (var counter in CounterCatalog.All)
         {
-            var isMissing = counter.Kind != CounterKind.Total && totals.Counters[counter] == 0;
             var row = Row($"{Title(counter.Kind)}{counter.Name}", totals.Counters[counter]);
-            yield return row
-                + (NeverReached.Contains(counter) ? "  <-- never" : isMissing ? "  (not with files)" : "");
+            yield return row + (NeverReached.Contains(counter) ? "  <-- never" : "");
         }
 
         yield return Row("violations", totals.Violations.Count);
         yield return Summary();
     }
 
+    private bool IsExpected(Counter counter) =>
+        totals.SeedCount >= (counter.Kind == CounterKind.Executed ? SeedsForCommands : SeedsForReach);
+
     private static string Title(CounterKind kind) => kind switch
     {
         CounterKind.Fault => "fault: ",
         CounterKind.Reach => "reached: ",
+        CounterKind.Executed => "executed: ",
         _ => "",
     };
 

@@ -20,6 +20,7 @@ public static class Setups
             { IsKernelOnly: true } => new ToySetup(),
             { HasDisasters: true } => new Nodes.DisasterSetup(),
             { JudgesLateness: true } => new Lateness.LatenessSetup(),
+            { UsesFront: true } => new Front.FrontSetup(),
             _ => new Nodes.NodeSetup(
                 options.HasFiles, options.IsMixed, options.HasSmallLogs, options.IsRoutine, options.HasWorkers),
         };

@@ -36,6 +36,9 @@ public sealed class SimRun
     /// <summary>What the seed drew.</summary>
     public SwarmConfig Swarm { get; }
 
+    /// <summary>Runs the product's asynchronous code.</summary>
+    internal SimTasks Tasks => field ??= new SimTasks(World);
+
     /// <summary>Adds a node's host with a clock and disks as the configuration says.</summary>
     public SimHost AddNode(int node, ISimProcess process)
     {

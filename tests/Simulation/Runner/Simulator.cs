@@ -54,7 +54,7 @@ public static class Simulator
         var runner = new SeedRunner(() => Setups.For(options), options.ThreadCount, print);
         var seedCount = options.SeedCount ?? (options.Minutes is null ? 100 : long.MaxValue / 2);
         var totals = runner.Run(options.FirstSeed, seedCount, (options.Minutes * 60) ?? double.MaxValue);
-        var report = new ReportTable(totals, watch.Elapsed.TotalSeconds, options.HasFiles);
+        var report = new ReportTable(totals, watch.Elapsed.TotalSeconds, options.IsOrdinary);
         foreach (var line in report.Lines())
         {
             print(line);
@@ -89,8 +89,13 @@ public static class Simulator
         }
 
         var seedCount = (int)Math.Min(options.SeedCount ?? MutantRunner.SeedsDefault, int.MaxValue);
-        var setups = options.JudgesLateness ? typeof(Lateness.LatenessSetup) : typeof(Setups);
-        var runner = new MutantRunner(CoreSources.Load(), setups, print);
+        var setups = options switch
+        {
+            { JudgesLateness: true } => typeof(Lateness.LatenessSetup),
+            { UsesFront: true } => typeof(Front.FrontSetup),
+            _ => typeof(Setups),
+        };
+        var runner = new MutantRunner(setups, print);
         var results = runner.RunAll(chosen, options.FirstSeed, seedCount, options.ThreadCount);
         foreach (var line in MutantReport.Lines(results, seedCount, runner.SeedsNotCounted))
         {

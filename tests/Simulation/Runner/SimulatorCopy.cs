@@ -3,23 +3,24 @@ using System.Runtime.Loader;
 
 namespace TimeMachine.Simulation.Runner;
 
-/// <summary>Loads fresh copies of the simulator, Core and Storage. All other assemblies are shared.</summary>
+/// <summary>Loads fresh copies of the simulator, Core, Storage and Grains. Other assemblies are shared.</summary>
 /// <remarks>The runtime optimizes a method of a collectible context at its first call. Otherwise it compiles each hot
 /// method three times and profiles it. That code is faster, but it pays off only after about
 /// <see cref="ShortSeedsMax"/> seeds.</remarks>
 /// <param name="setups">The assembly that has the setups; it is copied too.</param>
 /// <param name="isShortRun">Whether the copy runs at most <see cref="ShortSeedsMax"/> seeds.</param>
-/// <param name="core">An assembly that replaces Core; null for none.</param>
-internal sealed class SimulatorCopy(Assembly setups, bool isShortRun, byte[]? core = null)
+/// <param name="mutated">An assembly that replaces the one with its name; null for none.</param>
+internal sealed class SimulatorCopy(Assembly setups, bool isShortRun, (string Name, byte[] Image)? mutated = null)
     : AssemblyLoadContext(isCollectible: isShortRun)
 {
     /// <summary>The most seeds of a short run.</summary>
     public const int ShortSeedsMax = 12;
 
-    private static readonly Assembly CoreAssembly = typeof(GroupId).Assembly;
-
     private readonly Assembly[] _copied =
-        [typeof(Simulator).Assembly, CoreAssembly, typeof(Storage.JobStore.RowTree).Assembly, setups];
+    [
+        typeof(Simulator).Assembly, typeof(GroupId).Assembly, typeof(Storage.JobStore.RowTree).Assembly,
+        typeof(Grains.Cluster.INode).Assembly, setups,
+    ];
 
     /// <summary>Returns the copy of a type.</summary>
     public Type CopyOf(Type type) =>
@@ -33,9 +34,9 @@ internal sealed class SimulatorCopy(Assembly setups, bool isShortRun, byte[]? co
     protected override Assembly? Load(AssemblyName assemblyName)
     {
         var original = Array.Find(_copied, assembly => assembly.GetName().Name == assemblyName.Name);
-        if (original == CoreAssembly && core is not null)
+        if (mutated is var (name, image) && name == assemblyName.Name)
         {
-            using var stream = new MemoryStream(core);
+            using var stream = new MemoryStream(image);
             return LoadFromStream(stream);
         }
 

@@ -55,6 +55,23 @@ public sealed class LostJobTests
         Assert.True(pull.World.Answer(999).IsOk);
     }
 
+    [Theory]
+    [InlineData(-100, ErrorCode.None)]
+    [InlineData(-3_600_000, ErrorCode.TooLate)]
+    public void A_receipt_is_refused_if_the_clocks_have_stepped_far_back_before_the_job(long stepMs, ErrorCode code)
+    {
+        var pull = new PullWorld();
+        pull.CreateDue();
+        var job = Assert.Single(pull.Pull(pull.Front, sendsReceipts: true));
+
+        pull.World.Nodes.ForEach(node => node.WallErrorMs = stepMs);
+        pull.World.Run(400);
+
+        Assert.Equal(code, pull.Extend(job).Code);
+        Assert.Empty(pull.Pull(pull.Front, sendsReceipts: true, waitMs: 3_000));
+        Assert.Equal(code == ErrorCode.None ? JobState.Claimed : JobState.Scheduled, pull.State());
+    }
+
     [Fact]
     public void A_plain_worker_keeps_its_first_lease_beside_one_that_sends_receipts()
     {

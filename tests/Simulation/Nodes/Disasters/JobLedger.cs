@@ -1,5 +1,4 @@
 using TimeMachine.Core.Calls;
-using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routing;
 using TimeMachine.Core.SystemGroup;
@@ -46,11 +45,11 @@ internal sealed class JobLedger : ISimProcess
     public bool HasWrittenSince(long us) => _writtenUs.Values.Count(at => at > us) == _run.Swarm.VNodeCount;
 
     /// <summary>Notes a confirmed report. A later attempt must keep what an earlier one has promised.</summary>
-    public void AllowLoss(GroupRestart order, long lostUs)
+    public void AllowLoss(GroupId group, UnixMs keptUntil, long lostUs)
     {
-        if (order.KeptUntil >= _losses.GetValueOrDefault(order.Group).KeptUntil)
+        if (keptUntil >= _losses.GetValueOrDefault(group).KeptUntil)
         {
-            _losses[order.Group] = (lostUs, order.KeptUntil);
+            _losses[group] = (lostUs, keptUntil);
         }
     }
 

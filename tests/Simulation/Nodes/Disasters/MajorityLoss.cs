@@ -1,6 +1,6 @@
 using TimeMachine.Core.Cluster;
-using TimeMachine.Core.Loop;
 using TimeMachine.Core.Raft;
+using TimeMachine.Grains.Interfaces;
 using TimeMachine.Simulation.Disk;
 using TimeMachine.Simulation.Kernel;
 
@@ -10,7 +10,6 @@ namespace TimeMachine.Simulation.Nodes;
 /// succeeds. Later, old disks return.</summary>
 internal sealed class MajorityLoss(DisasterCluster cluster)
 {
-    private const long RestartWaitUs = 6_000_000;
     private static readonly Counter Interrupted = Counter.Total("recoveries interrupted by a crash");
     private static readonly Counter Returned = Counter.Total("old disks returned");
     private readonly World _world = cluster.World;
@@ -55,28 +54,21 @@ internal sealed class MajorityLoss(DisasterCluster cluster)
         yield return cluster.Pause(0, 40_000);
     }
 
-    /// <summary>The operator confirms no report that names a survivor as absent. Silent nodes prevent a report.
-    /// </summary>
+    /// <summary>The operator confirms no report that names a survivor as absent.</summary>
     public IEnumerable<Wait> Recover()
     {
         var crashesLeft = _draws.Index(3);
         while (_unordered.Count > 0 || cluster.ReadHealth().Leaderless.Count > 0)
         {
-            yield return new("a report", () => _survivors.Union(cluster.Active).All(cluster.Sql.Accepts));
-            var plan = cluster.Sql.Stored!;
-            var recovery = new MajorityRecovery(
-                plan.ReadMap(), plan.Generations, cluster.Active.Select(node => NodeRecovery.Describe(node.Loop!)));
-            var crashes = recovery.Restarts.Count > 0 && crashesLeft-- > 0;
-            var stepCount = crashes ? 1 + _draws.Index(cluster.Active.Count + recovery.Restarts.Count) : int.MaxValue;
-            foreach (var wait in recovery.Restarts.Count > 0 ? CarryOut(recovery.Restarts).Take(stepCount) : [])
+            var asked = new SimRecovery(cluster).Start(confirmation: null);
+            yield return new("a report", () => asked.IsCompleted);
+            var report = asked.Result;
+            if (report.Confirmation is not null && !_survivors.Exists(node => report.AbsentNodes.Contains(node.Name)))
             {
-                yield return wait;
-            }
-
-            if (crashes)
-            {
-                _world.Count(Interrupted);
-                _draws.Pick(_survivors).Host.Crash(_draws.Pick(Enum.GetValues<CrashKind>()));
+                foreach (var wait in Confirm(report, isInterrupted: crashesLeft-- > 0))
+                {
+                    yield return wait;
+                }
             }
 
             yield return cluster.Pause(1_000, 5_000);
@@ -143,65 +135,44 @@ internal sealed class MajorityLoss(DisasterCluster cluster)
         return voters.Count(voter => _survivors.Contains(cluster.Nodes[voter.Node.Value - 1])) > voters.Count / 2;
     }
 
-    /// <summary>Takes the steps in the order that <see cref="MajorityRecovery"/> requires of its caller.</summary>
-    private IEnumerable<Wait> CarryOut(IReadOnlyList<GroupRestart> orders)
+    private IEnumerable<Wait> Confirm(RecoveryReply report, bool isInterrupted)
     {
-        Confirm(orders);
-        foreach (var node in cluster.Active)
+        var recovery = new SimRecovery(cluster)
         {
-            yield return cluster.Pause(0, 50);
-            if (node.Core is null)
+            OrdersMax = isInterrupted ? 1 + _draws.Index(cluster.Active.Count + report.Groups.Length) : int.MaxValue,
+            Raised = groups => OnRaised(report, groups),
+            Ordered = group => _unordered.Remove(group),
+        };
+        var confirmed = recovery.Start(report.Confirmation);
+        yield return new("the recovery", () => confirmed.IsCompleted || recovery.IsCutOff);
+        if (isInterrupted)
+        {
+            _world.Count(Interrupted);
+            _draws.Pick(_survivors).Host.Crash(_draws.Pick(Enum.GetValues<CrashKind>()));
+        }
+        else if (confirmed.Result.IsRecovered && report.Groups.Any(lost => _unordered.Contains(GroupOf(lost))))
+        {
+            _world.Violate("recovery-incomplete", "the recovery reports success, but a group has had no order");
+        }
+    }
+
+    private void OnRaised(RecoveryReply report, IEnumerable<GroupId> groups)
+    {
+        foreach (var group in groups)
+        {
+            if (!_lost.Contains(group) || report.Groups.FirstOrDefault(one => GroupOf(one) == group) is not { } lost)
             {
-                yield break;
+                _world.Violate("needless-restart", $"group {group} has its majority or no report, and is restarted");
+                return;
             }
 
-            NodeRecovery.RaiseGenerations(node.Loop!, cluster.Sql.Stored!.Generations);
-            node.Turn();
+            _world.Trace($"the operator confirms {lost}");
+            cluster.Ledger.AllowLoss(group, new UnixMs(lost.KeptUntilMs), _lostUs);
         }
-
-        var open = new List<(GroupRestart Order, NodeLoop? Process)>();
-        foreach (var order in orders)
-        {
-            _unordered.Remove(order.Group);
-            open.Add((GroupRestart.Decode(order.Encode())!, cluster.Nodes[order.Node.Value - 1].Loop));
-            open.RemoveAll(Advance);
-            yield return cluster.Pause(0, 3);
-        }
-
-        var endUs = _world.NowUs + RestartWaitUs;
-        yield return new("the restarts", () =>
-        {
-            open.RemoveAll(Advance);
-            return open.Count == 0 || _world.NowUs >= endUs;
-        });
     }
 
-    private void Confirm(IReadOnlyList<GroupRestart> orders)
-    {
-        foreach (var order in orders)
-        {
-            _world.Trace($"the operator confirms {order}");
-            cluster.Ledger.AllowLoss(order, _lostUs);
-            if (!_lost.Contains(order.Group))
-            {
-                _world.Violate("needless-restart", $"group {order.Group} has its majority, and is restarted");
-            }
-        }
-
-        var generations = orders.ToDictionary(static order => order.Group.Value, static order => order.Generation);
-        var raised = cluster.Sql.Stored!.TryRaiseGenerations(generations);
-        Invariant.Require(raised is not null);
-        cluster.Sql.Commit(raised);
-    }
-
-    /// <summary>Returns whether an order is done. It ends with the process that has received it.</summary>
-    private bool Advance((GroupRestart Order, NodeLoop? Process) sent)
-    {
-        var node = cluster.Nodes[sent.Order.Node.Value - 1];
-        var isDone = node.Core is not null && node.Loop == sent.Process && NodeRecovery.Restart(node.Loop!, sent.Order);
-        node.Turn();
-        return isDone;
-    }
+    private static GroupId GroupOf(LostGroup lost) =>
+        lost.VNode is { } vnode ? GroupId.Of(new VNodeId(vnode)) : GroupId.System;
 
     private sealed record OldDisk(SimNode Node, LogCopy Log, RowCopy Rows, PlanContent Plan);
 }

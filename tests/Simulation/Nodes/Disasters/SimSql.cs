@@ -28,7 +28,7 @@ internal sealed class SimSql : IEventTarget
             VNodeCount = run.Swarm.VNodeCount,
             ReplicaTarget = run.Swarm.ReplicaCount,
             IsFormed = true,
-            Nodes = Plan.Nodes.ConvertAll(id => new PlanNode(id.Value, NameOf(nodes[id.Value - 1]), IsIn: true)),
+            Nodes = Plan.Nodes.ConvertAll(id => new PlanNode(id.Value, nodes[id.Value - 1].Name, IsIn: true)),
         }.PlaceVNodes());
         foreach (var node in nodes)
         {
@@ -51,8 +51,6 @@ internal sealed class SimSql : IEventTarget
 
     /// <summary>Whether all nodes use the stored plan, except those that are kept down.</summary>
     public bool IsAgreed => Copies.All(copy => copy.Key.IsKeptDown || ReferenceEquals(copy.Value, Stored));
-
-    public static string NameOf(SimNode node) => $"n{node.Host.Address}";
 
     public void OnEvent(in SimEvent simEvent)
     {
@@ -107,9 +105,9 @@ internal sealed class SimSql : IEventTarget
         {
             Repair(copy);
         }
-        else if (Stored!.Nodes.All(known => known.Name != NameOf(node)))
+        else if (Stored!.Nodes.All(known => known.Name != node.Name))
         {
-            Commit(Stored.AddNode(NameOf(node), isIn: true));
+            Commit(Stored.AddNode(node.Name, isIn: true));
             Invariant.Require(Stored.Nodes[^1].Id == node.Host.Address);
         }
 

@@ -16,7 +16,7 @@ internal sealed class SqlLoss(DisasterCluster cluster)
         yield return StartSpare();
         _dump = cluster.Draws.Chance(2, 3) ? _sql.Stored! : _dump;
         yield return cluster.Pause(0, 20_000);
-        _sql.Commit(_sql.Stored!.WithMembership(SimSql.NameOf(leaving), isIn: false));
+        _sql.Commit(_sql.Stored!.WithMembership(leaving.Name, isIn: false));
         yield return cluster.Pause(0, 20_000);
     }
 

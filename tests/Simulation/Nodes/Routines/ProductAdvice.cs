@@ -4,12 +4,14 @@ using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Nodes;
 
-/// <summary>What the product tells an operator. Each result comes from Core, with reports of which some are missing.
-/// </summary>
-internal sealed class ProductAdvice(ClusterPlan plan, IReadOnlyList<SimNode> nodes, Draws draws)
+/// <summary>What the product tells an operator. Each result comes from its code, with reports of which some are
+/// missing.</summary>
+internal sealed class ProductAdvice(SimTasks tasks, ClusterPlan plan, IReadOnlyList<SimNode> nodes, Draws draws)
 {
     private const int MissingEvery = 10;
     private readonly Dictionary<SimNode, (NodeLoop Loop, int Incarnation, NodeFilling Filling)> _processes = [];
+    private readonly SimDrains _complete = new(tasks, plan, nodes);
+    private readonly SimDrains _lossy = new(tasks, plan, nodes) { IsLost = () => draws.Chance(1, MissingEvery) };
 
     /// <summary>Returns whether the node's <c>/readyz</c> succeeds.</summary>
     public bool IsReady(SimNode node)
@@ -30,15 +32,10 @@ internal sealed class ProductAdvice(ClusterPlan plan, IReadOnlyList<SimNode> nod
         return filling.IsComplete && OwnReadiness.ReasonOf(loop).Length == 0;
     }
 
-    public bool MayStop(SimNode node) => MayStop(node, Collect());
+    public bool MayStop(SimNode node) => MayStop(node, _lossy);
 
     /// <summary>Lists the running nodes that may stop, judged with the reports of all of them.</summary>
-    public List<SimNode> FindStoppable()
-    {
-        var running = nodes.Where(static node => node.Core is not null).ToList();
-        var reports = new ClusterReports(running.Select(static node => node.Report()));
-        return running.FindAll(node => MayStop(node, reports));
-    }
+    public List<SimNode> FindStoppable() => [.. nodes.Where(node => node.Core is not null && MayStop(node, _complete))];
 
     public bool HasLeft(SimNode node) =>
         Departures.GroupsHolding(new NodeId(node.Host.Address), plan.Target.VNodeCount, Collect()).Count == 0;
@@ -50,8 +47,8 @@ internal sealed class ProductAdvice(ClusterPlan plan, IReadOnlyList<SimNode> nod
     public bool SurvivesAnyZone() => ClusterHealth.Of(plan.ForKeeper, Collect()) is { Leaderless.Count: 0 } health
         && health.Problems.All(static problem => problem.Code != "zones");
 
-    private bool MayStop(SimNode node, ClusterReports reports) =>
-        StopCheck.Of(new NodeId(node.Host.Address), plan.ForKeeper, reports, new HashSet<NodeId>()).MayStop;
+    private static bool MayStop(SimNode node, SimDrains drains) =>
+        SimDrains.ResultOf(drains.Stops.CheckAsync(node.Name)).MayStop;
 
     /// <summary>Each process has its own, and finds the tag that an earlier one has stored on its disk.</summary>
     private NodeFilling FillingOf(SimNode node)

@@ -1,0 +1,64 @@
+using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Delivery;
+using TimeMachine.Grains.Front;
+using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Lifecycle;
+using TimeMachine.Grains.Sealing;
+using TimeMachine.Grains.Zones;
+using TimeMachine.Simulation.Nodes;
+
+namespace TimeMachine.Simulation.Front;
+
+/// <summary>Makes one node's grains as plain objects, with the run's time and random numbers.</summary>
+internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode home) : INode, IRouteSender
+{
+    private readonly Searches _searches = new(door, cluster.Run.Tasks.Time);
+    private readonly ulong _process = cluster.Draws.Next();
+    private ulong _requestCount;
+
+    public BackupGrain Backups => new(this, door, door, Time) { NewRequestId = NewRequestId };
+
+    public DatabasesGrain Databases => new(door, new NodeServiceOptions { Node = new NodeSettings() });
+
+    public KeysGrain Keys => new(door, this, Time) { NewRequestId = NewRequestId, NewBytes = NewBytes };
+
+    private TimeProvider Time => cluster.Run.Tasks.Time;
+
+    /// <summary>Returns the keys that a node accepts now; null if it is down, or does not trust its copy.</summary>
+    public static StoredKeys? KeysOf(SimNode node, TimeProvider time)
+    {
+        var keys = new TrustedKeys(time);
+        keys.Update(node.Core is null ? null : KeyCopy.Of(node.Loop!, time.GetTimestamp()));
+        return keys.Read();
+    }
+
+    public CollectionJobs Jobs(CollectionName name) => new(name, door, "simulated", Time);
+
+    public SchedulesGrain Schedules(CollectionName name) =>
+        new(door, TimeZoneData.BuiltIn, Time) { Name = name, NewRequestId = NewRequestId };
+
+    public SearchGrain Search(string database) => new(_searches) { Database = database };
+
+    public BulkGrain Bulk(string database) => new(_searches, door, Time) { Database = database };
+
+    public RoutesGrain Routes(string database) =>
+        new(door, this, new RouteTests(Time), new RouteSeal([new byte[32]]), Time) { Database = database };
+
+    StoredKeys? INode.ReadKeys() => KeysOf(home, Time);
+
+    Task<TargetCheck> IRouteSender.CheckAsync(string url, string database, CancellationToken token) =>
+        Task.FromResult(new TargetCheck());
+
+    bool INode.IsReady(out string reason) => throw new NotSupportedException("No grain asks for readiness.");
+
+    Task INode.HandOverAsync(CancellationToken cancellationToken) => throw new NotSupportedException("No grain stops.");
+
+    void IAttemptSender.Send(in SendRequest attempt, IAttemptLink link) =>
+        throw new NotSupportedException("No client tests a route.");
+
+    private RequestId NewRequestId() => RequestId.Drawn(_process, ++_requestCount);
+
+    private byte[] NewBytes(int count) => [.. Enumerable.Range(0, count).Select(_ => (byte)cluster.Draws.Next())];
+}

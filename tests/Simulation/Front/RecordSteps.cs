@@ -1,0 +1,97 @@
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Simulation.Checkers;
+using TimeMachine.Simulation.Kernel;
+
+namespace TimeMachine.Simulation.Front;
+
+/// <summary>Changes the records of the system group: the route, the database's limits, and API keys.</summary>
+internal sealed class RecordSteps(Tenant tenant)
+{
+    private const int Room = 10;
+
+    /// <summary>Each node may add this fraction of the limit, and one job. See docs/databases.md.</summary>
+    private const int SharesPerLimit = 64;
+
+    private static readonly Counter KeyJudged = Counter.Reach("judged: front-key");
+    private static readonly Counter PatchJudged = Counter.Reach("judged: front-patch");
+
+    /// <summary>It is paused, so the jobs of a backfill wait too.</summary>
+    private static readonly RouteSpec Route =
+        new() { Id = Tenant.Route, WebhookUrl = "https://recipient.test/hook", IsPaused = true };
+
+    private FrontCluster Cluster => tenant.Cluster;
+
+    public async Task PutRouteAsync()
+    {
+        var options = tenant.NewOptions();
+        tenant.Expect(await tenant.InsistAsync(node => node.Routes(tenant.Database).PutAsync(Route, options)));
+    }
+
+    public async Task PutLimitAsync(long? jobsMax)
+    {
+        var limits = new DatabaseSpec { Name = tenant.Database, JobsMax = jobsMax };
+        var options = tenant.NewOptions();
+        tenant.Expect(await tenant.InsistAsync(node => node.Databases.PutAsync(limits, options)));
+    }
+
+    /// <summary>Two patches of different fields must both last.</summary>
+    public async Task PatchRouteAsync()
+    {
+        var wanted = Route with { TimeoutMs = 1_000 + tenant.Draws.Index(9_000), AttemptsMax = 1 + tenant.Draws.Index(9) };
+        await Task.WhenAll(PatchAsync(wanted, RouteFields.TimeoutMs), PatchAsync(wanted, RouteFields.AttemptsMax));
+        var read = tenant.Expect(await tenant.InsistAsync(node => node.Routes(tenant.Database).GetAsync(Route.Id)));
+        var isKept = read.Route?.TimeoutMs == wanted.TimeoutMs && read.Route?.AttemptsMax == wanted.AttemptsMax;
+        tenant.Require(isKept, "front-patch", "an acknowledged patch of the route is missing");
+        Cluster.World.Count(PatchJudged);
+    }
+
+    /// <summary>Leaves room for a few jobs, and sends many more.</summary>
+    public async Task FillQuotaAsync()
+    {
+        var before = tenant.Expect(await tenant.InsistAsync(node => node.Databases.GetAsync(tenant.Database)));
+        var limit = before.Database!.JobCount + Room;
+        var waitingCount = tenant.Waiting.Count;
+        await PutLimitAsync(limit);
+        await new JobSteps(tenant).CreateBatchAsync(4 * Room);
+        await PutLimitAsync(jobsMax: null);
+
+        var isJudged = Cluster.IsCalm && Cluster.Doors.TrueForAll(static door => door.Level >= FeatureLevel.GrowthLimits);
+        var addedCount = tenant.Waiting.Count - waitingCount;
+        var addedMax = Room + (Cluster.Nodes.Count * ((limit / SharesPerLimit) + 1));
+        tenant.Require(!isJudged || addedCount <= addedMax, "front-quota", $"{addedCount} jobs fit into {Room}");
+        Cluster.World.Count(isJudged ? Excuses.QuotaJudged : Excuses.UncountedJobs);
+    }
+
+    /// <summary>Each node that trusts its keys accepts a new one, and no node accepts a deleted one.</summary>
+    public async Task UseKeyAsync()
+    {
+        var spec = new ApiKeySpec { Name = tenant.NewName($"{tenant.Database}-key"), Scopes = ["cluster:read"] };
+        var created = await tenant.AnyNode.Keys.CreateAsync(spec);
+        if (Tenant.IsPassing(created) || tenant.Expect(created).Key is not { Id: var id })
+        {
+            return;
+        }
+
+        RequireKey(id, isAccepted: true);
+        if ((await tenant.InsistAsync(node => node.Keys.DeleteAsync(id))).IsOk)
+        {
+            RequireKey(id, isAccepted: false);
+            Cluster.World.Count(KeyJudged);
+        }
+    }
+
+    private async Task PatchAsync(RouteSpec route, RouteFields field)
+    {
+        var options = tenant.NewOptions();
+        tenant.Expect(await tenant.InsistAsync(node => node.Routes(tenant.Database).PatchAsync(route, field, options)));
+    }
+
+    private void RequireKey(string id, bool isAccepted)
+    {
+        foreach (var node in Cluster.Nodes)
+        {
+            var accepts = FrontGrains.KeysOf(node, Cluster.Run.Tasks.Time)?.Keys.Any(stored => stored.Key.Id == id);
+            tenant.Require(accepts != !isAccepted, "front-key", $"node {node.Name} accepts key {id}: {accepts}");
+        }
+    }
+}

@@ -1,0 +1,36 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Deliberate bugs in admission, and in the protocols that span vnodes or nodes.</summary>
+internal static class FrontMutants
+{
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("refused-request-still-sent", "Queues/Intake.cs", "if (batch == 0 && WaitingCount > 0 && IsTooMuch(queued, lane))",
+            "if (batch == 0 && WaitingCount > 0 && IsTooMuch(queued, lane) && options.SweepMs < 0)"),
+        new("batch-refusal-hides-an-earlier-round", "JobBatch.cs", "answer.IsOk || !state.MayTakeEffect", "true"),
+        new("edit-revives-a-cancelled-job", "EditJob.cs", ": vnode.Refused(ErrorCode.Finished, Key, row);",
+            ": Store(vnode, row);"),
+        new("restore-gives-new-versions", "RestoreJobs.cs", "old is null ? row : row with", "count < 0 ? row : row with"),
+        new("restore-skips-no-versions", "RestoreJobs.cs", "vnode.RaiseNumbers(block.NumbersFrom);", "") ,
+        new("deleted-key-not-awaited", "SystemCalls.cs",
+            "or SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey\n", "or SystemCommandKind.CreateKey\n"),
+        OfGrains("backup-skips-a-vnode", "BackupGrain.cs", "position.VNode + 1, JobsOf",
+            "position.VNode + (vnode == 0 ? 2 : 1), JobsOf"),
+        OfGrains("search-page-passes-a-vnode", "VNodeSearch.cs", "JobPosition.Min(end, reached.Min())", "end"),
+        OfGrains("list-drops-a-cut-page", "JobLister.cs", "taken < page.Items.Count ? items[^1].Key : page.Next",
+            "page.Next"),
+        OfGrains("operation-ends-with-its-first-vnode", "BulkGrain.cs",
+            "rows.Exists(static row => !row.IsFinished) ? BulkStatus", "!rows[0].IsFinished ? BulkStatus"),
+        OfGrains("limit-given-to-each-vnode", "BulkGrain.cs", "left -= quotas[vnode];", ""),
+        OfGrains("two-drains-allow-two-stops", "NodeStops.cs", "reports, leaving);", "reports, new HashSet<NodeId>());"),
+        OfGrains("recovery-supersedes-nothing", "ClusterRecovery.cs",
+            "await cluster.SupersedeAsync(name, generations);", "await Task.CompletedTask;"),
+        OfGrains("recovery-stores-no-generations", "ClusterRecovery.cs",
+            "await cluster.RaiseGenerationsAsync(raised) is { } conflict", "report.Error is { } conflict"),
+        OfGrains("edit-sent-to-older-nodes", "CollectionJobs.cs", "vnodes.Count > 0 && vnodes.Level < level",
+            "vnodes.Count < 0"),
+    ];
+
+    private static Mutant OfGrains(string name, string file, string oldText, string newText) =>
+        new(name, file, oldText, newText) { Project = MutatedProject.Grains };
+}

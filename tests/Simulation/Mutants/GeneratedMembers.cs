@@ -1,0 +1,29 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Stands in for the source generators, which a mutant's compilation does not run. Log methods become empty,
+/// and regular expressions are built when they are used.</summary>
+internal sealed class GeneratedMembers : CSharpSyntaxRewriter
+{
+    public override SyntaxNode? VisitMethodDeclaration(MethodDeclarationSyntax node) =>
+        Complete(node, $"{node.ReturnType} {node.Identifier}{node.ParameterList}");
+
+    public override SyntaxNode? VisitPropertyDeclaration(PropertyDeclarationSyntax node) =>
+        Complete(node, $"{node.Type} {node.Identifier}");
+
+    private static MemberDeclarationSyntax Complete(MemberDeclarationSyntax member, string signature)
+    {
+        if (!member.Modifiers.Any(SyntaxKind.PartialKeyword))
+        {
+            return member;
+        }
+
+        var modifiers = member.Modifiers.Where(static word => !word.IsKind(SyntaxKind.PartialKeyword));
+        var attribute = member.AttributeLists.Single().Attributes.Single();
+        var body = $"{attribute.Name}" == "GeneratedRegex" ? $"=> new{attribute.ArgumentList};" : "{ }";
+        return SyntaxFactory.ParseMemberDeclaration($"{string.Join(' ', modifiers)} {signature} {body}\n")!;
+    }
+}
