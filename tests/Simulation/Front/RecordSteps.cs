@@ -48,6 +48,8 @@ internal sealed class RecordSteps(Tenant tenant)
     /// <summary>Leaves room for a few jobs, and sends many more.</summary>
     public async Task FillQuotaAsync()
     {
+        // The usage follows a change within seconds.
+        await Cluster.PauseAsync(5_000, 5_000);
         var before = tenant.Expect(await tenant.InsistAsync(node => node.Databases.GetAsync(tenant.Database)));
         var limit = before.Database!.JobCount + Room;
         var waitingCount = tenant.Waiting.Count;

@@ -13,7 +13,13 @@ internal sealed class ScheduleSteps(Tenant tenant)
     public async Task BackfillAsync()
     {
         var name = new CollectionName(tenant.Database, tenant.NewName("reports"));
-        var spec = new ScheduleSpec { Id = "noon", Route = Tenant.Route, Timing = new() { Cron = "0 12 * * *" } };
+        var spec = new ScheduleSpec
+        {
+            Id = "noon",
+            Route = Tenant.Route,
+            Meta = "{}"u8.ToArray(),
+            Timing = new ScheduleTiming { Cron = "0 12 * * *" },
+        };
         var options = tenant.NewOptions();
         if (await tenant.TryAsync(node => node.Schedules(name).PutAsync(spec, options)) is not { } stored)
         {

@@ -23,11 +23,15 @@ internal sealed class LatenessChecker(TimedCluster cluster)
     /// <summary>The health and the metrics must show a fault when a job has waited this long.</summary>
     private const long ReportedUsMax = 3_000_000;
 
+    /// <summary>After a repair, the health is green before the workers have caught up.</summary>
+    private const long CatchUpUs = 1_500_000;
+
     private const long PlainLeaseUs = 1_100L * (PullTiming.ArrivalMs + Target.PlainLeaseMs);
     private readonly List<Expected> _waiting = [];
     private readonly HashSet<string> _arrived = [];
     private int _sendCount;
     private long _recoveredUs;
+    private long _caughtUpUs;
     private bool _hasFailed;
 
     public int WaitingCount => _waiting.Count;
@@ -43,6 +47,14 @@ internal sealed class LatenessChecker(TimedCluster cluster)
     {
         _recoveredUs = World.NowUs + RecoveryUs;
         _hasFailed |= !isPlanned;
+    }
+
+    /// <summary>Called when faults have ended, and all processes run.</summary>
+    public void OnRepaired()
+    {
+        IsSuspended = false;
+        _recoveredUs = World.NowUs + RecoveryUs;
+        _caughtUpUs = World.NowUs + CatchUpUs;
     }
 
     public void Expect(JobRequest create, Target target)
@@ -116,6 +128,13 @@ internal sealed class LatenessChecker(TimedCluster cluster)
             return;
         }
 
+        if (World.NowUs < _caughtUpUs)
+        {
+            World.Count(Excuses.CatchingUp, job.WasCatchingUp ? 0 : 1);
+            job.WasCatchingUp = true;
+            return;
+        }
+
         job.IsReported = true;
         World.Count(Excuses.HiddenJudged);
         if (cluster.IsGreen() && cluster.Running.TrueForAll(static node => node.Report().LatenessMs < 1_000))
@@ -140,6 +159,8 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         public bool IsExcused { get; set; }
 
         public bool WasSuspended { get; set; }
+
+        public bool WasCatchingUp { get; set; }
 
         public bool IsReported { get; set; }
     }

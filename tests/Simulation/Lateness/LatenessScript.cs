@@ -112,8 +112,7 @@ internal sealed class LatenessScript : IEventTarget, IChecker
 
             faults.Repair();
             yield return new("the processes", () => _cluster.Running.Count == _cluster.Nodes.Count);
-            _checker.OnDisturbed(isPlanned: false);
-            _checker.IsSuspended = false;
+            _checker.OnRepaired();
             yield return new("readiness", () => _cluster.Nodes.TrueForAll(IsReady));
             _cluster.Absent.Clear();
             yield return Pause(10_000);

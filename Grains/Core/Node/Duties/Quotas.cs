@@ -48,7 +48,7 @@ internal sealed class Quotas(NodeContext node, LimitedWrites writes) : Duty
 
         writes.ResumeHeld(now, output);
         var hasAnswers = node.Engine.Level >= FeatureLevel.UsageChecks;
-        _usage.HasNews |= _rounds.Advance(now, hasAnswers, _questions);
+        _usage.HasNews |= _rounds.Advance(now, node.Routes.Revision, hasAnswers, _questions);
         foreach (var (room, round) in _questions)
         {
             var check = _usage.CheckOf(room, round, isAnswer: false);

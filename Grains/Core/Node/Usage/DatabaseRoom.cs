@@ -28,6 +28,9 @@ internal sealed class DatabaseRoom(string name)
     /// <summary>All reservations since the last completed round began. Another node may not know of them.</summary>
     public DatabaseUse Unconfirmed { get; set; }
 
+    /// <summary>The revision of the route table when the last completed round began.</summary>
+    public CommandNumber CheckedRevision { get; set; }
+
     public MonoMs UsedAt { get; set; }
 
     public DatabaseUse PendingOfOthers()

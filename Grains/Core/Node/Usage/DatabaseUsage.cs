@@ -12,6 +12,8 @@ namespace TimeMachine.Core.Node;
 /// and at least a step of the limit. One of the <see cref="UsageRounds"/> renews it. Far from a limit, a node
 /// therefore almost never asks. Near it, the nodes advance by steps, so each can exceed the limit by only one step,
 /// plus a usage too small to be reported, plus its last command.
+///
+/// A usage that was too small for the previous limit may fill a new one. So a new limit first needs a round.
 /// </remarks>
 /// <param name="routes">Holds the records of the databases.</param>
 /// <param name="defaults">The limits of databases whose records do not set them.</param>
@@ -31,6 +33,11 @@ internal sealed class DatabaseUsage(
 
     private readonly Dictionary<string, DatabaseRoom> _rooms = [];
     private long _generation;
+
+    /// <summary>The other nodes have had the time to report by all limits up to this revision.</summary>
+    private CommandNumber _reportedRevision;
+
+    private (CommandNumber Revision, MonoMs At) _nextReported;
 
     public UsageReports Others { get; } = new();
 
@@ -106,6 +113,12 @@ internal sealed class DatabaseUsage(
     /// <returns>The databases to report to the other nodes.</returns>
     public List<(string Name, DatabaseUse Use)> Recount(Dictionary<byte[], DatabaseUse> counted, MonoMs now)
     {
+        if (now - _nextReported.At >= UsageReports.LifeMs)
+        {
+            _reportedRevision = _nextReported.Revision;
+            _nextReported = (routes.Revision, now);
+        }
+
         foreach (var (name, room) in _rooms)
         {
             (room.Applied, room.CountedIn) = (counted.GetValueOrDefault(room.NameBytes), _generation);
@@ -138,6 +151,13 @@ internal sealed class DatabaseUsage(
 
     private ErrorCode Decide(DatabaseRoom room, DatabaseUse growth, MonoMs now, out bool isHalfSpent)
     {
+        if (HasUncheckedLimit(room))
+        {
+            rounds.Request(room);
+            isHalfSpent = false;
+            return MustWait;
+        }
+
         var verdict = Judge(room, growth, now, out isHalfSpent);
         if (verdict != ErrorCode.None && TryCount(room))
         {
@@ -152,6 +172,11 @@ internal sealed class DatabaseUsage(
 
         return verdict;
     }
+
+    private bool HasUncheckedLimit(DatabaseRoom room) =>
+        rounds.PeerCount > 0 && routes.Revision > _reportedRevision
+        && routes.Databases.Find(room.Name) is { } record && (record.JobsMax ?? record.JobBytesMax) is not null
+        && record.Revision > _reportedRevision && record.Revision > room.CheckedRevision;
 
     /// <summary><paramref name="isHalfSpent"/> says whether the growth reaches half of the allowance.</summary>
     private ErrorCode Judge(DatabaseRoom room, DatabaseUse growth, MonoMs now, out bool isHalfSpent)

@@ -11,7 +11,7 @@ internal sealed class UsageReports
     public const int DatabasesMax = 4_096;
 
     /// <summary>How long a silent node's report stays valid, in ms. Its vnodes have new leaders by then.</summary>
-    private const int LifeMs = 5_000;
+    public const int LifeMs = 5_000;
 
     private readonly Dictionary<NodeId, Report> _reports = [];
 

@@ -40,15 +40,21 @@ internal sealed class UsageRounds(ulong seed)
 
     /// <summary>Begins, repeats and ends rounds.</summary>
     /// <param name="now">The present time.</param>
+    /// <param name="revision">The revision of the route table.</param>
     /// <param name="hasAnswers">False if the cluster's level is too low for answers. A round then ends at once.</param>
     /// <param name="questions">Receives the rounds whose question is to be sent to all other nodes.</param>
     /// <returns>Whether a round has ended and confirmed something.</returns>
-    public bool Advance(MonoMs now, bool hasAnswers, List<(DatabaseRoom Room, ulong Number)> questions)
+    public bool Advance(
+        MonoMs now, CommandNumber revision, bool hasAnswers, List<(DatabaseRoom Room, ulong Number)> questions)
     {
         foreach (var room in _requested)
         {
             var awaited = hasAnswers ? Peers.FindAll(peer => !_silent.Contains(peer)) : [];
-            _open.Add(new Round(room, ++_lastNumber, room.Unconfirmed, awaited, now) { SendAt = now });
+            _open.Add(new Round(room, ++_lastNumber, room.Unconfirmed, awaited, now)
+            {
+                SendAt = now,
+                Revision = revision,
+            });
             foreach (var node in room.PendingElsewhere.Keys)
             {
                 if (!awaited.Contains(node))
@@ -72,7 +78,7 @@ internal sealed class UsageRounds(ulong seed)
             if (round.Awaited.Count == 0 || now - round.BegunAt >= AnswerMsMax)
             {
                 _silent.UnionWith(round.Awaited);
-                hasConfirmed |= round.Confirms != default;
+                hasConfirmed |= round.Confirms != default || round.Revision > round.Room.CheckedRevision;
                 End(i);
             }
         }
@@ -94,6 +100,7 @@ internal sealed class UsageRounds(ulong seed)
     private void End(int index)
     {
         _open[index].Room.Unconfirmed -= _open[index].Confirms;
+        _open[index].Room.CheckedRevision = _open[index].Revision;
         _open.RemoveAt(index);
     }
 
@@ -112,5 +119,7 @@ internal sealed class UsageRounds(ulong seed)
         DatabaseRoom Room, ulong Number, DatabaseUse Confirms, List<NodeId> Awaited, MonoMs BegunAt)
     {
         public MonoMs SendAt { get; set; }
+
+        public CommandNumber Revision { get; init; }
     }
 }
