@@ -1,7 +1,7 @@
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Links;
 using TimeMachine.Grains.Memory;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 using TimeMachine.Storage.JobStore;
 using TimeMachine.Storage.RaftLog;
 

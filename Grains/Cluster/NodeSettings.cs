@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using TimeMachine.Core.Routing;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 
 namespace TimeMachine.Grains.Cluster;
 

@@ -2,8 +2,8 @@ using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Timetables;
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.TimeZones;
 using TimeMachine.Grains.Timings;
-using TimeMachine.Grains.Zones;
 
 namespace TimeMachine.Grains.Forms;
 

@@ -3,8 +3,8 @@ using System.Globalization;
 using TimeMachine.Core.Timetables;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
+using TimeMachine.Grains.TimeZones;
 using TimeMachine.Grains.Timings;
-using TimeMachine.Grains.Zones;
 
 namespace TimeMachine.Grains.Forms;
 

@@ -9,8 +9,8 @@ using TimeMachine.Grains.Forms;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Routing;
+using TimeMachine.Grains.TimeZones;
 using TimeMachine.Grains.Timings;
-using TimeMachine.Grains.Zones;
 
 namespace TimeMachine.Grains.Front;
 

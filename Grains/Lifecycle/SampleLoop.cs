@@ -5,7 +5,7 @@ using TimeMachine.Core.Timetables;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Metrics;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 
 namespace TimeMachine.Grains.Lifecycle;
 

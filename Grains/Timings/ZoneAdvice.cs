@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using TimeMachine.Core.Timetables;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 
 namespace TimeMachine.Grains.Timings;
 

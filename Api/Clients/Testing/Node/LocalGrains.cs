@@ -5,7 +5,7 @@ using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Front;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Sealing;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 
 namespace TimeMachine.Testing.Node;
 

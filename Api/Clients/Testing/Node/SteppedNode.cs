@@ -8,7 +8,7 @@ using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Hosting;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Testing.Node;

@@ -3,7 +3,7 @@ using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Timetables;
 using TimeMachine.Grains.Forms;
 
-namespace TimeMachine.Grains.Tests.Zones;
+namespace TimeMachine.Grains.Tests.TimeZones;
 
 public sealed class ClockCorrectionTests
 {

@@ -1,10 +1,10 @@
 using TimeMachine.Core.Timetables;
 using TimeMachine.Grains.Forms;
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.TimeZones;
 using TimeMachine.Grains.Timings;
-using TimeMachine.Grains.Zones;
 
-namespace TimeMachine.Grains.Tests.Zones;
+namespace TimeMachine.Grains.Tests.TimeZones;
 
 /// <summary>Suggestions, warnings and descriptions. The time is 15 January 2027.</summary>
 public sealed class AdviceTests

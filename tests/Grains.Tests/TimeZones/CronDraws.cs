@@ -1,6 +1,6 @@
 using TimeMachine.Core.Timetables;
 
-namespace TimeMachine.Grains.Tests.Zones;
+namespace TimeMachine.Grains.Tests.TimeZones;
 
 /// <summary>Draws expressions in the syntax of a dialect, and computes their times.</summary>
 internal sealed class CronDraws

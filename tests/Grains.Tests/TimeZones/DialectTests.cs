@@ -1,7 +1,7 @@
 using System.Globalization;
 using TimeMachine.Core.Timetables;
 
-namespace TimeMachine.Grains.Tests.Zones;
+namespace TimeMachine.Grains.Tests.TimeZones;
 
 /// <summary>Compares local times with each system's library, or with its documentation. CRON_EXPRESSIONS=2000 selects
 /// the long form.</summary>

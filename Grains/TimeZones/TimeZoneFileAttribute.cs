@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace TimeMachine.Grains.Zones;
+namespace TimeMachine.Grains.TimeZones;
 
 /// <summary>The setting is empty, or the path of a valid file of time zones.</summary>
 [AttributeUsage(AttributeTargets.Property)]

@@ -1,8 +1,8 @@
 using NodaTime;
 using TimeMachine.Core.Timetables;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 
-namespace TimeMachine.Grains.Tests.Zones;
+namespace TimeMachine.Grains.Tests.TimeZones;
 
 /// <summary>Compares the evaluator with Cronos and NCrontab. docs/cron.md lists where they differ on purpose.
 /// </summary>

@@ -1,9 +1,9 @@
 using NodaTime;
 using NodaTime.TimeZones;
 using TimeMachine.Core.Timetables;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 
-namespace TimeMachine.Grains.Tests.Zones;
+namespace TimeMachine.Grains.Tests.TimeZones;
 
 /// <summary>Compares calendar intervals with Noda Time's periods and its rules for changes of the clock.</summary>
 public sealed class CalendarIntervalTests

@@ -5,7 +5,7 @@ using NodaTime.TimeZones;
 using NodaTime.Utility;
 using TimeMachine.Core.Timetables;
 
-namespace TimeMachine.Grains.Zones;
+namespace TimeMachine.Grains.TimeZones;
 
 /// <summary>The IANA time-zone database, from Noda Time's copy or from a file. The machine's own data is never used: it
 /// may be missing, and it changes without notice. Thread-safe.</summary>
