@@ -48,7 +48,7 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     public int ScansUnderWay { get; set; }
 
     /// <summary>Commands that wait for the end of the turn.</summary>
-    public List<(JobCommand Command, ClaimRecord? Claim, int RowBytes)> Outbox { get; } = [];
+    public List<(JobCommand Command, ClaimRecord? Claim, int RowBytes)> Posted { get; } = [];
 
     /// <summary>When the group's timer expires. Queued timers with a different time are stale.</summary>
     public MonoMs TimerAt { get; set; }

@@ -27,7 +27,7 @@ public sealed class TriggerEngine
 {
     private readonly TriggerContext _context;
     private readonly LedGroups _groups;
-    private readonly Outbox _outbox;
+    private readonly TurnBuffer _buffer;
     private readonly RouteQueues _queues;
     private readonly DueJobs _due;
     private readonly OpenClaims _claims;
@@ -40,10 +40,10 @@ public sealed class TriggerEngine
     {
         // Each part calls only parts that are created before it.
         _context = new TriggerContext(options, seed, routes, gate, clock);
-        (_groups, _outbox, _queues) = (new LedGroups(_context), new Outbox(_context), new RouteQueues(_context));
-        _due = new DueJobs(_context, _groups, _outbox, _queues);
-        _claims = new OpenClaims(_context, _outbox, _queues, _due);
-        _admission = new Admission(_context, _outbox, _queues, _due, _claims);
+        (_groups, _buffer, _queues) = (new LedGroups(_context), new TurnBuffer(_context), new RouteQueues(_context));
+        _due = new DueJobs(_context, _groups, _buffer, _queues);
+        _claims = new OpenClaims(_context, _buffer, _queues, _due);
+        _admission = new Admission(_context, _buffer, _queues, _due, _claims);
         Pull = new PullRoutes(_context, _queues, _due.Waiting, _claims);
     }
 
@@ -53,11 +53,11 @@ public sealed class TriggerEngine
     /// <summary>Whether the node is shutting down. It then makes no new claims, and finishes the open ones.</summary>
     public bool IsStopping { get; set; }
 
-    /// <inheritdoc cref="Outbox.Level"/>
+    /// <inheritdoc cref="TurnBuffer.Level"/>
     public FeatureLevel Level
     {
-        get => _outbox.Level;
-        set => _outbox.Level = value;
+        get => _buffer.Level;
+        set => _buffer.Level = value;
     }
 
     /// <summary>The number of unclaimed jobs in memory.</summary>
@@ -101,7 +101,7 @@ public sealed class TriggerEngine
     {
         _context.Now = now > _context.Now ? now : _context.Now;
         output.Clear();
-        (_context.HasNews, _outbox.MaintenanceLeft) = (false, _context.Options.RefileBatch);
+        (_context.HasNews, _buffer.MaintenanceLeft) = (false, _context.Options.RefileBatch);
         _groups.ReadClocks();
         _claims.RunTimers();
 
@@ -125,7 +125,7 @@ public sealed class TriggerEngine
         }
 
         // Outputs the proposals that are ready, the scan requests, and the committed claims for the sender.
-        _outbox.Flush(output, areJobsQueued: QueuedCount > 0);
+        _buffer.Flush(output, areJobsQueued: QueuedCount > 0);
         _claims.Deposed.Flush(output);
         _nextDeadline = FindNextDeadline();
     }
@@ -216,7 +216,7 @@ public sealed class TriggerEngine
     }
 
     /// <summary>Makes the next <see cref="Advance"/> propose the waiting outcomes, so that they share a sync.</summary>
-    public void HastenOutcomes() => _outbox.Hasten();
+    public void HastenOutcomes() => _buffer.Hasten();
 
     /// <summary>Called when a proposal was refused or overwritten, so that none of its commands takes effect.</summary>
     public void OnProposalFailed(GroupId groupId, long proposalId, MonoMs now)
@@ -343,11 +343,11 @@ public sealed class TriggerEngine
     /// has accepted none since the route last changed.</summary>
     public UnixMs AcceptedSentAt(RouteKey route) => _queues.Find(route)?.Window.AcceptedSentAt ?? default;
 
-    /// <inheritdoc cref="Outbox.WithRetention"/>
-    public JobCommand WithRetention(JobCommand command) => _outbox.WithRetention(command);
+    /// <inheritdoc cref="TurnBuffer.WithRetention"/>
+    public JobCommand WithRetention(JobCommand command) => _buffer.WithRetention(command);
 
-    /// <inheritdoc cref="Outbox.RetentionOf"/>
-    public DatabaseTerms RetentionOf(string database) => _outbox.RetentionOf(database);
+    /// <inheritdoc cref="TurnBuffer.RetentionOf"/>
+    public DatabaseTerms RetentionOf(string database) => _buffer.RetentionOf(database);
 
     private ClaimRecord? FindReady(GroupId groupId, CommandNumber claim) =>
         _groups.Find(groupId)?.FindClaim(claim) is { Stage: ClaimStage.Ready } ready ? ready : null;
@@ -364,7 +364,7 @@ public sealed class TriggerEngine
 
     private MonoMs FindNextDeadline()
     {
-        var latest = _outbox.ProposeAt ?? _context.Now + _context.Options.QuietSweepMs;
+        var latest = _buffer.ProposeAt ?? _context.Now + _context.Options.QuietSweepMs;
         var next = MonoMs.Min(latest, _due.NextDeadline, _admission.NextDeadline, _claims.NextDeadline);
         return next > _context.Now ? next : _context.Now + 1;
     }

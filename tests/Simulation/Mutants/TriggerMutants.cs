@@ -18,7 +18,7 @@ internal static class TriggerMutants
 
     public static IReadOnlyList<Mutant> All { get; } =
     [
-        new("claim-skipped", Claims, "_outbox.Post(group, CommandOf(claim, group.Clock.Now), claim);",
+        new("claim-skipped", Claims, "_buffer.Post(group, CommandOf(claim, group.Clock.Now), claim);",
             "Commit(claim, new JobEffect { Kind = JobEffectKind.Claimed, Key = claim.Key, Version = claim.Version, "
             + "Claim = claim.Version, TriggerTime = claim.Due });",
             "The job is sent without a claim in the log."),
@@ -60,7 +60,7 @@ internal static class TriggerMutants
                         SendDeadline = now + 1_000, Window = queue.Window, Slots = ClaimSlots.NodeAndGate,
                         Pool = _queues.Shares.Take(queue),
                     });
-                    _outbox.Send(new ReadySend(group.Id, old.Number, old.Due, now));
+                    _buffer.Send(new ReadySend(group.Id, old.Number, old.Due, now));
                 }
             }
             """),

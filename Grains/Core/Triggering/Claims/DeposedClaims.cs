@@ -8,7 +8,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 /// no duplicate request and leaves no job unknown.</summary>
 /// <remarks>It also tracks attempts that another leader has given up on, even if this node leads their group again.
 /// </remarks>
-internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
+internal sealed class DeposedClaims(TriggerContext context, TurnBuffer buffer)
 {
     private const int ForwardSoonMs = 10;
     private const int TellSoonMs = 50;
@@ -173,7 +173,7 @@ internal sealed class DeposedClaims(TriggerContext context, Outbox outbox)
                 continue;
             }
 
-            output.Forwards.Add(new ForwardedOutcome(forward.Group, outbox.Encode(forward.Outcome)));
+            output.Forwards.Add(new ForwardedOutcome(forward.Group, buffer.Encode(forward.Outcome)));
             var pauseMs = Math.Min(Options.ForwardEveryMs, ForwardSoonMs << Math.Min(forward.TryCount, 16));
             _forwards[i] = forward with
             {

@@ -9,18 +9,18 @@ namespace TimeMachine.Core.Triggering.Claims;
 internal sealed class OpenClaims
 {
     private readonly TriggerContext _context;
-    private readonly Outbox _outbox;
+    private readonly TurnBuffer _buffer;
     private readonly DueJobs _due;
     private readonly ClaimTable _table;
     private readonly Outcomes _outcomes;
     private readonly SendCheck _sendCheck;
 
-    public OpenClaims(TriggerContext context, Outbox outbox, RouteQueues queues, DueJobs due)
+    public OpenClaims(TriggerContext context, TurnBuffer buffer, RouteQueues queues, DueJobs due)
     {
-        (_context, _outbox, _due) = (context, outbox, due);
+        (_context, _buffer, _due) = (context, buffer, due);
         _table = new ClaimTable(context, queues);
-        Deposed = new DeposedClaims(context, outbox);
-        _outcomes = new Outcomes(context, outbox, queues, _table, Deposed);
+        Deposed = new DeposedClaims(context, buffer);
+        _outcomes = new Outcomes(context, buffer, queues, _table, Deposed);
         _sendCheck = new SendCheck(context, _table, _outcomes);
         Inherited = new InheritedClaims(context, due.Waiting, _table, Deposed, _outcomes);
     }
@@ -72,7 +72,7 @@ internal sealed class OpenClaims
         }
 
         _context.Counters.ClaimsProposed++;
-        _outbox.Post(group, CommandOf(claim, group.Clock.Now), claim);
+        _buffer.Post(group, CommandOf(claim, group.Clock.Now), claim);
     }
 
     public void OnClaimed(LedGroup group, in JobEffect effect)
@@ -185,7 +185,7 @@ internal sealed class OpenClaims
     /// proposed are released if they are committed.</summary>
     public void OnLeadingEnded(LedGroup group)
     {
-        group.Outbox.Clear();
+        group.Posted.Clear();
         Deposed.OnLeadingEnded(group);
         foreach (var claim in group.Claims)
         {
@@ -260,7 +260,7 @@ internal sealed class OpenClaims
                 _outcomes.EndAttempt(claim, AttemptResult.Lost(AttemptError.Timeout, claim.Route!.TimeoutMs));
                 break;
             case ClaimStage.Ended:
-                _outbox.Post(claim.Group, claim.Outcome!, claim);
+                _buffer.Post(claim.Group, claim.Outcome!, claim);
                 break;
             case ClaimStage.Proposed or ClaimStage.Resolving:
                 break;
@@ -316,7 +316,7 @@ internal sealed class OpenClaims
         }
 
         _table.CountAsLongFrom(claim, _context.Now + waitMs + Options.QuickMs);
-        _outbox.Send(new ReadySend(claim.Group.Id, claim.Number, claim.Due, _context.Now + waitMs));
+        _buffer.Send(new ReadySend(claim.Group.Id, claim.Number, claim.Due, _context.Now + waitMs));
     }
 
     /// <summary>Releases a committed claim that this node does not expect, and therefore has not sent.</summary>

@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>Turns the result of an attempt into an outcome for the log, and updates the route's send window.</summary>
 internal sealed class Outcomes(
-    TriggerContext context, Outbox outbox, RouteQueues queues, ClaimTable table, DeposedClaims deposed)
+    TriggerContext context, TurnBuffer buffer, RouteQueues queues, ClaimTable table, DeposedClaims deposed)
 {
     /// <summary>The claims whose responses are still arriving.</summary>
     private readonly Dictionary<(GroupId Group, CommandNumber Claim), ClaimRecord> _responding = [];
@@ -31,7 +31,7 @@ internal sealed class Outcomes(
         var dueNow = context.Clock.TryNow(claim.Group.Clock.Voters, context.Now, out var time)
             ? time
             : claim.Group.Clock.Now;
-        var hasHistory = outbox.Level >= FeatureLevel.History
+        var hasHistory = buffer.Level >= FeatureLevel.History
             && (kind != OutcomeKind.Complete || context.Routes.KeepsDelivered(claim.Route!));
         var due = kind is OutcomeKind.Retry or OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default;
         var outcome = claim.OutcomeOf(kind) with
@@ -82,7 +82,7 @@ internal sealed class Outcomes(
         }
         else
         {
-            outbox.Post(claim.Group, outcome, claim);
+            buffer.Post(claim.Group, outcome, claim);
         }
     }
 

@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Triggering.Due;
 
 /// <summary>Moves the due jobs of a blocked route from the due index to the route's backlog. Scans for other routes
 /// then skip them, and the due floor can advance. The jobs return in due order once the route can send.</summary>
-internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueues queues, WaitingJobs waiting)
+internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQueues queues, WaitingJobs waiting)
 {
     /// <summary>If a route has backlogs in more groups, their pages are smaller.</summary>
     private const int FullPagesMax = 64;
@@ -159,7 +159,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         _leaving.Clear();
         foreach (var queued in queue.Jobs.Reverse())
         {
-            var isDone = _leaving.Count >= outbox.MaintenanceLeft || _leaving.Count >= queue.Jobs.Count - keep;
+            var isDone = _leaving.Count >= buffer.MaintenanceLeft || _leaving.Count >= queue.Jobs.Count - keep;
             if (isDone)
             {
                 break;
@@ -171,7 +171,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
             }
         }
 
-        outbox.MaintenanceLeft -= _leaving.Count;
+        buffer.MaintenanceLeft -= _leaving.Count;
         _leaving.ForEach(Spill);
         return _leaving.Count > 0 && queue.Jobs.Count > keep;
     }
@@ -186,12 +186,12 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
             return true;
         }
 
-        if (outbox.MaintenanceLeft <= 0)
+        if (buffer.MaintenanceLeft <= 0)
         {
             return false;
         }
 
-        outbox.MaintenanceLeft--;
+        buffer.MaintenanceLeft--;
         Spill(id);
         return true;
     }
@@ -202,7 +202,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         var rowsMax = Math.Clamp(Options.BacklogRows * FullPagesMax / queue.Backlogs.Count, 1, Options.BacklogRows);
         cursor.BeginScan(context.NextId(), default, context.Now);
         _backlogScans.Add(cursor.ScanId, (queue, backlog));
-        outbox.Scan(backlog.Group, new ScanRequest(
+        buffer.Scan(backlog.Group, new ScanRequest(
             backlog.Group.Id,
             cursor.ScanId,
             ScanKind.Backlog,
@@ -252,7 +252,7 @@ internal sealed class Backlogs(TriggerContext context, Outbox outbox, RouteQueue
         }
 
         context.Counters.JobsRefiled++;
-        outbox.Post(job, new RefileJob
+        buffer.Post(job, new RefileJob
         {
             Time = job.Group.Clock.Now,
             Key = job.Key,

@@ -12,14 +12,14 @@ internal sealed class DueJobs
     private readonly DueWindow _window;
     private readonly DueSweep _sweep;
 
-    public DueJobs(TriggerContext context, LedGroups groups, Outbox outbox, RouteQueues queues)
+    public DueJobs(TriggerContext context, LedGroups groups, TurnBuffer buffer, RouteQueues queues)
     {
         (_context, _groups, _queues) = (context, groups, queues);
         Waiting = new WaitingJobs(context, groups, queues);
-        Backlogs = new Backlogs(context, outbox, queues, Waiting);
-        _overflows = new Overflows(context, outbox, queues, Waiting);
-        _window = new DueWindow(context, outbox, Waiting, _overflows);
-        _sweep = new DueSweep(context, groups, outbox, Waiting, _overflows);
+        Backlogs = new Backlogs(context, buffer, queues, Waiting);
+        _overflows = new Overflows(context, buffer, queues, Waiting);
+        _window = new DueWindow(context, buffer, Waiting, _overflows);
+        _sweep = new DueSweep(context, groups, buffer, Waiting, _overflows);
     }
 
     public WaitingJobs Waiting { get; }

@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Triggering.Due;
 /// <summary>Scans the due index for overdue jobs that are missing in memory, and usually finds them within two seconds.
 /// It also advances the watermark and the floors.</summary>
 internal sealed class DueSweep(
-    TriggerContext context, LedGroups groups, Outbox outbox, WaitingJobs waiting, Overflows overflows)
+    TriggerContext context, LedGroups groups, TurnBuffer buffer, WaitingJobs waiting, Overflows overflows)
 {
     /// <summary>A pass over a burst of jobs or many tombstones must not delay other jobs. So after their first pages,
     /// the passes of all groups together read one page per this interval.</summary>
@@ -119,7 +119,7 @@ internal sealed class DueSweep(
         }
 
         group.NextFinishedFloorAt = context.Now + Options.FinishedFloorEveryMs;
-        outbox.Post(group, new AdvanceFinishedFloor
+        buffer.Post(group, new AdvanceFinishedFloor
         {
             Time = group.Clock.Now,
             Floor = group.Clock.Now - Options.FinishedRetentionMs,
@@ -155,7 +155,7 @@ internal sealed class DueSweep(
         sweep.ScanId = context.NextId();
         sweep.ScanSince = context.Now;
         var rowsMax = Options.ScanRowsMax;
-        outbox.Scan(group, new ScanRequest(group.Id, sweep.ScanId, ScanKind.Due, default, from, sweep.To, rowsMax));
+        buffer.Scan(group, new ScanRequest(group.Id, sweep.ScanId, ScanKind.Due, default, from, sweep.To, rowsMax));
     }
 
     private void OnFound(LedGroup group, in DueJob job)
@@ -230,7 +230,7 @@ internal sealed class DueSweep(
         group.HasDoneSinceFloor = false;
         group.NextFloorAt = context.Now + Options.FloorStepMs;
         group.FloorProposed = floor;
-        outbox.Post(group, new AdvanceDueFloor
+        buffer.Post(group, new AdvanceDueFloor
         {
             Time = group.Clock.Now,
             Floor = floor,

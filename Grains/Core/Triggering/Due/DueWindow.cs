@@ -4,7 +4,7 @@ namespace TimeMachine.Core.Triggering.Due;
 
 /// <summary>Keeps the jobs of the next minute in memory. New jobs come from applied entries, older ones from a scan of
 /// the due index. The window shrinks when the memory is full.</summary>
-internal sealed class DueWindow(TriggerContext context, Outbox outbox, WaitingJobs waiting, Overflows overflows)
+internal sealed class DueWindow(TriggerContext context, TurnBuffer buffer, WaitingJobs waiting, Overflows overflows)
 {
     private int _windowMs = context.Options.WindowMs;
 
@@ -92,7 +92,7 @@ internal sealed class DueWindow(TriggerContext context, Outbox outbox, WaitingJo
         var window = group.Window;
         var to = group.Clock.Now + _windowMs;
         window.BeginScan(context.NextId(), to, context.Now);
-        outbox.Scan(group, new ScanRequest(
+        buffer.Scan(group, new ScanRequest(
             group.Id, window.ScanId, ScanKind.Due, default, window.Position, to, rowsMax));
     }
 

@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Triggering.Due;
 /// stay in the due index, and the route reads them with separate cursors when it has room. So a million jobs of one
 /// route neither fill the memory nor keep the window from reaching later jobs. Unlike a backlog, an overflow needs no
 /// writes.</summary>
-internal sealed class Overflows(TriggerContext context, Outbox outbox, RouteQueues queues, WaitingJobs waiting)
+internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, RouteQueues queues, WaitingJobs waiting)
 {
     /// <summary>A route may use two shares for jobs that are due within this time. It reads this far ahead because its
     /// scan may first have to pass a burst of another route's jobs.</summary>
@@ -161,7 +161,7 @@ internal sealed class Overflows(TriggerContext context, Outbox outbox, RouteQueu
             var to = new UnixMs(Math.Min(group.Clock.Now.Value + aheadMs, overflow.LastDue.Value + 1));
             cursor.BeginScan(context.NextId(), to, context.Now);
             _overflowScans.Add(cursor.ScanId, overflow);
-            outbox.Scan(group, new ScanRequest(
+            buffer.Scan(group, new ScanRequest(
                 group.Id, cursor.ScanId, ScanKind.Due, default, cursor.Position, to, OverflowRows));
             scanCount++;
         }

@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>Decides which due jobs are claimed now. A job is admitted if the node has a free connection, its route may
 /// send, and its database has not used up its share. Databases are served in rotation, as are their routes.</summary>
 internal sealed class Admission(
-    TriggerContext context, Outbox outbox, RouteQueues queues, DueJobs due, OpenClaims claims)
+    TriggerContext context, TurnBuffer buffer, RouteQueues queues, DueJobs due, OpenClaims claims)
 {
     /// <summary>How often a database's limit is read again, in ms.</summary>
     private const int LimitEveryMs = 1_000;
@@ -282,12 +282,12 @@ internal sealed class Admission(
     /// <returns>False if this turn has already ended or spilled the maximum number of jobs.</returns>
     private bool TryEnd(int id, JobCommandKind kind)
     {
-        if (outbox.MaintenanceLeft <= 0)
+        if (buffer.MaintenanceLeft <= 0)
         {
             return false;
         }
 
-        outbox.MaintenanceLeft--;
+        buffer.MaintenanceLeft--;
         ref var job = ref due.Waiting[id];
         if (job.Supersedes != CommandNumber.None)
         {
@@ -298,7 +298,7 @@ internal sealed class Admission(
 
         context.Counters.JobsExpired += kind == JobCommandKind.Expire ? 1 : 0;
         EndJob end = kind == JobCommandKind.Expire ? new ExpireJob() : new EndJobWithoutRoute();
-        outbox.Post(job, end with { Time = job.Group.Clock.Now, Key = job.Key, Version = job.Version });
+        buffer.Post(job, end with { Time = job.Group.Clock.Now, Key = job.Key, Version = job.Version });
         due.Waiting.AwaitRemoval(id);
         return true;
     }
@@ -326,7 +326,7 @@ internal sealed class Admission(
         var relievedLeft = RelievedMax;
         for (var left = Math.Min(queues.All.Count, VisitedMax); left > 0; left--)
         {
-            if (relievedLeft == 0 || outbox.MaintenanceLeft <= 0)
+            if (relievedLeft == 0 || buffer.MaintenanceLeft <= 0)
             {
                 return;
             }

@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Triggering;
 
 /// <summary>Collects the commands, scans and sends of a turn. A group's commands become one proposal, unless they are
 /// too large for one entry.</summary>
-internal sealed class Outbox(TriggerContext context)
+internal sealed class TurnBuffer(TriggerContext context)
 {
     /// <summary>The most bytes of metas in the rows of one entry. Applying it may rewrite all in one step.</summary>
     public const int RowBytesMax = 4 << 20;
@@ -40,12 +40,12 @@ internal sealed class Outbox(TriggerContext context)
 
     private void Add(LedGroup group, JobCommand command, ClaimRecord? claim, int rowBytes)
     {
-        if (group.Outbox.Count == 0)
+        if (group.Posted.Count == 0)
         {
             _posting.Add(group);
         }
 
-        group.Outbox.Add((command, claim, rowBytes));
+        group.Posted.Add((command, claim, rowBytes));
         var isDelivered = command is RecordOutcome { Outcome: OutcomeKind.Complete };
         var at = isDelivered ? NextStep(group) : context.Now;
         ProposeAt = MonoMs.Min(ProposeAt ?? at, at);
@@ -120,7 +120,7 @@ internal sealed class Outbox(TriggerContext context)
         var id = context.NextId();
         _batch.Clear();
         var entryRowBytes = 0;
-        foreach (var (incomplete, claim, rowBytes) in group.Outbox)
+        foreach (var (incomplete, claim, rowBytes) in group.Posted)
         {
             var command = WithRetention(incomplete);
             entryRowBytes += rowBytes;
@@ -141,7 +141,7 @@ internal sealed class Outbox(TriggerContext context)
             output.Proposals.Add(new TriggerProposal(group.Id, id, _batch.Payload.ToArray()));
         }
 
-        group.Outbox.Clear();
+        group.Posted.Clear();
     }
 
     private static void OnProposed(ClaimRecord? claim, long proposalId)
