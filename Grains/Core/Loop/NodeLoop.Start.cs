@@ -112,7 +112,7 @@ public sealed partial class NodeLoop
         var judged = ReplicaRecovery.Judge(group, hasPoint ? store!.Rows : null, core.Engine.Arena, keptBytes);
         if (judged.Verdict != ReplicaVerdict.Open)
         {
-            var mismatch = group.Status == GroupStatus.Ok ? "its rows do not match its log" : "its log is damaged";
+            var mismatch = group.Status == GroupCondition.Ok ? "its rows do not match its log" : "its log is damaged";
             LoseAtStart(core, group, damage ?? mismatch);
             return;
         }

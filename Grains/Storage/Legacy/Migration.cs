@@ -140,7 +140,7 @@ public sealed class Migration(IFileSystem files, MigrationOptions options)
             { Status: LogRecoveryStatus.SegmentBytesMismatch } => "was written with another Log:SegmentMib",
             { Log: null } => "is in an unknown format",
             _ when old.NewestEpoch < identity.LogEpoch => "is missing, or belongs to another node",
-            _ when old.IsFramingLost || old.Groups.Any(group => group.Status != GroupStatus.Ok) => "is damaged",
+            _ when old.IsFramingLost || old.Groups.Any(group => group.Status != GroupCondition.Ok) => "is damaged",
             _ when new RowDisk(files, _paths.OldStore, options.JobStore).List().Any(found =>
                 !known.Contains(found) && OldTree.Read(files, OldDirectoryOf(found.Group, found.Replica)).Any()) =>
                 "does not know all job stores, so it may be an older copy",

@@ -62,7 +62,7 @@ public static class LogInspector
         text.Append("group  status   replica              term  vote                 first  last   configuration\n");
         foreach (var group in recovered.Groups)
         {
-            var status = group.Status == GroupStatus.Ok ? "ok" : "DAMAGED";
+            var status = group.Status == GroupCondition.Ok ? "ok" : "DAMAGED";
             text.Append(Invariant, $"{group.Group.Value,5}  {status,-7}  ");
             text.Append(Invariant, $"{group.Replica.Value,-19}  {group.Term.Value,4}  {group.Vote.Value,-19}  ");
             text.Append(Invariant, $"{group.BaseIndex.Value + 1,5}  {group.BaseIndex.Value + group.Entries.Count,5}  ");

@@ -138,7 +138,7 @@ internal sealed class LogSurvey : IDisposable
 
     private void CheckGroups(LogRecoveryResult recovered)
     {
-        foreach (var group in recovered.Groups.Where(static group => group.Status == GroupStatus.Damaged))
+        foreach (var group in recovered.Groups.Where(static group => group.Status == GroupCondition.Damaged))
         {
             _findings.Add(new LogFinding(null, null, group.Group.Value, "its replica is damaged"));
         }

@@ -7,10 +7,10 @@ public sealed class GroupRecoveryTests
     private static readonly GroupId Group = new(4);
 
     [Theory]
-    [InlineData(2, GroupStatus.Ok)]
-    [InlineData(1, GroupStatus.Damaged)]
-    [InlineData(3, GroupStatus.Damaged)]
-    public void A_gap_in_the_record_numbers_is_damage(ulong second, GroupStatus expected)
+    [InlineData(2, GroupCondition.Ok)]
+    [InlineData(1, GroupCondition.Damaged)]
+    [InlineData(3, GroupCondition.Damaged)]
+    public void A_gap_in_the_record_numbers_is_damage(ulong second, GroupCondition expected)
     {
         var group = Born(sequence: 1);
 
@@ -26,7 +26,7 @@ public sealed class GroupRecoveryTests
 
         Take(group, Record(LogRecordKind.Entry, 2) with { Index = new LogIndex(1), Replica = new ReplicaId(77) });
 
-        Assert.Equal(GroupStatus.Damaged, group.Finish().Status);
+        Assert.Equal(GroupCondition.Damaged, group.Finish().Status);
     }
 
     [Fact]
@@ -39,8 +39,8 @@ public sealed class GroupRecoveryTests
 
         Take(cleared, Record(LogRecordKind.Entry, 6) with { Index = new LogIndex(1) });
 
-        Assert.Equal(GroupStatus.Ok, cleared.Finish().Status);
-        Assert.Equal(GroupStatus.Damaged, suspect.Finish().Status);
+        Assert.Equal(GroupCondition.Ok, cleared.Finish().Status);
+        Assert.Equal(GroupCondition.Damaged, suspect.Finish().Status);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class GroupRecoveryTests
 
         Take(group, Record(LogRecordKind.Entry, 2) with { Index = new LogIndex(2) });
 
-        Assert.Equal(GroupStatus.Damaged, group.Finish().Status);
+        Assert.Equal(GroupCondition.Damaged, group.Finish().Status);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class GroupRecoveryTests
 
         Take(group, Record(LogRecordKind.GroupStart, 1) with { Replica = new ReplicaId(77) });
 
-        Assert.Equal(GroupStatus.Ok, group.Finish().Status);
+        Assert.Equal(GroupCondition.Ok, group.Finish().Status);
         Assert.Equal(new ReplicaId(77), group.Replica);
     }
 

@@ -64,7 +64,7 @@ internal sealed class ModelGroup(ReplicaId replica)
 
     public void ShouldBe(RecoveredGroup recovered, LogIndex checkpoint)
     {
-        Assert.Equal(GroupStatus.Ok, recovered.Status);
+        Assert.Equal(GroupCondition.Ok, recovered.Status);
         Assert.Equal(Replica, recovered.Replica);
         Assert.Equal((Term, Vote, Commit), (recovered.Term, recovered.Vote, recovered.Commit));
         Assert.True(recovered.BaseIndex >= BaseIndex);

@@ -60,7 +60,7 @@ public sealed class NodeLogCrashTests
         var result = LogRecovery.Recover(world.Options, world.Disk.Images(), world.Now);
 
         var group = Assert.Single(result.Groups);
-        Assert.Equal(GroupStatus.Ok, group.Status);
+        Assert.Equal(GroupCondition.Ok, group.Status);
         Assert.Equal("synced", System.Text.Encoding.UTF8.GetString(Assert.Single(group.Entries).Payload.Span));
         result.Log!.AppendHardState(One, new Term(3), new ReplicaId(1), default);
         Assert.True(result.Log.Seal(world.Now)!.Number > 1);

@@ -86,8 +86,8 @@ public sealed class NodeLogDamageTests
         world.Recover();
 
         Assert.True(world.Recovered.IsFramingLost);
-        Assert.Equal(GroupStatus.Damaged, Status(world, Two));
-        Assert.DoesNotContain(world.Recovered.Groups, group => group.Status == GroupStatus.Ok);
+        Assert.Equal(GroupCondition.Damaged, Status(world, Two));
+        Assert.DoesNotContain(world.Recovered.Groups, group => group.Status == GroupCondition.Ok);
     }
 
     [Fact]
@@ -106,9 +106,9 @@ public sealed class NodeLogDamageTests
         world.Disk.Bytes(0).AsSpan(lostAt, LogFormat.BlockBytes).Fill(0xAB);
         world.Recover();
 
-        Assert.Equal(GroupStatus.Damaged, Status(world, One));
-        Assert.Equal(GroupStatus.Ok, Status(world, Two));
-        Assert.Equal(GroupStatus.Damaged, Status(world, Three));
+        Assert.Equal(GroupCondition.Damaged, Status(world, One));
+        Assert.Equal(GroupCondition.Ok, Status(world, Two));
+        Assert.Equal(GroupCondition.Damaged, Status(world, Three));
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class NodeLogDamageTests
         world.Turn();
         Find(world, hurt, "precious");
         world.Recover();
-        Assert.Equal(GroupStatus.Damaged, Status(world, One));
+        Assert.Equal(GroupCondition.Damaged, Status(world, One));
 
         world.Model.Groups.Remove(One.Value);
         for (var turn = 1; turn <= 80; turn++)
@@ -135,8 +135,8 @@ public sealed class NodeLogDamageTests
         Assert.True(world.Rolls > world.Disk.SlotCount);
         world.Recover();
 
-        Assert.Equal(GroupStatus.Damaged, Status(world, One));
-        Assert.Equal(GroupStatus.Ok, Status(world, Two));
+        Assert.Equal(GroupCondition.Damaged, Status(world, One));
+        Assert.Equal(GroupCondition.Ok, Status(world, Two));
         Assert.Equal(LogAppendStatus.Appended, world.Log.EndGroup(One));
         world.Turn();
         world.Recover();
@@ -160,9 +160,9 @@ public sealed class NodeLogDamageTests
         world.Disk.Bytes(1).AsSpan().Clear();
         world.Recover();
 
-        Assert.Equal(GroupStatus.Damaged, Status(world, One));
-        Assert.Equal(GroupStatus.Damaged, Status(world, Two));
-        Assert.Equal(GroupStatus.Ok, Status(world, Three));
+        Assert.Equal(GroupCondition.Damaged, Status(world, One));
+        Assert.Equal(GroupCondition.Damaged, Status(world, Two));
+        Assert.Equal(GroupCondition.Ok, Status(world, Three));
     }
 
     [Fact]
@@ -193,7 +193,7 @@ public sealed class NodeLogDamageTests
         var result = LogRecovery.Recover(world.Options, images, world.Now);
 
         Assert.True(result.IsFramingLost || isEmptyBehind, $"slot {slot} cut at {cut}: nothing is noticed");
-        foreach (var group in result.Groups.Where(group => group.Status == GroupStatus.Ok))
+        foreach (var group in result.Groups.Where(group => group.Status == GroupCondition.Ok))
         {
             world.Model.Groups[group.Group.Value].ShouldBe(group, world.Model.Groups[group.Group.Value].Checkpoint);
         }
@@ -214,7 +214,7 @@ public sealed class NodeLogDamageTests
         return world;
     }
 
-    private static GroupStatus Status(LogWorld world, GroupId group) =>
+    private static GroupCondition Status(LogWorld world, GroupId group) =>
         world.Recovered.Groups.Single(recovered => recovered.Group == group).Status;
 
     private static void Find(LogWorld world, LogBatch batch, string payload)
@@ -322,7 +322,7 @@ public sealed class NodeLogDamageTests
         var damaged = 0;
         foreach (var group in result.Groups)
         {
-            if (group.Status == GroupStatus.Damaged)
+            if (group.Status == GroupCondition.Damaged)
             {
                 damaged++;
                 continue;

@@ -141,8 +141,8 @@ public sealed class NodeLogRecyclingTests
         world.Model.Groups.Remove(Quiet.Value);
         Flood(world, turns: 60, checkpoint: true);
         world.Recover();
-        Assert.Equal(GroupStatus.Damaged, world.Recovered.Groups.Single(group => group.Group == Quiet).Status);
-        Assert.Equal(GroupStatus.Ok, world.Recovered.Groups.Single(group => group.Group == Busy).Status);
+        Assert.Equal(GroupCondition.Damaged, world.Recovered.Groups.Single(group => group.Group == Quiet).Status);
+        Assert.Equal(GroupCondition.Ok, world.Recovered.Groups.Single(group => group.Group == Busy).Status);
     }
 
     [Fact]

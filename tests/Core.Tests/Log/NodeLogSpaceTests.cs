@@ -252,7 +252,7 @@ public sealed class NodeLogSpaceTests
         world.Disk.Bytes(0)[LogFormat.BlockBytes + LogFormat.BatchHeaderBytes + 10] ^= 4;
         world.Recover();
 
-        Assert.Equal(GroupStatus.Damaged, world.Recovered.Groups.Single().Status);
+        Assert.Equal(GroupCondition.Damaged, world.Recovered.Groups.Single().Status);
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class ReplicaRecoveryTests
     {
         var store = new MemoryRowStore();
         new AppliedPoint(new LogIndex(applied), new Term(1), Members, appliedBy).Write(store);
-        var group = new RecoveredGroup(new GroupId(1), Self, GroupStatus.Ok)
+        var group = new RecoveredGroup(new GroupId(1), Self, GroupCondition.Ok)
         {
             Term = new Term(1),
             Commit = new LogIndex(commit),

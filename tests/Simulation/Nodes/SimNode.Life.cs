@@ -84,7 +84,7 @@ public sealed partial class SimNode
     public void OnRecovered(LogRecoveryResult recovered)
     {
         ArgumentNullException.ThrowIfNull(recovered);
-        var damaged = recovered.Groups.Count(group => group.Status != GroupStatus.Ok);
+        var damaged = recovered.Groups.Count(group => group.Status != GroupCondition.Ok);
         _run.World.Trace($"node {Id} recovers {recovered.Groups.Count} groups, {damaged} damaged; "
             + $"tail cut {recovered.IsTailCut}, "
             + $"damage {recovered.DamageCount}, slot {recovered.TailSlot} at {recovered.TailOffset}");

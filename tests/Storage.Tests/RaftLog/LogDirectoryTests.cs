@@ -40,7 +40,7 @@ public sealed class LogDirectoryTests
             var recovered = LogRecovery.Recover(Options, images.All, new MonoMs(9_000));
 
             var group = Assert.Single(recovered.Groups);
-            Assert.Equal(GroupStatus.Ok, group.Status);
+            Assert.Equal(GroupCondition.Ok, group.Status);
             Assert.InRange(group.Entries.Count, synced, synced + 1);
         }
     }

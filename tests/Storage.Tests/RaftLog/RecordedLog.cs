@@ -89,7 +89,7 @@ internal sealed class RecordedLog
         Assert.Equal(LogRecoveryStatus.Recovered, recovered.Status);
         var truth = _after[(int)recovered.NextBatch - 1];
         var found = recovered.Groups.ToDictionary(static group => group.Group.Value);
-        foreach (var group in recovered.Groups.Where(static group => group.Status == GroupStatus.Ok))
+        foreach (var group in recovered.Groups.Where(static group => group.Status == GroupCondition.Ok))
         {
             var wasBorn = truth.TryGetValue(group.Group.Value, out var whole);
             Assert.True(wasBorn, $"{where}: group {group.Group} was not born");
@@ -101,7 +101,7 @@ internal sealed class RecordedLog
             Assert.True(recovered.IsFramingLost, $"{where}: group {id} is gone");
         }
 
-        return recovered.Groups.Count(static group => group.Status == GroupStatus.Damaged);
+        return recovered.Groups.Count(static group => group.Status == GroupCondition.Damaged);
     }
 
     private void Append(NodeLog log, int batch, int payloadBytesMax)

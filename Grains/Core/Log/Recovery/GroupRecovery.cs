@@ -23,7 +23,7 @@ internal sealed class GroupRecovery(GroupId group)
     /// <summary>The replica of the latest record.</summary>
     public ReplicaId Replica { get; private set; }
 
-    private RecoveredGroup Facts { get; set; } = new(group, ReplicaId.None, GroupStatus.Ok);
+    private RecoveredGroup Facts { get; set; } = new(group, ReplicaId.None, GroupCondition.Ok);
 
     /// <summary>Records that a synced record of the group is lost. Only a new replica repairs that.</summary>
     public void MarkDamaged() => _isDamaged = true;
@@ -63,10 +63,10 @@ internal sealed class GroupRecovery(GroupId group)
         _isDamaged |= !_hasStart || !HasAllEntries();
         if (_isDamaged)
         {
-            return new RecoveredGroup(group, Replica, GroupStatus.Damaged);
+            return new RecoveredGroup(group, Replica, GroupCondition.Damaged);
         }
 
-        return new RecoveredGroup(group, Replica, GroupStatus.Ok)
+        return new RecoveredGroup(group, Replica, GroupCondition.Ok)
         {
             Term = Facts.Term,
             Vote = Facts.Vote,
@@ -116,7 +116,7 @@ internal sealed class GroupRecovery(GroupId group)
         (_isDamaged, _isSuspect, _hasStart, _hasHardState) = (false, false, false, false);
         (_startEpoch, _hardStateEpoch, _damagedEpoch) = (0, 0, 0);
         (Replica, _lastSequence) = (header.Replica, header.Sequence - 1);
-        Facts = new RecoveredGroup(group, header.Replica, GroupStatus.Ok);
+        Facts = new RecoveredGroup(group, header.Replica, GroupCondition.Ok);
         Clear();
     }
 

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Log;
 
 /// <summary>Whether a recovered group may be served.</summary>
-public enum GroupStatus : byte
+public enum GroupCondition : byte
 {
     /// <summary>All synced records are intact.</summary>
     Ok = 1,

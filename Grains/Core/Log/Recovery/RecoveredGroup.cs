@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Log;
 /// <summary>The recovered state of one group's replica.</summary>
 public sealed class RecoveredGroup
 {
-    internal RecoveredGroup(GroupId group, ReplicaId replica, GroupStatus status)
+    internal RecoveredGroup(GroupId group, ReplicaId replica, GroupCondition status)
     {
         Group = group;
         Replica = replica;
@@ -16,7 +16,7 @@ public sealed class RecoveredGroup
     public ReplicaId Replica { get; }
 
     /// <summary>Whether the replica may be served. If it is damaged, the properties below are empty.</summary>
-    public GroupStatus Status { get; }
+    public GroupCondition Status { get; }
 
     /// <summary>The term of the last hard state.</summary>
     public Term Term { get; internal set; }

@@ -9,12 +9,12 @@ using TimeMachine.Core.SystemGroup;
 namespace TimeMachine.Core.Node;
 
 /// <summary>The system group's leader completes every marked deletion of a route, even one that an earlier leader
-/// marked. The leaders of vnodes help it through their <see cref="RouteFences"/>.</summary>
+/// marked. The leaders of vnodes help it through their <see cref="FenceRequests"/>.</summary>
 internal sealed class RouteDeletions : Duty, IWaiterOwner
 {
     private readonly NodeContext _node;
     private readonly SystemLeader _leader;
-    private readonly RouteFences _fences;
+    private readonly FenceRequests _fences;
     private readonly List<OpenDeletion> _deletions = [];
 
     /// <summary>A deletion waits for its decision to be applied, or for a revision to be in force.</summary>
@@ -31,7 +31,7 @@ internal sealed class RouteDeletions : Duty, IWaiterOwner
     {
         _node = node;
         _leader = leader;
-        _fences = new RouteFences(node, TakeFenced);
+        _fences = new FenceRequests(node, TakeFenced);
     }
 
     /// <summary>Holds the open call that marked a route until the deletion is decided.</summary>

@@ -37,7 +37,7 @@ public static class ReplicaRecovery
     public static RecoveredReplica Judge(
         RecoveredGroup group, IRowStore? store, PayloadArena arena, long keptBytesMax = long.MaxValue)
     {
-        if (group.Status != GroupStatus.Ok
+        if (group.Status != GroupCondition.Ok
             || !Configuration.TryDecode(group.BaseConfiguration.Span, out var configuration))
         {
             return Retired();

@@ -10,7 +10,7 @@ namespace TimeMachine.Core.Node;
 /// route in the vnodes that it leads, and reports how many of its jobs are unfinished.</summary>
 /// <param name="node">The shared parts.</param>
 /// <param name="onFenced">Receives the reports for this node's own requests.</param>
-internal sealed class RouteFences(NodeContext node, Action<RouteFence> onFenced) : IWaiterOwner
+internal sealed class FenceRequests(NodeContext node, Action<RouteFence> onFenced) : IWaiterOwner
 {
     private readonly Awaited<(NodeId Asker, RouteFence Fence)> _proposed = new();
     private readonly List<NodeEnvelope> _reports = [];
