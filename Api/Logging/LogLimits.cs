@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using TimeMachine.Api.Hosting;
 
 namespace TimeMachine.Api.Logging;
 

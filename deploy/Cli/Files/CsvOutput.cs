@@ -1,6 +1,6 @@
 using CsvHelper;
 using CsvHelper.Configuration;
-using TimeMachine.Api.Hosting;
+using TimeMachine.Api.Logging;
 
 namespace TimeMachine.Cli.Files;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using TimeMachine.Api.Hosting;
+using TimeMachine.Api.Logging;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

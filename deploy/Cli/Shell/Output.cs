@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using TimeMachine.Api.Hosting;
+using TimeMachine.Api.Logging;
 using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Shell;

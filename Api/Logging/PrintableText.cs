@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace TimeMachine.Api.Hosting;
+namespace TimeMachine.Api.Logging;
 
 /// <summary>Escapes the characters by which text can command a terminal, or hide or reorder what a reader sees.
 /// </summary>

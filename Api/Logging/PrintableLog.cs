@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
 
-namespace TimeMachine.Api.Hosting;
+namespace TimeMachine.Api.Logging;
 
 /// <summary>Keeps the names that clients choose from acting on the terminal of somebody who reads the log.</summary>
 public static class PrintableLog
