@@ -1,5 +1,4 @@
 using System.Net;
-using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Access;
@@ -10,9 +9,9 @@ internal sealed class AccessCheck(
 {
     /// <summary>Returns the caller, or the refusal. <paramref name="database"/> is null if the path has none.</summary>
     public async ValueTask<(Caller? Caller, ErrorReply? Refusal)> JudgeAsync(
-        HttpContext http, Operation operation, string? database)
+        HttpContext http, string operationId, RequiredScope required, string? database)
     {
-        if (operation.Scope == ApiScope.None)
+        if (required.Scope == ApiScope.None)
         {
             return (Caller.Anybody, null);
         }
@@ -25,7 +24,7 @@ internal sealed class AccessCheck(
 
         var address = addresses.Of(http);
         var outcome = Judge(match, address);
-        var missing = outcome == AccessOutcome.Granted ? FindMissing(match.Caller!, operation, database) : null;
+        var missing = outcome == AccessOutcome.Granted ? FindMissing(match.Caller!, required, database) : null;
         if (outcome == AccessOutcome.Granted && missing is null)
         {
             return (match.Caller, null);
@@ -34,8 +33,8 @@ internal sealed class AccessCheck(
         outcome = missing is null ? outcome : AccessOutcome.Forbidden;
 
         meter.RecordRefusal(outcome);
-        log.Note(outcome, operation.Id, match.Caller?.Name, address);
-        return (null, missing is { } scope ? Refusals.Forbidden(scope) : RefusalOf(outcome));
+        log.Note(outcome, operationId, match.Caller?.Name, address);
+        return (null, missing is { } scope ? scope.ToRefusal() : RefusalOf(outcome));
     }
 
     /// <summary>A client that guesses keys must not learn that a guess was right. Stored keys cannot be guessed, and a
@@ -67,15 +66,15 @@ internal sealed class AccessCheck(
         return match.Outcome;
     }
 
-    private static KeyScope? FindMissing(Caller caller, Operation operation, string? database)
+    private static KeyScope? FindMissing(Caller caller, RequiredScope required, string? database)
     {
-        var needed = KeyScope.Of(operation.Scope, database);
-        if (operation.Scope != ApiScope.AnyKey && !caller.Allows(needed))
+        var needed = KeyScope.Of(required.Scope, database);
+        if (required.Scope != ApiScope.AnyKey && !caller.Allows(needed))
         {
             return needed;
         }
 
-        foreach (var scope in operation.ScopesForAll)
+        foreach (var scope in required.ScopesForAll)
         {
             needed = KeyScope.Of(scope, database: null);
             if (!caller.Allows(needed))

@@ -1,5 +1,4 @@
 using System.Net;
-using TimeMachine.Api.Endpoints;
 
 namespace TimeMachine.Api.Access;
 
@@ -9,11 +8,14 @@ internal sealed partial class AuditLog(ClientAddresses addresses, ILoggerFactory
     private const string None = "-";
     private readonly ILogger _log = loggers.CreateLogger(ApiOptions.AuditCategory);
 
-    public void Write(HttpContext http, Operation operation, ApiCall call)
+    /// <summary>Logs a request. Without <paramref name="auditedId"/>, the line has the id of the path.</summary>
+    public void Write(HttpContext http, string operationId, Caller caller, string? auditedId)
     {
-        var (address, names) = (addresses.Of(http), http.Request.RouteValues);
-        var (database, id) = ((string?)names["db"] ?? None, call.AuditedId ?? (string?)names["id"] ?? None);
-        LogChange(_log, call.Caller.Name, address, operation.Id, database, id, http.Response.StatusCode);
+        var address = addresses.Of(http);
+        var names = http.Request.RouteValues;
+        var database = (string?)names["db"] ?? None;
+        var id = auditedId ?? (string?)names["id"] ?? None;
+        LogChange(_log, caller.Name, address, operationId, database, id, http.Response.StatusCode);
     }
 
     [LoggerMessage(

@@ -14,7 +14,7 @@ internal static class GrainScopes
         {
             if (!caller.Allows(scope))
             {
-                GrainRefusal.Set(call, Refusals.Forbidden(scope));
+                GrainRefusal.Set(call, scope.ToRefusal());
                 return;
             }
         }

@@ -1,3 +1,5 @@
+using TimeMachine.Api.Http;
+
 namespace TimeMachine.Api.Access;
 
 /// <summary>A scope of a key. The database is <c>*</c> for all databases, and empty for the cluster.</summary>
@@ -11,6 +13,10 @@ internal readonly record struct KeyScope(ApiScope Scope, string Database)
     public bool Includes(KeyScope other) =>
         (Scope == other.Scope || (Scope, other.Scope) is (ApiScope.Admin, ApiScope.Work))
         && (Database == KeyRules.EveryDatabase || Database == other.Database);
+
+    /// <summary>Returns the error for a key that lacks this scope.</summary>
+    public ErrorReply ToRefusal() =>
+        new ErrorReply(ErrorCodes.Forbidden, $"The key does not have the scope {this}.").With("scope", ToString());
 
     /// <summary>Parses a scope such as <c>write:shop</c> or <c>cluster:read</c>.</summary>
     public static bool TryParse(string? text, out KeyScope parsed)

@@ -120,7 +120,7 @@ internal static class ErrorResponses
         },
         ErrorCodes.PlanConflict => new(code, "The cluster was formed with 64 vnodes. This number never changes."),
         ErrorCodes.NodeNotFound => new(code, "The plan has no node of the name 'NAME'."),
-        ErrorCodes.Forbidden => Refusals.Forbidden(new KeyScope(ApiScope.Write, "demo")),
+        ErrorCodes.Forbidden => new KeyScope(ApiScope.Write, "demo").ToRefusal(),
         ErrorCodes.BodyTooLarge => Refusals.BodyTooLarge(Limits.BodyBytesMax),
         ErrorCodes.UnsupportedMediaType => Refusals.UnsupportedMediaType("Content-Type", MediaType.Json),
         _ => Refusals.Of(code),

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Routing.Patterns;
+using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Http;
 using TimeMachine.Api.Json;
@@ -19,7 +20,7 @@ internal sealed class Operation
         _pattern = endpoint.RoutePattern;
         Id = metadata.OfType<IEndpointNameMetadata>().Last().EndpointName;
         Method = metadata.OfType<IHttpMethodMetadata>().Last().HttpMethods[0];
-        (Scope, ScopesForAll) = metadata.OfType<RequiredScope>().Single();
+        Required = metadata.OfType<RequiredScope>().Single();
         TakesVersion = metadata.OfType<TakesVersionAttribute>().Any();
         PageBytes = metadata.OfType<ReservedPage>().SingleOrDefault()?.Bytes ?? 0;
         Query = [.. parameters.SelectMany(QueryParameter.AllOf)];
@@ -33,10 +34,9 @@ internal sealed class Operation
 
     public string Method { get; }
 
-    public ApiScope Scope { get; }
+    public RequiredScope Required { get; }
 
-    /// <summary>Further scopes that a key needs, each for all databases.</summary>
-    public ApiScope[] ScopesForAll { get; }
+    public ApiScope Scope => Required.Scope;
 
     public bool TakesVersion { get; }
 

@@ -1,3 +1,5 @@
+using TimeMachine.Api.Access;
+
 namespace TimeMachine.Api.Endpoints;
 
 /// <summary>States who may call an endpoint. An endpoint without a scope fails when the routes are built.</summary>
@@ -18,5 +20,3 @@ internal static class OperationConventions
 }
 
 internal sealed record ReservedPage(int Bytes);
-
-internal sealed record RequiredScope(ApiScope Scope, ApiScope[] ScopesForAll);

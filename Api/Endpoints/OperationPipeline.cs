@@ -38,7 +38,7 @@ internal sealed partial class OperationPipeline(
         ErrorReply? refusal;
         try
         {
-            (var caller, refusal) = await access.JudgeAsync(http, operation, database);
+            (var caller, refusal) = await access.JudgeAsync(http, operation.Id, operation.Required, database);
             RequestOptions? options = null;
             refusal ??= RequestChecks.Check(http.Request, operation, out options);
             if (refusal is null)
@@ -78,7 +78,7 @@ internal sealed partial class OperationPipeline(
 
         if (call is not null && operation.IsAudited)
         {
-            audit.Write(http, operation, call);
+            audit.Write(http, operation.Id, call.Caller, call.AuditedId);
         }
 
         meter.Record(operation.Id, http.Response.StatusCode, clock.GetElapsedTime(begun));

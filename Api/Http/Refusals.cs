@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using TimeMachine.Api.Access;
 
 namespace TimeMachine.Api.Http;
 
@@ -60,9 +59,6 @@ internal static class Refusals
 
     public static ErrorReply MethodNotAllowed(string allowed) =>
         new ErrorReply(ErrorCodes.MethodNotAllowed, $"This path takes {allowed}.").With("allowed", allowed);
-
-    public static ErrorReply Forbidden(KeyScope scope) =>
-        new ErrorReply(ErrorCodes.Forbidden, $"The key does not have the scope {scope}.").With("scope", $"{scope}");
 
     public static ErrorReply KeyTooLong(long endMs) => new ErrorReply(
             ErrorCodes.Forbidden, "A key with an expiry can only create keys that expire no later: set expires_at.")

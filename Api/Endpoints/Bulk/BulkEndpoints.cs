@@ -1,5 +1,4 @@
 using TimeMachine.Api.Access;
-using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints.Bulk;
 
@@ -36,7 +35,7 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     [WithoutRead("OperationChange", NoCounts)]
     private async Task<ApiResult<OperationResponse>> StartAsync(string db, OperationSpecRequest body, ApiCall call) =>
         body is { DryRun: true } && !call.MayRead(db)
-            ? Refusals.Forbidden(KeyScope.Of(ApiScope.Read, db))
+            ? KeyScope.Of(ApiScope.Read, db).ToRefusal()
             : body.Check(out var operation) ?? ResultOf(await grains.Bulk(db).StartAsync(operation, call.Options));
 
     /// <summary>List bulk operations</summary>

@@ -85,7 +85,7 @@ internal sealed class KeyEndpoints(IGrainFactory grains, KeyRing keys)
         {
             if (!caller.Allows(scope))
             {
-                return Refusals.Forbidden(scope);
+                return scope.ToRefusal();
             }
         }
 

@@ -1,5 +1,4 @@
 using TimeMachine.Api.Access;
-using TimeMachine.Api.Http;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Recovery;
@@ -21,7 +20,7 @@ internal sealed class RecoveryEndpoints(IGrainFactory grains)
     {
         if (!call.MayReadCluster)
         {
-            return Refusals.Forbidden(KeyScope.Of(ApiScope.ClusterRead, database: null));
+            return KeyScope.Of(ApiScope.ClusterRead, database: null).ToRefusal();
         }
 
         if (body.Confirmation is { } confirmation)
