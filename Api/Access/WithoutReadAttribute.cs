@@ -20,13 +20,13 @@ internal sealed class WithoutReadAttribute(string schema, string fields) : Attri
         error with { Details = error.Details.RemoveRange(["created_at", "unfinished"]) };
 
     /// <summary>Returns the listed fields of a response, with their values unchanged.</summary>
-    public RawJson Reduce<T>(T body)
+    public RawJson Reduce<T>(T body, JsonSerializerOptions options)
     {
         var reduced = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(reduced))
         {
             writer.WriteStartObject();
-            foreach (var field in JsonSerializer.SerializeToElement(body, ApiJson.Strict).EnumerateObject())
+            foreach (var field in JsonSerializer.SerializeToElement(body, options).EnumerateObject())
             {
                 if (Fields.Contains(field.Name))
                 {

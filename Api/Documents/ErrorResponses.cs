@@ -5,7 +5,6 @@ using Swashbuckle.AspNetCore.SwaggerGen;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Http;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Documents;
 

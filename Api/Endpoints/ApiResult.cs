@@ -34,10 +34,10 @@ internal sealed class ApiResult<T>(T body, ErrorReply? error = null, bool isNew 
         if (httpContext.GetEndpoint()?.Metadata.GetMetadata<WithoutReadAttribute>() is { } shown
             && !MayRead(httpContext))
         {
-            httpContext.Response.WriteJson(status, shown.Reduce(body));
+            httpContext.Response.WriteJson(status, shown.Reduce(body, ApiJson.Strict), ApiJson.Strict, MediaType.Json);
         }
         else if (!httpContext.Features.GetRequiredFeature<ApiCall>().Response
-            .TryWrite(httpContext.Response, status, body))
+            .TryWrite(httpContext.Response, status, body, ApiJson.Strict))
         {
             httpContext.Response.WriteProblem(Refusals.TooManyResponses);
             return Task.CompletedTask;

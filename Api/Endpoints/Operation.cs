@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Routing.Patterns;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Http;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints;
 

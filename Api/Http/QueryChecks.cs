@@ -67,6 +67,6 @@ internal static class QueryChecks
         var words = parameter.Type == typeof(bool?)
             ? ["true", "false"]
             : parameter.Find<AllowedValuesAttribute>()?.Values;
-        return words is null || words.Contains(text) ? null : Refusals.NotOneOf(name, words);
+        return words is null || words.Contains(text) ? null : TextConverter.NotOneOf(name, words);
     }
 }

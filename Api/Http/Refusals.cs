@@ -79,13 +79,6 @@ internal static class Refusals
 
     public static ErrorReply Repeated(string field) => InvalidField.Because(field, "must be given only once");
 
-    public static ErrorReply NotOneOf(string field, object?[] words)
-    {
-        var all = string.Join(", ", words);
-        return InvalidField.Because(
-            field, words.Length > 2 ? $"must be one of {all}" : $"must be {string.Join(" or ", words)}", all);
-    }
-
     /// <summary>Refuses a name from a request. It is shortened, and has no characters that a terminal acts on.
     /// </summary>
     public static ErrorReply UnknownName(string name, string reason, string known)

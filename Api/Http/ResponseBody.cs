@@ -1,5 +1,3 @@
-using TimeMachine.Api.Json;
-
 namespace TimeMachine.Api.Http;
 
 /// <summary>Keeps a large response within the memory budget until its client has read it.</summary>
@@ -38,12 +36,12 @@ internal sealed class ResponseBody(ResponseBudget budget, ResponseOwner owner) :
     /// <summary>Prepares a response. Nothing is flushed before <see cref="SendAsync"/>.</summary>
     /// <returns>False if there is no memory for the response to a GET. Other requests may have taken effect, so their
     /// responses are counted but never refused.</returns>
-    public bool TryWrite<T>(HttpResponse response, int status, T body)
+    public bool TryWrite<T>(HttpResponse response, int status, T body, JsonSerializerOptions options)
     {
-        var options = new JsonWriterOptions { Encoder = ApiJson.Strict.Encoder, SkipValidation = true };
-        using (var writer = new Utf8JsonWriter(_json, options))
+        var format = new JsonWriterOptions { Encoder = options.Encoder, SkipValidation = true };
+        using (var writer = new Utf8JsonWriter(_json, format))
         {
-            JsonSerializer.Serialize(writer, body, ApiJson.Strict);
+            JsonSerializer.Serialize(writer, body, options);
         }
 
         var request = response.HttpContext.Request;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Globalization;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Http;
 
@@ -13,9 +12,10 @@ internal static class ResponseWriting
     /// <summary>Case-sensitive, like Kestrel, which expects a body in the response to "head".</summary>
     public static bool IsHead(this HttpRequest request) => request.Method == HttpMethods.Head;
 
-    public static void WriteJson<T>(this HttpResponse response, int status, T body, string mediaType = MediaType.Json)
+    public static void WriteJson<T>(
+        this HttpResponse response, int status, T body, JsonSerializerOptions options, string mediaType)
     {
-        var json = JsonSerializer.SerializeToUtf8Bytes(body, ApiJson.Strict);
+        var json = JsonSerializer.SerializeToUtf8Bytes(body, options);
         response.WriteHead(status, json.Length, mediaType);
         if (!response.HttpContext.Request.IsHead())
         {
@@ -35,7 +35,7 @@ internal static class ResponseWriting
     public static void WriteProblem(this HttpResponse response, ErrorReply error)
     {
         var status = Refusals.StatusOf(error);
-        response.WriteJson(status, new ProblemResponse(error), MediaType.Problem);
+        response.WriteJson(status, new ProblemResponse(error), ProblemJson.Strict, MediaType.Problem);
         if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
         {
             response.Headers.RetryAfter = RetryAfterSecondsOf(error).ToString(CultureInfo.InvariantCulture);

@@ -32,7 +32,7 @@ internal readonly record struct RawJson(ReadOnlyMemory<byte> Bytes, Range Place 
     }
 }
 
-/// <summary>A request with a meta, whose bytes <see cref="StrictJson"/> copies from the body.</summary>
+/// <summary>A request with a meta, whose bytes <c>StrictJson</c> copies from the body.</summary>
 internal interface IHasMeta
 {
     public RawJson Meta { get; set; }

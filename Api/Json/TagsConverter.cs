@@ -14,7 +14,7 @@ internal sealed class TagsConverter : JsonConverter<IReadOnlyDictionary<string, 
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             var name = reader.ValueIsEscaped && MetaRules.HasHalfPair(reader.ValueSpan)
-                ? throw new FieldException(StrictJson.HalfPair)
+                ? throw new FieldException(TextConverter.HalfPair)
                 : reader.GetString()!;
             var isText = reader.Read() && reader.TokenType == JsonTokenType.String;
             if (!tags.TryAdd(name, isText ? TextConverter.ReadText(ref reader) : throw new FieldException(Expected)))

@@ -1,5 +1,4 @@
 using System.Text;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Activities;
 

@@ -63,7 +63,7 @@ internal sealed class GatheringRequest : IJsonBody<GatheringRequest>
         {
             if (MetaRules.HasHalfPair(reader.ValueSpan))
             {
-                return InvalidField.Because("body", StrictJson.HalfPair);
+                return InvalidField.Because("body", TextConverter.HalfPair);
             }
 
             var field = 0;

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Http;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using TimeMachine.Api.Http;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
 

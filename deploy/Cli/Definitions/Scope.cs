@@ -1,4 +1,4 @@
-using TimeMachine.Api.Json;
+using TimeMachine.Api.Endpoints;
 
 namespace TimeMachine.Cli.Definitions;
 

@@ -1,4 +1,4 @@
-using TimeMachine.Api.Json;
+using TimeMachine.Api.Endpoints;
 using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Imports;

@@ -1,6 +1,6 @@
 using System.Text;
 using NodaTime;
-using TimeMachine.Api.Json;
+using TimeMachine.Api.Endpoints;
 using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Imports;

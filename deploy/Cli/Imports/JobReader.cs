@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using TimeMachine.Api.Json;
+using TimeMachine.Api.Endpoints;
 using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Imports;

@@ -7,19 +7,15 @@ using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
+using TimeMachine.Api.Json;
 
-namespace TimeMachine.Api.Json;
+namespace TimeMachine.Api.Endpoints;
 
 /// <summary>Deserializes request bodies, and translates the serializer's exceptions into errors that name the field.
 /// </summary>
 /// <remarks>The serializer's own messages name .NET types, and may quote credentials from the body.</remarks>
 internal static class StrictJson
 {
-    /// <summary>The depth of a meta, and room for the objects around it.</summary>
-    public const int DepthMax = Limits.MetaDepthMax + 8;
-
-    public const string HalfPair = "must be valid Unicode, without half a surrogate pair";
-
     /// <summary>More JSON tokens than the longest valid list has.</summary>
     private const int ListTokensMax = 12_288;
 
@@ -77,7 +73,7 @@ internal static class StrictJson
     /// </summary>
     private static ErrorReply? CheckLists(ReadOnlySpan<byte> json)
     {
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = StrictOptions.DepthMax });
         try
         {
             var tokens = 0;
@@ -110,7 +106,7 @@ internal static class StrictJson
             var own = (error as FieldException)?.Describe(name);
             return names.Count(other => other == name) > 1 ? Refusals.Repeated(name)
                 : failed.PropertyType == typeof(FilterSpecRequest) ? ExplainObject(json, name, failed.PropertyType)
-                : own is not null && (path.Length == 2 || own.Details["reason"] == HalfPair) ? own
+                : own is not null && (path.Length == 2 || own.Details["reason"] == TextConverter.HalfPair) ? own
                 : InvalidField.Because(name, ExpectedOf(failed.PropertyType));
         }
 
@@ -119,7 +115,7 @@ internal static class StrictJson
         return names.Where(other => other is null || !known.Contains(other)).ToList() switch
         {
             [] => NoObject(type),
-            [null, ..] => InvalidField.Because("body", HalfPair),
+            [null, ..] => InvalidField.Because("body", TextConverter.HalfPair),
             [var unknown, ..] =>
                 Refusals.UnknownName(unknown, $"is not a field of {SubjectOf(type)}", documented),
         };
@@ -128,7 +124,7 @@ internal static class StrictJson
     /// <summary>Explains why a field that holds an object was refused.</summary>
     private static ErrorReply ExplainObject(ReadOnlySpan<byte> json, string name, Type type)
     {
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = StrictOptions.DepthMax });
         reader.Read();
         while (reader.Read() && !reader.ValueTextEquals(name))
         {
@@ -149,7 +145,7 @@ internal static class StrictJson
     private static List<string?> NamesIn(ReadOnlySpan<byte> json)
     {
         var names = new List<string?>();
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = DepthMax });
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = StrictOptions.DepthMax });
         try
         {
             reader.Read();

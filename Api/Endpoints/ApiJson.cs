@@ -1,6 +1,3 @@
-using System.Reflection;
-using System.Text.Encodings.Web;
-using System.Text.Json.Serialization.Metadata;
 using TimeMachine.Api.Endpoints.Activities;
 using TimeMachine.Api.Endpoints.Backups;
 using TimeMachine.Api.Endpoints.Bulk;
@@ -15,8 +12,9 @@ using TimeMachine.Api.Endpoints.Schedules;
 using TimeMachine.Api.Endpoints.Search;
 using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
+using TimeMachine.Api.Json;
 
-namespace TimeMachine.Api.Json;
+namespace TimeMachine.Api.Endpoints;
 
 /// <summary>The JSON contract. List the request and response types of each handler here.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
@@ -88,35 +86,5 @@ namespace TimeMachine.Api.Json;
 [JsonSerializable(typeof(ScheduleTimesResponse))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {
-    /// <summary>Strict: unknown and repeated fields, numbers in strings and names in another case are refused.
-    /// </summary>
-    public static JsonSerializerOptions Strict => field ??= new(JsonSerializerDefaults.Strict)
-    {
-        TypeInfoResolver = Default.WithAddedModifier(EnforceAttributes)
-            .WithAddedModifier(AcceptsResponseAttribute.AddIgnoredFields),
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        MaxDepth = StrictJson.DepthMax,
-        Converters = { new JobStateConverter(), new TextConverter(allowed: null) },
-
-        // Text stays readable. The media type and nosniff keep browsers from treating it as a page.
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
-    /// <summary>Makes the reader enforce the ranges and allowed values that the OpenAPI document shows.</summary>
-    private static void EnforceAttributes(JsonTypeInfo type)
-    {
-        foreach (var property in type.Properties.Where(property => property.Set is not null))
-        {
-            var member = (MemberInfo)property.AttributeProvider!;
-            if (member.GetCustomAttribute<RangeAttribute>() is { } range)
-            {
-                property.CustomConverter = new IntegerConverter(range);
-            }
-            else if (member.GetCustomAttribute<AllowedValuesAttribute>() is { } allowed)
-            {
-                property.CustomConverter = new TextConverter(allowed);
-            }
-        }
-    }
+    public static JsonSerializerOptions Strict => field ??= StrictOptions.For(Default);
 }

@@ -1,9 +1,11 @@
 using System.Text;
 using TimeMachine.Api.Endpoints.Databases;
+using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
+using TimeMachine.Api.Json;
 
-namespace TimeMachine.Api.Json;
+namespace TimeMachine.Api.Endpoints;
 
 /// <summary>The fields and rules of a PUT, with which <c>tm</c> checks a whole file before it sends anything.</summary>
 public sealed class PutBody
@@ -33,7 +35,7 @@ public sealed class PutBody
     public static IReadOnlyList<string> TimingFields => field ??= [.. NamesOf(typeof(SchedulePreviewRequest))];
 
     /// <summary>The fields that the GET of a job may return.</summary>
-    public static IReadOnlyList<string> ShownJobFields => field ??= [.. NamesOf(typeof(Endpoints.Jobs.JobResponse))];
+    public static IReadOnlyList<string> ShownJobFields => field ??= [.. NamesOf(typeof(JobResponse))];
 
     /// <summary>The fields that the body may set, with their types.</summary>
     public IReadOnlyDictionary<string, Type> Fields { get; }
