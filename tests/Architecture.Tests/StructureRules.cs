@@ -34,11 +34,11 @@ internal static class StructureRules
         where folder.Value > FolderFilesMax
         select $"{folder.Key} has {folder.Value} files";
 
-    /// <summary>Returns each use between two folders of Grains that is a part of a cycle. A file uses a folder if it
-    /// names its namespace; the build refuses an unused import.</summary>
-    public static IEnumerable<string> Cycles(IEnumerable<SourceFile> files)
+    /// <summary>Returns each use between two folders of a project that is a part of a cycle. A file uses a folder
+    /// if it names its namespace; the build refuses an unused import.</summary>
+    public static IEnumerable<string> Cycles(string project, IEnumerable<SourceFile> files)
     {
-        var inFolders = files.Where(static file => file.Path.Split('/') is ["Grains", _, _, ..]).ToList();
+        var inFolders = files.Where(file => file.IsUnder(project) && file.Path.Split('/').Length > 2).ToList();
         var declared = inFolders.SelectMany(file => file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
             .Select(type => $"{TopOf(file)}.{type.Identifier.Text}")).ToHashSet();
         var uses = inFolders.SelectMany(file => FoldersUsedBy(file, declared).Select(used => (TopOf(file), used)))
@@ -54,9 +54,11 @@ internal static class StructureRules
 
     private static IEnumerable<string> FoldersUsedBy(SourceFile file, HashSet<string> declared)
     {
+        var project = file.Path.Split('/')[0];
         var imported = file.Root.DescendantNodes().OfType<UsingDirectiveSyntax>()
             .Select(static import => import.NamespaceOrType.ToString().Split('.'))
-            .Where(static parts => parts is ["TimeMachine", "Grains", _, ..]).Select(static parts => parts[2]);
+            .Where(parts => parts is ["TimeMachine", var name, _, ..] && name == project)
+            .Select(static parts => parts[2]);
 
         // In an expression, a name such as Cluster.Plan could also be a member of a property.
         var qualified = file.Root.DescendantNodes().OfType<QualifiedNameSyntax>()

@@ -11,7 +11,10 @@ public sealed class StructureTests
     public void No_folder_has_too_many_files() => ShouldBeNone(StructureRules.FullFolders(Product));
 
     [Fact]
-    public void The_folders_of_Grains_have_no_cycle() => ShouldBeNone(StructureRules.Cycles(Product));
+    public void The_folders_of_Grains_have_no_cycle() => ShouldBeNone(StructureRules.Cycles("Grains", Product));
+
+    [Fact]
+    public void The_folders_of_Api_have_no_cycle() => ShouldBeNone(StructureRules.Cycles("Api", Product));
 
     [Fact]
     public void A_class_that_is_cut_into_short_files_is_found()
@@ -42,7 +45,21 @@ public sealed class StructureTests
             File("Grains/D/Fourth.cs", "using TimeMachine.Grains.A; class Fourth { }"),
         ];
 
-        Assert.Equal(["A uses B", "B uses C", "C uses A"], StructureRules.Cycles(files));
+        Assert.Equal(["A uses B", "B uses C", "C uses A"], StructureRules.Cycles("Grains", files));
+    }
+
+    [Fact]
+    public void A_cycle_in_Api_is_found_and_folders_of_other_projects_make_none()
+    {
+        SourceFile[] files =
+        [
+            File("Api/A/Inner/First.cs", "using TimeMachine.Api.B; using TimeMachine.Grains.C; class First { }"),
+            File("Api/B/Second.cs", "using TimeMachine.Api.A.Inner; class Second { }"),
+            File("Api/C/Third.cs", "using TimeMachine.Api.A.Inner; class Third { }"),
+            File("Grains/A/Fourth.cs", "using TimeMachine.Grains.C; class Fourth { }"),
+        ];
+
+        Assert.Equal(["A uses B", "B uses A"], StructureRules.Cycles("Api", files));
     }
 
     private static SourceFile File(string path, string text) => SourceFile.Parse(path, text);
