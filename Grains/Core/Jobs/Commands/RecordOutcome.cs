@@ -43,9 +43,9 @@ public record RecordOutcome : VersionCommand
     /// <inheritdoc cref="AttemptRecord.TraceId"/>
     public UInt128 TraceId { get; init; }
 
-    public override FeatureLevel LevelNeeded => Flags > NothingFlag ? FeatureLevel.History
-        : Error >= AttemptError.LeaseExpired ? FeatureLevel.Pull
-        : FeatureLevel.First;
+    public override FeatureLevel LevelNeeded => FeatureLevel.First
+        .With(FeatureLevel.Pull, Error >= AttemptError.LeaseExpired)
+        .With(FeatureLevel.History, Flags > NothingFlag);
 
     private protected bool IsForReplay => KeepsDelivered && Outcome == OutcomeKind.Complete;
 

@@ -115,10 +115,9 @@ public sealed record ScheduleRow
         && IsSmall(Cursor.Reached.Value) && IsSmall(CreatedCount) && IsSmall(SkippedCount)
         && IsSmall(Missed.Until.Value) && Array.TrueForAll([.. Skips], static (SkippedTimes run) => IsSmall(run.Count));
 
-    internal FeatureLevel LevelNeeded =>
-        Array.Exists([.. Skips], static (SkippedTimes run) => run.Reason == SkipReason.Updated)
-            ? FeatureLevel.ScheduleBounds
-            : Definition.LevelNeeded;
+    internal FeatureLevel LevelNeeded => Definition.LevelNeeded.With(
+        FeatureLevel.ScheduleBounds,
+        Array.Exists([.. Skips], static (SkippedTimes run) => run.Reason == SkipReason.Updated));
 
     internal NewestOccurrence? Newest { get; init; }
 

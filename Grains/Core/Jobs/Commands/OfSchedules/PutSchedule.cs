@@ -12,7 +12,8 @@ public sealed record PutSchedule : ScheduleCommand
 
     public override JobCommandKind Kind => JobCommandKind.PutSchedule;
 
-    public override FeatureLevel LevelNeeded => Switch is null ? Definition.LevelNeeded : FeatureLevel.ScheduleBounds;
+    public override FeatureLevel LevelNeeded => Definition.LevelNeeded
+        .With(FeatureLevel.ScheduleBounds, Switch is not null);
 
     public required ScheduleDefinition Definition { get; init; }
 
