@@ -81,6 +81,9 @@ public static partial class Limits
     /// <summary>The maximum timeout of an attempt, in ms; the minimum is 1.</summary>
     public const int TimeoutMsMax = 60_000;
 
+    /// <summary>The default timeout of an attempt on a webhook route, in ms.</summary>
+    public const int TimeoutMsDefault = 10_000;
+
     /// <summary>The longest timeout of an attempt on a pull route, in ms: a day.</summary>
     public const int PullTimeoutMsMax = 86_400_000;
 

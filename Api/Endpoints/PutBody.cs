@@ -3,7 +3,6 @@ using TimeMachine.Api.Endpoints.Databases;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints;
 
@@ -69,28 +68,31 @@ public sealed class PutBody
 
     private static object PredictRoute(object body, string id, bool isNew)
     {
-        const int WebhookTimeoutMsDefault = 10_000;
         var route = (RoutePatchRequest)body;
         if ((route.Check(id, out var spec) ?? RouteRules.Check(spec, isNew)) is { } refusal)
         {
             return refusal;
         }
 
-        var isPull = spec.Type == RouteType.Pull;
-        (route.Headers, route.Secrets, route.Authorities, route.ClientCertificate) = (null, null, null, null);
-        route.Type ??= "REST";
-        route.WebhookUrl ??= "";
-        route.Method ??= "POST";
-        route.Mode ??= ModesAttribute.AtLeastOnce;
-        route.TimeoutMs ??= isPull ? Limits.PullTimeoutMsDefault : WebhookTimeoutMsDefault;
-        route.LeaseMs ??= isPull ? Limits.LeaseMsDefault : null;
-        route.AttemptsMax ??= Limits.AttemptsMax;
-        route.RetryForMs ??= Limits.RetryForMsDefault;
-        route.BackoffMaxMs ??= Limits.BackoffMaxMsDefault;
-        route.BackoffInitialMs ??= Math.Min(Limits.BackoffInitialMsDefault, route.BackoffMaxMs.Value);
-        route.PreferNew ??= false;
-        route.KeepResponses = route.KeepResponses == true ? true : null;
-        route.KeepDelivered = route.KeepDelivered == true ? true : null;
+        // The pause is left as it is, because a PUT without it keeps the stored one.
+        var shown = new RouteResponse(RouteDefaults.Apply(database: "", spec));
+        route.Type = shown.Type;
+        route.WebhookUrl = shown.WebhookUrl;
+        route.Method = shown.Method;
+        route.Mode = shown.Mode;
+        route.TimeoutMs = shown.TimeoutMs;
+        route.LeaseMs = shown.LeaseMs;
+        route.AttemptsMax = shown.AttemptsMax;
+        route.RetryForMs = shown.RetryForMs;
+        route.BackoffMaxMs = shown.BackoffMaxMs;
+        route.BackoffInitialMs = shown.BackoffInitialMs;
+        route.PreferNew = shown.PreferNew;
+        route.KeepResponses = shown.KeepResponses;
+        route.KeepDelivered = shown.KeepDelivered;
+        route.Headers = null;
+        route.Secrets = null;
+        route.Authorities = null;
+        route.ClientCertificate = null;
         return route;
     }
 }

@@ -74,7 +74,7 @@ public sealed record Route
 
     /// <summary>The HTTP method: POST, PUT or PATCH.</summary>
     [Id(16)]
-    public string Method { get; init; } = "POST";
+    public string Method { get; init; } = RouteDefaults.Method;
 
     /// <summary>The names of the headers that are added to each request.</summary>
     [Id(17)]

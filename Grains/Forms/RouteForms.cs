@@ -23,32 +23,28 @@ internal static class RouteForms
     /// <summary>Returns the new values for a <see cref="RouteEdit"/>, with defaults instead of nulls.</summary>
     public static CoreRoute ValuesOf(RouteKey key, RouteSpec spec)
     {
-        var defaults = new CoreRoute { Key = key, WebhookUrl = spec.WebhookUrl ?? "" };
-        if (spec.Type == RouteType.Pull)
+        var route = RouteDefaults.Apply(key.Database, spec);
+        return new CoreRoute
         {
-            defaults = defaults with
-            {
-                TimeoutMs = Limits.PullTimeoutMsDefault,
-                LeaseMs = spec.LeaseMs ?? Limits.LeaseMsDefault,
-            };
-        }
+            Key = key,
+            WebhookUrl = route.WebhookUrl,
+            LeaseMs = route.LeaseMs ?? 0,
+            Mode = (DeliveryMode)route.Mode,
+            TimeoutMs = route.TimeoutMs,
+            AttemptsMax = route.AttemptsMax,
+            RetryForMs = route.RetryForMs,
 
-        return defaults with
-        {
-            Mode = spec.Mode is { } mode ? (DeliveryMode)mode : defaults.Mode,
-            TimeoutMs = spec.TimeoutMs ?? defaults.TimeoutMs,
-            AttemptsMax = spec.AttemptsMax ?? defaults.AttemptsMax,
-            RetryForMs = spec.RetryForMs ?? defaults.RetryForMs,
+            // With 0, the edit chooses the default: after a PATCH, it depends on the stored longest backoff.
             BackoffInitialMs = spec.BackoffInitialMs ?? 0,
-            BackoffMaxMs = spec.BackoffMaxMs ?? defaults.BackoffMaxMs,
-            Concurrency = spec.Concurrency ?? 0,
-            RatePerSecond = spec.RatePerSecond ?? 0,
-            IsPaused = spec.IsPaused ?? false,
-            PrefersNew = spec.PrefersNew ?? false,
-            KeepsResponses = spec.KeepsResponses ?? false,
-            KeepsDelivered = spec.KeepsDelivered ?? false,
-            OnDead = spec.OnDead is null ? default : RouteKey.Of(key.Database, spec.OnDead),
-            Method = spec.Method ?? defaults.Method,
+            BackoffMaxMs = route.BackoffMaxMs,
+            Concurrency = route.Concurrency ?? 0,
+            RatePerSecond = route.RatePerSecond ?? 0,
+            IsPaused = route.IsPaused,
+            PrefersNew = route.PrefersNew,
+            KeepsResponses = route.KeepsResponses,
+            KeepsDelivered = route.KeepsDelivered,
+            OnDead = route.OnDead is null ? default : RouteKey.Of(key.Database, route.OnDead),
+            Method = route.Method,
             Headers = [.. (spec.Headers ?? []).Select(header => new CoreHeader(header.Name, header.Value ?? ""))],
             Authorities = spec.Authorities ?? "",
             ClientCertificate = spec.ClientCertificate ?? "",

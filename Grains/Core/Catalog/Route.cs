@@ -4,6 +4,7 @@ using TimeMachine.Core.Jobs;
 namespace TimeMachine.Core.Catalog;
 
 /// <summary>Where and how jobs are delivered. The API checks the fields against <see cref="RouteLimits"/>.</summary>
+/// <remarks>Core cannot use the contract, so a test keeps these defaults equal to its <c>RouteDefaults</c>.</remarks>
 public sealed record Route
 {
     /// <summary>The default of <see cref="BackoffInitialMs"/>.</summary>
