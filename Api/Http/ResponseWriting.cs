@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 
 namespace TimeMachine.Api.Http;
@@ -19,7 +18,9 @@ internal static class ResponseWriting
         response.WriteHead(status, json.Length, mediaType);
         if (!response.HttpContext.Request.IsHead())
         {
-            response.BodyWriter.Write(json);
+            // Without a size, Kestrel returns an empty buffer on the connections of a starting node.
+            json.CopyTo(response.BodyWriter.GetSpan(json.Length));
+            response.BodyWriter.Advance(json.Length);
         }
     }
 

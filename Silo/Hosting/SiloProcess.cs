@@ -185,10 +185,13 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     {
         try
         {
-            await using var app = await StartNodeAsync(EndWith, stop.Token);
+            await using var starting = await CreateStartingServerAsync(stop.Token);
+            await starting.OpenAsync(stop.Token);
+            await using var app = await StartNodeAsync(starting, EndWith, stop.Token);
             LogRunning(settings.Node.Name, settings.Cluster.Id, settings.Listen.Address, settings.Listen.RestPort);
             PlainHttp.WarnIfOpen(logger, settings.Api, [settings.RestUrl]);
-            await app.WaitForShutdownAsync(stop.Token);
+            var drain = starting.DrainAsync(time, app.Lifetime.ApplicationStopping);
+            await Task.WhenAll(drain, app.WaitForShutdownAsync(stop.Token));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -232,13 +235,17 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
     }
 
-    private async Task<WebApplication> StartNodeAsync(
-        Action<NodeStartProblem, string> cannotStart, CancellationToken cancellation)
+    private async Task<StartingServer> CreateStartingServerAsync(CancellationToken cancellation)
     {
         var listen = settings.Listen;
         listen.Address = await FindAddressAsync(nameof(listen.Address), listen.Address, starting: null, cancellation);
-        await using var starting = new StartingServer(settings);
-        await starting.OpenAsync(cancellation);
+        return new StartingServer(settings);
+    }
+
+    private async Task<WebApplication> StartNodeAsync(
+        StartingServer starting, Action<NodeStartProblem, string> cannotStart, CancellationToken cancellation)
+    {
+        var listen = settings.Listen;
         listen.SiloAddress =
             await FindAddressAsync(nameof(listen.SiloAddress), listen.SiloAddress, starting, cancellation);
         var sql = new SqlDatabase(settings.Sql);

@@ -71,10 +71,8 @@ def call(method: str, path: str, body: object = None, headers: dict[str, str] | 
         except urllib.error.HTTPError as error:
             if error.code != 503:
                 raise RuntimeError(f"{method} {path}: {error.code} {error.read()!r}") from error
-        except OSError as error:
-            cause = error.reason if isinstance(error, urllib.error.URLError) else error
-            # A starting node reopens its port, which resets a connection that it has not accepted yet.
-            if not isinstance(cause, ConnectionError if path == "/readyz" else ConnectionRefusedError):
+        except urllib.error.URLError as error:
+            if not isinstance(error.reason, ConnectionRefusedError):
                 raise
         time.sleep(0.2)
     raise TimeoutError(f"{method} {path}")
