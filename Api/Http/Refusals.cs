@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using TimeMachine.Api.Access;
 
 namespace TimeMachine.Api.Http;
 
@@ -61,9 +60,6 @@ internal static class Refusals
     public static ErrorReply MethodNotAllowed(string allowed) =>
         new ErrorReply(ErrorCodes.MethodNotAllowed, $"This path takes {allowed}.").With("allowed", allowed);
 
-    public static ErrorReply Forbidden(KeyScope scope) =>
-        new ErrorReply(ErrorCodes.Forbidden, $"The key does not have the scope {scope}.").With("scope", $"{scope}");
-
     public static ErrorReply KeyTooLong(long endMs) => new ErrorReply(
             ErrorCodes.Forbidden, "A key with an expiry can only create keys that expire no later: set expires_at.")
         .With("field", "expires_at").With("limit", endMs);
@@ -82,13 +78,6 @@ internal static class Refusals
         InvalidField.Because(field, "must be UTF-8, percent-encoded once");
 
     public static ErrorReply Repeated(string field) => InvalidField.Because(field, "must be given only once");
-
-    public static ErrorReply NotOneOf(string field, object?[] words)
-    {
-        var all = string.Join(", ", words);
-        return InvalidField.Because(
-            field, words.Length > 2 ? $"must be one of {all}" : $"must be {string.Join(" or ", words)}", all);
-    }
 
     /// <summary>Refuses a name from a request. It is shortened, and has no characters that a terminal acts on.
     /// </summary>
