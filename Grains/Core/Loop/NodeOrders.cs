@@ -17,9 +17,13 @@ public static class NodeOrders
             return false;
         }
 
-        return step.Kind == ReconcileKind.TransferLeadership
-            ? loop.Core.BeginHandover(step.Group, step.Replica, loop.Now)
-            : engine.ProposeConfiguration(step.Group, ChangeOf(step), out _) == ProposeStatus.Accepted;
+        if (step.Kind != ReconcileKind.TransferLeadership)
+        {
+            return engine.ProposeConfiguration(step.Group, ChangeOf(step), out _) == ProposeStatus.Accepted;
+        }
+
+        return !loop.Core.Trigger.IsRepeatingClaims(step.Group, loop.Now)
+            && loop.Core.BeginHandover(step.Group, step.Replica, loop.Now);
     }
 
     /// <summary>Ends a replica that has left its group. Its rows are deleted once its end is durable.</summary>

@@ -44,6 +44,8 @@ public sealed class FixedBugTests
         (1700016, "the first job of a run has a meta"),
         (1700822, "a job that is stored after its time is not late for its worker"),
         (2001889, "a log is short of space before its leaders refuse all entries"),
+        (651083, "other threads read the marks of bulk operations"),
+        (651506, "a lease is judged when it is handed out and confirmed, not when a late response arrives"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>

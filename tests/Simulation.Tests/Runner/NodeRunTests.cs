@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using TimeMachine.Simulation.Front;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Lateness;
 using TimeMachine.Simulation.Nodes;
@@ -48,6 +49,36 @@ public sealed class NodeRunTests
         Assert.True(totals.Violations.Count == 0, string.Join('\n', lines));
         var judged = CounterCatalog.All.Single(counter => counter.Name == "judged: late-after-fault");
         Assert.True(totals.Counters[judged] > 1_000);
+    }
+
+    [Fact]
+    public void The_grains_keep_their_promises_under_faults_and_run_alike()
+    {
+        var lines = new List<string>();
+
+        var totals = new SeedRunner(() => new FrontSetup(), 2, lines.Add).Run(1, 4, double.MaxValue);
+        var first = SeedRunner.RunOne(5, new FrontSetup());
+        var second = SeedRunner.RunOne(5, new FrontSetup());
+
+        Assert.True(totals.Violations.Count == 0, string.Join('\n', lines));
+        Assert.All(
+            CounterCatalog.All.Where(counter => counter.Name.StartsWith("judged: front-", StringComparison.Ordinal)),
+            counter => Assert.True(totals.Counters[counter] > 0, counter.Name));
+        Assert.Equal(first.TraceHash, second.TraceHash);
+    }
+
+    [Fact]
+    public void A_continuation_on_the_thread_pool_is_a_violation()
+    {
+        var world = new World(seed: 1);
+        var tasks = new SimTasks(world);
+        var other = new Thread(() => tasks.Post(_ => { }, null));
+
+        other.Start();
+        other.Join();
+        world.CheckEnd();
+
+        Assert.Equal("left-thread", Assert.Single(world.Violations).Checker);
     }
 
     [Fact]

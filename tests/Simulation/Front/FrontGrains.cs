@@ -6,7 +6,7 @@ using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Grains.Sealing;
-using TimeMachine.Grains.Zones;
+using TimeMachine.Grains.TimeZones;
 using TimeMachine.Simulation.Nodes;
 
 namespace TimeMachine.Simulation.Front;

@@ -9,11 +9,11 @@ namespace TimeMachine.Simulation.Front;
 /// stop nodes. No job becomes due, so each client knows exactly what its database must contain.</summary>
 public sealed class FrontSetup : ISimulationSetup
 {
-    private const int Every = 17;
+    private const int Every = 19;
     private const int FaultKindCount = 6;
 
     /// <summary>Returns whether an ordinary seed has this kind of run.</summary>
-    public static bool IsFor(ulong seed) => seed % Every == Every - 1;
+    public static bool IsFor(ulong seed) => seed % Every == Every / 2;
 
     /// <summary>Lets a <see cref="Mutants.MutantRunner"/> use this setup for every seed.</summary>
     public static ISimulationSetup Create(bool isKernelOnly) =>

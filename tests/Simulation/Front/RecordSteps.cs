@@ -37,7 +37,11 @@ internal sealed class RecordSteps(Tenant tenant)
     /// <summary>Two patches of different fields must both last.</summary>
     public async Task PatchRouteAsync()
     {
-        var wanted = Route with { TimeoutMs = 1_000 + tenant.Draws.Index(9_000), AttemptsMax = 1 + tenant.Draws.Index(9) };
+        var wanted = Route with
+        {
+            TimeoutMs = 1_000 + tenant.Draws.Index(9_000),
+            AttemptsMax = 1 + tenant.Draws.Index(9),
+        };
         await Task.WhenAll(PatchAsync(wanted, RouteFields.TimeoutMs), PatchAsync(wanted, RouteFields.AttemptsMax));
         var read = tenant.Expect(await tenant.InsistAsync(node => node.Routes(tenant.Database).GetAsync(Route.Id)));
         var isKept = read.Route?.TimeoutMs == wanted.TimeoutMs && read.Route?.AttemptsMax == wanted.AttemptsMax;
@@ -57,7 +61,7 @@ internal sealed class RecordSteps(Tenant tenant)
         await new JobSteps(tenant).CreateBatchAsync(4 * Room);
         await PutLimitAsync(jobsMax: null);
 
-        var isJudged = Cluster.IsCalm && Cluster.Doors.TrueForAll(static door => door.Level >= FeatureLevel.GrowthLimits);
+        var isJudged = Cluster.IsCalm && Cluster.Doors[0].Level >= FeatureLevel.GrowthLimits;
         var addedCount = tenant.Waiting.Count - waitingCount;
         var addedMax = Room + (Cluster.Nodes.Count * ((limit / SharesPerLimit) + 1));
         tenant.Require(!isJudged || addedCount <= addedMax, "front-quota", $"{addedCount} jobs fit into {Room}");

@@ -4,7 +4,7 @@ namespace TimeMachine.Simulation.Kernel;
 
 /// <summary>Runs asynchronous code in virtual time. Each continuation is an event of the world, so a seed keeps its
 /// trace. Checks the rule <c>left-thread</c>: no continuation runs on the thread pool.</summary>
-internal sealed class SimTasks : SynchronizationContext, IEventTarget, IChecker
+public sealed class SimTasks : SynchronizationContext, IEventTarget, IChecker
 {
     private readonly World _world;
     private readonly int _thread = Environment.CurrentManagedThreadId;

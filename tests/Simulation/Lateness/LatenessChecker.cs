@@ -23,8 +23,8 @@ internal sealed class LatenessChecker(TimedCluster cluster)
     /// <summary>The health and the metrics must show a fault when a job has waited this long.</summary>
     private const long ReportedUsMax = 3_000_000;
 
-    /// <summary>After a repair, the health is green before the workers have caught up.</summary>
-    private const long CatchUpUs = 1_500_000;
+    /// <summary>After a repair, the health is green before the workers have repeated their lost pulls.</summary>
+    private const long CatchUpUs = 2_500_000;
 
     private const long PlainLeaseUs = 1_100L * (PullTiming.ArrivalMs + Target.PlainLeaseMs);
     private readonly List<Expected> _waiting = [];

@@ -5,13 +5,15 @@ internal static class FrontMutants
 {
     public static IReadOnlyList<Mutant> All { get; } =
     [
-        new("refused-request-still-sent", "Queues/Intake.cs", "if (batch == 0 && WaitingCount > 0 && IsTooMuch(queued, lane))",
-            "if (batch == 0 && WaitingCount > 0 && IsTooMuch(queued, lane) && options.SweepMs < 0)"),
+        new("sent-request-counts-as-waiting", "Queues/Intake.cs", "_estimate.Add(request, -1);", ""),
         new("batch-refusal-hides-an-earlier-round", "JobBatch.cs", "answer.IsOk || !state.MayTakeEffect", "true"),
         new("edit-revives-a-cancelled-job", "EditJob.cs", ": vnode.Refused(ErrorCode.Finished, Key, row);",
             ": Store(vnode, row);"),
-        new("restore-gives-new-versions", "RestoreJobs.cs", "old is null ? row : row with", "count < 0 ? row : row with"),
-        new("restore-skips-no-versions", "RestoreJobs.cs", "vnode.RaiseNumbers(block.NumbersFrom);", "") ,
+        new("restore-gives-new-versions", "RestoreJobs.cs", "old is null ? row :", "count < 0 ? row :"),
+        new("new-limit-needs-no-round", "DatabaseUsage.cs", "if (HasUncheckedLimit(room))", "if (growth.Jobs < 0)")
+        {
+            Rule = "front-quota",
+        },
         new("deleted-key-not-awaited", "SystemCalls.cs",
             "or SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey\n", "or SystemCommandKind.CreateKey\n"),
         OfGrains("backup-skips-a-vnode", "BackupGrain.cs", "position.VNode + 1, JobsOf",
@@ -22,7 +24,8 @@ internal static class FrontMutants
         OfGrains("operation-ends-with-its-first-vnode", "BulkGrain.cs",
             "rows.Exists(static row => !row.IsFinished) ? BulkStatus", "!rows[0].IsFinished ? BulkStatus"),
         OfGrains("limit-given-to-each-vnode", "BulkGrain.cs", "left -= quotas[vnode];", ""),
-        OfGrains("two-drains-allow-two-stops", "NodeStops.cs", "reports, leaving);", "reports, new HashSet<NodeId>());"),
+        OfGrains("two-drains-allow-two-stops", "NodeStops.cs", "reports, leaving);",
+            "reports, new HashSet<NodeId>());"),
         OfGrains("recovery-supersedes-nothing", "ClusterRecovery.cs",
             "await cluster.SupersedeAsync(name, generations);", "await Task.CompletedTask;"),
         OfGrains("recovery-stores-no-generations", "ClusterRecovery.cs",

@@ -19,7 +19,7 @@ public sealed record RunnerOptions
           --routines                   let an operator perform a routine in every run; else one run in six has one
           --disasters                  lose a majority or the SQL database in every run; else one run in 13 does
           --lateness                   judge lateness under a lasting fault in every run; else one run in 11 does
-          --front                      send every run's requests through the product's grains; else one run in 17 does
+          --front                      send every run's requests through the product's grains; else one run in 19 does
           --workers                    give every run pull routes and workers; else one run in four has them
           --small-logs                 use small logs, and enough jobs to fill them
           --files                      keep job stores in the product's own files, on disks in memory: slow

@@ -48,10 +48,9 @@ public sealed record OperationSpec
     }
 
     /// <summary>Returns the level that a start or a stop needs, with or without a check for conflicts.</summary>
-    internal FeatureLevel LevelNeeded(bool isChecked) =>
-        Action == BulkAction.Replay || Filter.IsReplayableOnly ? FeatureLevel.History
-        : isChecked ? FeatureLevel.CheckedStarts
-        : FeatureLevel.Search;
+    internal FeatureLevel LevelNeeded(bool isChecked) => FeatureLevel.Search
+        .With(FeatureLevel.CheckedStarts, isChecked)
+        .With(FeatureLevel.History, Action == BulkAction.Replay || Filter.IsReplayableOnly);
 
     internal static OperationSpec Read(ref ByteReader reader)
     {

@@ -18,10 +18,14 @@ internal sealed class InheritedClaims(
     /// <summary>A node can make a claim up to this many ms after the last batch that reached this node.</summary>
     private const int LastBatchMsMax = 200;
 
+    /// <summary>After an election, inherited claims delay the keeper's handover for at most this many ms.</summary>
+    private const int RepeatMsMax = 2_000;
+
     private TriggerOptions Options => context.Options;
 
     public void Inherit(LedGroup group, IReadOnlyList<ClaimView> claims)
     {
+        group.RepeatsUntil = group.IsHandedOver ? default : context.Now + RepeatMsMax;
         foreach (var view in claims)
         {
             if (!TryTakeBack(group, view) && !view.IsLease)
