@@ -17,13 +17,9 @@ public static class NodeOrders
             return false;
         }
 
-        if (step.Kind != ReconcileKind.TransferLeadership)
-        {
-            return engine.ProposeConfiguration(step.Group, ChangeOf(step), out _) == ProposeStatus.Accepted;
-        }
-
-        return !loop.Core.Trigger.IsRepeatingClaims(step.Group, loop.Now)
-            && loop.Core.BeginHandover(step.Group, step.Replica, loop.Now);
+        return step.Kind == ReconcileKind.TransferLeadership
+            ? loop.Core.BeginHandover(step.Group, step.Replica, loop.Now)
+            : engine.ProposeConfiguration(step.Group, ChangeOf(step), out _) == ProposeStatus.Accepted;
     }
 
     /// <summary>Ends a replica that has left its group. Its rows are deleted once its end is durable.</summary>

@@ -17,9 +17,6 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// <inheritdoc cref="LeadingState.Predecessor"/>
     public (NodeId Node, CommandNumber FirstClaim)? Predecessor { get; set; }
 
-    /// <summary>After an election, the claims of the failed leader have this time to be repeated.</summary>
-    public MonoMs RepeatsUntil { get; set; }
-
     /// <summary>Whether the leadership has ended. The remaining claims only wait for their outcomes.</summary>
     public bool IsOver { get; set; }
 
@@ -67,11 +64,6 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
 
     /// <summary>Whether jobs have left the due index since the floor last moved. If not, it need not move.</summary>
     public bool HasDoneSinceFloor { get; set; } = true;
-
-    /// <summary>Returns whether claims of a failed leader are about to be repeated. After a handover, the next leader
-    /// would take them for open attempts, and wait seconds for their reports.</summary>
-    public bool IsRepeatingClaims(MonoMs now) =>
-        now < RepeatsUntil && Claims.Exists(static claim => claim.Stage == ClaimStage.Inherited);
 
     public ClaimRecord? FindClaim(CommandNumber number) =>
         ClaimsByNumber.TryGetValue(number, out var claim) ? claim : null;

@@ -311,9 +311,6 @@ public sealed class TriggerEngine
     /// <summary>Returns the term in which this node leads a group; 0 if it does not.</summary>
     public Term TermOf(GroupId groupId) => _groups.Find(groupId)?.Term ?? default;
 
-    /// <inheritdoc cref="LedGroup.IsRepeatingClaims"/>
-    public bool IsRepeatingClaims(GroupId groupId, MonoMs now) => _groups.Find(groupId)?.IsRepeatingClaims(now) is true;
-
     /// <summary>Returns the time at which a group's sweeps begin. Only jobs in backlogs can be due before it.</summary>
     public UnixMs WatermarkOf(GroupId groupId) => _groups.Find(groupId)?.Watermark ?? default;
 

@@ -132,6 +132,26 @@ public sealed class HandoverClaimsTests
         Assert.Single(other.Sends);
     }
 
+    [Fact]
+    public void A_handover_just_after_an_outage_does_not_wait_long_for_the_returned_leader()
+    {
+        var send = BeginSend(DeliveryMode.AtLeastOnce);
+        _world.IsLost = _ => true;
+        _world.Run(2_000);
+        _world.IsLost = message => message.From == _old.Id || message.To == _old.Id;
+        _world.RunUntil(() => _new.Leads(Group) || _third.Leads(Group));
+        var (elected, other) = _new.Leads(Group) ? (_new, _third) : (_third, _new);
+
+        // Like a new process, the old leader responds, but reports no attempt.
+        _world.IsLost = message => message.From == _old.Id && !message.IsBatch;
+        _world.Run(20);
+        HandOver(elected, other);
+        _world.Run(1_500);
+
+        Assert.Empty(elected.Sends);
+        Assert.NotEqual(send.Claim, Assert.Single(other.Sends).Claim);
+    }
+
     [Theory]
     [InlineData(300)]
     [InlineData(6_000)]

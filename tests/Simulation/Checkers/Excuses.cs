@@ -13,6 +13,7 @@ internal static class Excuses
     public static readonly Counter NoReceipt = Excused("late-after-fault", "no-receipt");
     public static readonly Counter OverlappingFaults = Excused("late-after-fault", "overlapping-faults");
     public static readonly Counter CatchingUp = Excused("late-unreported", "catching-up");
+    public static readonly Counter UnknownLoss = Excused("late-unreported", "no-receipt");
 
     public static readonly Counter WriteJudged = Judged("write-unanswered");
     public static readonly Counter NoMajority = Excused("write-unanswered", "no-majority");

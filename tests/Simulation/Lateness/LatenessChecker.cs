@@ -136,6 +136,12 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         }
 
         job.IsReported = true;
+        if (job.IsExcused || MayBeLost(job))
+        {
+            World.Count(Excuses.UnknownLoss);
+            return;
+        }
+
         World.Count(Excuses.HiddenJudged);
         if (cluster.IsGreen() && cluster.Running.TrueForAll(static node => node.Report().LatenessMs < 1_000))
         {

@@ -18,14 +18,10 @@ internal sealed class InheritedClaims(
     /// <summary>A node can make a claim up to this many ms after the last batch that reached this node.</summary>
     private const int LastBatchMsMax = 200;
 
-    /// <summary>After an election, inherited claims delay the keeper's handover for at most this many ms.</summary>
-    private const int RepeatMsMax = 2_000;
-
     private TriggerOptions Options => context.Options;
 
     public void Inherit(LedGroup group, IReadOnlyList<ClaimView> claims)
     {
-        group.RepeatsUntil = group.IsHandedOver ? default : context.Now + RepeatMsMax;
         foreach (var view in claims)
         {
             if (!TryTakeBack(group, view) && !view.IsLease)
@@ -33,7 +29,8 @@ internal sealed class InheritedClaims(
                 context.Counters.ClaimsInherited++;
                 var claim = RecordOf(group, view);
                 group.Add(claim);
-                BeginWait(claim, Options.InheritGraceMs);
+                var graceMs = MayHaveFailedHolder(claim) ? Options.OpenElsewhereMs : Options.HandoverGraceMs;
+                BeginWait(claim, Options.InheritGraceMs, graceMs);
             }
         }
 
@@ -48,7 +45,7 @@ internal sealed class InheritedClaims(
             if (group.ClaimsByNumber.TryGetValue(number, out var claim) && claim.Stage == ClaimStage.Inherited)
             {
                 waiting.RemoveSuperseding(group, claim.Key, number);
-                BeginWait(claim, Options.OpenElsewhereMs);
+                BeginWait(claim, Options.OpenElsewhereMs, Options.HandoverGraceMs);
             }
         }
     }
@@ -114,10 +111,10 @@ internal sealed class InheritedClaims(
         });
     }
 
-    private void BeginWait(ClaimRecord claim, int usualMs)
+    private void BeginWait(ClaimRecord claim, int usualMs, int handedOverMs)
     {
         var isHandedOver = claim.Group.IsHandedOver;
-        claim.GraceEnd = isHandedOver ? context.Now + Options.HandoverGraceMs : default;
+        claim.GraceEnd = isHandedOver ? context.Now + handedOverMs : default;
         claim.IsHolderSilent = false;
         table.SetTimer(claim, context.Now + (isHandedOver ? Math.Min(usualMs, Options.HandoverSilenceMs) : usualMs));
     }
@@ -127,15 +124,25 @@ internal sealed class InheritedClaims(
     /// responded when the claim was made, even if it has left the group.</remarks>
     private bool MayHaveSilentHolder(ClaimRecord claim)
     {
-        var group = claim.Group;
-        if (group.Predecessor is var (holder, firstClaim) && claim.Number >= firstClaim)
+        if (HolderOf(claim) is { } holder)
         {
             return context.Clock.SilentMs(holder, context.Now) >= Options.HandoverSilenceMs;
         }
 
-        var ageMs = group.Clock.Now - claim.Inherited.At;
-        return context.Clock.HasSilentPeer(Options.HandoverSilenceMs, ageMs + LastBatchMsMax, context.Now);
+        return context.Clock.HasSilentPeer(Options.HandoverSilenceMs, AgeMsOf(claim) + LastBatchMsMax, context.Now);
     }
+
+    /// <summary>Returns whether the node that made a claim may have failed and returned. A leader that was elected
+    /// after that failure can hand the group over before it has repeated the claim, and then no report will come.
+    /// </summary>
+    private bool MayHaveFailedHolder(ClaimRecord claim) =>
+        HolderOf(claim) is null && context.Now - context.Clock.PeerReturnedAt <= AgeMsOf(claim);
+
+    /// <summary>Returns the previous leader if it has made a claim; otherwise null.</summary>
+    private static NodeId? HolderOf(ClaimRecord claim) =>
+        claim.Group.Predecessor is var (node, firstClaim) && claim.Number >= firstClaim ? node : null;
+
+    private static long AgeMsOf(ClaimRecord claim) => claim.Group.Clock.Now - claim.Inherited.At;
 
     private static ClaimRecord RecordOf(LedGroup group, in ClaimView view) => new()
     {

@@ -19,6 +19,9 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
     private long _wallOffsetMs;
     private bool _isSet;
 
+    /// <summary>When a peer last sent its first reading, or one after a gap; null if none has.</summary>
+    public MonoMs? PeerReturnedAt { get; private set; }
+
     /// <summary>Records this node's two clocks, read at the same moment. The first sample sets the anchor.</summary>
     public void Sample(MonoMs mono, UnixMs wall)
     {
@@ -44,6 +47,11 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         var reading = new Reading(
             peer, peerDueNow.Value - receivedAt.Value, peerWallNow.Value - receivedAt.Value, receivedAt);
         var at = IndexOf(peer);
+        if (at < 0 || receivedAt - _peers[at].ReceivedAt >= options.GapMs)
+        {
+            PeerReturnedAt = receivedAt;
+        }
+
         if (at < 0)
         {
             _peers.Add(reading);
