@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// until its own index is complete. It changes no replicated state.</summary>
 public sealed record BuildIndex : JobCommand
 {
-    private const int RowsMax = 64;
+    internal const int RowsMax = 64;
 
     public override JobCommandKind Kind => JobCommandKind.BuildIndex;
 

@@ -89,6 +89,9 @@ internal sealed class JobProbe(JobTable jobs)
                 }
 
                 break;
+            case BuildIndex:
+                jobs.Index.PeekUnbuilt(BuildIndex.RowsMax).ForEach(key => HasJob(key));
+                break;
             case KeyedCommand keyed:
                 HasJob(keyed.Key);
                 VisitDependents(keyed.Key);

@@ -89,6 +89,20 @@ internal sealed class JobIndex(IRowStore store, RowProbe probe)
         _builtBelow = rows.Count < rowsMax ? null : [.. rows[^1].Key.Span[1..], 0];
     }
 
+    /// <summary>Lists the jobs that the next <see cref="Build"/> will read; none if the probe misses.</summary>
+    public List<JobKey> PeekUnbuilt(int rowsMax)
+    {
+        var rows = new List<StoredRow>();
+        byte[] from = [RowSpace.Jobs, .. _builtBelow ?? []];
+        byte[] end = [RowSpace.Jobs + 1];
+        if (!IsComplete && probe.IsActive && probe.HasPage(from, end, rowsMax))
+        {
+            store.Scan(from, end, rowsMax, rows);
+        }
+
+        return rows.ConvertAll(static stored => RowKeys.JobOf(stored.Key.Span[1..]));
+    }
+
     public void WriteCheckpoint()
     {
         Counters.Flush();
