@@ -99,6 +99,22 @@ public sealed class HandoverClaimsTests
         Assert.Equal((true, false), (isOpenBefore, _old.Core.Trigger.HasOpenHere));
     }
 
+    [Fact]
+    public void A_claim_that_is_committed_only_after_a_long_outage_is_released()
+    {
+        CreateJob(DeliveryMode.AtMostOnce);
+        _world.IsLost = message => message.To == _old.Id && _old.Core.Trigger.Counters.ClaimsProposed > 0;
+        _world.RunUntil(() => _old.Core.Trigger.Counters.ClaimsProposed > 0);
+        _world.Run(5);
+        _world.IsLost = _ => true;
+        _world.Run(20_000);
+
+        _world.IsLost = _ => false;
+        _world.Run(3_000);
+
+        Assert.Single(_world.Nodes.SelectMany(static node => node.Sends));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(300)]

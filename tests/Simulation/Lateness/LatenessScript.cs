@@ -75,7 +75,7 @@ internal sealed class LatenessScript : IEventTarget, IChecker
         {
             var node = Draws.Pick(_cluster.Nodes);
             yield return new("the drain", () => TryDrain(node, DrainTime));
-            _cluster.Absent.Add(node.Host.Address);
+            _cluster.AddAbsent(node);
             yield return new("the handover", () => Check(node) is { IsDrained: true, MayStop: true, LeaderCount: 0 });
             if (left > 0)
             {
@@ -91,7 +91,7 @@ internal sealed class LatenessScript : IEventTarget, IChecker
             }
 
             yield return new("readiness", () => IsReady(node));
-            _cluster.Absent.Clear();
+            _cluster.ClearAbsent();
             yield return Pause(left > 0 ? Draws.Between(1_500, 3_000) : 7_000);
         }
     }
@@ -114,7 +114,7 @@ internal sealed class LatenessScript : IEventTarget, IChecker
             yield return new("the processes", () => _cluster.Running.Count == _cluster.Nodes.Count);
             _checker.OnRepaired();
             yield return new("readiness", () => _cluster.Nodes.TrueForAll(IsReady));
-            _cluster.Absent.Clear();
+            _cluster.ClearAbsent();
             yield return Pause(10_000);
             yield return new("a healthy cluster", _cluster.IsGreen);
         }

@@ -59,11 +59,11 @@ internal sealed class TimedFaults(TimedCluster cluster)
                 host.CheckpointDisk.IsFull = true;
                 return NoRepair;
             case LastingFault.FrozenNode:
-                cluster.Absent.Add(host.Address);
+                cluster.AddAbsent(node);
                 host.Freeze();
                 return () => host.Thaw(timerFirst: draws.Chance(1, 2));
             case LastingFault.DeadNode:
-                cluster.Absent.Add(host.Address);
+                cluster.AddAbsent(node);
                 node.IsKeptDown = true;
                 host.Crash(CrashKind.ProcessKill);
                 return () => node.IsKeptDown = false;

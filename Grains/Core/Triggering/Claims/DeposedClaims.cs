@@ -17,18 +17,22 @@ internal sealed class DeposedClaims(TriggerContext context, TurnBuffer buffer)
     /// <summary>Reports are more frequent for this long, because the new leader may still be unknown.</summary>
     private const int TellSoonForMs = 1_000;
 
+    /// <summary>The next leader can commit a proposed claim after an outage of any length, but this node's replica
+    /// may be gone by then.</summary>
+    private const int UndecidedMsMax = 600_000;
+
     private readonly Dictionary<(GroupId Group, CommandNumber Claim), ClaimRecord> _deposed = [];
     private readonly List<Forward> _forwards = [];
     private readonly List<(GroupId Group, CommandNumber Claim)> _openHere = [];
 
-    /// <summary>The ended leaderships with proposed claims that may still be committed, and how long to wait for that.
-    /// </summary>
-    private readonly List<(LedGroup Group, MonoMs Until)> _undecided = [];
+    /// <summary>The ended leaderships with proposed claims that may still be committed.</summary>
+    private readonly List<(LedGroup Group, MonoMs EndedAt)> _undecided = [];
 
     private MonoMs _deposedAt;
     private MonoMs _tellAt;
 
-    public bool HasOpenHere => _deposed.Count > 0 || _undecided.Count > 0
+    public bool HasOpenHere => _deposed.Count > 0
+        || _undecided.Exists(ended => context.Now - ended.EndedAt < Options.HandoverGraceMs)
         || _forwards.Exists(forward => forward.TryCount < Options.ForwardTries);
 
     public MonoMs NextDeadline => IsEmpty ? MonoMs.Never : MonoMs.Min(_tellAt, NextForward());
@@ -42,7 +46,7 @@ internal sealed class DeposedClaims(TriggerContext context, TurnBuffer buffer)
         _deposedAt = _tellAt = context.Now;
         if (group.Claims.Exists(static claim => claim.Stage == ClaimStage.Proposed))
         {
-            _undecided.Add((group, context.Now + Options.HandoverGraceMs));
+            _undecided.Add((group, context.Now));
         }
     }
 
@@ -106,7 +110,7 @@ internal sealed class DeposedClaims(TriggerContext context, TurnBuffer buffer)
     {
         if (!IsEmpty)
         {
-            _undecided.RemoveAll(ended => ended.Until <= context.Now);
+            _undecided.RemoveAll(ended => context.Now - ended.EndedAt >= UndecidedMsMax);
             ReportOpen(output);
             SendForwards(output);
         }
