@@ -71,8 +71,10 @@ def call(method: str, path: str, body: object = None, headers: dict[str, str] | 
         except urllib.error.HTTPError as error:
             if error.code != 503:
                 raise RuntimeError(f"{method} {path}: {error.code} {error.read()!r}") from error
-        except urllib.error.URLError as error:
-            if not isinstance(error.reason, ConnectionRefusedError):
+        except OSError as error:
+            cause = error.reason if isinstance(error, urllib.error.URLError) else error
+            # A starting node of 0.2.0 reopens its port, which resets a connection that it has not accepted yet.
+            if not isinstance(cause, ConnectionError if path == "/readyz" else ConnectionRefusedError):
                 raise
         time.sleep(0.2)
     raise TimeoutError(f"{method} {path}")

@@ -44,18 +44,6 @@ public sealed class DatabaseFlowTests
     }
 
     [Fact]
-    public void A_new_limit_counts_the_jobs_that_other_nodes_had_not_reported()
-    {
-        var stored = Enumerable.Range(0, 100).Select(i => _world.Create(_world.Nodes[1], 1, $"old-{i}")).ToList();
-        Assert.All(stored, token => Assert.True(_world.Answer(token).IsOk));
-        Set(new Database { Name = "shop", JobsMax = 104 });
-
-        var tokens = Enumerable.Range(0, 100).Select(i => _world.Create(_world.Nodes[0], 0, $"job-{i}")).ToList();
-
-        Assert.Equal(4, tokens.Count(token => _world.Answer(token).IsOk));
-    }
-
-    [Fact]
     public void A_raised_limit_and_a_job_that_ended_make_room()
     {
         Set(new Database { Name = "shop", JobsMax = 1 });

@@ -87,6 +87,7 @@ public sealed class DatabaseGrowthTests
     public void A_silent_node_delays_an_almost_full_database_only_once()
     {
         _shop.Limit(jobsMax: 5);
+        _shop.World.Run(12_000);
         var silent = _shop.World.Nodes.FindLast(node => node != _shop.World.Leader && node.Id.Value > 1)!.Id;
         _shop.World.IsLost = message => !message.IsBatch && message.From == silent;
         _shop.Ask(0, Write(JobRequestKind.Create, "first"));
@@ -96,6 +97,32 @@ public sealed class DatabaseGrowthTests
         var codes = _shop.Burst(10, 1, static id => Write(JobRequestKind.Create, id));
 
         Assert.Equal((5, 6), (_shop.Use.Jobs, codes.Count(static code => code == ErrorCode.DatabaseJobsFull)));
+    }
+
+    [Fact]
+    public void A_new_limit_counts_the_jobs_that_other_nodes_had_not_reported()
+    {
+        _shop.Burst(99, 3, static id => Write(JobRequestKind.Create, $"old-{id}"));
+        _shop.World.Run(12_000);
+        _shop.Limit(jobsMax: 103);
+
+        _shop.Burst(100, 1, static id => Write(JobRequestKind.Create, id));
+
+        Assert.Equal(103, _shop.Use.Jobs);
+    }
+
+    [Fact]
+    public void A_new_limit_does_not_wait_for_a_node_that_is_down()
+    {
+        var down = _shop.World.Nodes.FindLast(node => node != _shop.World.Leader && node.Id.Value > 1)!.Id;
+        _shop.World.IsLost = message => message.From == down || message.To == down;
+        _shop.World.Run(2_000);
+        _shop.Limit(jobsMax: 1_000);
+        var begun = _shop.World.Now;
+
+        var answer = _shop.Ask(0, Write(JobRequestKind.Create, "first"));
+
+        Assert.Equal((ErrorCode.None, true), (answer.Code, _shop.World.Now - begun < 50));
     }
 
     [Fact]

@@ -93,7 +93,7 @@ public sealed partial class LevelGateTests
         WorkResult: Done Retry Dead Release
         SystemCall: Command
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
-          HasSameContent UnfinishedCount RestoredCount Body
+          HasSameContent UnfinishedCount RestoredCount Body IsDeletePending HasChanged FilledCount FilledThrough
         JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
           Attempts LastStatus LatenessMs IsStopped EndedAt Salt
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision

@@ -64,7 +64,8 @@ internal sealed class RecordSteps(Tenant tenant)
         var isJudged = Cluster.IsCalm && Cluster.Doors[0].Level >= FeatureLevel.GrowthLimits;
         var addedCount = tenant.Waiting.Count - waitingCount;
         var addedMax = Room + (Cluster.Nodes.Count * ((limit / SharesPerLimit) + 1));
-        tenant.Require(!isJudged || addedCount <= addedMax, "front-quota", $"{addedCount} jobs fit into {Room}");
+        var isRight = addedCount >= Room && addedCount <= addedMax;
+        tenant.Require(!isJudged || isRight, "front-quota", $"{addedCount} jobs fit into {Room}");
         Cluster.World.Count(isJudged ? Excuses.QuotaJudged : Excuses.UncountedJobs);
     }
 

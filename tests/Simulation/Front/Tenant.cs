@@ -47,7 +47,8 @@ internal sealed class Tenant(FrontCluster cluster, string database)
 
     public JobSpec DrawJob(string? id = null) => new()
     {
-        Id = id ?? NewName("job"),
+        // The jobs with the same text in braces share a vnode, which then needs more rounds than the others.
+        Id = id ?? NewName(Draws.Chance(1, 2) ? "{many}" : "job"),
         Route = Route,
         TriggerTimeMs = DrawTimeMs(),
         Meta = Encoding.UTF8.GetBytes($"{Draws.Below(1_000_000)}"),

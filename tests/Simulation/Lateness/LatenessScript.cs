@@ -5,7 +5,7 @@ using TimeMachine.Simulation.Nodes;
 
 namespace TimeMachine.Simulation.Lateness;
 
-/// <summary>Leads a run through calm, drains, a restart, faults that are repaired, and a
+/// <summary>Leads a run through calm, drains, restarts, faults that are repaired, and a
 /// <see cref="LastingFault"/>.</summary>
 internal sealed class LatenessScript : IEventTarget, IChecker
 {
@@ -68,32 +68,57 @@ internal sealed class LatenessScript : IEventTarget, IChecker
         yield return Pause(8_000);
     }
 
-    /// <summary>The last drain ends with a restart. The others are undone.</summary>
+    /// <summary>The first drain ends with a restart. The others are undone, and a stop follows the last of them, while
+    /// the node's workers are back but its leaders are not.</summary>
     private IEnumerable<Wait> Drain()
     {
-        for (var left = DrainCount - 1; left >= 0; left--)
+        for (var round = 1; round <= DrainCount; round++)
         {
             var node = Draws.Pick(_cluster.Nodes);
             yield return new("the drain", () => TryDrain(node, DrainTime));
             _cluster.AddAbsent(node);
             yield return new("the handover", () => Check(node) is { IsDrained: true, MayStop: true, LeaderCount: 0 });
-            if (left > 0)
+            IEnumerable<Wait> ending = round switch
             {
-                yield return new("the end of the drain", () => TryDrain(node, TimeSpan.Zero));
-            }
-            else
+                1 => Restart(node),
+                DrainCount => Undo(node, pauseMs: 0).Concat(AwaitJobs(node)).Concat(Restart(node)),
+                _ => Undo(node, Draws.Between(1_500, 3_000)),
+            };
+            foreach (var wait in ending)
             {
-                yield return new("the stop", () => HandOver(node));
-
-                // The routers of the workers need a timeout to find out that the process has ended.
-                _checker.OnDisturbed(isPlanned: true);
-                node.Host.Crash(CrashKind.ProcessKill);
+                yield return wait;
             }
-
-            yield return new("readiness", () => IsReady(node));
-            _cluster.ClearAbsent();
-            yield return Pause(left > 0 ? Draws.Between(1_500, 3_000) : 7_000);
         }
+    }
+
+    private IEnumerable<Wait> Undo(SimNode node, long pauseMs)
+    {
+        yield return new("the end of the drain", () => TryDrain(node, TimeSpan.Zero));
+        yield return new("readiness", () => IsReady(node));
+        _cluster.ClearAbsent();
+        yield return Pause(pauseMs);
+    }
+
+    private IEnumerable<Wait> AwaitJobs(SimNode node)
+    {
+        var limit = Pause(3_000);
+        yield return new("jobs on their way", () => node.Core!.HasJobsInTransit || limit.IsOver());
+    }
+
+    private IEnumerable<Wait> Restart(SimNode node)
+    {
+        _cluster.AddAbsent(node);
+        if (!HandOver(node))
+        {
+            yield return new("the stop", () => HandOver(node));
+        }
+
+        // The routers of the workers need a timeout to find out that the process has ended.
+        _checker.OnDisturbed(isPlanned: true);
+        node.Host.Crash(CrashKind.ProcessKill);
+        yield return new("readiness", () => IsReady(node));
+        _cluster.ClearAbsent();
+        yield return Pause(7_000);
     }
 
     /// <summary>Injects one to three faults that overlap, and repairs them.</summary>

@@ -7,7 +7,7 @@ using TimeMachine.Simulation.Runner;
 namespace TimeMachine.Simulation.Lateness;
 
 /// <summary>Builds a cluster with the product's timing, healthy recipients, and workers on every node. It goes through
-/// drains, a restart and faults that are repaired, and then gets one fault that is never repaired.</summary>
+/// drains, restarts and faults that are repaired, and then gets one fault that is never repaired.</summary>
 public sealed class LatenessSetup : ISimulationSetup
 {
     /// <summary>One ordinary seed in this many judges lateness.</summary>

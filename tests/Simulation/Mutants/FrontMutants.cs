@@ -10,7 +10,7 @@ internal static class FrontMutants
         new("edit-revives-a-cancelled-job", "EditJob.cs", ": vnode.Refused(ErrorCode.Finished, Key, row);",
             ": Store(vnode, row);"),
         new("restore-gives-new-versions", "RestoreJobs.cs", "old is null ? row :", "count < 0 ? row :"),
-        new("new-limit-needs-no-round", "DatabaseUsage.cs", "if (HasUncheckedLimit(room))", "if (growth.Jobs < 0)")
+        new("new-limit-needs-no-round", "DatabaseUsage.cs", "&& HasUncheckedLimit(room))", "&& growth.Jobs < 0)")
         {
             Rule = "front-quota",
         },

@@ -15,6 +15,10 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     /// <summary>Well below the interval at which a node repeats its watch.</summary>
     private const long PunctualUs = 400_000;
 
+    /// <summary>The step back of the clocks that docs/workers.md allows between a job's response and its receipt.
+    /// </summary>
+    private const long EarlyReceiptMsMax = 500;
+
     private readonly Dictionary<JobKey, JobRecord> _jobs = [];
     private readonly Dictionary<(JobKey Key, CommandNumber Claim), LeaseRecord> _leases = [];
     private long _badClockUs = long.MinValue;
@@ -205,7 +209,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     /// take any time, in which the clocks may step back.</summary>
     private void CheckReceipt(LeaseRecord lease, long earlyMs)
     {
-        var isEarly = lease.AwaitsReceipt && earlyMs > PullTiming.EarlyReceiptMsMax;
+        var isEarly = lease.AwaitsReceipt && earlyMs > EarlyReceiptMsMax;
         Require(!isEarly, "early", $"the receipt for {lease} is accepted {earlyMs} ms early");
         lease.AwaitsReceipt = false;
     }

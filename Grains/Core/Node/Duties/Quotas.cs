@@ -47,6 +47,11 @@ internal sealed class Quotas(NodeContext node, LimitedWrites writes) : Duty
         }
 
         writes.ResumeHeld(now, output);
+        if (_rounds.HasRequests)
+        {
+            _rounds.NoteContacts(node.Clock.Due, now);
+        }
+
         var hasAnswers = node.Engine.Level >= FeatureLevel.UsageChecks;
         _usage.HasNews |= _rounds.Advance(now, node.Routes.Revision, hasAnswers, _questions);
         foreach (var (room, round) in _questions)

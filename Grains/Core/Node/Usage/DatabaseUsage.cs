@@ -151,7 +151,7 @@ internal sealed class DatabaseUsage(
 
     private ErrorCode Decide(DatabaseRoom room, DatabaseUse growth, MonoMs now, out bool isHalfSpent)
     {
-        if (HasUncheckedLimit(room))
+        if (growth != default && HasUncheckedLimit(room))
         {
             rounds.Request(room);
             isHalfSpent = false;

@@ -1,11 +1,12 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
 /// <summary>In a round, a node tells all others its usage of a database, and each answers with its own. When all have
 /// answered, the reservations that were made before the round are confirmed.</summary>
-/// <remarks>A node that does not answer is not waited for until it is heard again. So a lost node delays the writers of
-/// an almost full database once, and the limits are approximate while nodes cannot reach each other.</remarks>
+/// <remarks>A node that is down, or does not answer, is not waited for until it is heard again. So it delays the
+/// writers of a database at most once, and the limits are approximate while nodes cannot reach each other.</remarks>
 /// <param name="seed">Keeps the rounds of this process apart from those of an earlier one.</param>
 internal sealed class UsageRounds(ulong seed)
 {
@@ -19,6 +20,7 @@ internal sealed class UsageRounds(ulong seed)
     private readonly List<Round> _open = [];
     private readonly HashSet<NodeId> _silent = [];
     private ulong _lastNumber = seed;
+    private MonoMs? _peerReturnedAt;
 
     /// <summary>The other nodes of the cluster.</summary>
     public List<NodeId> Peers { get; } = [];
@@ -36,6 +38,19 @@ internal sealed class UsageRounds(ulong seed)
         {
             _requested.Add(room);
         }
+    }
+
+    /// <summary>Updates the silent nodes from their heartbeats. Far from a limit, rounds are too rare to do that.
+    /// </summary>
+    public void NoteContacts(DueClock clock, MonoMs now)
+    {
+        if (_peerReturnedAt != clock.PeerReturnedAt)
+        {
+            _peerReturnedAt = clock.PeerReturnedAt;
+            _silent.Clear();
+        }
+
+        _silent.UnionWith(Peers.FindAll(peer => clock.SilentMs(peer, now) is null or >= AnswerMsMax));
     }
 
     /// <summary>Begins, repeats and ends rounds.</summary>

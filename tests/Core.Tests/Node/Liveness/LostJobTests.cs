@@ -66,7 +66,10 @@ public sealed class LostJobTests
 
         pull.World.Nodes.ForEach(node => node.WallErrorMs = stepMs);
         pull.World.Run(400);
+        pull.World.RunUntil(() => pull.World.Nodes.Exists(static node => node.Leads(PullWorld.Group)));
+        pull.World.Run(100);
 
+        Assert.Equal(JobState.Claimed, pull.State());
         Assert.Equal(code, pull.Extend(job).Code);
         Assert.Empty(pull.Pull(pull.Front, sendsReceipts: true, waitMs: 3_000));
         Assert.Equal(code == ErrorCode.None ? JobState.Claimed : JobState.Scheduled, pull.State());
