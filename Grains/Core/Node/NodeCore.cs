@@ -45,7 +45,7 @@ public sealed partial class NodeCore
         var post = new PullPost(_node);
         _releases = new Releases(_node);
         _polls = new Polls(_node, post, _releases);
-        _quotas = new Quotas(_node, limitedWrites);
+        _quotas = new Quotas(_node, limitedWrites, Fitness.Contacts);
         _memoryWaits = new MemoryWaits(_node);
         _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases, _memoryWaits);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions);

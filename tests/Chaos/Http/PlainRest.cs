@@ -17,7 +17,8 @@ internal static class PlainRest
         var body = await response.Content.ReadAsStringAsync();
         if (!response.IsSuccessStatusCode)
         {
-            throw new HttpRequestException($"{method} {path} returned {(int)response.StatusCode} {body}");
+            var message = $"{method} {path} returned {(int)response.StatusCode} {body}";
+            throw new HttpRequestException(message, inner: null, response.StatusCode);
         }
 
         return body.Length == 0 ? new JsonObject() : JsonNode.Parse(body)!;

@@ -1,21 +1,25 @@
+using System.Globalization;
 using System.Net;
+using TimeMachine.AspNetCore;
 using TimeMachine.Chaos.Http;
-using TimeMachine.Chaos.Routines;
 
 namespace TimeMachine.Chaos.Links;
 
 /// <summary>Cuts each link between three nodes. Webhooks, and a worker on each node, must be on time again while the
-/// link stays cut. Each worker has its own route, so no other worker can do its jobs.</summary>
+/// link stays cut. Each worker has its own route and knows only its node, so no failover hides a delay.</summary>
 internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextWriter output)
 {
     public const string Name = "links";
     private const int RoundsUsual = 6;
     private const int RecoveryMsMax = 5_000;
-    private const int LeaseMs = 2_000;
     private const int GreenMsMax = 20_000;
     private const int LeadMs = 4_000;
     private const int AftermathMs = 10_000;
     private const int WaitMsMax = 150_000;
+
+    /// <summary>No job may have to wait for its lease.</summary>
+    private static readonly TimeSpan Lease = TimeSpan.FromMinutes(10);
+
     private readonly RunClock _clock = new();
 
     public static async Task<bool> RunAsync(ChaosOptions options, TextWriter output)
@@ -46,10 +50,9 @@ internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextW
         foreach (var node in cluster.Nodes)
         {
             var jobs = new TimedJobs(cluster, $"worker-{node.Name}", _clock);
-            await routes.PutAsync(jobs.Route, RouteSpec.ForWorkers with { Lease = TimeSpan.FromMilliseconds(LeaseMs) });
-            var worker = new PlainWorker(node, jobs.Route, job => jobs.NoteArrival((long)job["meta"]!["due"]!));
+            await routes.PutAsync(jobs.Route, RouteSpec.ForWorkers with { Lease = Lease, Timeout = Lease });
             all.Add(jobs);
-            workers.Add(worker.RunAsync(stop.Token));
+            workers.Add(WorkAsync(node, jobs, stop.Token));
         }
 
         // New nodes compile their code during these jobs, which are not judged.
@@ -64,6 +67,19 @@ internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextW
         await stop.CancelAsync();
         await Task.WhenAll(workers);
         return areGood;
+    }
+
+    private async Task WorkAsync(NodeProcess node, TimedJobs jobs, CancellationToken stop)
+    {
+        var settings = new TimeMachineOptions { Urls = { node.RestUrl }, ApiKey = options.ApiKey };
+        using var client = new TimeMachineClient(settings);
+        await client.Worker(jobs.Route, new WorkerOptions { Slots = 64 }, RunJobs.Database).RunAsync(HandleAsync, stop);
+
+        Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+        {
+            jobs.NoteArrival(long.Parse(job.Id, CultureInfo.InvariantCulture));
+            return Task.FromResult(JobResult.Done);
+        }
     }
 
     private async Task<bool> CutAsync(LinkCut cut, List<TimedJobs> all)
@@ -102,9 +118,8 @@ internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextW
         report.Say($"on time again after the {change}, in ms: {string.Join(", ", figures)}");
         foreach (var jobs in all)
         {
-            // A job that is lost on its way to a plain worker returns only after its first lease.
-            var limitMs = jobs == all[0] ? RecoveryMsMax : RecoveryMsMax + LeaseMs;
-            report.Require(jobs.RecoveryMs(fromMs, toMs) <= limitMs, $"{jobs.Route} stayed late after the {change}");
+            var isInTime = jobs.RecoveryMs(fromMs, toMs) <= RecoveryMsMax;
+            report.Require(isInTime, $"{jobs.Route} stayed late after the {change}");
         }
     }
 

@@ -11,6 +11,7 @@ internal sealed class DrainsRun(ChaosOptions options, ChaosCluster cluster, Text
 {
     public const string Name = "drains";
     private const string Route = "once";
+    private const int DrainTriesMax = 10;
     private const int RoundsUsual = 20;
     private const int BatchJobs = 50;
     private const int BatchMs = 500;
@@ -81,9 +82,27 @@ internal sealed class DrainsRun(ChaosOptions options, ChaosCluster cluster, Text
 
     private async Task DrainAsync(NodeProcess node)
     {
-        await node.AskAsync("POST", $"/cluster/nodes/{node.Name}/drain", "{}");
+        for (var count = 1; !await TryDrainAsync(node, mayBeRefused: count < DrainTriesMax); count++)
+        {
+            await WaitStopCheckAsync(node, static check => (bool)check["may_stop"]!);
+        }
+
         await WaitStopCheckAsync(node, static check => (int?)check["leaders"] == 0);
         await node.AskAsync("DELETE", $"/cluster/nodes/{node.Name}/drain");
+    }
+
+    /// <summary>A drain is refused while a vnode changes its leader, even just after a check has passed.</summary>
+    private static async Task<bool> TryDrainAsync(NodeProcess node, bool mayBeRefused)
+    {
+        try
+        {
+            await node.AskAsync("POST", $"/cluster/nodes/{node.Name}/drain", "{}");
+            return true;
+        }
+        catch (HttpRequestException error) when (mayBeRefused && error.StatusCode == HttpStatusCode.Conflict)
+        {
+            return false;
+        }
     }
 
     private async Task RestartAsync(NodeProcess node)

@@ -114,6 +114,7 @@ public sealed class DatabaseGrowthTests
     [Fact]
     public void A_new_limit_does_not_wait_for_a_node_that_is_down()
     {
+        _shop.World.Run(1_000);
         var down = _shop.World.Nodes.FindLast(node => node != _shop.World.Leader && node.Id.Value > 1)!.Id;
         _shop.World.IsLost = message => message.From == down || message.To == down;
         _shop.World.Run(2_000);

@@ -45,6 +45,7 @@ public sealed class FixedBugTests
         (1700822, "a job that is stored after its time is not late for its worker"),
         (2001889, "a log is short of space before its leaders refuse all entries"),
         (651083, "other threads read the marks of bulk operations"),
+        (651478, "a receipt goes to the leader that has sent the job"),
         (651506, "a lease is judged when it is handed out and confirmed, not when a late response arrives"),
     ];
 

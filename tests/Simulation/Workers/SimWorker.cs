@@ -87,6 +87,7 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
         (_isPolling, _pollUs) = (false, NowUs);
         foreach (var job in pulled.Jobs.Where(job => pulled.AwaitsReceipts || WorkOf(job) != Work.Deadly))
         {
+            _router.OnLeader(job.Group, job.From);
             var endUs = NowUs + (1_000 * WorkOf(job) switch
             {
                 Work.Lasting => _draws.Between(2_000, 15_000),

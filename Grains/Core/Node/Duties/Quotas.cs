@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Node;
 
 /// <summary>Counts the usage of databases, exchanges it with the other nodes, and resumes the writes that wait for
 /// room.</summary>
-internal sealed class Quotas(NodeContext node, LimitedWrites writes) : Duty
+internal sealed class Quotas(NodeContext node, LimitedWrites writes, Contacts contacts) : Duty
 {
     private const int RecountMs = 1_000;
 
@@ -47,9 +47,9 @@ internal sealed class Quotas(NodeContext node, LimitedWrites writes) : Duty
         }
 
         writes.ResumeHeld(now, output);
-        if (_rounds.HasRequests)
+        if (_rounds.HasRequests && node.Engine.Level >= FeatureLevel.Contacts)
         {
-            _rounds.NoteContacts(node.Clock.Due, now);
+            _rounds.NoteContacts(contacts, now);
         }
 
         var hasAnswers = node.Engine.Level >= FeatureLevel.UsageChecks;

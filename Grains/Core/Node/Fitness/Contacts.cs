@@ -17,6 +17,9 @@ internal sealed class Contacts(NodeId self, int silenceMs)
 
     public bool IsHeard(NodeId node, MonoMs now) => Find(node, now) is not null;
 
+    /// <summary>Returns whether a node has sent lists, but no longer does.</summary>
+    public bool HasFallenSilent(NodeId node, MonoMs now) => _contacts.ContainsKey(node) && !IsHeard(node, now);
+
     public bool TakesLeaders(NodeId node, MonoMs now) => Find(node, now) is { List.TakesLeaders: true };
 
     /// <summary>Returns whether one process of a node has been in contact, in both directions, since a time.</summary>

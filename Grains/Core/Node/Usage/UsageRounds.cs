@@ -1,5 +1,4 @@
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
@@ -20,7 +19,6 @@ internal sealed class UsageRounds(ulong seed)
     private readonly List<Round> _open = [];
     private readonly HashSet<NodeId> _silent = [];
     private ulong _lastNumber = seed;
-    private MonoMs? _peerReturnedAt;
 
     /// <summary>The other nodes of the cluster.</summary>
     public List<NodeId> Peers { get; } = [];
@@ -40,17 +38,11 @@ internal sealed class UsageRounds(ulong seed)
         }
     }
 
-    /// <summary>Updates the silent nodes from their heartbeats. Far from a limit, rounds are too rare to do that.
-    /// </summary>
-    public void NoteContacts(DueClock clock, MonoMs now)
+    /// <summary>Updates the silent nodes. Far from a limit, rounds are too rare to find out which they are.</summary>
+    public void NoteContacts(Contacts contacts, MonoMs now)
     {
-        if (_peerReturnedAt != clock.PeerReturnedAt)
-        {
-            _peerReturnedAt = clock.PeerReturnedAt;
-            _silent.Clear();
-        }
-
-        _silent.UnionWith(Peers.FindAll(peer => clock.SilentMs(peer, now) is null or >= AnswerMsMax));
+        _silent.RemoveWhere(peer => contacts.IsHeard(peer, now) && !contacts.IsCutFrom(peer, now));
+        _silent.UnionWith(Peers.FindAll(peer => contacts.HasFallenSilent(peer, now)));
     }
 
     /// <summary>Begins, repeats and ends rounds.</summary>

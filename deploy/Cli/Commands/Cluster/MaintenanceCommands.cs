@@ -48,10 +48,8 @@ internal sealed class MaintenanceCommands(Session session)
 
     private async Task<int> DrainAsync(TimeSpan? lasts, StopWatcher watcher)
     {
-        // If the node still may not be stopped after this wait, the cluster refuses the drain and gives the reason.
-        await watcher.UntilAsync(static now => now.MayStop || now.IsOutageUnavoidable);
         var body = lasts is { } time ? $$"""{"for_ms":{{(long)time.TotalMilliseconds}}}""" : "{}";
-        await session.SendAsync(new(HttpMethod.Post, StopWatcher.PathOf(Node, "drain"), body));
+        await watcher.BeginDrainAsync(body);
         var check = await watcher.UntilAsync(static now => !now.IsDrained || now is { MayStop: true, Leaders: 0 });
         if (check is { IsDrained: true, MayStop: true, Leaders: 0 })
         {

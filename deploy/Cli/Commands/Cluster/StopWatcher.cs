@@ -6,6 +6,8 @@ namespace TimeMachine.Cli.Commands;
 internal sealed class StopWatcher(Session session, string node, TimeSpan timeout)
 {
     private const string PathNotFound = "E026";
+    private const string PlanConflict = "E030";
+    private const int RefusalsMax = 10;
     private static readonly TimeSpan LineEvery = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeProvider Time = TimeProvider.System;
@@ -40,6 +42,27 @@ internal sealed class StopWatcher(Session session, string node, TimeSpan timeout
             {
                 printed = Time.GetTimestamp();
                 session.Note("  Waiting: " + state);
+            }
+        }
+    }
+
+    /// <summary>Requests the drain once the node may be stopped. If it still may not when the time is over, the cluster
+    /// refuses the drain and gives the reason.</summary>
+    public async Task BeginDrainAsync(string body)
+    {
+        for (var refusalCount = 0; ; refusalCount++)
+        {
+            var check = await UntilAsync(static now => now.MayStop || now.IsOutageUnavoidable);
+            try
+            {
+                await session.SendAsync(new(HttpMethod.Post, PathOf(node, "drain"), body));
+                return;
+            }
+            catch (TimeMachineException failure)
+                when (failure.Error.Code == PlanConflict && check.MayStop && refusalCount < RefusalsMax)
+            {
+                // The cluster checks again, and any vnode that is changing its leader at that moment fails the check.
+                await Task.Delay(Pause, session.Token);
             }
         }
     }
