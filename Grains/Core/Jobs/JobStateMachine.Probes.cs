@@ -1,3 +1,4 @@
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
@@ -17,6 +18,22 @@ public sealed partial class JobStateMachine
         probe.Has(RowKeys.Meta);
         probe.Has(JobIndex.StateKey);
         return probe.End();
+    }
+
+    /// <summary>Returns the loads of the claimed jobs, which <see cref="Load"/> reads next. It needs the rows of
+    /// <see cref="ProbeState"/>.</summary>
+    internal static Action[] ProbeClaims(IRowStore store)
+    {
+        var scratch = new JobStateMachine(store, new JobOptions());
+        scratch.Probe.Begin();
+        if (scratch.Probe.TryPeek(RowKeys.Meta, out var meta) && !meta.IsEmpty)
+        {
+            var reader = new ByteReader(meta.Span);
+            scratch.ReadMetaBeforeClaims(ref reader);
+            scratch.Jobs.ProbeClaims(ref reader);
+        }
+
+        return scratch.Probe.End();
     }
 
     /// <summary>Probes the rows of an entry's commands.</summary>

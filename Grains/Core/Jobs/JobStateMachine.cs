@@ -164,6 +164,15 @@ public sealed partial class JobStateMachine : IStateMachine
     private void ReadMeta(ReadOnlySpan<byte> meta)
     {
         var reader = new ByteReader(meta);
+        ReadMetaBeforeClaims(ref reader);
+        Jobs.ReadClaims(ref reader);
+        Jobs.Databases.Read(ref reader);
+        _vnode.LastRestart = RestartMark.Read(ref reader);
+        Invariant.Require(reader.AtEnd);
+    }
+
+    private void ReadMetaBeforeClaims(ref ByteReader reader)
+    {
         Invariant.Require(reader.U8() == MetaVersion);
         _vnode.Applied = new LogIndex(reader.I64());
         _vnode.NumbersAhead = reader.I64();
@@ -173,10 +182,6 @@ public sealed partial class JobStateMachine : IStateMachine
         _vnode.Inserts.Read(ref reader);
         Jobs.ReadRoutes(ref reader);
         Fences.Read(ref reader);
-        Jobs.ReadClaims(ref reader);
-        Jobs.Databases.Read(ref reader);
-        _vnode.LastRestart = RestartMark.Read(ref reader);
-        Invariant.Require(reader.AtEnd);
     }
 
     private UInt128 HashOfFloors()

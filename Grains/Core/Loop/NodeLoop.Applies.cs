@@ -35,7 +35,7 @@ public sealed partial class NodeLoop
         while (entriesLeft > 0 && bytesLeft > 0 && MayApply)
         {
             ApplySlice(_toApply.Take(), ref entriesLeft, ref bytesLeft);
-            if (_attempts.IsWriteDue || Now >= endAt)
+            if (_attempts.IsWriteDue || _output.HasIndexedEnough || Now >= endAt)
             {
                 return;
             }

@@ -154,15 +154,26 @@ public sealed partial class NodeLoop
     /// <summary>If the fetch fails, opening the replica reads the rows again, and handles the error.</summary>
     private void FetchState(IncomingSnapshot snapshot, IReplicaStore? store)
     {
-        var loads = store is null || snapshot.Group.IsSystem ? [] : JobStateMachine.ProbeState(store.Rows);
-        if (loads.Length == 0)
+        if (store is null || snapshot.Group.IsSystem)
         {
             EndInstall(snapshot, store);
             return;
         }
 
-        var fetch = new RowFetch(snapshot.Group, FetchPriority.Due, loads);
-        new RowLoads(fetch, _background, (_, _) => EndInstall(snapshot, store)).Begin();
+        Fetch(JobStateMachine.ProbeState(store.Rows), then: FetchClaims);
+
+        void FetchClaims() => Fetch(JobStateMachine.ProbeClaims(store.Rows), then: () => EndInstall(snapshot, store));
+
+        void Fetch(Action[] loads, Action then)
+        {
+            if (loads.Length == 0)
+            {
+                then();
+                return;
+            }
+
+            new RowLoads(new RowFetch(snapshot.Group, FetchPriority.Due, loads), _background, (_, _) => then()).Begin();
+        }
     }
 
     private void EndInstall(IncomingSnapshot snapshot, IReplicaStore? store)

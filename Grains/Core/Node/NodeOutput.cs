@@ -44,6 +44,12 @@ public sealed class NodeOutput
     /// the replica, or leaves it unchanged if it has no peers.</summary>
     public List<GroupId> Damaged { get; } = [];
 
+    /// <summary>Whether the applied entries have indexed enough jobs for one turn.</summary>
+    internal bool HasIndexedEnough => IndexedCount >= 256;
+
+    /// <inheritdoc cref="Replication.ApplyOutput.IndexedCount"/>
+    internal int IndexedCount { get; set; }
+
     /// <summary>Empties the lists, except those of <see cref="Engine"/>.</summary>
     public void Clear()
     {
@@ -54,5 +60,6 @@ public sealed class NodeOutput
         Fetches.Clear();
         Checkpoints.Clear();
         Damaged.Clear();
+        IndexedCount = 0;
     }
 }

@@ -32,7 +32,10 @@ public sealed class ApplyOutput
     /// <summary>How many jobs were created, for the leader's metrics.</summary>
     public int CreatedCount { get; set; }
 
-    /// <summary>Empties the lists and resets the count.</summary>
+    /// <summary>How many jobs were read to build the search index, at most.</summary>
+    public int IndexedCount { get; set; }
+
+    /// <summary>Empties the lists and resets the counts.</summary>
     public void Clear()
     {
         Answers.Clear();
@@ -42,5 +45,6 @@ public sealed class ApplyOutput
         Covered.Clear();
         Changes.Clear();
         CreatedCount = 0;
+        IndexedCount = 0;
     }
 }

@@ -24,6 +24,7 @@ public sealed record BuildIndex : JobCommand
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {
+        vnode.Output.IndexedCount += vnode.Jobs.Index.IsComplete ? 0 : RowsMax;
         vnode.Jobs.Index.Build(vnode.Jobs, RowsMax);
         return vnode.Done();
     }

@@ -318,6 +318,16 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         }
     }
 
+    /// <summary>Probes the rows that <see cref="ReadClaims"/> reads.</summary>
+    public void ProbeClaims(ref ByteReader reader)
+    {
+        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
+        {
+            var claim = OpenClaim.Read(ref reader);
+            Probe.Has(claim.Place.WriteKey(_keyWriter, claim.Key));
+        }
+    }
+
     private JobRow? FindAt(JobPlace place, JobKey key) =>
         store.TryGet(place.WriteKey(_keyWriter, key), out var value) ? DecodeFound(value) : null;
 

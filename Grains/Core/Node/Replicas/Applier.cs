@@ -14,7 +14,7 @@ internal sealed class Applier(NodeContext node, DutyList duties)
     public Action<GroupReplica, Entry, ApplyOutput>? Observer { get; set; }
 
     /// <summary>Applies committed entries of one replica. Does nothing if it has ended or is damaged. It stops
-    /// early if an entry or its rows are not in memory, or if the memtables are full.</summary>
+    /// early if an entry or its rows are not in memory, if the memtables are full, or after much indexing.</summary>
     /// <returns>The last entry of the range that needs no further call.</returns>
     public LogIndex Apply(in ApplyRange range, MonoMs now, NodeOutput output)
     {
@@ -76,7 +76,8 @@ internal sealed class Applier(NodeContext node, DutyList duties)
             replica.Apply(entry, _applied, commands);
             node.Replicas.Checkpoints.OnApplied(range.Group, index, replica.Store.FreshBytes, now);
             PassOn(replica, core, entry, now, output);
-            if (node.Replicas.Checkpoints.IsFull)
+            output.IndexedCount += _applied.IndexedCount;
+            if (node.Replicas.Checkpoints.IsFull || output.HasIndexedEnough)
             {
                 return;
             }
