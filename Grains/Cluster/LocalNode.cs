@@ -10,7 +10,6 @@ internal sealed class LocalNode(
 {
     private volatile NodeHost? _host;
     private volatile ClusterPlan? _plan;
-    private volatile ushort _level;
 
     public string Name => silo.Name;
 
@@ -27,8 +26,8 @@ internal sealed class LocalNode(
     /// <summary>The node's number; none before the plan is known.</summary>
     public NodeId Self => new(_plan?.Find(Name)?.Id ?? 0);
 
-    /// <summary>The cluster's feature level, as last sampled.</summary>
-    public FeatureLevel Level { get => new(_level); set => _level = value.Value; }
+    /// <summary>The cluster's feature level, as known here; the first level while the node is not open.</summary>
+    public FeatureLevel Level => _host?.Level ?? FeatureLevel.First;
 
     /// <summary>The highest feature level that this node reads.</summary>
     public FeatureLevel LevelMax => new((ushort)Math.Min(FeatureLevel.Newest.Value, options.Node.FeatureLevelMax));

@@ -44,6 +44,12 @@ internal sealed class BackupGrain(
             return new BackupReply { Error = error };
         }
 
+        // A node that has just joined may not know the level yet. Its backup would then lack the schedules.
+        if (vnodes.Level < FeatureLevel.Schedules && await systemGroup.RoutesAsync() is null)
+        {
+            return Refused(ErrorCode.Unavailable);
+        }
+
         if (BackupCursor.Decode(cursor, vnodeCount, vnodes.Level >= FeatureLevel.Schedules) is not { } position)
         {
             return new BackupReply { Error = PageRules.BadCursor };

@@ -56,6 +56,9 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     /// <see cref="ConfirmRoutesAsync"/>.</summary>
     internal RouteTable Routes => _machine.Loop.Core.Routes;
 
+    /// <summary>The cluster's feature level as known here. It only rises, and any thread may read it.</summary>
+    internal FeatureLevel Level => _machine.Loop.Core.Engine.Level;
+
     /// <summary>The handles of the open replicas.</summary>
     internal ReplicaHandles Replicas { get; }
 

@@ -42,7 +42,6 @@ internal sealed partial class SampleLoop(
             var (reason, figures, keyCopy) = await host.SampleAsync(_troubles.Routes, metrics.Routes.Databases)
                 .WaitAsync(stopping);
             keys.Update(keyCopy);
-            local.Level = new FeatureLevel((ushort)figures.Level);
             exit.EndIfTooOld(figures.LevelMissing);
             attempts.Note(host, figures, isReady: reason.Length == 0);
             readiness.Note(Explain(reason));
