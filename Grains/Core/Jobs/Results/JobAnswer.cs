@@ -61,7 +61,7 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
         {
             null => null,
             TBody body => body,
-            _ => throw new InvariantViolationException($"A {call.GetType()} was answered with a {Body.GetType()}."),
+            _ => throw new InvariantViolationException($"The result of a {call.GetType()} is a {Body.GetType()}."),
         };
 
     /// <summary>Writes all fields but the body.</summary>
