@@ -17,6 +17,9 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// <inheritdoc cref="LeadingState.Predecessor"/>
     public (NodeId Node, CommandNumber FirstClaim)? Predecessor { get; set; }
 
+    /// <inheritdoc cref="LeadingState.IsPredecessorUnfit"/>
+    public bool IsPredecessorUnfit { get; set; }
+
     /// <summary>Whether the leadership has ended. The remaining claims only wait for their outcomes.</summary>
     public bool IsOver { get; set; }
 

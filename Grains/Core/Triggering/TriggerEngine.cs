@@ -260,6 +260,7 @@ public sealed class TriggerEngine
         var group = _groups.Add(groupId, term, voterNodes, state.DueFloor);
         group.IsHandedOver = state.IsHandedOver;
         group.Predecessor = state.Predecessor;
+        group.IsPredecessorUnfit = state.IsPredecessorUnfit;
         _claims.Inherited.Inherit(group, state.OpenClaims);
         _due.OnLeading(group, state, now);
     }

@@ -7,7 +7,7 @@ using TimeMachine.Core.Triggering;
 namespace TimeMachine.Core.Node;
 
 /// <summary>Passes effects to the trigger engine, and carries out its proposals, scans and sends.</summary>
-internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
+internal sealed class Triggers(NodeContext node, Contacts contacts) : Duty, IWaiterOwner
 {
     /// <summary>The pages of more scans would evict each other from a small cache.</summary>
     private const int FetchingMax = 16;
@@ -99,6 +99,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
             {
                 IsHandedOver = core.FollowsTransfer,
                 Predecessor = isOfLastTerm ? (first.Node, first.Claim) : null,
+                IsPredecessorUnfit = isOfLastTerm && contacts.RefusesLeaders(first.Node, now),
             };
             node.Trigger.OnLeading(replica.Group, core.Term, state, node.Clock.VotersOf(core.Configuration), now);
         }
