@@ -55,7 +55,7 @@ public sealed class ClusterPlan
         }
     }
 
-    /// <summary>The plan as the product's grains read it.</summary>
+    /// <summary>The plan in the form that the product's grains read.</summary>
     internal Grains.Cluster.ClusterPlan Stored
     {
         get

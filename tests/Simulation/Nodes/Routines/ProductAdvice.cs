@@ -4,8 +4,8 @@ using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Nodes;
 
-/// <summary>What the product tells an operator. Each result comes from its code, with reports of which some are
-/// missing.</summary>
+/// <summary>Runs the product's code to get its advice for an operator. Some of the nodes' reports are left
+/// out.</summary>
 internal sealed class ProductAdvice(SimTasks tasks, ClusterPlan plan, IReadOnlyList<SimNode> nodes, Draws draws)
 {
     private const int MissingEvery = 10;
