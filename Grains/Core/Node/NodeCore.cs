@@ -34,9 +34,9 @@ public sealed partial class NodeCore
         _node = new NodeContext(options, engine, incarnation, seed, _duties);
         _applier = new Applier(_node, _duties);
         _changeMemory = new ChangeMemory(options.ChangeBytesMax);
-        Fitness = new Fitness(_node);
-        _triggers = new Triggers(_node, Fitness.Contacts);
+        _triggers = new Triggers(_node);
         _systemLeader = new SystemLeader(_node);
+        Fitness = new Fitness(_node);
         _handovers = new Handovers(_node, Fitness);
         var deletions = new RouteDeletions(_node, _systemLeader);
         var routeWaits = new RouteWaits(_node);

@@ -20,10 +20,6 @@ public sealed record LeadingState(
     /// <summary>The leader of the previous term, and its first claim; null if that is unknown.</summary>
     public (NodeId Node, CommandNumber FirstClaim)? Predecessor { get; init; }
 
-    /// <summary>Whether that leader refuses to lead. If its disk is slow, it learns late which of its claims were
-    /// committed, and cannot release them in time.</summary>
-    public bool IsPredecessorUnfit { get; init; }
-
     /// <summary>Copies the values from the applied state.</summary>
     public static LeadingState Of(JobStateMachine reader) => new(
         reader.Applied, reader.DueFloor, [.. reader.OpenClaims], [.. reader.RoutesWithBacklog]);

@@ -17,11 +17,11 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// <inheritdoc cref="LeadingState.Predecessor"/>
     public (NodeId Node, CommandNumber FirstClaim)? Predecessor { get; set; }
 
-    /// <inheritdoc cref="LeadingState.IsPredecessorUnfit"/>
-    public bool IsPredecessorUnfit { get; set; }
-
     /// <summary>Whether the leadership has ended. The remaining claims only wait for their outcomes.</summary>
     public bool IsOver { get; set; }
+
+    /// <summary>After the end: the last committed entry that was searched for claims to release.</summary>
+    public LogIndex ReleasedThrough { get; set; }
 
     /// <summary>After a refused proposal, no claims are made until this time; null if claims are allowed.</summary>
     public MonoMs? HeldUntil { get; set; }

@@ -88,6 +88,9 @@ public sealed class TriggerEngine
     /// <summary>The jobs of pull routes leave through this part instead of the sender.</summary>
     internal PullRoutes Pull { get; }
 
+    /// <summary>The claims of this node's earlier terms.</summary>
+    internal DeposedClaims Deposed => _claims.Deposed;
+
     /// <summary>The timers of claims in memory, including stale ones.</summary>
     internal int ClaimTimerCount => _claims.TimerCount;
 
@@ -260,7 +263,6 @@ public sealed class TriggerEngine
         var group = _groups.Add(groupId, term, voterNodes, state.DueFloor);
         group.IsHandedOver = state.IsHandedOver;
         group.Predecessor = state.Predecessor;
-        group.IsPredecessorUnfit = state.IsPredecessorUnfit;
         _claims.Inherited.Inherit(group, state.OpenClaims);
         _due.OnLeading(group, state, now);
     }

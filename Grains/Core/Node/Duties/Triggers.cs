@@ -7,7 +7,7 @@ using TimeMachine.Core.Triggering;
 namespace TimeMachine.Core.Node;
 
 /// <summary>Passes effects to the trigger engine, and carries out its proposals, scans and sends.</summary>
-internal sealed class Triggers(NodeContext node, Contacts contacts) : Duty, IWaiterOwner
+internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
 {
     /// <summary>The pages of more scans would evict each other from a small cache.</summary>
     private const int FetchingMax = 16;
@@ -35,6 +35,11 @@ internal sealed class Triggers(NodeContext node, Contacts contacts) : Duty, IWai
         if (node.Proposer.HasWork)
         {
             node.Trigger.HastenOutcomes();
+        }
+
+        if (!node.Trigger.Deposed.IsEmpty)
+        {
+            ReleaseUnsynced();
         }
 
         node.Trigger.Advance(now, _triggered);
@@ -99,7 +104,6 @@ internal sealed class Triggers(NodeContext node, Contacts contacts) : Duty, IWai
             {
                 IsHandedOver = core.FollowsTransfer,
                 Predecessor = isOfLastTerm ? (first.Node, first.Claim) : null,
-                IsPredecessorUnfit = isOfLastTerm && contacts.RefusesLeaders(first.Node, now),
             };
             node.Trigger.OnLeading(replica.Group, core.Term, state, node.Clock.VotersOf(core.Configuration), now);
         }
@@ -162,6 +166,32 @@ internal sealed class Triggers(NodeContext node, Contacts contacts) : Duty, IWai
             {
                 _firstClaims[replica.Group] = (core.Term, leader, effect.Claim);
                 return;
+            }
+        }
+    }
+
+    /// <summary>A replica applies an entry only after its own sync. The claims that it has proposed as the leader
+    /// must not wait for that, because a slow disk may be the reason why it no longer leads.</summary>
+    private void ReleaseUnsynced()
+    {
+        foreach (var ended in node.Trigger.Deposed.Undecided)
+        {
+            if (node.Engine.Find(ended.Id) is not { } core
+                || node.Replicas.Find(ended.Id) is not { Machine: JobStateMachine jobs })
+            {
+                continue;
+            }
+
+            var last = core.PersistedIndex > ended.ReleasedThrough ? core.PersistedIndex : ended.ReleasedThrough;
+            for (var index = last + 1; index <= core.CommitIndex; index += 1)
+            {
+                ended.ReleasedThrough = index;
+                if (core.Log.TryGet(index, out var entry) && entry.Term == ended.Term
+                    && entry.Kind == EntryKind.Commands
+                    && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None)
+                {
+                    node.Trigger.Deposed.ReleaseUnapplied(ended, index + jobs.VNode.NumbersAhead, commands);
+                }
             }
         }
     }

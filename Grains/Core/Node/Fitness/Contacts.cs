@@ -22,8 +22,6 @@ internal sealed class Contacts(NodeId self, int silenceMs)
 
     public bool TakesLeaders(NodeId node, MonoMs now) => Find(node, now) is { List.TakesLeaders: true };
 
-    public bool RefusesLeaders(NodeId node, MonoMs now) => Find(node, now) is { List.TakesLeaders: false };
-
     /// <summary>Returns whether one process of a node has been in contact, in both directions, since a time.</summary>
     public bool IsSteadySince(NodeId node, MonoMs since, MonoMs now) =>
         node == self || Find(node, now)?.SteadySince <= since;

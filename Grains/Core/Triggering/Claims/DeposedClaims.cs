@@ -39,6 +39,18 @@ internal sealed class DeposedClaims(TriggerContext context, TurnBuffer buffer)
 
     public bool IsEmpty => _deposed.Count == 0 && _forwards.Count == 0 && _undecided.Count == 0;
 
+    /// <summary>The ended leaderships with proposed claims that may still be committed.</summary>
+    public IEnumerable<LedGroup> Undecided
+    {
+        get
+        {
+            foreach (var ended in _undecided)
+            {
+                yield return ended.Group;
+            }
+        }
+    }
+
     private TriggerOptions Options => context.Options;
 
     public void OnLeadingEnded(LedGroup group)
@@ -64,6 +76,26 @@ internal sealed class DeposedClaims(TriggerContext context, TurnBuffer buffer)
             else if (effect.Kind == JobEffectKind.Claimed && ended is not null)
             {
                 ReleaseProposed(ended, effect);
+            }
+        }
+    }
+
+    /// <summary>Releases the claims in a committed entry of an ended leadership, before its replica can apply it.
+    /// </summary>
+    /// <remarks>None of them was sent. A claim that is refused, or gets a higher number, ignores the release.</remarks>
+    public void ReleaseUnapplied(LedGroup ended, LogIndex numbersOf, IReadOnlyList<JobCommand> commands)
+    {
+        for (var position = 0; position < commands.Count; position++)
+        {
+            if (commands[position] is ClaimJob proposed
+                && ended.TryFindProposed(proposed.Key, proposed.Version, out var claim))
+            {
+                var release = claim.OutcomeOf(OutcomeKind.Release) with
+                {
+                    Claim = CommandNumber.At(numbersOf, position),
+                };
+                _forwards.Add(
+                    new Forward(ended.Id, release, CanCorrectUnknown: false, context.Now, Options.ForwardTries));
             }
         }
     }

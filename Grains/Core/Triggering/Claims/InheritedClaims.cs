@@ -29,8 +29,7 @@ internal sealed class InheritedClaims(
                 context.Counters.ClaimsInherited++;
                 var claim = RecordOf(group, view);
                 group.Add(claim);
-                var isUrgent = MayHaveFailedHolder(claim) || IsRepeatableOfUnfitHolder(claim);
-                var graceMs = isUrgent ? Options.OpenElsewhereMs : Options.HandoverGraceMs;
+                var graceMs = MayHaveFailedHolder(claim) ? Options.OpenElsewhereMs : Options.HandoverGraceMs;
                 BeginWait(claim, Options.InheritGraceMs, graceMs);
             }
         }
@@ -138,10 +137,6 @@ internal sealed class InheritedClaims(
     /// </summary>
     private bool MayHaveFailedHolder(ClaimRecord claim) =>
         HolderOf(claim) is null && context.Now - context.Clock.PeerReturnedAt <= AgeMsOf(claim);
-
-    /// <summary>An at-most-once job keeps the longer wait, because the end of the wait would make it unknown.</summary>
-    private static bool IsRepeatableOfUnfitHolder(ClaimRecord claim) =>
-        claim.Group.IsPredecessorUnfit && HolderOf(claim) is not null && claim.Mode != DeliveryMode.AtMostOnce;
 
     /// <summary>Returns the previous leader if it has made a claim; otherwise null.</summary>
     private static NodeId? HolderOf(ClaimRecord claim) =>
