@@ -18,7 +18,7 @@ internal sealed class JobFileOptions(Session session)
     {
         Description = "The time zone of times that have none, such as Europe/Berlin",
         HelpName = "zone",
-        CustomParser = Values.Parser(WrittenTimes.ZoneOf),
+        CustomParser = Values.Parser(Zones.Named),
     };
 
     private readonly Option<string> _order = new Option<string>("--date-order")

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using NodaTime;
-using NodaTime.TimeZones;
 using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Imports;
@@ -13,10 +12,6 @@ internal sealed partial class WrittenTimes(DateTimeZone? zone, string? order, st
 {
     /// <summary>All relative times of a file count from this moment.</summary>
     public DateTimeOffset Now { get; } = TimeProvider.System.GetUtcNow();
-
-    public static DateTimeZone ZoneOf(string name) => DateTimeZoneProviders.Tzdb.GetZoneOrNull(
-            TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(name, name))
-        ?? throw new FormatException($"'{name}' is not a time zone. Write it like Europe/Berlin or UTC.");
 
     /// <summary>Returns ms since 1970. Fractions are rounded up, so that no job is due early.</summary>
     /// <exception cref="FormatException">The text is no time, or can mean two.</exception>

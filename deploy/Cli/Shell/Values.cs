@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
+using NodaTime;
 using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Shell;
@@ -119,19 +120,16 @@ internal static partial class Values
             : throw new FormatException($"'{text}' is out of range. Allowed: {min:N0} to {max:N0}.")),
     };
 
-    private static DateTimeOffset StartOfDay(DateTimeOffset now, int days) => new(now.LocalDateTime.Date.AddDays(days));
-
-    private static DateTimeOffset InZone(DateTime local, string name)
+    private static DateTimeOffset StartOfDay(DateTimeOffset now, int days)
     {
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone))
-        {
-            throw new FormatException($"'{name}' is not a time zone that this machine knows, as Europe/Berlin is.");
-        }
-
-        return zone.IsInvalidTime(local) || zone.IsAmbiguousTime(local)
-            ? throw new FormatException($"The clocks of {name} change at that time. Give an offset, such as +01:00.")
-            : new DateTimeOffset(local, zone.GetUtcOffset(local));
+        var today = Instant.FromDateTimeOffset(now).InZone(Zones.Local);
+        return today.Date.PlusDays(days).AtStartOfDayInZone(today.Zone).ToDateTimeOffset();
     }
+
+    private static DateTimeOffset InZone(DateTime local, string name) =>
+        Zones.Named(name).MapLocal(LocalDateTime.FromDateTime(local)) is { Count: 1 } mapping
+            ? DateTimeOffset.UnixEpoch + (mapping.Single().ToInstant() - NodaConstants.UnixEpoch).ToTimeSpan()
+            : throw new FormatException($"The clocks of {name} change at that time. Give an offset, such as +01:00.");
 
     [GeneratedRegex(@"^(?<time>[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9:.]+) (?<zone>[A-Za-z][A-Za-z0-9_/+-]+)\z")]
     private static partial Regex InNamedZone();

@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
 using TimeMachine.Cli;
 using TimeMachine.Cli.Shell;
+using TimeMachine.Silo.Tests.Documents;
+using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Cli;
 
@@ -40,16 +42,16 @@ internal sealed partial class TmShell : IDisposable
             Width = Width,
             RetryClock = RetryClock ?? TimeProvider.System,
         };
-        var words = Word().Matches(line.Replace("~", Directory, StringComparison.Ordinal))
-            .Select(static word => word.Value.Trim('\'')).ToList();
-
-        // A busy machine must not turn a delay into a failure.
-        var isSettled = RetryClock is not null || words.Contains("--retry-for") || words is [['[', ..], ..];
-        string[] patience = isSettled ? [] : ["--retry-for", "5m"];
-        words.InsertRange(words.IndexOf("--") is >= 0 and var end ? end : words.Count, patience);
-        var status = await Tm.RunAsync([.. words], terminal, interrupt?.Token ?? TestContext.Current.CancellationToken);
+        var token = interrupt?.Token ?? TestContext.Current.CancellationToken;
+        var status = await Tm.RunAsync(WordsOf(line), terminal, token);
         return new TmResult(status, output.ToString(), errors.ToString());
     }
+
+    /// <summary>Starts a command line in another process, for tests of signals and of the real environment.</summary>
+    public ChildProcess Start(string line, params (string Name, string Value)[] variables) => new(
+        "dotnet",
+        [Programs.Built("TimeMachine.Cli"), .. WordsOf(line)],
+        Variables.Select(static one => (one.Key, one.Value ?? "")).Concat(variables).ToDictionary());
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
     public async Task<string> OutputAsync(string line)
@@ -63,6 +65,18 @@ internal sealed partial class TmShell : IDisposable
     {
         Handler?.Dispose();
         System.IO.Directory.Delete(Directory, recursive: true);
+    }
+
+    private List<string> WordsOf(string line)
+    {
+        var words = Word().Matches(line.Replace("~", Directory, StringComparison.Ordinal))
+            .Select(static word => word.Value.Trim('\'')).ToList();
+
+        // A busy machine must not turn a delay into a failure.
+        var isSettled = RetryClock is not null || words.Contains("--retry-for") || words is [['[', ..], ..];
+        string[] patience = isSettled ? [] : ["--retry-for", "5m"];
+        words.InsertRange(words.IndexOf("--") is >= 0 and var end ? end : words.Count, patience);
+        return words;
     }
 
     [GeneratedRegex(@"'[^']*'|[^\s\\]+")]

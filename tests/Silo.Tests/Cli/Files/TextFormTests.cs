@@ -60,5 +60,5 @@ public sealed class TextFormTests
     }
 
     private static string Read(string text, string? order, string? clockChange = null) =>
-        Output.TextOfTime(new WrittenTimes(WrittenTimes.ZoneOf("Europe/Berlin"), order, clockChange).MsOf(text));
+        Output.TextOfTime(new WrittenTimes(Zones.Named("Europe/Berlin"), order, clockChange).MsOf(text));
 }
