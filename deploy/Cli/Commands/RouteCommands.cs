@@ -25,7 +25,7 @@ internal sealed class RouteCommands(Session session)
             "secrets",
             "whsec_...|keep|@file",
             "Signs the requests. 'tm route new-secret' makes one. To replace one, give the new one and then 'keep'",
-            static (text, session) => text == "keep" ? "null" : Values.Quoted(Input.TextOf(text, session).Trim())),
+            static (text, session) => text == "keep" ? "null" : Values.Quoted(CredentialOf(text, session).Trim())),
         Field.List("--header", "headers", "'Name: value'", "A header of each request. May be repeated", HeaderOf),
         Field.Choice("--method", "method", "Default: POST", "POST", "PUT", "PATCH"),
         Field.Choice("--mode", "mode", "Default: at_least_once", "at_least_once", "at_most_once"),
@@ -200,8 +200,12 @@ internal sealed class RouteCommands(Session session)
     private Task<int> ChangeAsync(HttpMethod method, string path, string? body) =>
         session.ShowAsync(new(method, path, body) { Options = _shared.Change, ExtraTime = ExtraTime });
 
+    /// <summary>A shell fills in no variable between single quotes. The content of a file is sent as it is.</summary>
+    private static string CredentialOf(string text, Session session) =>
+        text.StartsWith('@') ? Input.TextOf(text, session) : Placeholders.Fill(text, session.Terminal.Variable);
+
     private static string HeaderOf(string text, Session session) =>
-        Input.TextOf(text, session).Split(':', 2, StringSplitOptions.TrimEntries) is [var name, var value]
+        CredentialOf(text, session).Split(':', 2, StringSplitOptions.TrimEntries) is [var name, var value]
             ? $$"""{"name":{{Values.Quoted(name)}},"value":{{Values.Quoted(value)}}}"""
             : throw new FormatException("Write a header like 'Authorization: Bearer abc', or give @ and a file.");
 }

@@ -17,6 +17,7 @@ internal static class ApplyCommand
 
         The fields are those of the REST interface. Absent fields get their defaults, but credentials and a pause
         are kept. The file may also be the JSON or CSV output of get or list, for routes, schedules or databases.
+        In credentials and in webhook_url, ${NAME} stands for a variable of the environment.
         """;
 
     public static Command Create(Session session)

@@ -17,6 +17,9 @@ internal sealed record Definition(Scope Scope, string Id, Dictionary<string, str
     /// <summary>Whether absent fields stay as they are, instead of getting their defaults.</summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>The fields into which variables were filled. Their values are not printed.</summary>
+    public HashSet<string> FromVariables { get; init; } = [];
+
     public string Name => $"{Scope.Word} {string.Join('/', Names)}";
 
     public string Path => RestPath.Of([Scope.Word, .. Names]);

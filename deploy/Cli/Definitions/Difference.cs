@@ -1,4 +1,3 @@
-using NodaTime.TimeZones;
 using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Definitions;
@@ -15,7 +14,8 @@ internal sealed record Difference(string Field, string? From, string? To)
         var names = current is null ? after.Keys.Where(wanted.Fields.ContainsKey) : after.Keys.Union(before.Keys);
         var all = names
             .Select(name => new Difference(name, before.GetValueOrDefault(name), after.GetValueOrDefault(name)))
-            .Where(static one => one.Normal(one.From) != one.Normal(one.To)).ToList();
+            .Where(static one => one.Normal(one.From) != one.Normal(one.To))
+            .Select(one => wanted.FromVariables.Contains(one.Field) ? one.WithoutValues() : one).ToList();
         all.Remove(new("anchor_at", From: null, current?.ImpliedAnchor));
         if (wanted.IsPaused is { } isPaused && isPaused != (current?.IsPaused ?? false) && current?.IsFinished != true)
         {
@@ -32,6 +32,8 @@ internal sealed record Difference(string Field, string? From, string? To)
     public string TextOf(string? json) => json is null
         ? Field is "keep_responses" or Definition.KeepDelivered ? "false" : "(none)"
         : string.Concat(ExportCommand.Readable(Field, json).Split(['\r', '\n'], StringSplitOptions.TrimEntries));
+
+    private Difference WithoutValues() => new(Field, From is null ? null : Hidden, Hidden);
 
     /// <summary>The cluster never shows a credential, so one in the file always counts as a change.</summary>
     private static Difference? OfCredential(string name, Definition? current, Definition wanted)
@@ -55,15 +57,11 @@ internal sealed record Difference(string Field, string? From, string? To)
         ("tags", _) => SetOf(JsonText.Parse(json).EnumerateObject().Select(static tag => $"{tag.Name}={tag.Value}")),
         ("dates" or "exclude_dates", _) => SetOf(JsonText.Parse(json).EnumerateArray().Select(LocalTimeOf)),
         ("anchor_local", _) => LocalTimeOf(JsonText.Parse(json)),
-        ("time_zone", _) => ZoneOf(JsonText.TextOf(json).Trim()),
+        ("time_zone", _) => Zones.IdOf(JsonText.TextOf(json)) ?? JsonText.TextOf(json).Trim().ToUpperInvariant(),
         ("cron", _) => string.Join(' ', JsonText.TextOf(json).Split().Where(static part => part.Length > 0))
             .Replace(", ", ",", StringComparison.Ordinal),
         _ => Rewrite(json),
     };
-
-    private static string ZoneOf(string id) =>
-        (id == "UTC" ? id : TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id, id))
-        .ToUpperInvariant();
 
     private static string LocalTimeOf(JsonElement text) =>
         DateTime.TryParse($"{text}", CultureInfo.InvariantCulture, out var time) ? $"{time:O}" : $"{text}";

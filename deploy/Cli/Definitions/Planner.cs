@@ -41,6 +41,11 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
 
     private Change? Compare(Definition wanted)
     {
+        if (wanted.Scope.Kind == Kind.Route)
+        {
+            wanted = new RouteVariables(session.Terminal.Variable).Fill(wanted);
+        }
+
         var current = _current[wanted.Scope].GetValueOrDefault(wanted.Id);
         if (wanted.IsPartial && current is not null)
         {

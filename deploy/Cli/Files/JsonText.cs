@@ -44,6 +44,10 @@ internal static class JsonText
         return fields;
     }
 
+    /// <summary>Returns the JSON of each item of an array.</summary>
+    public static IEnumerable<string> ItemsOf(string json) =>
+        Parse(json).EnumerateArray().Select(static item => item.GetRawText());
+
     /// <summary>Returns the text of a JSON string.</summary>
     /// <exception cref="FormatException">It is another value. The message continues a sentence.</exception>
     public static string TextOf(string json) =>

@@ -93,9 +93,7 @@ internal sealed partial class YamlInput(string text)
             var value = ReadValue(depth);
             if (key is { Value: "<<", Style: ScalarStyle.Plain })
             {
-                merged.AddRange(value[0] == '{' && JsonText.IsValid(value)
-                    ? JsonText.FieldsOf(value)
-                    : throw Refuse(key.Start, "<< must be followed by one mapping, such as *defaults."));
+                merged.AddRange(MergedBy(key, value));
             }
             else if (!fields.TryAdd(TextOf(key), value))
             {
@@ -105,6 +103,20 @@ internal sealed partial class YamlInput(string text)
 
         merged.ForEach(field => fields.TryAdd(field.Key, field.Value));
         return JsonText.ObjectOf(fields);
+    }
+
+    /// <summary>Returns the fields after <c>&lt;&lt;</c>. Of two with the same name, the first one counts.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> MergedBy(Scalar key, string json)
+    {
+        if (!JsonText.IsValid(json))
+        {
+            throw Refuse(key.Start, "There are more than 64 levels.");
+        }
+
+        List<string> mappings = json[0] == '[' ? [.. JsonText.ItemsOf(json)] : [json];
+        return mappings.TrueForAll(static mapping => mapping[0] == '{')
+            ? mappings.SelectMany(JsonText.FieldsOf)
+            : throw Refuse(key.Start, "<< must be followed by a mapping, such as *defaults, or a list of mappings.");
     }
 
     private static string JsonOf(Scalar scalar) => TextOf(scalar) switch
@@ -135,6 +147,8 @@ internal sealed partial class YamlInput(string text)
         var near = string.Join(' ', lines.Skip((int)place.Line - 2).Take(2));
         return Refuse(place, "The YAML cannot be read. " + (
             NoBreak().IsMatch(near) ? "Replace the no-break space in this line or the one above by a space."
+            : near.Contains("${", StringComparison.Ordinal) || near.Contains("{{", StringComparison.Ordinal)
+                ? "Write a variable like \"${NAME}\", with the quotes."
             : near.Contains(" &", StringComparison.Ordinal) ? "Check the indentation, and put anchors outside braces."
             : $"Check the indentation, quotes and brackets. {Quote}"));
     }

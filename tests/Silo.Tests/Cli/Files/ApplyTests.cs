@@ -76,6 +76,16 @@ public sealed class ApplyTests(TutorialNode node) : FileTests(node)
         Assert.DoesNotContain("whsec", $"{first}{await Tm.RunAsync($"export {Db}")}", StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Of_several_merged_mappings_the_earlier_one_wins()
+    {
+        const string Anchors = "x-a: &slow {timeout_ms: 7, rate_per_s: 1}\nx-b: &all {timeout_ms: 8, concurrency: 2}\n";
+
+        AssertDone(await RunAsync("apply", Anchors + Routes + "        <<: [*slow, *all]\n        rate_per_s: 3"));
+
+        Assert.Equal(["7 2 3"], await ListAsync($"route list {Db}", "timeout_ms", "concurrency", "rate_per_s"));
+    }
+
     [Theory]
     [InlineData("json")]
     [InlineData("ndjson")]
@@ -148,6 +158,7 @@ public sealed class ApplyTests(TutorialNode node) : FileTests(node)
     [Theory]
     [InlineData(OneSchedule + "<<: {cron: '@daily', delay_ms: 60000}", "delay_ms cannot be set")]
     [InlineData("", "The file is empty.")]
+    [InlineData(Routes + "        <<: [{paused: true}, 1]", "line 6, column 9: << must be followed by a mapping")]
     [InlineData(Root + "    routes:", "or {} for none")]
     [InlineData(Routes + "    schedule: {}", "keep_delivered, but has 'schedule'")]
     [InlineData(Routes + "      hook: {}", "line 6, column 7: hook is given twice.")]
