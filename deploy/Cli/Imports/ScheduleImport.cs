@@ -17,6 +17,9 @@ internal sealed class ScheduleImport(Session session)
     private readonly Option<string> _onError = Problems.OnErrorOption();
     private readonly Field _route = Field.Text("--route", "route", "id", "The route of the jobs").AsRequired();
 
+    private readonly Field _mode = Field.Choice(
+        "--mode", "mode", "Default: at_most_once, because cron repeats no command", "at_most_once", "at_least_once");
+
     private readonly Option<string> _zone = new("--zone")
     {
         Description = "The time zone of the crontab's machine, such as Europe/Berlin. CRON_TZ overrides it",
@@ -37,7 +40,7 @@ internal sealed class ScheduleImport(Session session)
 
         The cluster runs no commands. The route's recipient or worker gets each one as {"command":"..."}.
         """,
-        [_shared.Database, _collection, _path, _route, _zone, _kind, _encoding, _onError, .. _run.Options],
+        [_shared.Database, _collection, _path, _route, _mode, _zone, _kind, _encoding, _onError, .. _run.Options],
         RunAsync);
 
     private async Task<int> RunAsync()
@@ -98,6 +101,7 @@ internal sealed class ScheduleImport(Session session)
             if (_problems.Try(() => crontab.Read(number, line)) is { } entry)
             {
                 entry.Fields["route"] = _route.JsonIn(session)!;
+                entry.Fields["mode"] = _mode.JsonIn(session) ?? JsonText.Quote("at_most_once");
                 entry.Fields.Remove("id", out var id);
                 lines.Add(new Definition(scope, JsonText.TextOf(id!), entry.Fields, entry.Place));
                 chars = DefinitionSet.AddSize(chars, lines[^1]);

@@ -1,4 +1,5 @@
 using TimeMachine.Silo.Tests.Documents;
+using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Cli.Files;
 
@@ -46,6 +47,39 @@ public sealed class CrontabTests(TutorialNode node) : FileTests(node)
         AssertDone(await RunAsync($"{Import} --zone UTC --prune --yes", "0 17 * * * /bin/x"));
 
         Assert.Equal([before[0]], await ListAsync($"schedule list {Db}", "cron", "id"));
+    }
+
+    [Fact]
+    public async Task The_worker_of_the_manual_runs_a_failing_command_once_with_its_variables_and_input()
+    {
+        Programs.Require("python3");
+        using var interrupt = new CancellationTokenSource();
+        using var probe = new NodeProbe(Tm.Variables["TIME_MACHINE_URLS"]!);
+        var manual = File.ReadAllText(Path.Combine(Repository.Root, "docs", "import.md"));
+        File.WriteAllText(Path.Combine(Tm.Directory, "run.py"), manual.Split("```python\n")[1].Split("```")[0]);
+        await Tm.OutputAsync($"route set {Db} hook --pull");
+        var crontab = $"HOME={Tm.Directory}\nA='b c'\n@yearly (echo \"$A\"; cat) >> seen; false%one%two";
+        AssertDone(await RunAsync($"{Import} --zone UTC --kind user", crontab));
+
+        await Tm.OutputAsync($"schedule run {Db} cron {(await ListAsync($"schedule list {Db}", "id"))[0]}");
+        var worker = Tm.RunAsync($"work {Db} hook -- python3 ~/run.py", interrupt: interrupt);
+        await probe.WaitForAsync($"/job/{Db}/cron", () => worker.IsCompleted, "\"state\":\"dead\"");
+        await interrupt.CancelAsync();
+
+        AssertDone(await worker);
+        Assert.Equal("b c\none\ntwo\n", File.ReadAllText(Path.Combine(Tm.Directory, "seen")));
+    }
+
+    [Theory]
+    [InlineData("", "at_most_once")]
+    [InlineData("--mode at_least_once", "at_least_once")]
+    public async Task A_command_is_repeated_only_on_request(string option, string mode)
+    {
+        await CreateRouteAsync();
+
+        AssertDone(await RunAsync($"{Import} --zone UTC {option}", "0 3 * * * [ -x /opt/report ] && /opt/report"));
+
+        Assert.Equal([mode], await ListAsync($"schedule list {Db}", "mode"));
     }
 
     [Theory]
