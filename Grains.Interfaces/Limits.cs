@@ -111,6 +111,9 @@ public static partial class Limits
     /// <summary>The longest delay before a retry that a worker can ask for, in ms: a day.</summary>
     public const int RetryDelayMsMax = 86_400_000;
 
+    /// <summary>The longest progress of a job, in bytes of JSON.</summary>
+    public const int ProgressBytesMax = 1_024;
+
     /// <summary>The largest body of an extend or a settle, in bytes.</summary>
     public const int LeasesBytesMax = 4 * 1024 * 1024;
 

@@ -17,7 +17,7 @@ namespace TimeMachine.Api.Endpoints;
 internal static class StrictJson
 {
     /// <summary>More JSON tokens than the longest valid list has.</summary>
-    private const int ListTokensMax = 12_288;
+    private const int ListTokensMax = 20_480;
 
     /// <summary>Removes a byte order mark, as RFC 8259 allows. Editors on Windows write one.</summary>
     public static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> body) =>
@@ -51,6 +51,7 @@ internal static class StrictJson
                 owner.Meta = owner.Meta.CopyFrom(json);
             }
 
+            (value as IHasProgress)?.CopyProgress(json);
             refusal = value is null ? NoObject(type) : null;
             return value;
         }
@@ -80,8 +81,7 @@ internal static class StrictJson
             while (tokens <= ListTokensMax && reader.Read())
             {
                 tokens = reader.CurrentDepth > 1 ? tokens + 1 : 0;
-                if (reader is { CurrentDepth: 1, TokenType: JsonTokenType.PropertyName }
-                    && reader.ValueSpan.SequenceEqual("meta"u8))
+                if (reader.TokenType == JsonTokenType.PropertyName && HasRawValue(reader))
                 {
                     reader.Skip();
                 }
@@ -94,6 +94,14 @@ internal static class StrictJson
             return null;
         }
     }
+
+    /// <summary>Returns whether the present property is a meta, or a progress in a worker's list.</summary>
+    private static bool HasRawValue(in Utf8JsonReader reader) => reader.CurrentDepth switch
+    {
+        1 => reader.ValueSpan.SequenceEqual("meta"u8),
+        3 => reader.ValueSpan.SequenceEqual("progress"u8) || reader.ValueSpan.SequenceEqual("value"u8),
+        _ => false,
+    };
 
     private static ErrorReply Explain(ReadOnlySpan<byte> json, Type type, JsonException error)
     {
@@ -169,6 +177,7 @@ internal static class StrictJson
         : type == typeof(List<string>) ? "must be an array of strings"
         : type == typeof(List<RouteHeaderRequest>) ? RouteHeaderRequest.Expected
         : type == typeof(List<SettlementRequest>) ? SettlementRequest.Expected
+        : type == typeof(List<ProgressRequest>) ? ProgressRequest.Expected
         : "has a value of the wrong type";
 
     private static ErrorReply NoObject(Type type) =>

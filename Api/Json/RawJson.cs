@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace TimeMachine.Api.Json;
 
 /// <summary>Any JSON value, kept byte for byte. A <see cref="JsonElement"/> would parse it twice more.</summary>
@@ -8,6 +10,12 @@ namespace TimeMachine.Api.Json;
 internal readonly record struct RawJson(ReadOnlyMemory<byte> Bytes, Range Place = default)
 {
     public RawJson CopyFrom(ReadOnlySpan<byte> body) => new(body[Place].ToArray());
+
+    public static RawJson? Of(string? json) => json is null ? null : new RawJson(Encoding.UTF8.GetBytes(json));
+
+    /// <summary>Returns the value that was read from a body; null if it is absent or null.</summary>
+    public string? TextIn(ReadOnlySpan<byte> body) =>
+        body[Place].IsEmpty || body[Place].SequenceEqual("null"u8) ? null : Encoding.UTF8.GetString(body[Place]);
 
     /// <summary>Moves to the end of a value, and refuses one that is too deep or is not valid Unicode.</summary>
     public static void Skip(ref Utf8JsonReader reader)
@@ -36,4 +44,10 @@ internal readonly record struct RawJson(ReadOnlyMemory<byte> Bytes, Range Place 
 internal interface IHasMeta
 {
     public RawJson Meta { get; set; }
+}
+
+/// <summary>A request with values of progress, which <c>StrictJson</c> copies from the body.</summary>
+internal interface IHasProgress
+{
+    public void CopyProgress(ReadOnlySpan<byte> body);
 }

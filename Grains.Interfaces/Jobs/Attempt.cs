@@ -24,4 +24,16 @@ public sealed record Attempt(
     /// <summary>The id of the attempt's trace, as 32 hexadecimal digits; null for none.</summary>
     [Id(6)]
     public string? TraceId { get; init; }
+
+    /// <summary>The name of the attempt's worker; null if it is unknown.</summary>
+    [Id(7)]
+    public string? Worker { get; init; }
+
+    /// <summary>The class of the worker's error; null for none.</summary>
+    [Id(8)]
+    public string? ErrorType { get; init; }
+
+    /// <summary>The first frames of that error; null for none. Only the newest attempt with a stack keeps it.</summary>
+    [Id(9)]
+    public string? ErrorStack { get; init; }
 }

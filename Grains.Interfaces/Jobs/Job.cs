@@ -91,4 +91,12 @@ public sealed record Job
     /// <summary>The <c>webhook-id</c> of all attempts of this version; null in lists and searches.</summary>
     [Id(20)]
     public string? WebhookId { get; init; }
+
+    /// <summary>The JSON value that a worker has last reported for this version; null for none.</summary>
+    [Id(21)]
+    public string? Progress { get; init; }
+
+    /// <summary>The worker that runs the job; null if there is none, or it has given no name.</summary>
+    [Id(22)]
+    public string? Worker { get; init; }
 }

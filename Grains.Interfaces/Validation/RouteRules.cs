@@ -51,8 +51,6 @@ public static partial class RouteRules
         RouteType.Webhook when route.LeaseMs is not null => InvalidField.Because("lease_ms", "needs the type pull"),
         RouteType.Webhook => CheckRange("timeout_ms", route.TimeoutMs, Limits.TimeoutMsMax),
         RouteType.Pull when WebhookFieldOf(route) is { } field => InvalidField.Because(field, "is not for pull routes"),
-        RouteType.Pull when route.Concurrency is not null => InvalidField.Because(
-            "concurrency", "is not for pull routes: the slots of the workers limit the running jobs"),
         RouteType.Pull or null => CheckRange("timeout_ms", route.TimeoutMs, Limits.PullTimeoutMsMax)
             ?? WorkerRules.CheckLeaseMs(route.LeaseMs),
         _ => InvalidField.Because("type", "must be REST or pull", "REST, pull"),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 
 namespace TimeMachine.Grains.Interfaces.Validation;
 
@@ -17,7 +18,8 @@ public static class WorkerRules
     /// <summary>Checks an extend, but not the form of its leases.</summary>
     public static ErrorReply? Check(ExtendSpec? extend) => extend is null
         ? InvalidField.Because("body", "is required")
-        : CheckCount("leases", extend.Leases) ?? CheckLeaseMs(extend.LeaseMs) ?? CheckWorker(extend.Worker);
+        : CheckCount("leases", extend.Leases) ?? CheckLeaseMs(extend.LeaseMs) ?? CheckWorker(extend.Worker)
+            ?? CheckProgress(extend);
 
     /// <summary>Checks a settle, but not the form of its leases.</summary>
     public static ErrorReply? Check(ImmutableArray<Settlement> jobs) =>
@@ -29,13 +31,51 @@ public static class WorkerRules
 
     private static ErrorReply? CheckOne(Settlement? job) => job switch
     {
-        null or { Outcome: < WorkOutcome.Done or > WorkOutcome.Release } => InvalidField.Because(
-            "jobs", "must each have a lease, and the outcome done, retry, dead or release"),
+        null or { Outcome: < WorkOutcome.Done or > WorkOutcome.Decline } => InvalidField.Because(
+            "jobs", "must each have a lease, and the outcome done, retry, dead, release, postpone or decline"),
         { DelayMs: < 0 or > Limits.RetryDelayMsMax } => InvalidField.NotWithin("delay_ms", 0, Limits.RetryDelayMsMax),
-        { DelayMs: not null, Outcome: not WorkOutcome.Retry } =>
-            InvalidField.Because("delay_ms", "is only for the outcome retry"),
-        _ => null,
+        { DelayMs: not null, Outcome: not (WorkOutcome.Retry or WorkOutcome.Postpone) } =>
+            InvalidField.Because("delay_ms", "is only for the outcomes retry and postpone"),
+        _ => CheckWorker(job.Worker) ?? (job.Progress is null ? null : CheckValue(job.Progress)),
     };
+
+    private static ErrorReply? CheckProgress(ExtendSpec extend)
+    {
+        if (extend.Progress.IsDefaultOrEmpty)
+        {
+            return null;
+        }
+
+        var unused = extend.Leases.ToHashSet();
+        foreach (var progress in extend.Progress)
+        {
+            if (progress is not { Sequence: >= 1 } || !unused.Remove(progress.Lease))
+            {
+                return InvalidField.Because(
+                    "progress", "must each have a sequence from 1, and a different one of the leases");
+            }
+
+            if (CheckValue(progress.Value) is { } error)
+            {
+                return error;
+            }
+        }
+
+        return null;
+    }
+
+    private static ErrorReply? CheckValue(string? progress)
+    {
+        var limit = $"{Limits.ProgressBytesMax} bytes";
+        if (Encoding.UTF8.GetByteCount(progress ?? "") > Limits.ProgressBytesMax)
+        {
+            return InvalidField.Because("progress", $"must be at most {limit} long", limit);
+        }
+
+        var isValid = progress?.Trim() is not (null or "null")
+            && MetaRules.Check(Encoding.UTF8.GetBytes(progress)) is null;
+        return isValid ? null : InvalidField.Because("progress", "must be one valid JSON value other than null");
+    }
 
     private static ErrorReply? CheckWorker(string? name) => name is null ? null : NameRules.Check("worker", name);
 

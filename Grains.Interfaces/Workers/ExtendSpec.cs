@@ -24,4 +24,8 @@ public sealed record ExtendSpec
     /// others, which are returned as <see cref="LeaseState.Unavailable"/>.</summary>
     [Id(3)]
     public bool IsReceipt { get; init; }
+
+    /// <summary>New progress of some of the jobs, at most one for each lease. Needs protocol 2.</summary>
+    [Id(4)]
+    public ImmutableArray<LeaseProgress> Progress { get; init; } = [];
 }

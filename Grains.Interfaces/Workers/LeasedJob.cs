@@ -61,4 +61,17 @@ public sealed record LeasedJob
     /// <summary>The W3C <c>tracestate</c> of that trace; null for none.</summary>
     [Id(13)]
     public string? TraceState { get; init; }
+
+    /// <summary>The JSON value that an earlier attempt has last reported; null for none.</summary>
+    [Id(14)]
+    public string? Progress { get; init; }
+
+    /// <summary>Counts the latest attempts in a row whose leases have lapsed. The job may have killed their workers.
+    /// </summary>
+    [Id(15)]
+    public int LapseCount { get; init; }
+
+    /// <summary>The job's tags; null if it has none.</summary>
+    [Id(16)]
+    public IReadOnlyDictionary<string, string>? Tags { get; init; }
 }

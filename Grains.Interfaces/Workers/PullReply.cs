@@ -22,6 +22,10 @@ public sealed record PullReply : Reply
     [Id(2)]
     public long? WaitedMs { get; init; }
 
+    /// <summary>2 if the cluster accepts progress, postponements and declined jobs; otherwise null.</summary>
+    [Id(3)]
+    public int? Protocol { get; init; }
+
     /// <summary>Returns whether the jobs have been on their way for so long that their leases may have lapsed, and no
     /// receipt would show that. Such jobs must be released, or extended before they begin.</summary>
     /// <param name="sincePull">The time since the caller began the pull.</param>

@@ -34,8 +34,41 @@ internal static class LeaseForms
             NominalTimeMs = TimingForms.OrNull(nominal),
             TraceParent = job.Content.Trace.IsNone ? null : job.Content.Trace.ToString(),
             TraceState = job.Content.TraceState is { Length: > 0 } traceState ? traceState : null,
+            Progress = job.Content.Progress,
+            LapseCount = job.LapseCount,
+            Tags = SearchForms.TagsOf(job.Content.Tags),
         };
     }
+
+    /// <summary>Returns a call for each lease. Below the level of details, the worker's name is dropped.</summary>
+    public static List<ExtendLease> CallsOf(
+        ExtendSpec extend, List<(JobKey Key, LeaseId Lease)> leases, FeatureLevel level)
+    {
+        var progress = extend.Progress.IsDefaultOrEmpty
+            ? null
+            : extend.Progress.ToDictionary(static one => one.Lease);
+        var name = extend.Worker is not null && level >= FeatureLevel.WorkDetails ? new WorkNote(extend.Worker) : null;
+        return [.. leases.Zip(extend.Leases, (one, text) => new ExtendLease
+        {
+            Key = one.Key,
+            Lease = one.Lease,
+            LeaseMs = extend.LeaseMs ?? 0,
+            Note = progress?.GetValueOrDefault(text) is { } own ? new(extend.Worker, own.Value, own.Sequence) : name,
+        })];
+    }
+
+    /// <summary>Returns the call of a report. Below the level of details, the worker's name is dropped.</summary>
+    public static EndLease CallOf(Settlement job, (JobKey Key, LeaseId Lease) lease, FeatureLevel level) => new()
+    {
+        Key = lease.Key,
+        Lease = lease.Lease,
+        Result = (WorkResult)job.Outcome,
+        DelayMs = job.DelayMs,
+        Message = job.Message,
+        Details = AttemptDetails.Of(
+            level >= FeatureLevel.WorkDetails ? job.Worker : null, job.ErrorType, job.ErrorStack),
+        Progress = job.Progress,
+    };
 
     /// <summary>Reads a lease. Its database and route are those of the request, so it reaches no other job.</summary>
     /// <returns>Null if the text is not a lease.</returns>

@@ -127,6 +127,8 @@ internal static class Replies
         NominalTimeMs = TimingForms.OrNull(view.Content.Nominal.Value),
         Tags = SearchForms.TagsOf(view.Content.Tags),
         FinishedAtMs = TimingForms.OrNull(view.EndedAt.Value),
+        Progress = view.Content.Progress,
+        Worker = view.Worker,
     };
 
     private static Attempt AttemptOf(AttemptRecord attempt) => new(
@@ -138,6 +140,9 @@ internal static class Replies
     {
         Message = attempt.Message,
         TraceId = attempt.TraceId == 0 ? null : attempt.TraceId.ToString("x32", CultureInfo.InvariantCulture),
+        Worker = attempt.Details?.Worker,
+        ErrorType = attempt.ErrorType,
+        ErrorStack = attempt.Details?.ErrorStack,
     };
 
     private static string NameOf(JobState state) => state switch

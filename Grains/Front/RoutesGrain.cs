@@ -317,6 +317,11 @@ internal sealed class RoutesGrain(
     private static string FeatureOf(EditRoute command)
     {
         var patched = command is PatchRoute ? command.Fields : default;
+        if (command.Route is { IsPull: true, Concurrency: > 0 })
+        {
+            return "A pull route can have a concurrency";
+        }
+
         if (command.Route.IsPull || (patched & CoreFields.LeaseMs) != 0)
         {
             return "Pull routes can be used";

@@ -21,6 +21,8 @@ internal sealed class WorkersGrain(
     IPolls polls, IVNodes vnodes, WorkerRoster roster, NodeServiceOptions options, TimeProvider time)
     : Grain, IWorkersGrain
 {
+    private const int DetailsProtocol = 2;
+
     /// <summary>The grain's key. Code that uses the class without Orleans sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
@@ -42,7 +44,13 @@ internal sealed class WorkersGrain(
         }
 
         var leased = pulled.Jobs.Select(job => LeaseForms.JobOf(job, options.Webhooks.Cluster)).ToImmutableArray();
-        var reply = new PullReply { Jobs = leased, AwaitsReceipts = pulled.AwaitsReceipts, WaitedMs = result.WaitedMs };
+        var reply = new PullReply
+        {
+            Jobs = leased,
+            AwaitsReceipts = pulled.AwaitsReceipts,
+            WaitedMs = result.WaitedMs,
+            Protocol = vnodes.Level >= FeatureLevel.WorkDetails ? DetailsProtocol : null,
+        };
         var isTooLate = cancellationToken.IsCancellationRequested || reply.IsStale(time.GetElapsedTime(begunAt));
         if (!isTooLate || leased.IsEmpty)
         {
@@ -60,11 +68,15 @@ internal sealed class WorkersGrain(
             return new LeasesReply { Error = error };
         }
 
+        var calls = LeaseForms.CallsOf(extend!, leases, vnodes.Level);
+        if (calls.Exists(IsTooNew))
+        {
+            return TooNew();
+        }
+
         // These calls bypass the queue of writes: a flood of creates must not make leases lapse.
         NoteWorker(leases[0].Lease.Route, extend!.Worker);
-        var answers = leases.ConvertAll(one => vnodes.AskAsync(
-            ShardMap.VNodeOf(one.Key, vnodes.Count),
-            new ExtendLease { Key = one.Key, Lease = one.Lease, LeaseMs = extend.LeaseMs ?? 0 }));
+        var answers = calls.ConvertAll(call => vnodes.AskAsync(ShardMap.VNodeOf(call.Key, vnodes.Count), call));
         await ExtendWait.ForAsync(answers, extend.IsReceipt, time);
         var results = ImmutableArray.CreateBuilder<LeaseResult>(answers.Count);
         foreach (var answer in answers)
@@ -84,21 +96,28 @@ internal sealed class WorkersGrain(
             return new LeasesReply { Error = error };
         }
 
+        var calls = jobs.Zip(leases, (job, lease) => LeaseForms.CallOf(job, lease, vnodes.Level)).ToList();
+        if (calls.Exists(IsTooNew))
+        {
+            return TooNew();
+        }
+
         if (!vnodes.MayBegin(Database, jobs.Length, bytes: 0, out var retryAfterMs))
         {
             return new LeasesReply { Error = Replies.Overloaded(retryAfterMs) };
         }
 
-        var answers = await vnodes.AskAllAsync([.. leases.Zip(jobs, static (one, job) => new EndLease
-        {
-            Key = one.Key,
-            Lease = one.Lease,
-            Result = (WorkResult)job.Outcome,
-            DelayMs = job.DelayMs,
-            Message = job.Message,
-        })]);
+        var answers = await vnodes.AskAllAsync([.. calls]);
         return new LeasesReply { Results = [.. answers.Select(static answer => LeaseForms.ResultOf(answer))] };
     }
+
+    /// <summary>Older nodes refuse the same request as invalid, so a worker needs only one fallback.</summary>
+    private static LeasesReply TooNew() => new()
+    {
+        Error = InvalidField.Because("body", $"uses protocol 2, which needs feature level {FeatureLevel.WorkDetails}"),
+    };
+
+    private bool IsTooNew(LeaseCall call) => call.LevelNeeded > vnodes.Level;
 
     private static ErrorReply ErrorOf(ErrorCode refusal, RouteKey route) => refusal switch
     {

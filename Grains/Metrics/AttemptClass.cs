@@ -30,7 +30,7 @@ internal readonly record struct AttemptClass(string Outcome, string Status)
     public static AttemptClass Of(in AttemptResult result) => result.Verdict switch
     {
         AttemptVerdict.Done => new("delivered", result.HttpStatus == 0 ? NoStatus : "2xx"),
-        _ when result.Error == AttemptError.Worker => new("refused", NoStatus),
+        _ when result.Error is AttemptError.Worker or AttemptError.Postponed => new("refused", NoStatus),
         AttemptVerdict.Unknown => new(result.Error == AttemptError.Timeout ? "timed_out" : "broken", NoStatus),
         _ when result.Error == AttemptError.TargetForbidden => new("forbidden", NoStatus),
         _ when result.WroteNothing => new("not_connected", NoStatus),

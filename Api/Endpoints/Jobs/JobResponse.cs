@@ -78,6 +78,12 @@ internal readonly struct JobResponse(Job job) : IVersioned
     /// <summary>The <c>webhook-id</c> of all attempts of this version. Absent in lists and searches.</summary>
     public string? WebhookId => job.WebhookId;
 
+    /// <summary>The value that a worker has last reported as its progress. Absent if there is none.</summary>
+    public RawJson? Progress => RawJson.Of(job.Progress);
+
+    /// <summary>The worker that runs the job. Absent if there is none, or it has given no name.</summary>
+    public string? Worker => job.Worker;
+
     private bool IsCompact => job.State is JobStatus.Delivered or JobStatus.Cancelled or JobStatus.Expired;
 
     private static AttemptResponse Describe(Attempt attempt) => new(
@@ -87,5 +93,10 @@ internal readonly struct JobResponse(Job job) : IVersioned
         attempt.Error,
         attempt.DurationMs,
         attempt.Message,
-        attempt.TraceId);
+        attempt.TraceId)
+    {
+        Worker = attempt.Worker,
+        ErrorType = attempt.ErrorType,
+        ErrorStack = attempt.ErrorStack,
+    };
 }

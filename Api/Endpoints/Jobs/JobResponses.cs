@@ -33,7 +33,17 @@ internal sealed record JobDeletionResponse(
 /// <c>keep_responses</c>. It can contain any characters, so show it as text.</param>
 /// <param name="TraceId">The id of the attempt's trace. Absent if it has none.</param>
 internal sealed record AttemptResponse(
-    int N, long At, int? Status, string? Error, long Ms, string? Message, string? TraceId);
+    int N, long At, int? Status, string? Error, long Ms, string? Message, string? TraceId)
+{
+    /// <summary>The name of the worker. Absent if it is unknown.</summary>
+    public string? Worker { get; init; }
+
+    /// <summary>The class of the worker's error. Absent if it has given none.</summary>
+    public string? ErrorType { get; init; }
+
+    /// <summary>The first frames of that error. Only the newest attempt with a stack keeps it.</summary>
+    public string? ErrorStack { get; init; }
+}
 
 /// <summary>The results of a batch.</summary>
 /// <param name="Results">In the order of the jobs.</param>

@@ -59,7 +59,7 @@ internal abstract class RouteRequest
     [Range(1, Limits.BackoffMsMax)]
     public long? BackoffMaxMs { get; set => field = Note(value, RouteFields.BackoffMaxMs); }
 
-    /// <summary>The highest number of open requests in the cluster. Default: no limit.</summary>
+    /// <summary>The highest number of open requests or running jobs in the cluster. Default: no limit.</summary>
     /// <example>16</example>
     [Range(1, Limits.ConcurrencyMax)]
     public long? Concurrency { get; set => field = Note(value, RouteFields.Concurrency); }

@@ -43,7 +43,7 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersion
     /// <summary>The longest pause between two attempts, in milliseconds.</summary>
     public int BackoffMaxMs => route.BackoffMaxMs;
 
-    /// <summary>The highest number of open requests. Absent if there is no limit.</summary>
+    /// <summary>The highest number of open requests or running jobs. Absent if there is no limit.</summary>
     public int? Concurrency => route.Concurrency;
 
     /// <summary>The highest number of requests per second. Absent if there is no limit.</summary>

@@ -9,6 +9,10 @@ internal sealed record PulledJobsResponse([property: MaxLength(Limits.LeasesMax)
     /// <summary>If true, extend the leases at once, and begin only the jobs that are then <c>held</c>. Absent unless
     /// the pull has offered receipts and the cluster supports them.</summary>
     public bool? AwaitsReceipts { get; init; }
+
+    /// <summary>2 if the cluster accepts progress, details of errors, and the outcomes <c>postpone</c> and
+    /// <c>decline</c>. Otherwise absent.</summary>
+    public int? Protocol { get; init; }
 }
 
 /// <summary>A due job with its lease.</summary>
@@ -57,4 +61,14 @@ internal readonly struct PulledJobResponse(LeasedJob job)
 
     /// <summary>The W3C state of that trace. Absent if it had none.</summary>
     public string? Tracestate => job.TraceState;
+
+    /// <summary>The tags of the job. Absent if it has none.</summary>
+    public IReadOnlyDictionary<string, string>? Tags => job.Tags;
+
+    /// <summary>The last progress of an earlier attempt. Absent if there is none.</summary>
+    public RawJson? Progress => RawJson.Of(job.Progress);
+
+    /// <summary>How many of the latest attempts in a row have lost their worker. Absent for none. Run only one job
+    /// with 2 or more at a time, because it may kill its workers.</summary>
+    public int? Lapses => job.LapseCount > 0 ? job.LapseCount : null;
 }

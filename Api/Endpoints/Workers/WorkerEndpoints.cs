@@ -70,7 +70,12 @@ internal sealed class WorkerEndpoints(
         }
 
         var jobs = reply.Jobs.Select(static job => new PulledJobResponse(job));
-        return new(new PulledJobsResponse(jobs) { AwaitsReceipts = reply.AwaitsReceipts ? true : null }, reply.Error);
+        var response = new PulledJobsResponse(jobs)
+        {
+            AwaitsReceipts = reply.AwaitsReceipts ? true : null,
+            Protocol = reply.Protocol,
+        };
+        return new(response, reply.Error);
     }
 
     /// <summary>Extend leases</summary>

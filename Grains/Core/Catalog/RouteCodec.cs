@@ -162,10 +162,8 @@ public static class RouteCodec
         && AreSecretsValid(route.Secrets)
         && BytesOf(route) <= RouteLimits.RouteBytesMax;
 
-    /// <summary>A share of <see cref="Route.Concurrency"/> belongs to a process, but a lease outlives the process.
-    /// </summary>
     private static bool IsValidPull(Route route) =>
-        route is { WebhookUrl: "", Concurrency: 0, Headers.Count: 0, Secrets.Count: 0 }
+        route is { WebhookUrl: "", Headers.Count: 0, Secrets.Count: 0 }
         && route is { Authorities: "", ClientCertificate: "" }
         && IsIn(route.LeaseMs, RouteLimits.LeaseMsMin, RouteLimits.LeaseMsMax);
 

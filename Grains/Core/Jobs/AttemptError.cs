@@ -79,4 +79,10 @@ public enum AttemptError : byte
 
     /// <summary>A worker reported a failure.</summary>
     Worker = 25,
+
+    /// <summary>A worker has begun the job, and has asked for another attempt. This is no failure.</summary>
+    Postponed = 26,
+
+    /// <summary>A worker could not run the job, and has not begun it. This is no failure.</summary>
+    Declined = 27,
 }

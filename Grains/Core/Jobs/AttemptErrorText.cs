@@ -4,7 +4,7 @@ namespace TimeMachine.Core.Jobs;
 public static class AttemptErrorText
 {
     /// <summary>The error with the highest number: codecs refuse higher ones.</summary>
-    public const AttemptError Last = AttemptError.Worker;
+    public const AttemptError Last = AttemptError.Declined;
 
     /// <summary>Returns the text of an error. Texts are stable: clients compare them.</summary>
     /// <exception cref="InvariantViolationException">The error is not defined.</exception>
@@ -36,6 +36,8 @@ public static class AttemptErrorText
         AttemptError.RouteKeyMissing => "route: no key for its credentials",
         AttemptError.LeaseExpired => "lease_expired",
         AttemptError.Worker => "worker",
+        AttemptError.Postponed => "postponed",
+        AttemptError.Declined => "declined",
         _ => throw new InvariantViolationException($"An attempt failed in an unknown way: {(byte)error}."),
     };
 }

@@ -38,6 +38,7 @@ public enum JobCommandKind : byte
     SettleLease = 30,
     Replay = 31,
     Edit = 32,
+    ExtendNotedClaim = 33,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -112,6 +113,7 @@ public abstract record JobCommand
             JobCommandKind.AdvanceOperation => AdvanceOperation.Read(head, ref reader),
             JobCommandKind.Restart => RestartVNode.Read(head, ref reader),
             JobCommandKind.ExtendClaim => ExtendClaim.Read(head, ref reader),
+            JobCommandKind.ExtendNotedClaim => ExtendClaim.ReadNoted(head, ref reader),
             JobCommandKind.SettleLease => SettleLease.Read(head, ref reader),
             JobCommandKind.Replay => RescheduleJob.Read<ReplayJob>(head, ref reader),
             JobCommandKind.Edit => WriteJob.Read<EditJob>(head, payload, ref reader),

@@ -9,11 +9,16 @@ public sealed record JobContent
     /// <summary>The largest meta that the binary formats accept: 1 MiB. The limit for clients is lower.</summary>
     public const int MetaBytesMax = 1024 * 1024;
 
+    /// <summary>The longest <see cref="Progress"/>, in UTF-8 bytes.</summary>
+    public const int ProgressBytesMax = 1_024;
+
     private const int TraceFlag = 0x80;
     private const int NominalFlag = 0x40;
     private const int TagsFlag = 0x20;
     private const int TraceStateFlag = 0x10;
     private const int OriginFlag = 0x08;
+    private const int ProgressFlag = 0x04;
+    private const int ModeBits = 0x03;
 
     /// <summary>The content of requests that write no job.</summary>
     public static JobContent None { get; } = new();
@@ -44,13 +49,18 @@ public sealed record JobContent
     /// <summary>The vnode in the job's <c>webhook-id</c>, if a restore has moved the job out of it.</summary>
     public ushort? OriginVNode { get; init; }
 
+    /// <summary>The JSON value that a worker has last reported for this version; null for none. Not part of the
+    /// fingerprint.</summary>
+    public string? Progress { get; init; }
+
     /// <summary>The lowest feature level at which other nodes can read this content.</summary>
     public FeatureLevel LevelNeeded => FeatureLevel.First
         .With(FeatureLevel.Traces, !Trace.IsNone)
         .With(FeatureLevel.Schedules, Nominal != default)
         .With(FeatureLevel.Search, !Tags.IsEmpty)
         .With(FeatureLevel.TraceStates, TraceState.Length > 0)
-        .With(FeatureLevel.Origins, OriginVNode is not null);
+        .With(FeatureLevel.Origins, OriginVNode is not null)
+        .With(FeatureLevel.WorkDetails, Progress is not null);
 
     /// <summary>Returns the content without the fields that a cluster at this level cannot read.</summary>
     public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded ? this : this with
@@ -60,10 +70,13 @@ public sealed record JobContent
         Tags = level >= FeatureLevel.Search ? Tags : default,
         TraceState = level >= FeatureLevel.TraceStates ? TraceState : "",
         OriginVNode = level >= FeatureLevel.Origins ? OriginVNode : null,
+        Progress = level >= FeatureLevel.WorkDetails ? Progress : null,
     };
 
     /// <summary>Returns the part that remains when a job can no longer be sent.</summary>
-    public JobContent WithoutBody() => this with { Meta = default, Trace = default, TraceState = "" };
+    public JobContent WithoutBody() => this with { Meta = default, Trace = default, TraceState = "", Progress = null };
+
+    public JobContent WithProgress(string? progress) => progress == Progress ? this : this with { Progress = progress };
 
     /// <summary>Writes the fields that make two creates the same.</summary>
     internal void WriteForFingerprint(ByteWriter writer)
@@ -105,7 +118,8 @@ public sealed record JobContent
     internal void WriteOptions(ByteWriter writer)
     {
         var flags = (Trace.IsNone ? 0 : TraceFlag) | (Nominal == default ? 0 : NominalFlag)
-            | (TraceState.Length == 0 ? 0 : TraceStateFlag) | (OriginVNode is null ? 0 : OriginFlag);
+            | (TraceState.Length == 0 ? 0 : TraceStateFlag) | (OriginVNode is null ? 0 : OriginFlag)
+            | (Progress is null ? 0 : ProgressFlag);
         writer.U8((byte)((byte)Mode | flags | (Tags.IsEmpty ? 0 : TagsFlag)));
         if (!Trace.IsNone)
         {
@@ -131,12 +145,17 @@ public sealed record JobContent
         {
             writer.VarInt(origin);
         }
+
+        if (Progress is not null)
+        {
+            writer.Progress(Progress);
+        }
     }
 
     internal static Options ReadOptions(ref ByteReader reader)
     {
         var flags = reader.U8();
-        var mode = (DeliveryMode)(flags & ~(TraceFlag | NominalFlag | TagsFlag | TraceStateFlag | OriginFlag));
+        var mode = (DeliveryMode)(flags & ModeBits);
         if (mode > DeliveryMode.AtMostOnce)
         {
             reader.Fail();
@@ -152,7 +171,13 @@ public sealed record JobContent
 
         var traceState = (flags & TraceStateFlag) == 0 ? null : TraceStates.Read(ref reader);
         var origin = (flags & OriginFlag) == 0 ? null : (ushort?)reader.VarInt(JobPlacement.VNodesMax - 1);
-        return new Options(mode, trace, nominal, tags, traceState) { OriginVNode = origin };
+        var progress = (flags & ProgressFlag) == 0 ? null : reader.Progress();
+        if ((flags & ProgressFlag) != 0 && progress is null)
+        {
+            reader.Fail();
+        }
+
+        return new Options(mode, trace, nominal, tags, traceState) { OriginVNode = origin, Progress = progress };
     }
 
     internal static JobContent Of(RouteKey route, in Options options, ReadOnlyMemory<byte> meta, long expireAfterMs) =>
@@ -165,6 +190,7 @@ public sealed record JobContent
             Nominal = options.Nominal,
             Tags = options.Tags,
             OriginVNode = options.OriginVNode,
+            Progress = options.Progress,
             Meta = meta,
             ExpireAfterMs = expireAfterMs,
         };
@@ -173,5 +199,7 @@ public sealed record JobContent
         DeliveryMode Mode, TraceContext Trace, UnixMs Nominal, JobTags Tags, string? TraceState = null)
     {
         public ushort? OriginVNode { get; init; }
+
+        public string? Progress { get; init; }
     }
 }

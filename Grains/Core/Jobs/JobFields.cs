@@ -8,6 +8,7 @@ internal static class JobFields
     private const int AttemptsMax = 1_024;
     private const int MessageFlag = 0x80;
     private const int TraceFlag = 0x40;
+    private const int DetailsFlag = 0x20;
 
     public static JobKey Key(this ref ByteReader reader, bool mayBeEmpty = false)
     {
@@ -106,9 +107,21 @@ internal static class JobFields
     }
 
     /// <summary>Reads the message of a failure; null if it is empty.</summary>
-    public static string? Message(this ref ByteReader reader)
+    public static string? Message(this ref ByteReader reader) => reader.Text(AttemptRecord.MessageBytesMax);
+
+    public static void Message(this ByteWriter writer, string? message) =>
+        writer.Text(message, AttemptRecord.MessageBytesMax);
+
+    /// <summary>Reads a job's progress; null if it is empty.</summary>
+    public static string? Progress(this ref ByteReader reader) => reader.Text(JobContent.ProgressBytesMax);
+
+    public static void Progress(this ByteWriter writer, string? progress) =>
+        writer.Text(progress, JobContent.ProgressBytesMax);
+
+    /// <summary>Reads a text; null if it is empty.</summary>
+    public static string? Text(this ref ByteReader reader, int bytesMax)
     {
-        var bytes = reader.Bytes(AttemptRecord.MessageBytesMax);
+        var bytes = reader.Bytes(bytesMax);
         if (!System.Text.Unicode.Utf8.IsValid(bytes))
         {
             reader.Fail();
@@ -117,11 +130,11 @@ internal static class JobFields
         return bytes.IsEmpty ? null : System.Text.Encoding.UTF8.GetString(bytes);
     }
 
-    /// <summary>Writes the message of a failure. A longer one is cut after its last whole character.</summary>
-    public static void Message(this ByteWriter writer, string? message)
+    /// <summary>Writes a text of a few KiB at most. A longer one is cut after its last whole character.</summary>
+    public static void Text(this ByteWriter writer, string? text, int bytesMax)
     {
-        Span<byte> bytes = stackalloc byte[AttemptRecord.MessageBytesMax];
-        System.Text.Unicode.Utf8.FromUtf16(message, bytes, out _, out var length);
+        Span<byte> bytes = stackalloc byte[string.IsNullOrEmpty(text) ? 0 : bytesMax];
+        System.Text.Unicode.Utf8.FromUtf16(text, bytes, out _, out var length);
         writer.Bytes(bytes[..length]);
     }
 
@@ -144,6 +157,7 @@ internal static class JobFields
             writer.VarI64(attempt.At.Value);
             writer.U16(attempt.HttpStatus);
             var flags = (attempt.Message is null ? 0 : MessageFlag) | (attempt.TraceId == 0 ? 0 : TraceFlag);
+            flags |= attempt.Details is null ? 0 : DetailsFlag;
             writer.U8((byte)((byte)attempt.Error | flags));
             writer.VarInt(attempt.DurationMs);
             if (attempt.Message is not null)
@@ -155,20 +169,28 @@ internal static class JobFields
             {
                 writer.U128(attempt.TraceId);
             }
+
+            if (attempt.Details is not null)
+            {
+                AttemptDetails.Write(writer, attempt.Details);
+            }
         }
     }
 
     private static AttemptRecord Attempt(this ref ByteReader reader)
     {
         var (number, at, status, flags) = (reader.VarInt(), reader.Time(), reader.U16(), reader.U8());
-        var error = (AttemptError)(flags & ~(MessageFlag | TraceFlag));
+        var error = (AttemptError)(flags & ~(MessageFlag | TraceFlag | DetailsFlag));
         var (hasMessage, hasTrace) = ((flags & MessageFlag) != 0, (flags & TraceFlag) != 0);
+        var hasDetails = (flags & DetailsFlag) != 0;
         var attempt = new AttemptRecord(number, at, status, error, reader.VarInt())
         {
             Message = hasMessage ? reader.Message() : null,
             TraceId = hasTrace ? reader.U128() : 0,
+            Details = hasDetails ? AttemptDetails.Read(ref reader) : null,
         };
-        var lacksField = (hasMessage && attempt.Message is null) || (hasTrace && attempt.TraceId == 0);
+        var lacksField = (hasMessage && attempt.Message is null) || (hasTrace && attempt.TraceId == 0)
+            || (hasDetails && attempt.Details is null);
         if (error > AttemptErrorText.Last || lacksField)
         {
             reader.Fail();

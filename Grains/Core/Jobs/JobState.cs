@@ -81,34 +81,3 @@ public enum OutcomeKind : byte
     /// <summary>The recipient accepts nothing at the moment: the job is tried again, and no failure counts.</summary>
     Postpone = 7,
 }
-
-/// <summary>An attempt in a job's history. Numbers begin at 1. <c>At</c> is the time of the request, or else of the
-/// claim. The status is 0 if there was no response.</summary>
-public readonly record struct AttemptRecord(
-    int Number, UnixMs At, ushort HttpStatus, AttemptError Error, int DurationMs)
-{
-    /// <summary>The longest <see cref="Message"/>, in UTF-8 bytes.</summary>
-    public const int MessageBytesMax = 1_024;
-
-    /// <summary>The worker's description of the failure, or the start of the recipient's response; null for none. It
-    /// is never empty.</summary>
-    public string? Message { get; init; }
-
-    /// <summary>The trace that the attempt belongs to; 0 for none.</summary>
-    public UInt128 TraceId { get; init; }
-
-    /// <summary>Whether older versions cannot read the record; see <see cref="FeatureLevel.Pull"/>.</summary>
-    public bool IsOfWorker => Error >= AttemptError.LeaseExpired;
-
-    /// <summary>Returns the total size of the messages, in UTF-8 bytes.</summary>
-    internal static int MessageBytesOf(IReadOnlyList<AttemptRecord> attempts)
-    {
-        var bytes = 0;
-        for (var i = 0; i < attempts.Count; i++)
-        {
-            bytes += System.Text.Encoding.UTF8.GetByteCount(attempts[i].Message ?? "");
-        }
-
-        return bytes;
-    }
-}

@@ -90,6 +90,7 @@ public sealed partial class RouteGate
 
         _hasReviewed = true;
         _reviewedAt = now;
+        ReviewLeases(now);
         for (var i = _shared.Count - 1; i >= 0; i--)
         {
             var use = _shared[i];

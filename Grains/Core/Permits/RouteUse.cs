@@ -26,6 +26,9 @@ internal sealed class RouteUse(RouteKey key)
     /// <summary>Slots that are reserved for sends that have not begun.</summary>
     public int Unwritten { get; set; }
 
+    /// <summary>The part of <see cref="InUse"/> that workers hold.</summary>
+    public int LeaseCount { get; set; }
+
     /// <summary>The granted slots for new claims.</summary>
     public int Slots { get; private set; }
 
@@ -130,6 +133,9 @@ internal sealed class RouteUse(RouteKey key)
         HeldRate = Math.Max(HeldRate, rate);
         Shrink();
     }
+
+    /// <summary>Holds a slot for each lease, even above the share.</summary>
+    public void HoldLeases() => HeldSlots = Math.Min(InUse, Catalog.RouteLimits.ConcurrencyMax);
 
     /// <summary>Ends the permit. Attempts in flight continue, but nothing more is sent under the old share.</summary>
     public void LoseShare()

@@ -109,6 +109,13 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A recovery's report counts the entries that the survivors have not applied.</summary>
     public static readonly FeatureLevel UnappliedCounts = new(4);
 
+    /// <summary>Workers give their names, the types and stacks of errors, and progress. They can postpone and decline
+    /// jobs. Below this level the names are dropped, and the rest is refused.</summary>
+    public static readonly FeatureLevel WorkDetails = new(4);
+
+    /// <summary>A pull route can limit its running jobs. Below this level that is refused.</summary>
+    public static readonly FeatureLevel PullConcurrency = new(4);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(4);
 

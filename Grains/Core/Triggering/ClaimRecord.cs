@@ -129,6 +129,9 @@ internal sealed class ClaimRecord
 
     public int FailedCount { get; set; }
 
+    /// <inheritdoc cref="JobRow.LapseCount"/>
+    public int LapseCount { get; set; }
+
     /// <summary>When the job's previous attempt ended.</summary>
     public UnixMs TriedAt { get; set; }
 

@@ -271,7 +271,12 @@ public sealed class WorkerTests : IAsyncLifetime
     [InlineData("PUT", "", """{"webhook_url":"https://shop.example/"}""", "type")]
     [InlineData("PUT", "", """{"type":"pull","webhook_url":"https://shop.example/"}""", "webhook_url")]
     [InlineData("PUT", "", """{"lease_ms":3000}""", "lease_ms")]
-    [InlineData("PATCH", "", """{"concurrency":1}""", "concurrency")]
+    [InlineData("POST", "/extend", """{"leases":["a"],"progress":[{"lease":"b","sequence":1,"value":1}]}""",
+        "progress")]
+    [InlineData("POST", "/extend", """{"leases":["a"],"progress":[{"lease":"a","sequence":1}]}""", "progress")]
+    [InlineData("POST", "/extend", """{"leases":["a"],"progress":[{"lease":"a","value":1}]}""", "progress")]
+    [InlineData("POST", "/settle", """{"jobs":[{"lease":"a","outcome":"decline","delay_ms":1}]}""", "delay_ms")]
+    [InlineData("PATCH", "", """{"concurrency":0}""", "concurrency")]
     [InlineData("PATCH", "", """{"lease_ms":999}""", "lease_ms")]
     [InlineData("PATCH", "", """{"timeout_ms":86400001}""", "timeout_ms")]
     public async Task A_bad_request_names_its_field(string method, string action, string body, string field)

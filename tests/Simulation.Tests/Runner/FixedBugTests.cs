@@ -117,6 +117,19 @@ public sealed class FixedBugTests
         Assert.Empty(result.Violations);
     }
 
+    [Theory]
+    [InlineData(662379)]
+    [InlineData(662934)]
+    public void Other_threads_read_the_claims_of_a_snapshot(ulong seed) => Assert.Empty(ViolationsOf(seed));
+
+    [Theory]
+    [InlineData(662406)]
+    [InlineData(662539)]
+    public void A_turn_indexes_a_limited_number_of_rows(ulong seed) => Assert.Empty(ViolationsOf(seed));
+
+    [Fact]
+    public void A_claim_does_not_wait_for_the_slow_disk_of_its_deposed_leader() => Assert.Empty(ViolationsOf(662145));
+
     [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
@@ -124,4 +137,8 @@ public sealed class FixedBugTests
 
         Assert.Empty(result.Violations);
     }
+
+    /// <summary>Runs a seed with the setup that a run of many seeds gives it.</summary>
+    private static List<string> ViolationsOf(ulong seed) =>
+        [.. SeedRunner.RunOne(seed, new NodeSetup().ForSeed(seed)).Violations.Select(static one => $"{one}")];
 }

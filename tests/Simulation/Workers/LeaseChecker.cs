@@ -21,6 +21,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
     private readonly Dictionary<JobKey, JobRecord> _jobs = [];
     private readonly Dictionary<(JobKey Key, CommandNumber Claim), LeaseRecord> _leases = [];
+    private readonly ProgressChecker _progress = new(violations);
     private long _badClockUs = long.MinValue;
 
     /// <summary>Counts how often a rule has judged or excused.</summary>
@@ -77,6 +78,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
             Require(lease.HandedUs is null, "lease-twice", $"{lease} reaches a second worker");
             lease.HandedUs = NowUs;
+            _progress.HandedOut(pulled);
             lease.AwaitsReceipt = response.AwaitsReceipts;
             CheckDue(_jobs[pulled.Key], lease);
             if (!response.AwaitsReceipts)
@@ -88,7 +90,14 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     }
 
     /// <summary>A worker is about to report a result.</summary>
-    public void Reported(PulledJob job, WorkResult result) => _leases[(job.Key, job.Lease.Claim)].Result = result;
+    public void Reported(PulledJob job, WorkResult result)
+    {
+        _leases[(job.Key, job.Lease.Claim)].Result = result;
+        if (result == WorkResult.Release)
+        {
+            _progress.Released(job);
+        }
+    }
 
     /// <summary>A worker's call has its result, <paramref name="agoUs"/> after it was sent.</summary>
     public void Answered(PulledJob pulled, LeaseCall call, long agoUs, in JobAnswer answer)
@@ -105,6 +114,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         else if (answer.Body is LeaseView { Status: not LeaseStatus.TimedOut } view)
         {
             Begin(job, lease);
+            _progress.Confirmed((ExtendLease)call);
             Promise(lease, sentUs + (1_000L * view.LeaseMs));
             var isStopped = job.StoppedUs < sentUs;
             reach.Hit(Reach.WorkerToldOfCancel, isStopped ? 1 : 0);
@@ -277,7 +287,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
         public WorkResult? Result { get; set; }
 
-        public bool MayBeReleased => Result == WorkResult.Release;
+        public bool MayBeReleased => Result is WorkResult.Release or WorkResult.Decline;
 
         public override string ToString() => $"lease {claim} of {key}";
     }

@@ -95,7 +95,7 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
                 _ => _draws.Between(0, 50),
             });
             var nextUs = pulled.AwaitsReceipts ? NowUs : Math.Min(endUs, NowUs + AgainUs);
-            _running.Add(new RunningJob(job, endUs) { NextUs = nextUs, NeedsReceipt = pulled.AwaitsReceipts });
+            _running.Add(new RunningJob(job, endUs, pulled.AwaitsReceipts) { NextUs = nextUs });
         }
 
         if (Misbehaves(oneIn: 60))
@@ -130,16 +130,33 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
         if (running.NeedsReceipt || NowUs < running.EndUs)
         {
             var leaseMs = _draws.Chance(1, 3) ? (int)_draws.Between(1_000, 9_000) : 0;
-            Submit(running, new ExtendLease { Key = job.Key, Lease = job.Lease, LeaseMs = leaseMs });
+            var note = running.NextNote();
+            Submit(running, new ExtendLease { Key = job.Key, Lease = job.Lease, LeaseMs = leaseMs, Note = note });
             return;
         }
 
-        running.Result ??= WorkOf(job) == Work.Endless || Misbehaves(oneIn: 6) ? WorkResult.Retry
+        running.Result ??= DrawResult(running);
+        checker.Reported(job, running.Result.Value);
+        Submit(running, new EndLease
+        {
+            Key = job.Key,
+            Lease = job.Lease,
+            Result = running.Result.Value,
+            Details = running.HasDetails ? AttemptDetails.Of("worker", "Error", "at the handler") : null,
+        });
+    }
+
+    private WorkResult DrawResult(RunningJob running)
+    {
+        if (running.HasDetails && Misbehaves(oneIn: 8))
+        {
+            return _draws.Chance(1, 2) ? WorkResult.Postpone : WorkResult.Decline;
+        }
+
+        return WorkOf(running.Job) == Work.Endless || Misbehaves(oneIn: 6) ? WorkResult.Retry
             : Misbehaves(oneIn: 15) ? WorkResult.Release
             : Misbehaves(oneIn: 30) ? WorkResult.Dead
             : WorkResult.Done;
-        checker.Reported(job, running.Result.Value);
-        Submit(running, new EndLease { Key = job.Key, Lease = job.Lease, Result = running.Result.Value });
     }
 
     private void Submit(RunningJob job, LeaseCall call)
@@ -191,17 +208,33 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
         }
     }
 
-    private sealed class RunningJob(PulledJob job, long endUs)
+    private sealed class RunningJob(PulledJob job, long endUs, bool awaitsReceipt)
     {
+        private int _sequence;
+
         public PulledJob Job => job;
+
+        /// <summary>Receipts and details need the same feature level.</summary>
+        public bool HasDetails { get; } = awaitsReceipt;
 
         public long EndUs { get; set; } = endUs;
 
         /// <summary>When to extend or end the lease; the maximum while a call is open.</summary>
         public long NextUs { get; set; }
 
-        public bool NeedsReceipt { get; set; }
+        public bool NeedsReceipt { get; set; } = awaitsReceipt;
 
         public WorkResult? Result { get; set; }
+
+        public WorkNote? NextNote()
+        {
+            if (!HasDetails || NeedsReceipt)
+            {
+                return HasDetails ? new WorkNote("worker") : null;
+            }
+
+            _sequence++;
+            return new WorkNote("worker", ProgressChecker.ValueOf(job, _sequence), _sequence);
+        }
     }
 }

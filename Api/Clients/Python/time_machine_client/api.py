@@ -45,6 +45,12 @@ class Attempt(TypedDict):
     `keep_responses`. It can contain any characters, so show it as text."""
     trace_id: NotRequired['str | None']
     """The id of the attempt's trace. Absent if it has none."""
+    worker: NotRequired['str | None']
+    """The name of the worker. Absent if it is unknown."""
+    error_type: NotRequired['str | None']
+    """The class of the worker's error. Absent if it has given none."""
+    error_stack: NotRequired['str | None']
+    """The first frames of that error. Only the newest attempt with a stack keeps it."""
 
 
 Backfill = TypedDict('Backfill', {
@@ -371,6 +377,8 @@ class Extend(TypedDict):
     worker: NotRequired['str | None']
     """The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two
     dots alone."""
+    progress: NotRequired['list[Progress] | None']
+    """New progress of some of the jobs. Needs protocol 2."""
 
 
 class FailedAttempt(TypedDict):
@@ -579,6 +587,10 @@ class Job(TypedDict):
     """True if the job was deleted during an attempt."""
     webhook_id: NotRequired['str | None']
     """The `webhook-id` of all attempts of this version. Absent in lists and searches."""
+    progress: NotRequired['Any']
+    """The value that a worker has last reported as its progress. Absent if there is none."""
+    worker: NotRequired['str | None']
+    """The worker that runs the job. Absent if there is none, or it has given no name."""
 
 
 class JobChange(TypedDict):
@@ -955,6 +967,16 @@ class Problem(TypedDict):
     """The same text as `error`."""
 
 
+class Progress(TypedDict):
+    """The progress of a running job."""
+    lease: 'str'
+    """One of the `leases`."""
+    sequence: 'int'
+    """Numbers the values of one lease from 1. A late request with a lower number is ignored."""
+    value: 'Any'
+    """Any JSON value except null, of up to 1024 bytes. The job shows it, and its next attempt gets it."""
+
+
 class Pull(TypedDict):
     """A worker's request for jobs."""
     max: NotRequired['int | None']
@@ -996,6 +1018,13 @@ class PulledJob(TypedDict):
     """The W3C trace of the request that created the job. Absent if it had none."""
     tracestate: NotRequired['str | None']
     """The W3C state of that trace. Absent if it had none."""
+    tags: NotRequired['dict[str, Any] | None']
+    """The tags of the job. Absent if it has none."""
+    progress: NotRequired['Any']
+    """The last progress of an earlier attempt. Absent if there is none."""
+    lapses: NotRequired['int | None']
+    """How many of the latest attempts in a row have lost their worker. Absent for none. Run only one job with 2 or
+    more at a time, because it may kill its workers."""
 
 
 class PulledJobs(TypedDict):
@@ -1005,6 +1034,9 @@ class PulledJobs(TypedDict):
     awaits_receipts: NotRequired['bool | None']
     """If true, extend the leases at once, and begin only the jobs that are then `held`. Absent unless the pull has
     offered receipts and the cluster supports them."""
+    protocol: NotRequired['int | None']
+    """2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise
+    absent."""
 
 
 class Recovery(TypedDict):
@@ -1103,7 +1135,7 @@ class Route(TypedDict):
     backoff_max_ms: 'int'
     """The longest pause between two attempts, in milliseconds."""
     concurrency: NotRequired['int | None']
-    """The highest number of open requests. Absent if there is no limit."""
+    """The highest number of open requests or running jobs. Absent if there is no limit."""
     rate_per_s: NotRequired['int | None']
     """The highest number of requests per second. Absent if there is no limit."""
     paused: 'bool'
@@ -1226,7 +1258,7 @@ class RoutePatch(TypedDict):
     backoff_max_ms: NotRequired['int | None']
     """The longest pause between two attempts, in milliseconds. Default: 600000."""
     concurrency: NotRequired['int | None']
-    """The highest number of open requests in the cluster. Default: no limit."""
+    """The highest number of open requests or running jobs in the cluster. Default: no limit."""
     rate_per_s: NotRequired['int | None']
     """The highest number of requests per second in the cluster. Default: no limit."""
     paused: NotRequired['bool | None']
@@ -1285,7 +1317,7 @@ class RouteSpec(TypedDict):
     backoff_max_ms: NotRequired['int | None']
     """The longest pause between two attempts, in milliseconds. Default: 600000."""
     concurrency: NotRequired['int | None']
-    """The highest number of open requests in the cluster. Default: no limit."""
+    """The highest number of open requests or running jobs in the cluster. Default: no limit."""
     rate_per_s: NotRequired['int | None']
     """The highest number of requests per second in the cluster. Default: no limit."""
     paused: NotRequired['bool | None']
@@ -1747,19 +1779,30 @@ class Settle(TypedDict):
     """The jobs that have ended."""
     jobs: 'list[Settlement]'
     """One report for each job."""
+    worker: NotRequired['str | None']
+    """The name of the worker, for the attempts. Needs protocol 2. 1 to 256 code points, no control characters, not
+    one or two dots alone."""
 
 
 class Settlement(TypedDict):
     """How one job has ended."""
     lease: 'str'
     """The value of `lease` that a pull has returned."""
-    outcome: 'Literal["done", "retry", "dead", "release"]'
+    outcome: 'Literal["done", "retry", "dead", "release", "postpone", "decline"]'
     """`done`: the job is delivered. `retry`: the attempt failed. `dead`: the job can never succeed. `release`: the
-    job was not begun, and no attempt counts."""
+    job was not begun, and no attempt counts. With protocol 2, `postpone`: the job was begun, and continues later
+    without a failure. `decline`: this worker cannot run the job, and it returns after a pause."""
     delay_ms: NotRequired['int | None']
-    """The delay before a retry, in milliseconds. Default: the route's backoff."""
+    """The delay of a retry or a postponement, in milliseconds. Default: the route's backoff for a retry. A
+    postponement lasts at least 1000."""
     error: NotRequired['str | None']
     """Why the attempt failed. The job keeps the first 1024 bytes."""
+    error_type: NotRequired['str | None']
+    """The class of the error. The job keeps the first 128 bytes. Needs protocol 2."""
+    error_stack: NotRequired['str | None']
+    """The first frames of the error. The job keeps the first 2048 bytes. Needs protocol 2."""
+    progress: NotRequired['Any']
+    """The last progress, for the next attempt: any JSON value of up to 1024 bytes. Needs protocol 2."""
 
 
 class StateCounts(TypedDict):
@@ -3017,7 +3060,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
     "POST /job/{db}/{collection}/gather": ["results"],
-    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "collection", "created_at", "db", "expire_after_ms", "finished_at", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "route", "state", "stopped", "tags", "trigger_time", "version", "webhook_id"],
+    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "collection", "created_at", "db", "expire_after_ms", "finished_at", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "route", "state", "stopped", "tags", "trigger_time", "version", "webhook_id", "worker"],
     "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],
     "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
@@ -3054,7 +3097,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /route/{db}/{id}/test": ["error", "message", "ms"],
     "POST /route/{db}/{id}/pause": ["version", "warning"],
     "POST /route/{db}/{id}/resume": ["version", "warning"],
-    "POST /route/{db}/{id}/pull": ["awaits_receipts", "jobs"],
+    "POST /route/{db}/{id}/pull": ["awaits_receipts", "jobs", "protocol"],
     "POST /route/{db}/{id}/extend": ["results"],
     "POST /route/{db}/{id}/settle": ["results"],
     "GET /activity/{db}": ["complete", "lateness", "minutes", "now", "routes"],

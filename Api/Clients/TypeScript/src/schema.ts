@@ -1276,6 +1276,12 @@ export interface components {
             message?: string | null;
             /** @description The id of the attempt's trace. Absent if it has none. */
             trace_id?: string | null;
+            /** @description The name of the worker. Absent if it is unknown. */
+            worker?: string | null;
+            /** @description The class of the worker's error. Absent if it has given none. */
+            error_type?: string | null;
+            /** @description The first frames of that error. Only the newest attempt with a stack keeps it. */
+            error_stack?: string | null;
         };
         /** @description A range of past times. It includes both ends. */
         Backfill: {
@@ -1839,6 +1845,8 @@ export interface components {
             lease_ms?: number | null;
             /** @description The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two dots alone. */
             worker?: string | null;
+            /** @description New progress of some of the jobs. Needs protocol 2. */
+            progress?: components["schemas"]["Progress"][] | null;
         };
         /** @description A failed attempt. */
         FailedAttempt: {
@@ -2165,6 +2173,10 @@ export interface components {
             stopped?: boolean | null;
             /** @description The `webhook-id` of all attempts of this version. Absent in lists and searches. */
             webhook_id?: string | null;
+            /** @description The value that a worker has last reported as its progress. Absent if there is none. */
+            progress?: unknown;
+            /** @description The worker that runs the job. Absent if there is none, or it has given no name. */
+            worker?: string | null;
         };
         /** @description The jobs to create. */
         JobBatch: components["schemas"]["JobSpec"][];
@@ -2806,6 +2818,18 @@ export interface components {
             /** @description The same text as `error`. */
             detail: string;
         };
+        /** @description The progress of a running job. */
+        Progress: {
+            /** @description One of the `leases`. */
+            lease: string;
+            /**
+             * Format: int64
+             * @description Numbers the values of one lease from 1. A late request with a lower number is ignored.
+             */
+            sequence: number;
+            /** @description Any JSON value except null, of up to 1024 bytes. The job shows it, and its next attempt gets it. */
+            value: unknown;
+        };
         /** @description A worker's request for jobs. */
         Pull: {
             /**
@@ -2875,6 +2899,17 @@ export interface components {
             traceparent?: string | null;
             /** @description The W3C state of that trace. Absent if it had none. */
             tracestate?: string | null;
+            /** @description The tags of the job. Absent if it has none. */
+            tags?: {
+                [key: string]: string;
+            } | null;
+            /** @description The last progress of an earlier attempt. Absent if there is none. */
+            progress?: unknown;
+            /**
+             * Format: int64
+             * @description How many of the latest attempts in a row have lost their worker. Absent for none. Run only one job with 2 or more at a time, because it may kill its workers.
+             */
+            lapses?: number | null;
         };
         /** @description The jobs that the worker now holds. */
         PulledJobs: {
@@ -2882,6 +2917,11 @@ export interface components {
             jobs: components["schemas"]["PulledJob"][];
             /** @description If true, extend the leases at once, and begin only the jobs that are then `held`. Absent unless the pull has offered receipts and the cluster supports them. */
             awaits_receipts?: boolean | null;
+            /**
+             * Format: int64
+             * @description 2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise absent.
+             */
+            protocol?: number | null;
         };
         /** @description A request for a report, or its confirmation. */
         Recovery: {
@@ -3041,7 +3081,7 @@ export interface components {
             backoff_max_ms: number;
             /**
              * Format: int64
-             * @description The highest number of open requests. Absent if there is no limit.
+             * @description The highest number of open requests or running jobs. Absent if there is no limit.
              */
             concurrency?: number | null;
             /**
@@ -3245,7 +3285,7 @@ export interface components {
             backoff_max_ms?: number | null;
             /**
              * Format: int64
-             * @description The highest number of open requests in the cluster. Default: no limit.
+             * @description The highest number of open requests or running jobs in the cluster. Default: no limit.
              * @example 16
              */
             concurrency?: number | null;
@@ -3339,7 +3379,7 @@ export interface components {
             backoff_max_ms?: number | null;
             /**
              * Format: int64
-             * @description The highest number of open requests in the cluster. Default: no limit.
+             * @description The highest number of open requests or running jobs in the cluster. Default: no limit.
              * @example 16
              */
             concurrency?: number | null;
@@ -4115,23 +4155,31 @@ export interface components {
         Settle: {
             /** @description One report for each job. */
             jobs: components["schemas"]["Settlement"][];
+            /** @description The name of the worker, for the attempts. Needs protocol 2. 1 to 256 code points, no control characters, not one or two dots alone. */
+            worker?: string | null;
         };
         /** @description How one job has ended. */
         Settlement: {
             /** @description The value of `lease` that a pull has returned. */
             lease: string;
             /**
-             * @description `done`: the job is delivered. `retry`: the attempt failed. `dead`: the job can never succeed. `release`: the job was not begun, and no attempt counts.
+             * @description `done`: the job is delivered. `retry`: the attempt failed. `dead`: the job can never succeed. `release`: the job was not begun, and no attempt counts. With protocol 2, `postpone`: the job was begun, and continues later without a failure. `decline`: this worker cannot run the job, and it returns after a pause.
              * @enum {string}
              */
-            outcome: "done" | "retry" | "dead" | "release";
+            outcome: "done" | "retry" | "dead" | "release" | "postpone" | "decline";
             /**
              * Format: int64
-             * @description The delay before a retry, in milliseconds. Default: the route's backoff.
+             * @description The delay of a retry or a postponement, in milliseconds. Default: the route's backoff for a retry. A postponement lasts at least 1000.
              */
             delay_ms?: number | null;
             /** @description Why the attempt failed. The job keeps the first 1024 bytes. */
             error?: string | null;
+            /** @description The class of the error. The job keeps the first 128 bytes. Needs protocol 2. */
+            error_type?: string | null;
+            /** @description The first frames of the error. The job keeps the first 2048 bytes. Needs protocol 2. */
+            error_stack?: string | null;
+            /** @description The last progress, for the next attempt: any JSON value of up to 1024 bytes. Needs protocol 2. */
+            progress?: unknown;
         };
         /** @description The number of jobs in each state. Finished jobs count until their retention ends. */
         StateCounts: {

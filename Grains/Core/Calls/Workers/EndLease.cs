@@ -16,6 +16,12 @@ public enum WorkResult : byte
 
     /// <summary>The worker has not begun the job.</summary>
     Release = 4,
+
+    /// <summary>The worker has begun the job, and asks for another attempt. This is no failure.</summary>
+    Postpone = 5,
+
+    /// <summary>The worker cannot run the job, and has not begun it. This is no failure.</summary>
+    Decline = 6,
 }
 
 /// <summary>Reports the result of a leased job. The result has the job's new state.</summary>
@@ -23,19 +29,32 @@ public sealed record EndLease : LeaseCall
 {
     public required WorkResult Result { get; init; }
 
-    /// <summary>The delay before a retry, in ms; null for the route's backoff.</summary>
+    /// <summary>The delay before the next attempt, in ms; null for the default.</summary>
     public int? DelayMs { get; init; }
 
     /// <inheritdoc cref="AttemptRecord.Message"/>
     public string? Message { get; init; }
 
+    /// <inheritdoc cref="AttemptRecord.Details"/>
+    public AttemptDetails? Details { get; init; }
+
+    /// <summary>The worker's last progress; null to keep the stored one.</summary>
+    public string? Progress { get; init; }
+
+    public override FeatureLevel LevelNeeded =>
+        base.LevelNeeded.With(FeatureLevel.WorkDetails, HasDetails || Result > WorkResult.Release);
+
+    private bool HasDetails => Details is not null || Progress is not null;
+
     internal static EndLease Read(ref ByteReader reader) => new()
     {
         Key = reader.Key(),
         Lease = LeaseId.Read(ref reader),
-        Result = (WorkResult)reader.Closed((byte)WorkResult.Done, (byte)WorkResult.Release),
+        Result = (WorkResult)reader.Closed((byte)WorkResult.Done, (byte)WorkResult.Decline),
         DelayMs = reader.Bool() ? reader.VarInt() : null,
         Message = reader.Message(),
+        Details = reader.Remaining > 0 ? AttemptDetails.Read(ref reader) : null,
+        Progress = reader.Remaining > 0 ? reader.Progress() : null,
     };
 
     internal override void WriteFields(ByteWriter writer)
@@ -49,5 +68,10 @@ public sealed record EndLease : LeaseCall
         }
 
         writer.Message(Message);
+        if (HasDetails)
+        {
+            AttemptDetails.Write(writer, Details);
+            writer.Progress(Progress);
+        }
     }
 }

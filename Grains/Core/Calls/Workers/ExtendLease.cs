@@ -9,16 +9,27 @@ public sealed record ExtendLease : LeaseCall, IReturns<LeaseView>
     /// <summary>The wanted length, in ms; 0 to keep it. A lease never becomes shorter.</summary>
     public int LeaseMs { get; init; }
 
+    /// <summary>The worker's name and progress; null for none.</summary>
+    public WorkNote? Note { get; init; }
+
+    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.WorkDetails, Note is not null);
+
     /// <summary>A late try only renews the lease again, so a refusal need not wait for it.</summary>
     public override bool IsRead => true;
 
-    internal static ExtendLease Read(ref ByteReader reader) =>
-        new() { Key = reader.Key(), Lease = LeaseId.Read(ref reader), LeaseMs = reader.VarInt() };
+    internal static ExtendLease Read(ref ByteReader reader) => new()
+    {
+        Key = reader.Key(),
+        Lease = LeaseId.Read(ref reader),
+        LeaseMs = reader.VarInt(),
+        Note = reader.Remaining > 0 ? WorkNote.Read(ref reader) : null,
+    };
 
     internal override void WriteFields(ByteWriter writer)
     {
         base.WriteFields(writer);
         writer.VarInt(LeaseMs);
+        Note?.Write(writer);
     }
 }
 

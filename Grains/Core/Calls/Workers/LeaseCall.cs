@@ -24,7 +24,7 @@ public abstract record LeaseCall : KeyedCall
 {
     public required LeaseId Lease { get; init; }
 
-    public sealed override FeatureLevel LevelNeeded => FeatureLevel.Pull;
+    public override FeatureLevel LevelNeeded => FeatureLevel.Pull;
 
     /// <summary>The lease identifies a repeat.</summary>
     public sealed override bool IsRepeatSafe => true;

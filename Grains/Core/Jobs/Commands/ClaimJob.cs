@@ -130,6 +130,7 @@ public sealed record ClaimJob : VersionCommand
             Claim = vnode.Number,
             Attempt = row.AttemptCount + 1,
             FailedCount = row.FailedCount,
+            LapseCount = row.LapseCount,
             TriedAt = row.Attempts.Count == 0 ? default : row.Attempts[^1].At + row.Attempts[^1].DurationMs,
             Salt = row.Salt,
             Content = row.Content,

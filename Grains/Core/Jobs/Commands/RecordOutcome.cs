@@ -9,6 +9,8 @@ public record RecordOutcome : VersionCommand
     private const byte KeepFlag = 2;
     private const byte MessageFlag = 4;
     private const byte TraceFlag = 8;
+    private const byte DetailsFlag = 16;
+    private const byte ProgressFlag = 32;
 
     public override JobCommandKind Kind => JobCommandKind.Outcome;
 
@@ -43,14 +45,22 @@ public record RecordOutcome : VersionCommand
     /// <inheritdoc cref="AttemptRecord.TraceId"/>
     public UInt128 TraceId { get; init; }
 
+    /// <inheritdoc cref="AttemptRecord.Details"/>
+    public AttemptDetails? Details { get; init; }
+
+    /// <summary>The worker's last progress; null to keep the stored one.</summary>
+    public string? Progress { get; init; }
+
     public override FeatureLevel LevelNeeded => FeatureLevel.First
         .With(FeatureLevel.Pull, Error >= AttemptError.LeaseExpired)
-        .With(FeatureLevel.History, Flags > NothingFlag);
+        .With(FeatureLevel.History, Flags > NothingFlag)
+        .With(FeatureLevel.WorkDetails, Flags >= DetailsFlag || Error >= AttemptError.Postponed);
 
     private protected bool IsForReplay => KeepsDelivered && Outcome == OutcomeKind.Complete;
 
     private int Flags => (WroteNothing ? NothingFlag : 0) | (KeepsDelivered ? KeepFlag : 0)
-        | (string.IsNullOrEmpty(Message) ? 0 : MessageFlag) | (TraceId == 0 ? 0 : TraceFlag);
+        | (string.IsNullOrEmpty(Message) ? 0 : MessageFlag) | (TraceId == 0 ? 0 : TraceFlag)
+        | (Details is null ? 0 : DetailsFlag) | (Progress is null ? 0 : ProgressFlag);
 
     internal static T Read<T>(in CommandHead head, ref ByteReader reader)
         where T : RecordOutcome, new()
@@ -67,10 +77,12 @@ public record RecordOutcome : VersionCommand
             Error = (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
             DurationMs = reader.VarInt(),
             Due = reader.Time(),
-            WroteNothing = reader.Closed(0, (2 * TraceFlag) - 1) is var flags && (flags & NothingFlag) != 0,
+            WroteNothing = reader.Closed(0, (2 * ProgressFlag) - 1) is var flags && (flags & NothingFlag) != 0,
             KeepsDelivered = (flags & KeepFlag) != 0,
             Message = (flags & MessageFlag) == 0 ? null : reader.Message(),
             TraceId = (flags & TraceFlag) == 0 ? 0 : reader.U128(),
+            Details = (flags & DetailsFlag) == 0 ? null : AttemptDetails.Read(ref reader),
+            Progress = (flags & ProgressFlag) == 0 ? null : reader.Progress(),
         };
         if (outcome.Flags != flags)
         {
@@ -100,6 +112,16 @@ public record RecordOutcome : VersionCommand
         if (TraceId != 0)
         {
             writer.U128(TraceId);
+        }
+
+        if (Details is not null)
+        {
+            AttemptDetails.Write(writer, Details);
+        }
+
+        if (Progress is not null)
+        {
+            writer.Progress(Progress);
         }
     }
 
@@ -157,8 +179,9 @@ public record RecordOutcome : VersionCommand
         var next = row with
         {
             AttemptCount = attemptCount,
-            TriedSince = row.TriedSinceOr(claim.At),
-            Attempts = keepsAttempts ? vnode.Newest(HistoryWith(row, claim.Attempt)) : row.Attempts,
+            TriedSince = Error == AttemptError.Postponed ? default : row.TriedSinceOr(claim.At),
+            Content = row.Content.WithProgress(Progress ?? claim.Note?.Progress ?? row.Content.Progress),
+            Attempts = keepsAttempts ? vnode.Newest(HistoryWith(row, claim)) : row.Attempts,
             FailedCount = failedCount,
             LastStatus = HttpStatus,
             LatenessMs = LatenessMs(row),
@@ -187,18 +210,28 @@ public record RecordOutcome : VersionCommand
         _ when claim.IsStopped => JobState.Cancelled,
         OutcomeKind.Dead => JobState.Dead,
         _ when claim.Mode == DeliveryMode.AtMostOnce && !WroteNothing => JobState.Unknown,
+        _ when Error == AttemptError.Postponed => JobState.Retrying,
         _ when failedCount >= claim.AttemptsMax || Time >= claim.GiveUpAt => JobState.Dead,
         _ => JobState.Retrying,
     };
 
     /// <summary>Tries that wrote nothing reuse their number, so the history shows only the last of them.</summary>
-    private List<AttemptRecord> HistoryWith(JobRow row, int number)
+    private List<AttemptRecord> HistoryWith(JobRow row, OpenClaim claim)
     {
         var attempts = new List<AttemptRecord>(row.Attempts);
-        attempts.RemoveAll(attempt => attempt.Number == number);
-        attempts.Add(RecordOf(row, number));
+        attempts.RemoveAll(attempt => attempt.Number == claim.Attempt);
+        if (Details?.ErrorStack is not null)
+        {
+            attempts = attempts.ConvertAll(WithoutStack);
+        }
+
+        var details = AttemptDetails.Of(Details?.Worker ?? claim.Note?.Worker, Details?.ErrorType, Details?.ErrorStack);
+        attempts.Add(RecordOf(row, claim.Attempt) with { Details = details });
         return attempts;
     }
+
+    private static AttemptRecord WithoutStack(AttemptRecord attempt) =>
+        attempt with { Details = AttemptDetails.Of(attempt.Details?.Worker, attempt.ErrorType) };
 
     /// <summary>Returns whether this is the real outcome of an attempt that was recorded as unknown.</summary>
     private bool IsLate(JobRow row) =>

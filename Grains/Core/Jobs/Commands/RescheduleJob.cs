@@ -60,7 +60,7 @@ public abstract record RescheduleJob : ClientCommand
             RetentionShiftMs = 0,
 
             // Many replayed jobs may queue up at once. If one expired there, it would lose its meta unsent.
-            Content = row.IsUnfinished ? row.Content : row.Content with { ExpireAfterMs = 0 },
+            Content = row.IsUnfinished ? row.Content.WithProgress(null) : row.Content with { ExpireAfterMs = 0 },
             Requests = Remember(vnode, row, answer),
         });
         if (vnode.Rules >= FeatureLevel.FollowMoves)

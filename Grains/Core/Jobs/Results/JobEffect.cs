@@ -55,6 +55,9 @@ public readonly record struct JobEffect(JobEffectKind Kind, JobKey Key, CommandN
     /// <summary>Claimed: the number of earlier attempts that failed.</summary>
     public int FailedCount { get; init; }
 
+    /// <summary>Claimed: see <see cref="JobRow.LapseCount"/>.</summary>
+    public int LapseCount { get; init; }
+
     /// <summary>Claimed: when the previous attempt ended; 0 if there was none.</summary>
     public UnixMs TriedAt { get; init; }
 

@@ -8,6 +8,7 @@ public sealed record JobView : IListItem
     private const byte StoppedFlag = 1;
     private const byte EndedFlag = 2;
     private const byte SaltFlag = 4;
+    private const byte WorkerFlag = 8;
 
     public required JobKey Key { get; init; }
 
@@ -52,7 +53,35 @@ public sealed record JobView : IListItem
     /// <see cref="FeatureLevel.History"/> on.</summary>
     public ulong? Salt { get; init; }
 
+    /// <summary>The worker that runs the job; null if there is none, or it has given no name.</summary>
+    public string? Worker { get; init; }
+
     public int PayloadBytes => Content.Meta.Length + AttemptRecord.MessageBytesOf(Attempts);
+
+    /// <summary>Returns the view of a row, and of its open claim if it has one.</summary>
+    internal static JobView Of(JobKey key, JobRow row, OpenClaim? claim)
+    {
+        // Clients are not shown the trace, and an older node could not read it in a view.
+        var content = row.Content;
+        content = content.Trace == default ? content : content with { Trace = default, TraceState = "" };
+        return new JobView
+        {
+            Key = key,
+            State = claim is null ? row.State : JobState.Claimed,
+            Version = row.Version,
+            TriggerTime = row.TriggerTime,
+            Due = row.Due,
+            CreatedAt = row.CreatedAt,
+            EndedAt = row.EndedAt,
+            Content = content.WithProgress(claim?.Note?.Progress ?? content.Progress),
+            AttemptCount = claim?.Attempt ?? row.AttemptCount,
+            Attempts = row.Attempts,
+            LastStatus = row.LastStatus,
+            LatenessMs = row.LatenessMs,
+            IsStopped = claim is { IsStopped: true },
+            Worker = claim?.Note?.Worker,
+        };
+    }
 
     public void Write(ByteWriter writer)
     {
@@ -70,6 +99,7 @@ public sealed record JobView : IListItem
         writer.U16(LastStatus);
         writer.VarI64(LatenessMs);
         var flags = (IsStopped ? StoppedFlag : 0) | (EndedAt == default ? 0 : EndedFlag);
+        flags |= Worker is null ? 0 : WorkerFlag;
         writer.U8((byte)(flags | (Salt is null ? 0 : SaltFlag)));
         if (EndedAt != default)
         {
@@ -79,6 +109,11 @@ public sealed record JobView : IListItem
         if (Salt is { } salt)
         {
             writer.U64(salt);
+        }
+
+        if (Worker is not null)
+        {
+            writer.Text(Worker, AttemptDetails.NameBytesMax);
         }
 
         writer.Attempts(Attempts);
@@ -100,9 +135,10 @@ public sealed record JobView : IListItem
         AttemptCount = reader.VarInt(),
         LastStatus = reader.U16(),
         LatenessMs = reader.VarI64(),
-        IsStopped = reader.Closed(0, StoppedFlag | EndedFlag | SaltFlag) is var flags && (flags & StoppedFlag) != 0,
+        IsStopped = reader.Closed(0, (2 * WorkerFlag) - 1) is var flags && (flags & StoppedFlag) != 0,
         EndedAt = (flags & EndedFlag) == 0 ? default : reader.Time(),
         Salt = (flags & SaltFlag) == 0 ? null : reader.U64(),
+        Worker = (flags & WorkerFlag) == 0 ? null : reader.Text(AttemptDetails.NameBytesMax),
         Attempts = reader.Attempts(),
     };
 }

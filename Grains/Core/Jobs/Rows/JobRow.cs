@@ -90,6 +90,27 @@ internal sealed record JobRow
         && (FinishedAt != default || RetentionShiftMs == 0)
         && !Route.IsEmpty && AttemptCount <= AttemptCountMax && FailedCount <= AttemptCountMax;
 
+    /// <summary>Counts the latest attempts in a row whose leases have lapsed. Declined tries do not end the row.
+    /// </summary>
+    public int LapseCount
+    {
+        get
+        {
+            var count = 0;
+            for (var i = Attempts.Count - 1; i >= 0; i--)
+            {
+                if (Attempts[i].Error is not (AttemptError.LeaseExpired or AttemptError.Declined))
+                {
+                    break;
+                }
+
+                count += Attempts[i].Error == AttemptError.LeaseExpired ? 1 : 0;
+            }
+
+            return count;
+        }
+    }
+
     public UnixMs ExpiresAt => Content.ExpireAfterMs == 0 ? default : TriggerTime + Content.ExpireAfterMs;
 
     public static bool IsLive(JobState state) => state is JobState.Scheduled or JobState.Retrying;
@@ -113,7 +134,7 @@ internal sealed record JobRow
             FinishedAt = retainedFrom,
             RetentionShiftMs = retainedFrom - endedAt,
             InBacklog = false,
-            Content = IsKept(state) || isForReplay ? Content : Content.WithoutBody(),
+            Content = IsKept(state) ? Content : ContentOfFinished(isForReplay),
             Attempts = IsKept(state) || isForReplay ? Attempts : [],
         };
 
@@ -214,6 +235,9 @@ internal sealed record JobRow
         fingerprint = reader.U128();
         return JobContent.Of(route, options, reader.Slice(value, JobContent.MetaBytesMax), expireAfterMs);
     }
+
+    private JobContent ContentOfFinished(bool isForReplay) =>
+        isForReplay ? Content.WithProgress(null) : Content.WithoutBody();
 
     private static bool IsTime(UnixMs time) => time.Value is >= 0 and <= TimeMsMax;
 }

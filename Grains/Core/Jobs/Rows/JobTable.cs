@@ -124,24 +124,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
     public int AttemptsOf(JobKey key, JobRow row) => ClaimOf(key)?.Attempt ?? row.AttemptCount;
 
-    public JobView ViewOf(JobKey key, JobRow row) => new()
-    {
-        Key = key,
-        State = StateOf(key, row),
-        Version = row.Version,
-        TriggerTime = row.TriggerTime,
-        Due = row.Due,
-        CreatedAt = row.CreatedAt,
-        EndedAt = row.EndedAt,
-
-        // Clients are not shown the trace, and an older node could not read it in a view.
-        Content = row.Content.Trace == default ? row.Content : row.Content with { Trace = default, TraceState = "" },
-        AttemptCount = AttemptsOf(key, row),
-        Attempts = row.Attempts,
-        LastStatus = row.LastStatus,
-        LatenessMs = row.LatenessMs,
-        IsStopped = ClaimOf(key) is { IsStopped: true },
-    };
+    public JobView ViewOf(JobKey key, JobRow row) => JobView.Of(key, row, ClaimOf(key));
 
     public long UnfinishedByRoute(RouteKey route) => _routes.GetValueOrDefault(route).Unfinished;
 

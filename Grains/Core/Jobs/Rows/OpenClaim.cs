@@ -6,6 +6,9 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>A committed attempt without an outcome. It is part of the replicated state, and kept in memory.</summary>
 internal sealed record OpenClaim
 {
+    private const int StoppedFlag = 1;
+    private const int NoteFlag = 2;
+
     public required JobKey Key { get; init; }
 
     public required CommandNumber Version { get; init; }
@@ -43,6 +46,9 @@ internal sealed record OpenClaim
     /// <summary>Whether it is certain that no worker has begun the job. Any leader may then release it.</summary>
     public bool AwaitsReceipt { get; init; }
 
+    /// <summary>What the worker has said about the attempt so far; null for nothing.</summary>
+    public WorkNote? Note { get; init; }
+
     /// <summary>The route in the job's row. It is not encoded.</summary>
     public RouteKey Route { get; init; }
 
@@ -75,7 +81,8 @@ internal sealed record OpenClaim
         writer.VarI64(At.Value);
         writer.VarI64(SendBy.Value);
         Place.WriteFields(writer);
-        writer.Bool(IsStopped);
+        writer.U8((byte)((IsStopped ? StoppedFlag : 0) | (Note is null ? 0 : NoteFlag)));
+        Note?.Write(writer);
     }
 
     public static OpenClaim Read(ref ByteReader reader) => new()
@@ -95,6 +102,7 @@ internal sealed record OpenClaim
         At = reader.Time(),
         SendBy = reader.Time(),
         Place = JobPlace.ReadFields(ref reader),
-        IsStopped = reader.Bool(),
+        IsStopped = reader.Closed(0, StoppedFlag | NoteFlag) is var flags && (flags & StoppedFlag) != 0,
+        Note = (flags & NoteFlag) == 0 ? null : WorkNote.Read(ref reader),
     };
 }

@@ -152,10 +152,10 @@ public sealed record JobRestore
     private JobRow Prepare(in StoredJob job, VNodeId? source)
     {
         var row = job.Row with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
-        if (Level < FeatureLevel.Pull)
+        if (Level < FeatureLevel.WorkDetails)
         {
-            var known = new List<AttemptRecord>(row.Attempts).FindAll(static one => !one.IsOfWorker);
-            row = row with { Attempts = known.ConvertAll(static one => one with { Message = null, TraceId = 0 }) };
+            var all = new List<AttemptRecord>(row.Attempts).ConvertAll(one => one.AtLevel(Level));
+            row = row with { Attempts = all.FindAll(static one => one.HasValue).ConvertAll(static one => one!.Value) };
         }
 
         if (Level < FeatureLevel.History && row.IsReplayable)

@@ -101,9 +101,13 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
             return;
         }
 
-        foreach (var watcher in watchers.FindAll(watcher => now < watcher.Until))
+        // Each node first hears of its part, so that the nearest one does not take a whole burst. The response to its
+        // grant announces the rest.
+        var present = watchers.FindAll(watcher => now < watcher.Until);
+        foreach (var watcher in present)
         {
-            post.Send(watcher.Node, new PullSupply(route, supply, watcher.Session, 0, 0, NoJobs), output);
+            var part = supply with { Count = ((supply.Count - 1) / present.Count) + 1 };
+            post.Send(watcher.Node, new PullSupply(route, part, watcher.Session, 0, 0, NoJobs), output);
         }
     }
 
@@ -158,14 +162,16 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         if (answer.Decision == SendDecision.Write)
         {
             _handed.Add(JobOf(claim));
-            Routes.OnHandedOver(claim);
+
+            // The lease takes its slot first. Otherwise the claim would give it to another node.
             leases.OnHandedOver(claim, front, now, output);
+            Routes.OnHandedOver(claim);
         }
 
         return true;
     }
 
-    private static PulledJob JobOf(ClaimRecord claim) => new()
+    private PulledJob JobOf(ClaimRecord claim) => new()
     {
         Group = claim.Group.Id,
         Key = claim.Key,
@@ -175,6 +181,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         LeaseMs = claim.LeaseMs,
         TimeoutMs = claim.Route.TimeoutMs,
         Content = claim.Content,
+        LapseCount = node.Engine.Level >= FeatureLevel.WorkDetails ? claim.LapseCount : 0,
     };
 
     /// <summary>Sends the jobs that were just handed over, and returns the slots that will bring no job.</summary>

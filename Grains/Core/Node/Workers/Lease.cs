@@ -50,5 +50,8 @@ internal sealed class Lease
     /// <summary>Whether its lapse is proposed. It cannot be renewed any more.</summary>
     public bool IsLapsing { get; set; }
 
+    /// <summary>Whether it counts against its route's concurrency.</summary>
+    public bool HoldsSlot { get; set; }
+
     public bool IsOver { get; set; }
 }

@@ -10,10 +10,11 @@ namespace TimeMachine.Core.Node;
 internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 {
     private readonly Awaited<(ulong Token, GroupId Group, ExtendLease Call, Lease? Receipt)> _extends = new();
+    private readonly WorkReports _reports = new(node, leases);
 
     public void Serve(ulong token, GroupId group, LeaseCall call, MonoMs now, NodeOutput output)
     {
-        var isReady = node.Engine.Level >= FeatureLevel.Pull && leases.Knows(group);
+        var isReady = node.Engine.Level >= call.LevelNeeded && leases.Knows(group);
         if (!isReady || !node.Clock.TryNow(group, now, out var time))
         {
             OpenCalls.Refuse(token, ErrorCode.Overloaded, output);
@@ -24,7 +25,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         node.Calls.Open();
         if (call is EndLease end)
         {
-            leases.Settle(group, lease, CommandOf(end, lease, time), token, now, output);
+            leases.Settle(group, lease, _reports.CommandOf(end, lease, time), token, now, output);
             return;
         }
 
@@ -38,9 +39,18 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         var receipt = isReceipt ? lease : null;
         receipt?.OpenReceiptCount += 1;
         var waiter = new Waiter(this, _extends.Add((token, group, extend, receipt)));
-        if (isReceipt || (view is { Status: not LeaseStatus.TimedOut } && view.LeaseMs < leaseMs))
+        var isOpen = view is { Status: not LeaseStatus.TimedOut };
+        var note = isOpen && extend.Note?.AddsTo(leases.ClaimOf(lease!).Note) == true ? extend.Note : null;
+        if (isReceipt || note is not null || (isOpen && view!.LeaseMs < leaseMs))
         {
-            var command = new ExtendClaim { Time = time, Key = call.Key, Claim = call.Lease.Claim, LeaseMs = leaseMs };
+            var command = new ExtendClaim
+            {
+                Time = time,
+                Key = call.Key,
+                Claim = call.Lease.Claim,
+                LeaseMs = leaseMs,
+                Note = note,
+            };
             node.Proposer.Add(node.Replicas[group], command, waiter, now, output);
         }
         else if (node.Reader.Begin(group, waiter) is var refusal and not ErrorCode.None)
@@ -111,30 +121,5 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         var deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : PermitTiming.Waited(claim.LeaseMs));
         lease.Deadline = deadline > lease.Deadline ? deadline : lease.Deadline;
         return new LeaseView(claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held, claim.LeaseMs);
-    }
-
-    /// <summary>Without an open lease, only the state machine knows whether the report is a repeat, late or wrong.
-    /// </summary>
-    private SettleLease CommandOf(EndLease end, Lease? lease, UnixMs time)
-    {
-        var command = Leases.CommandOf(end.Key, end.Lease, lease, time);
-        if (end.Result is WorkResult.Done or WorkResult.Release)
-        {
-            var isDone = end.Result == WorkResult.Done;
-            return command with
-            {
-                Outcome = isDone ? OutcomeKind.Complete : OutcomeKind.Release,
-                KeepsDelivered = node.Routes.TryGet(command.Route, out var route) && node.Routes.KeepsDelivered(route),
-            };
-        }
-
-        var mayRetry = end.Result == WorkResult.Retry && lease?.Mode == DeliveryMode.AtLeastOnce;
-        return command with
-        {
-            Outcome = mayRetry ? OutcomeKind.Retry : OutcomeKind.Dead,
-            Error = time >= lease?.TimeoutAt ? AttemptError.Timeout : AttemptError.Worker,
-            Message = end.Message,
-            Due = mayRetry ? leases.RetryTimeOf(lease!, time, end.DelayMs) : default,
-        };
     }
 }

@@ -39,6 +39,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     {
         var lease = _leases[(claim.Group.Id, claim.Number)];
         lease.HandedTo = (front, now);
+        HoldSlot(lease, now);
         if (lease.BeginsWithReceipt)
         {
             lease.Deadline = now + PullTiming.ReceiptMs;
@@ -97,7 +98,9 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             SetTimer(lease, now + LapseAgainMs);
         }
 
-        if (answer.IsOk && lease is not null && command.Outcome != OutcomeKind.Release)
+        var isReturned = command.Outcome == OutcomeKind.Release
+            || command is { Outcome: OutcomeKind.Postpone, Error: AttemptError.Postponed or AttemptError.Declined };
+        if (answer.IsOk && lease is not null && !isReturned)
         {
             Record(lease, command, output);
         }
@@ -140,14 +143,14 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             else if (effect.Kind == JobEffectKind.Settled && _leases.Count > 0
                 && _leases.TryGetValue((applied.Replica.Group, effect.Claim), out var lease))
             {
-                Remove(lease);
+                Remove(lease, now, slotFreeAt: now);
             }
         }
     }
 
     public override void OnLeading(GroupReplica replica, RaftCore core, MonoMs now)
     {
-        RemoveAll(replica.Group);
+        RemoveAll(replica.Group, now);
         if (replica.Machine is not JobStateMachine jobs)
         {
             return;
@@ -158,19 +161,19 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             if (view.IsLease)
             {
                 var claim = jobs.VNode.Jobs.ClaimOf(view.Key)!;
-                Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now);
+                HoldSlot(Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now), now);
             }
         }
     }
 
     public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) =>
-        RemoveAll(replica.Group);
+        RemoveAll(replica.Group, now);
 
     private void Record(Lease lease, SettleLease command, NodeOutput output)
     {
         var isDone = command.Outcome == OutcomeKind.Complete;
         var verdict = isDone ? AttemptVerdict.Done
-            : command.Error == AttemptError.Worker ? AttemptVerdict.Retry
+            : command.Error is AttemptError.Worker or AttemptError.Postponed ? AttemptVerdict.Retry
             : AttemptVerdict.Unknown;
         var result = new AttemptResult(verdict, command.Error, command.DurationMs) { Message = command.Message };
         output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, lease.SentAt - lease.Due, result));
@@ -180,7 +183,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         }
     }
 
-    private void Add(
+    private Lease Add(
         GroupReplica replica, OpenClaim claim, (ulong Salt, UnixMs Due, int FailedCount, UnixMs Expiry) job, MonoMs now)
     {
         var sentAt = claim.At > job.Due ? claim.At : job.Due;
@@ -203,22 +206,36 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         _leases.Add((lease.Group, claim.Number), lease);
         node.Trigger.Pull.AddLeases(lease.Group, claim.Route, change: 1);
         SetTimer(lease, lease.Deadline);
+        return lease;
     }
 
-    private void Remove(Lease lease)
+    /// <summary>Counts a lease against its route's concurrency. Until its job leaves, its claim has the slot.</summary>
+    private void HoldSlot(Lease lease, MonoMs now)
     {
+        lease.HoldsSlot = true;
+        node.Gate.AddLease(lease.Id.Route, now);
+    }
+
+    private void Remove(Lease lease, MonoMs now, MonoMs slotFreeAt)
+    {
+        if (lease.HoldsSlot)
+        {
+            node.Gate.RemoveLease(lease.Id.Route, slotFreeAt, now);
+        }
+
         lease.IsOver = true;
         _leases.Remove((lease.Group, lease.Id.Claim));
         node.Trigger.Pull.AddLeases(lease.Group, lease.Id.Route, change: -1);
     }
 
-    private void RemoveAll(GroupId group)
+    /// <summary>The jobs run on, so their slots stay in use until the next leader has reported them.</summary>
+    private void RemoveAll(GroupId group, MonoMs now)
     {
         foreach (var lease in _leases.Values)
         {
             if (lease.Group == group)
             {
-                Remove(lease);
+                Remove(lease, now, slotFreeAt: now + PermitTiming.LeaseHandoverMs);
             }
         }
     }

@@ -193,8 +193,9 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
                 return;
             }
 
-            var jobs = new List<PulledJob>(Math.Min(poll.JobsMax, route.Jobs.Count));
-            for (var bytes = 0; jobs.Count < poll.JobsMax && bytes < ResponseBytesMax && route.Jobs.Count > 0;)
+            var jobsMax = route.PartOf(poll);
+            var jobs = new List<PulledJob>(Math.Min(jobsMax, route.Jobs.Count));
+            for (var bytes = 0; jobs.Count < jobsMax && bytes < ResponseBytesMax && route.Jobs.Count > 0;)
             {
                 jobs.Add(route.TakeHeld());
                 bytes += jobs[^1].Bytes;

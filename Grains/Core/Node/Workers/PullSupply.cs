@@ -22,6 +22,14 @@ internal sealed record PullSupply(
             reader.VarI64(),
             reader.VarInt(PullTiming.RouteJobsMax),
             PulledJobs.Read(bytes, ref reader));
+        if (reader.Remaining > 0)
+        {
+            foreach (var job in supply.Handed.Jobs)
+            {
+                job.LapseCount = reader.VarInt();
+            }
+        }
+
         return reader.AtEnd ? supply : null;
     }
 
@@ -34,5 +42,25 @@ internal sealed record PullSupply(
         writer.VarI64(Grant);
         writer.VarInt(LeftCount);
         Handed.Write(writer);
+        if (HasLapses())
+        {
+            foreach (var job in Handed.Jobs)
+            {
+                writer.VarInt(job.LapseCount);
+            }
+        }
+    }
+
+    private bool HasLapses()
+    {
+        foreach (var job in Handed.Jobs)
+        {
+            if (job.LapseCount > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

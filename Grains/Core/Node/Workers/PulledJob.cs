@@ -36,13 +36,17 @@ public sealed record PulledJob
 
     public required JobContent Content { get; init; }
 
+    /// <summary>Counts the job's latest attempts in a row whose leases have lapsed. <see cref="PullSupply"/> encodes
+    /// it.</summary>
+    public int LapseCount { get; internal set; }
+
     /// <summary>The leader that has handed the job over. It is not encoded: the node with the poll sets it.</summary>
     public NodeId From { get; internal set; }
 
     /// <summary>About the size of the job in a message or a response.</summary>
     internal int Bytes =>
         FixedBytes + (2 * Key.Bytes.Length) + Content.Route.Bytes.Length + Content.Tags.Bytes.Length
-        + Content.Meta.Length + Content.TraceState.Length;
+        + Content.Meta.Length + Content.TraceState.Length + (Content.Progress?.Length ?? 0);
 
     internal static PulledJob Read(ReadOnlyMemory<byte> bytes, ref ByteReader reader) => new()
     {

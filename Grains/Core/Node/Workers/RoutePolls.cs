@@ -88,6 +88,14 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
         && poll.Deadline - now > PullTiming.GatherMs
         && Jobs.Peek().Until - now > PullTiming.HoldMs - PullTiming.GatherMs;
 
+    /// <summary>Returns how many jobs the oldest poll may take: its part of the jobs that are held or on their way, by
+    /// its free slots. So a burst spreads over the idle workers.</summary>
+    public int PartOf(Poll poll)
+    {
+        var count = Math.Min(Jobs.Count + GrantedCount, WantedCount);
+        return (int)((((long)count * poll.JobsMax) + WantedCount - 1) / WantedCount);
+    }
+
     public void OnSupply(NodeId node, Supply supply, MonoMs now)
     {
         _supplies.RemoveAll(known => known.Node == node);

@@ -13,7 +13,8 @@ public abstract record WriteRoute : SystemCommand
     public override FeatureLevel LevelNeeded => FeatureLevel.First
         .With(FeatureLevel.OnDead, !Route.OnDead.IsEmpty)
         .With(FeatureLevel.Pull, Route.IsPull)
-        .With(FeatureLevel.History, Route.KeepsResponses || Route.KeepsDelivered);
+        .With(FeatureLevel.History, Route.KeepsResponses || Route.KeepsDelivered)
+        .With(FeatureLevel.PullConcurrency, Route is { IsPull: true, Concurrency: > 0 });
 
     public override SystemCommand WithRoutesMax(int routesMax) => this with { RoutesMax = routesMax };
 

@@ -124,11 +124,21 @@ public sealed partial class PermitGranter
         {
             var record = RecordOf(permits.Key, share.Holder);
             share.Applied = new PermitAmount(record.Slots, record.Rate);
-            share.TimeoutMs = Math.Max(share.TimeoutMs, Math.Max(record.TimeoutMs, route?.TimeoutMs ?? 0));
+
+            // The leases of a failed node move to other leaders, so its slots need not wait for their timeout.
+            share.TimeoutMs = route is { IsPull: true }
+                ? PermitTiming.LeaseHandoverMs
+                : Math.Max(share.TimeoutMs, Math.Max(record.TimeoutMs, route?.TimeoutMs ?? 0));
         }
 
         SetTargets(permits, limit, now);
         var free = Lower(permits, limit, now);
+        if (route is { IsPull: true } && now - _electedAt < PermitTiming.RestMs)
+        {
+            // The records lack the leases that nodes have inherited, so a new leader waits for their reports.
+            free = new PermitAmount(0, free.Rate);
+        }
+
         foreach (var share in permits.Shares)
         {
             Raise(share, ref free, now);

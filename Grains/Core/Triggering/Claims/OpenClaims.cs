@@ -304,6 +304,7 @@ internal sealed class OpenClaims
         claim.TriggerTime = effect.TriggerTime;
         claim.Salt = effect.Salt;
         claim.FailedCount = effect.FailedCount;
+        claim.LapseCount = effect.LapseCount;
         claim.TriedAt = effect.TriedAt;
         claim.Content = effect.Content!;
         claim.Group.ClaimsByNumber.Add(claim.Number, claim);

@@ -78,6 +78,11 @@ internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, Wai
         var queue = queues.Of(route);
         queues.Shares.AddLeases(queue, change);
         queues.VNodeLeases.Add(group, queue, change);
+        if (change < 0 && queue.WaitsFor == LateReason.RouteLimit)
+        {
+            queues.Unblock(queue);
+        }
+
         ref var count = ref CollectionsMarshal.GetValueRefOrAddDefault(_leases, route, out _);
         count += change;
         if (count == 0)

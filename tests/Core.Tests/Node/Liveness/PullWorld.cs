@@ -12,7 +12,11 @@ internal sealed class PullWorld
     public static readonly GroupId Group = NodeWorld.VNode(VNode);
     private ulong _token = 1_000_000;
 
-    public PullWorld(DeliveryMode mode = DeliveryMode.AtLeastOnce, int leaseMs = 600_000, TriggerOptions? limits = null)
+    public PullWorld(
+        DeliveryMode mode = DeliveryMode.AtLeastOnce,
+        int leaseMs = 600_000,
+        TriggerOptions? limits = null,
+        int concurrency = 0)
     {
         World = new NodeWorld(limits);
         First = World.AddReplicated(VNode);
@@ -26,6 +30,7 @@ internal sealed class PullWorld
             LeaseMs = leaseMs,
             TimeoutMs = 600_000,
             AttemptsMax = 1,
+            Concurrency = concurrency,
         };
         Assert.True(World.Answer(World.Ask(World.Leader!, NodeWorld.Put(1) with { Route = route })).IsOk);
         World.Run(1_500);

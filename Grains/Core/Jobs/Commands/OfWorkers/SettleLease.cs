@@ -11,7 +11,7 @@ public sealed record SettleLease : RecordOutcome
 
     public override JobCommandKind Kind => JobCommandKind.SettleLease;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Pull;
+    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.Pull, isUsed: true);
 
     /// <summary>The route for which the worker has presented the lease. It must be the job's.</summary>
     public RouteKey Route { get => _route; init => _route = value; }
@@ -46,11 +46,19 @@ public sealed record SettleLease : RecordOutcome
             return open.Number == Claim && open.LeaseMs > 0 ? ApplyTo(vnode, row) : lost;
         }
 
+        if (row.LastClaim != Claim || Claim == CommandNumber.None)
+        {
+            return lost;
+        }
+
         var isDone = Outcome == OutcomeKind.Complete;
-        return row.LastClaim != Claim || Claim == CommandNumber.None ? lost
-            : HasLapsed(row) ? (isDone ? CompleteLate(vnode, row) : lost)
-            : isDone == (row.State == JobState.Delivered) ? vnode.Changed(row, row.State)
-            : lost;
+        if (isDone && (HasLapsed(row) || CorrectsFailure(row)))
+        {
+            return CompleteLate(vnode, row);
+        }
+
+        var isRepeat = !HasLapsed(row) && isDone == (row.State == JobState.Delivered);
+        return isRepeat ? vnode.Changed(row, row.State) : lost;
     }
 
     private protected override AttemptRecord RecordOf(JobRow row, int number) =>
@@ -59,6 +67,11 @@ public sealed record SettleLease : RecordOutcome
     /// <summary>Returns whether the job's last attempt has ended without a report of its worker.</summary>
     private static bool HasLapsed(JobRow row) =>
         row.Attempts is [.., { Error: AttemptError.LeaseExpired or AttemptError.LeaderLost }];
+
+    /// <summary>A worker reports a failure for a handler that does not stop, and the handler may still finish. Only
+    /// commands with details do this, because older versions apply the others.</summary>
+    private bool CorrectsFailure(JobRow row) =>
+        Details is not null && row.Attempts is [.., { Error: not (AttemptError.None or AttemptError.Declined) }];
 
     /// <summary>The work is done, and no other worker has begun it. So it need not be repeated.</summary>
     private JobAnswer CompleteLate(ApplyContext vnode, JobRow row)

@@ -1,0 +1,56 @@
+namespace TimeMachine.Core.Jobs;
+
+/// <summary>An attempt in a job's history. Numbers begin at 1. <c>At</c> is the time of the request, or else of the
+/// claim. The status is 0 if there was no response.</summary>
+public readonly record struct AttemptRecord(
+    int Number, UnixMs At, ushort HttpStatus, AttemptError Error, int DurationMs)
+{
+    /// <summary>The longest <see cref="Message"/>, in UTF-8 bytes.</summary>
+    public const int MessageBytesMax = 1_024;
+
+    /// <summary>The worker's description of the failure, or the start of the recipient's response; null for none. It
+    /// is never empty.</summary>
+    public string? Message { get; init; }
+
+    /// <summary>The trace that the attempt belongs to; 0 for none.</summary>
+    public UInt128 TraceId { get; init; }
+
+    /// <summary>The worker's name and its account of an error; null for none.</summary>
+    public AttemptDetails? Details { get; init; }
+
+    /// <inheritdoc cref="AttemptDetails.ErrorType"/>
+    public string? ErrorType => Details?.ErrorType;
+
+    /// <summary>Whether older versions cannot read the record; see <see cref="FeatureLevel.Pull"/>.</summary>
+    public bool IsOfWorker => Error >= AttemptError.LeaseExpired;
+
+    /// <summary>Returns the record without what a cluster at this level cannot read; null if that is all of it.
+    /// </summary>
+    internal AttemptRecord? AtLevel(FeatureLevel level)
+    {
+        if (level >= FeatureLevel.WorkDetails)
+        {
+            return this;
+        }
+
+        if (level >= FeatureLevel.Pull)
+        {
+            return Error >= AttemptError.Postponed ? null : this with { Details = null };
+        }
+
+        return IsOfWorker ? null : this with { Message = null, TraceId = 0, Details = null };
+    }
+
+    /// <summary>Returns the total size of the messages and details, in UTF-8 bytes.</summary>
+    internal static int MessageBytesOf(IReadOnlyList<AttemptRecord> attempts)
+    {
+        var bytes = 0;
+        for (var i = 0; i < attempts.Count; i++)
+        {
+            bytes += System.Text.Encoding.UTF8.GetByteCount(attempts[i].Message ?? "");
+            bytes += attempts[i].Details?.Bytes ?? 0;
+        }
+
+        return bytes;
+    }
+}
