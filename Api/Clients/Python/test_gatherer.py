@@ -37,7 +37,7 @@ class GathererTests(unittest.TestCase):
         self.gatherings, self.keys = [], []
         arrived, may_respond, join = threading.Semaphore(0), threading.Event(), Gatherer._join
 
-        def send(_url, request, _tls):
+        def send(_url, request, _connections):
             body = json.loads(request.body)
             if request.read_body:
                 self.gatherings.append(body)

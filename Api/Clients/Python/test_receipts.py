@@ -7,11 +7,8 @@ from concurrent.futures import FIRST_COMPLETED, Future, wait
 from types import SimpleNamespace
 from unittest import mock
 
-from test_worker import job_of
+from test_node import PATIENCE, job_of
 from time_machine_client import TimeMachine, TimeMachineError
-
-PATIENCE = 60
-"""Ends a test that would otherwise hang."""
 
 
 class ReceiptTests(unittest.TestCase):
@@ -25,15 +22,16 @@ class ReceiptTests(unittest.TestCase):
         self.last_pull = Future()
         self.enterContext(mock.patch("time.monotonic", lambda: self.now))
         for name, value in {
-            "receipts.monotonic": lambda: self.now,
-            "receipts.sleep": lambda _: None,
+            "worker.receipts.monotonic": lambda: self.now,
+            "worker.receipts.sleep": lambda _: None,
             "retries.try_once": self.serve,
-            "worker.LAST_WAIT": PATIENCE,
-            "worker.log.warning": lambda *parts: self.warnings.put(parts[-1]),
+            "worker.attempts.monotonic": lambda: self.now,
+            "worker.logs.log.warning": lambda *parts: self.warnings.put(parts[-1]),
         }.items():
             self.enterContext(mock.patch(f"time_machine_client.{name}", value))
         client = TimeMachine(["http://a", "http://b"])
-        self.worker = threading.Thread(target=lambda: client.work("r", lambda *_: None, slots=2, stop=self.stop))
+        options = {"slots": 2, "stop": self.stop, "lease_process": False}
+        self.worker = threading.Thread(target=client.work, args=["r", lambda *_: None], kwargs=options)
         self.worker.start()
 
     def tearDown(self):
@@ -41,7 +39,7 @@ class ReceiptTests(unittest.TestCase):
         self.last_pull.set_result({"jobs": []})
         self.worker.join()
 
-    def serve(self, url, request, _tls):
+    def serve(self, url, request, _connections):
         action = request.target.rsplit("/", 1)[1]
         response = Future()
         header = request.headers.get("Time-Machine-Receipts")

@@ -1,124 +1,284 @@
-"""Run with: python3 -m unittest"""
+"""Run with: python3 -m unittest. These tests have only what the scenarios in tests/Workers.Tests lack."""
+import asyncio
+import io
 import logging
 import os
-import signal
+import subprocess
+import sys
 import threading
-import unittest
+from contextlib import asynccontextmanager, contextmanager, suppress
 from datetime import timedelta
-from unittest import mock
+from pathlib import Path
 
-from time_machine_client import GiveUp, RetryLater, TimeMachineError
-from time_machine_client.worker import WorkerRun
-
-
-def job_of(name, lease_ms=600_000):
-    return {"lease": name, "collection": "c", "id": name, "meta": 1, "lease_ms": lease_ms, "timeout_ms": 3_600_000}
-
-
-def until_cancelled(_job, cancelled):
-    cancelled.wait()
-    raise InterruptedError
-
-
-class Node:
-    """Has some jobs, and stops its worker when all of them are settled."""
-
-    def __init__(self, jobs, extended="held", settled=()):
-        self.jobs, self.extended, self.settled, self.left = jobs, extended, list(settled), len(jobs)
-        self.maxes, self.reports, self.stop, self.lock = [], [], threading.Event(), threading.Lock()
-
-    def pull_jobs(self, _db, _route, body, **_headers):
-        self.maxes.append(body["max"])
-        if not self.jobs:
-            self.stop.wait()
-        jobs, self.jobs = self.jobs[:body["max"]], self.jobs[body["max"]:]
-        return {"jobs": jobs}
-
-    def extend_leases(self, _db, _route, body):
-        return {"results": [{"status": self.extended} for _ in body["leases"]]}
-
-    def settle_jobs(self, _db, _route, body):
-        with self.lock:
-            status = self.settled.pop(0) if self.settled else "settled"
-            self.reports += body["jobs"]
-            self.left -= 0 if status == "unavailable" else len(body["jobs"])
-            if self.left == 0:
-                self.stop.set()
-        return {"results": [{"status": status} for _ in body["jobs"]]}
-
-    def work(self, handler, slots=16, stop_within=600):
-        WorkerRun(self, self, None, "d", "r", handler, slots, "w", stop_within).run(self.stop)
-        return sorted(self.reports, key=lambda report: report["lease"])
+from test_node import PATIENCE, REFUSAL, NodeTests, job_of, wait_for
+from time_machine_client import (
+    Decline,
+    JobLogFilter,
+    RetryLater,
+    TimeMachine,
+    TimeMachineError,
+    current_job,
+    report_progress,
+    worker_health,
+)
 
 
-class WorkerTests(unittest.TestCase):
-    def setUp(self):
-        logging.getLogger("time_machine_client").addHandler(logging.NullHandler())
+def succeed(_job, _cancelled):
+    return None
 
-    def test_each_way_in_which_a_handler_ends_becomes_a_report(self):
-        later = RetryLater(timedelta(days=9), "busy")
-        errors = {"exits": SystemExit("\ud800"), "never": GiveUp("gone"), "later": later}
 
-        def handler(job, _cancelled):
-            if job["id"] in errors:
-                raise errors[job["id"]]
+class Unprintable(Exception):
+    def __str__(self):
+        raise SystemExit
 
-        self.assertEqual(Node([job_of(name) for name in ["done", *errors]]).work(handler), [
-            {"lease": "done", "outcome": "done"},
-            {"lease": "exits", "outcome": "retry", "error": "SystemExit: ?"},
-            {"lease": "later", "outcome": "retry", "error": "RetryLater: busy", "delay_ms": 86_400_000},
-            {"lease": "never", "outcome": "dead", "error": "GiveUp: gone"}])
+    def __bool__(self):
+        raise SystemExit
 
-    def test_a_worker_asks_only_for_its_free_slots(self):
-        node, last = Node([job_of(name) for name in ["slow", "a", "b", "last"]]), threading.Event()
-        node.work(lambda job, _: last.wait() if job["id"] == "slow" else job["id"] == "last" and last.set(), slots=2)
-        self.assertEqual(node.maxes[:3], [2, 1, 1])
 
-    def test_a_cancel_reaches_the_handler_and_the_report_says_why(self):
-        self.assertIn("a client has cancelled it", Node([job_of("a")], "cancelled").work(until_cancelled)[0]["error"])
+class WithoutDelay(RetryLater):
+    def __init__(self):
+        pass
 
-    def test_a_handler_is_cancelled_when_its_lease_cannot_be_extended(self):
-        reports = Node([job_of("a", lease_ms=1)], "unavailable").work(until_cancelled)
-        self.assertIn("may have lapsed", reports[0]["error"])
 
-    def test_a_report_is_repeated_until_the_cluster_has_it(self):
-        with self.assertLogs("time_machine_client") as logs:
-            self.assertEqual(len(Node([job_of("a")], settled=["unavailable", "lost"]).work(lambda *_: None)), 2)
-        self.assertIn("c/a is done, but its lease was lost", logs.output[0])
-
-    @mock.patch("time_machine_client.worker.LAST_WAIT", 300)
-    def test_sigterm_stops_the_worker_and_cancels_the_jobs_that_outlast_its_patience(self):
-        node = Node([job_of("a")])
-
-        def handler(job, cancelled):
-            os.kill(os.getpid(), signal.SIGTERM)
-            until_cancelled(job, cancelled)
-
-        WorkerRun(node, node, None, "d", "r", handler, slots=1, name="w", stop_within=0).run(None)
-        self.assertIn("the worker stops", node.reports[0]["error"])
-        self.assertEqual(signal.getsignal(signal.SIGTERM), signal.SIG_DFL)
-
-    def test_a_worker_whose_key_is_refused_ends_with_the_error(self):
-        node, refusal = Node([]), TimeMachineError("No.")
-        refusal.status = 403
-
-        def refuse(*_, **_headers):
-            raise refusal
-
-        node.pull_jobs = refuse
-        self.assertRaises(TimeMachineError, node.work, lambda *_: None)
-
-    def test_an_asynchronous_handler_is_refused_instead_of_never_being_run(self):
-        async def handler(_job, _cancelled):
-            self.fail("It has run.")
-
-        self.assertRaises(TypeError, Node([job_of("a")]).work, handler)
-        coroutine = handler(None, None)
-        self.addCleanup(coroutine.close)
-        self.assertEqual(Node([job_of("a")]).work(lambda *_: coroutine)[0]["outcome"], "retry")
-
-    def test_a_delay_of_a_wrong_type_fails_only_its_attempt(self):
+class FailureTests(NodeTests):
+    def report_after(self, error):
         def handler(_job, _cancelled):
-            raise RetryLater(30)
+            raise error
 
-        self.assertIn("TypeError", Node([job_of("a")]).work(handler)[0]["error"])
+        self.work(handler, job_of("a"))
+        return self.node.report_of("a")
+
+    def test_an_exit_with_half_a_character_fails_only_its_attempt(self):
+        report = self.report_after(SystemExit("\ud800"))
+        self.assertEqual((report["outcome"], report["error"], report["error_type"]), ("retry", "?", "SystemExit"))
+
+    def test_an_error_whose_own_code_fails_gives_its_type(self):
+        self.assertEqual(self.report_after(Unprintable())["error"], "test_worker.Unprintable")
+
+    def test_a_delay_is_limited_to_a_day(self):
+        self.assertEqual(self.report_after(RetryLater(timedelta(days=9)))["delay_ms"], 86_400_000)
+
+    def test_a_retry_without_its_delay_gets_the_backoff(self):
+        self.assertNotIn("delay_ms", self.report_after(WithoutDelay()))
+
+    def test_the_members_of_a_group_and_a_cycle_of_causes_are_listed_once(self):
+        first, second = KeyError("k"), OSError()
+        group = ExceptionGroup("both", [first, second])
+        first.__cause__ = group
+        self.assertEqual(
+            self.report_after(group)["error"], "both (2 sub-exceptions); caused by KeyError: 'k'; caused by OSError")
+
+    def test_a_long_failure_keeps_its_reason_and_its_ten_innermost_frames(self):
+        def descend(depth):
+            if depth == 0:
+                raise ValueError("€" * 2000)
+            descend(depth - 1)
+
+        self.work(lambda _, cancelled: cancelled.wait() and descend(20), job_of("a"))
+        self.node.responses["extend"] = lambda _: (200, {"results": [{"status": "cancelled", "lease_ms": 600_000}]})
+        report = self.node.report_of("a")
+        self.assertRegex(report["error"], r"^€+ \(the job had to stop, because a client has cancelled it\)$")
+        self.assertLessEqual(len(report["error"].encode()), 1024)
+        self.assertEqual([line.rsplit(" ", 1)[1] for line in report["error_stack"].split("\n")], ["descend"] * 10)
+
+    def test_a_generator_does_not_count_as_done(self):
+        self.work(lambda *_: (step for step in "ab"), job_of("a"))
+        self.assertEqual(self.node.report_of("a")["error_type"], "TypeError")
+
+    def test_a_handler_may_change_its_job(self):
+        self.work(lambda job, _: job.clear(), job_of("a"))
+        self.assertEqual(self.node.report_of("a")["outcome"], "done")
+
+    def test_only_one_job_that_may_kill_its_workers_runs_at_a_time(self):
+        began, may_end = threading.Event(), threading.Event()
+        self.work(lambda job, _: job["id"] == "a" and (began.set() or may_end.wait()), job_of("a", lapses=2))
+        began.wait(PATIENCE)
+        self.node.jobs += [job_of("b", lapses=2), job_of("c", lapses=1)]
+        self.assertEqual([self.node.report_of(name)["outcome"] for name in "bc"], ["decline", "done"])
+        may_end.set()
+        self.node.report_of("a")
+        self.node.jobs += [job_of("d", lapses=2)]
+        self.assertEqual(self.node.report_of("d")["outcome"], "done")
+
+
+class ResponseTests(NodeTests):
+    def test_a_worker_outlasts_responses_of_the_wrong_shape(self):
+        def first_odd(action, bodies):
+            usual = self.node.responses[action]
+            self.node.responses[action] = lambda body: (200, bodies.pop()) if bodies else usual(body)
+
+        first_odd("pull", [{"jobs": None}, {"jobs": [{"id": 1}]}, {"awaits_receipts": True}, b"[" * 100_000])
+        first_odd("settle", [{"results": []}, {"results": [{"status": "ok"}]}])
+        self.work(succeed, job_of("a"))
+        wait_for(lambda: len(self.node.bodies("settle")) == 3)
+
+    def test_a_worker_leaves_an_address_that_returns_error_pages(self):
+        broken = self.start_node()
+        broken.responses = dict.fromkeys(broken.responses, lambda _: (500, b"<html>"))
+        self.client = TimeMachine([broken.url, self.node.url])
+        self.patch("calls.random.randrange", lambda _: 0)
+        self.work(succeed, job_of("a"))
+        self.assertEqual((self.node.report_of("a")["outcome"], len(broken.requests)), ("done", 1))
+
+    def test_a_refusal_ends_all_standalone_workers_of_the_process_with_its_error(self):
+        first = self.work(succeed, stop=None, name="first")
+        wait_for(lambda: self.node.bodies("pull"))
+        self.node.responses["pull"] = lambda body: REFUSAL if body["worker"] == "second" else self.node.pull(body)
+        second = self.work(succeed, stop=None, name="second")
+        self.assertEqual([ended.exception(PATIENCE).code for ended in (first, second)], ["E024", "E024"])
+
+
+class ProgressTests(NodeTests):
+    def test_a_progress_is_a_copy_and_is_sent_only_until_it_is_stored(self):
+        self.patch("leases.RENEW_EVERY", 0)
+        self.patch("jobs.PROGRESS_EVERY", 0)
+
+        def handler(_job, _cancelled):
+            rows = [1]
+            report_progress(rows)
+            rows.append(2)
+            wait_for(lambda: len(self.node.bodies("extend")) >= 3 and "progress" not in self.node.bodies("extend")[-1])
+
+        self.work(handler, job_of("a"))
+        self.assertEqual(self.node.report_of("a"), {"lease": "a", "outcome": "done"})
+        sent = [one for body in self.node.bodies("extend") for one in body.get("progress", [])]
+        self.assertEqual(sent, [{"lease": "a", "sequence": 1, "value": [1]}])
+
+    def test_a_progress_that_a_node_would_refuse_is_an_error_of_the_handler(self):
+        values = {"none": None, "large": "€" * 341, "nan": float("nan"), "half": "\ud800", "largest": "x" * 1022}
+        self.work(lambda job, _: report_progress(values[job["id"]]), *map(job_of, values))
+        self.assertEqual([self.node.report_of(name)["outcome"] for name in values], ["retry"] * 4 + ["done"])
+        self.assertRaisesRegex(RuntimeError, "running job", report_progress, 1)
+
+
+class ViewTests(NodeTests):
+    def test_middleware_surrounds_the_handler_and_may_change_its_outcome(self):
+        steps = []
+
+        @contextmanager
+        def outer(job):
+            steps.append(f"outer {current_job()['id']}")
+            try:
+                yield
+            except KeyError as error:
+                raise Decline(f"No {job['id']}.") from error
+
+        @contextmanager
+        def inner(_job):
+            steps.append("inner")
+            yield
+
+        self.work(lambda *_: {}["type"], job_of("a"), middleware=[outer, inner])
+        self.assertEqual((self.node.report_of("a")["outcome"], steps), ("decline", ["outer a", "inner"]))
+
+    def test_log_records_have_their_job_and_attempt(self):
+        lines = logging.StreamHandler(io.StringIO())
+        lines.addFilter(JobLogFilter())
+        lines.setFormatter(logging.Formatter("%(job_route)s %(job_collection)s %(job_id)s %(job_attempt)s %(message)s"))
+        shop = logging.Logger("shop")
+        shop.addHandler(lines)
+        self.work(lambda *_: shop.warning("inside"), job_of("a", attempt=3))
+        self.node.report_of("a")
+        shop.warning("outside")
+        self.assertEqual(lines.stream.getvalue(), "r c a 3 inside\n- - - - outside\n")
+
+    def test_an_embedded_worker_is_unhealthy_while_it_is_refused(self):
+        self.assertEqual(worker_health().problems, ("No worker is running.",))
+        self.node.responses["pull"] = lambda _: REFUSAL
+        self.work(succeed, embedded=True)
+        wait_for(lambda: "E024" in str(worker_health().problems))
+        self.node.responses["pull"] = self.node.pull
+        wait_for(lambda: worker_health().is_healthy)
+
+    def test_a_worker_is_unhealthy_while_it_has_an_abandoned_handler(self):
+        self.patch("attempts.ABANDON_AFTER", 0)
+        may_end = threading.Event()
+        self.work(lambda *_: may_end.wait(), job_of("a"))
+        self.node.responses["extend"] = lambda _: (200, {"results": [{"status": "timed_out"}]})
+        self.assertIn("timeout", self.node.report_of("a")["error"])
+        self.assertEqual(worker_health().problems, ("Worker of the route r: 1 handlers are abandoned.",))
+        may_end.set()
+        wait_for(lambda: worker_health().is_healthy)
+
+
+class AsyncTests(NodeTests):
+    def test_async_handlers_share_a_loop_inside_both_kinds_of_middleware(self):
+        barrier, steps = asyncio.Barrier(2), []
+
+        @asynccontextmanager
+        async def note(job):
+            yield
+            steps.append(job["id"] == current_job()["id"])
+
+        async def handler(_job, _cancelled):
+            await barrier.wait()
+            raise KeyError
+
+        self.work(handler, job_of("a"), job_of("b"), middleware=[note, lambda _: suppress(KeyError)])
+        self.assertEqual([self.node.report_of(name)["outcome"] for name in "ab"], ["done", "done"])
+        self.assertEqual(steps, [True, True])
+
+    def test_the_coroutine_of_a_lambda_is_awaited_and_its_exit_fails_only_its_job(self):
+        async def leave():
+            raise SystemExit(current_job()["id"])
+
+        async def leave_in_task():
+            await asyncio.create_task(leave())
+
+        self.work(lambda *_: leave_in_task(), job_of("a"), job_of("b"), slots=1)
+        self.assertEqual([self.node.report_of(name)["error"] for name in "ab"], ["a", "b"])
+
+    def test_a_job_that_a_blocked_loop_keeps_from_beginning_is_released(self):
+        began, may_end = [], threading.Event()
+
+        async def handler(job, _cancelled):
+            began.append(job["id"])
+            may_end.wait()
+
+        self.work(handler, job_of("a"), job_of("b"))
+        wait_for(lambda: began)
+        self.patch("attempts.BEGIN_WITHIN", 0)
+        self.assertEqual(self.node.report_of("b")["outcome"], "release")
+        may_end.set()
+        self.assertEqual((self.node.report_of("a")["outcome"], began), ("done", ["a"]))
+
+    def test_a_worker_on_the_loop_of_an_application_stops_in_order_when_its_task_is_cancelled(self):
+        async def application():
+            began = asyncio.Event()
+
+            async def handler(_job, _cancelled):
+                began.set()
+                await asyncio.Event().wait()
+
+            worker = asyncio.create_task(self.client.work_async("r", handler, embedded=True, stop_within=0))
+            await began.wait()
+            worker.cancel()
+            await asyncio.wait([worker])
+            return worker.cancelled()
+
+        self.patch("run.LAST_REPORTS_WAIT", PATIENCE)
+        self.node.jobs += [job_of("a")]
+        self.assertTrue(asyncio.run(application()))
+        self.assertEqual([report["outcome"] for report in self.node.reports()], ["postpone"])
+
+    def test_a_standalone_worker_on_a_loop_raises_a_refusal(self):
+        self.node.responses["pull"] = lambda _: REFUSAL
+        self.assertRaises(TimeMachineError, asyncio.run, self.client.work_async("r", succeed, lease_process=False))
+
+    def test_the_sample_of_the_guide_continues_at_its_progress(self):
+        package = Path(__file__).resolve().parent
+        self.node.jobs += [job_of("a", collection="exports", meta={"pages": 3}, progress=2)]
+        self.node.responses["settle"] = self.give_back_released(self.node.jobs[0])
+        sample = self.enterContext(subprocess.Popen(
+            [sys.executable, package.parents[2] / "docs/clients/async_worker.py"], stderr=subprocess.PIPE, text=True,
+            env={**os.environ, "PYTHONPATH": str(package), "TIME_MACHINE_URLS": self.node.url}))
+        self.addCleanup(sample.terminate)
+        self.assertEqual(next(line for line in sample.stderr if "page" in line), "INFO a 1 page 2 is exported\n")
+
+    def give_back_released(self, job):
+        """On a busy machine, a worker may release its job."""
+        def settle(body):
+            self.node.jobs += [job for report in body["jobs"] if report["outcome"] == "release"]
+            return 200, {"results": [{"status": "settled"}] * len(body["jobs"])}
+
+        return settle

@@ -4,7 +4,6 @@ import socket
 import ssl
 import threading
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, Literal, TypeAlias, TypedDict, Unpack, cast
@@ -13,6 +12,7 @@ from .api import (
     Activity, Api, BatchResult, Count, Group, Histogram, History, Job, JobChange, JobMove, JobSpec, JobState, Operation,
     RouteChange, RouteSpec,
 )
+from .connections import Connections, proxies_of
 from .errors import BatchError, TimeMachineError
 from .events import ChangeEvent, follow
 from .operations import Operations
@@ -21,7 +21,7 @@ from .retries import Retries
 from .routes import Routes
 from .schedules import Schedules
 from .values import EventFilter, Fields, JobSearch, ms_of, query_of, to_rest
-from .worker import Handler, WorkerRun
+from .worker import Handler, Middleware, RouteCalls, Source, WorkArguments, WorkerRun, WorkOptions
 
 CancelOutcome: TypeAlias = Literal["won", "stopped", "delivered", "already_cancelled", "expired", "erased", "not_found"]
 """The result of a cancel. Only "won" guarantees that the recipient never gets the job."""
@@ -58,6 +58,8 @@ class TimeMachine:
         tracestate: Callable[[], str | None] = lambda: None,
         tls: ssl.SSLContext | None = None,
         gather: bool = True,
+        proxy: str | None = None,
+        trust_env: bool = False,
     ) -> None:
         """
         :param urls: The REST addresses of the nodes, or of a load balancer. A text may list several, with commas.
@@ -69,17 +71,20 @@ class TimeMachine:
         :param tracestate: Returns the W3C state of that trace.
         :param tls: The settings for https addresses.
         :param gather: Whether concurrent calls of schedule and cancel share requests.
+        :param proxy: An HTTP proxy for all requests, such as http://user:password@proxy:3128.
+        :param trust_env: Whether HTTP_PROXY, HTTPS_PROXY and NO_PROXY choose the proxy. Loopback addresses get none.
         """
         api_key = api_key and api_key.lstrip("\ufeff")
         authorization = f"Bearer {api_key.split()[-1]}" if api_key and api_key.strip() else None
         addresses = [url.strip() for url in (urls.split(",") if isinstance(urls, str) else urls)]
         retries = Retries(
             addresses, lambda: {"Authorization": authorization, "traceparent": traceparent(), "tracestate": tracestate()},
-            retry_for, try_timeout, tls)
+            retry_for, try_timeout, Connections(proxies_of(addresses, proxy, trust_env), tls))
         self.api = Api(retries.send)
         """All operations of the OpenAPI document, with the same retries and errors as the other methods."""
         self.database = database
         self._retries = retries
+        self._authorization = authorization
         self._gathered = Api(partial(retries.send, may_gather=gather))
 
     def schedule(
@@ -247,25 +252,38 @@ class TimeMachine:
         name: str | None = None,
         stop: threading.Event | None = None,
         stop_within: float = 20,
+        embedded: bool = False,
+        middleware: Sequence[Middleware] = (),
+        lease_process: bool = True,
     ) -> None:
-        """Runs the jobs of a pull route, each on a thread, until the worker is stopped. Needs the scope work.
+        """Runs the jobs of a pull route until the worker is stopped. Needs the scope work.
+        A plain handler gets a thread for each job. The jobs of an async handler share one event loop.
         While the cluster is unavailable or the route does not exist, it keeps trying, and logs warnings.
 
         :param slots: How many jobs run at once: 1 to 10,000.
         :param name: The name under which operators see the worker. Default: the machine's name and the process id.
-        :param stop: Stops the worker. Default: SIGTERM or SIGINT.
+        :param stop: Stops the worker. Without it, a worker on the main thread handles SIGTERM and SIGINT, which
+            then stop all workers of the process.
         :param stop_within: For how many seconds a stopping worker lets its jobs run before it cancels them.
+        :param embedded: Whether the worker is part of an application. It then logs the errors below, turns unhealthy,
+            and tries again.
+        :param middleware: Each takes a job, and returns a context manager around its handler. The first is outermost.
+        :param lease_process: Whether a child process extends the leases while a handler holds the GIL.
+        :raises TimeMachineError: A node has refused a pull for good, for example because of the key.
+        :raises RuntimeError: 100 handlers do not end, although they were told to stop.
         """
-        # A node responds to an extend within 2 s. The next node then still has time before a first lease ends.
-        hasty = replace(self._retries, retry_for=0.001, try_timeout=2.5)
+        options = WorkOptions(slots, name, stop, stop_within, embedded, middleware, lease_process)
+        self._worker_of(route, handler, options).run()
 
-        def api_of_try(index: int, timeout: float) -> Api:
-            return Api(hasty.once(index, timeout).send)
+    async def work_async(self, route: str, handler: Handler, **options: Unpack[WorkArguments]) -> None:
+        """Works like `work`, but runs an async handler on the caller's event loop. If its task is cancelled, it stops
+        as after SIGTERM. With `embedded`, it leaves the signals to the application."""
+        await self._worker_of(route, handler, WorkOptions(**options)).run_async()
 
-        name = name or f"{socket.gethostname()}-{os.getpid()}"
-        worker = WorkerRun(
-            self.api, Api(hasty.send), api_of_try, self.database, route, handler, slots, name, stop_within)
-        worker.run(stop)
+    def _worker_of(self, route: str, handler: Handler, options: WorkOptions) -> WorkerRun:
+        name = options.name or f"{socket.gethostname()}-{os.getpid()}"
+        source = Source(self.database, route, name, self._authorization, self._retries.try_timeout)
+        return WorkerRun(RouteCalls(source, self._retries.connections), handler, options)
 
 
 def _job_of(meta: Any, route: str, id: str | None, options: JobOptions) -> JobSpec:

@@ -53,3 +53,15 @@ class RetryLater(Exception):
     def __init__(self, after: timedelta, message: str = "The handler has asked for a retry.") -> None:
         super().__init__(message)
         self.delay_ms = min(max(after // timedelta(milliseconds=1), 0), 86_400_000)
+
+
+class Postpone(RetryLater):
+    """A worker's handler raises it to continue its job after a delay, from a second to a day. No failure is counted."""
+
+    def __init__(self, delay: timedelta, message: str = "The handler has postponed the job.") -> None:
+        super().__init__(delay, message)
+        self.delay_ms = max(self.delay_ms, 1000)
+
+
+class Decline(Exception):
+    """A worker's handler raises it, before any work, for a job that only another worker can run. No failure is counted."""

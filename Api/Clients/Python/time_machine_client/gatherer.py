@@ -2,7 +2,6 @@ import copy
 import json
 import math
 import os
-import ssl
 import threading
 import time
 from collections.abc import Sequence
@@ -12,6 +11,7 @@ from http.client import HTTPResponse
 from typing import Any
 from urllib.parse import unquote
 
+from .connections import Connections
 from .errors import TimeMachineError
 from .tries import Request, error_of, object_of, try_once
 
@@ -46,8 +46,8 @@ class Gatherer:
     """Combines the first tries of creates and cancels of several threads. A call is sent at once, unless a request for
     its collection is under way to its node. It then joins the next request."""
 
-    def __init__(self, urls: Sequence[str], tls: ssl.SSLContext | None) -> None:
-        self._urls, self._tls = urls, tls
+    def __init__(self, urls: Sequence[str], connections: Connections) -> None:
+        self._urls, self._connections = urls, connections
         self._locks: dict[int, threading.Lock] = {}
         self._turns: dict[tuple[int, int, str], _Turn] = {}
         self._paused_until = [-math.inf] * len(urls)
@@ -120,7 +120,7 @@ class Gatherer:
         turn.ended.set()
 
     def _try(self, node: int, request: Request) -> dict[str, Any]:
-        return try_once(self._urls[node], request, self._tls)
+        return try_once(self._urls[node], request, self._connections)
 
 
 def _gather_path_of(request: Request) -> str:

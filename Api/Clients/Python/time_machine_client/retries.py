@@ -1,7 +1,6 @@
 import json
 import math
 import random
-import ssl
 import time
 import uuid
 from collections.abc import Callable, Sequence
@@ -10,6 +9,7 @@ from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 from .api import RESPONSE_MARKS
+from .connections import Connections
 from .errors import TimeMachineError
 from .gatherer import Gatherer
 from .tries import Request, try_once
@@ -31,16 +31,14 @@ class Retries:
     headers: Callable[[], dict[str, str | None]]
     retry_for: float
     try_timeout: float
-    tls: ssl.SSLContext | None
+    connections: Connections
 
     def __post_init__(self) -> None:
         parts = [urlsplit(url) for url in self.urls]
         if not parts or not all(url.scheme in ("http", "https") and url.hostname and not url.query for url in parts):
             raise ValueError("urls must list addresses like http://localhost:8001.")
-        if any(url.scheme == "https" for url in parts):
-            self.tls = self.tls or ssl.create_default_context()
         self._node = random.randrange(len(parts))
-        self._gatherer = Gatherer(self.urls, self.tls)
+        self._gatherer = Gatherer(self.urls, self.connections)
 
     def send(
         self, method: str, template: str, names: dict[str, str], query: dict[str, Any], headers: dict[str, Any], body: Any,
@@ -56,11 +54,6 @@ class Retries:
                 raise
             version = error.details["version"]
         return self._send_without_key(request, version, is_set)
-
-    def once(self, node_count: int, try_timeout: float) -> "Retries":
-        """Returns a copy that makes one try, on the node that is so many places after the current one."""
-        url = self.urls[(self._node + node_count) % len(self.urls)]
-        return replace(self, urls=[url], retry_for=0, try_timeout=try_timeout)
 
     def _send_without_key(self, request: Request, version: int, is_set: bool) -> Any:
         """A job remembers only 64 keys a minute. Without a key, only If-Match makes a change safe to repeat. A replace
@@ -89,7 +82,7 @@ class Retries:
             try:
                 if may_gather and failure_count == 0:
                     return self._gatherer.send(node, request)
-                return try_once(self.urls[node], request, self.tls)
+                return try_once(self.urls[node], request, self.connections)
             except TimeMachineError as error:
                 if request.method != "GET" and error.may_have_taken_effect:
                     safe_until = min(safe_until, sent_at + (KEY_LIFETIME if request.is_repeatable else 0))

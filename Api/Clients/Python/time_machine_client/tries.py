@@ -1,14 +1,13 @@
 import http.client
 import json
-import ssl
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import Any
-from urllib.parse import urlsplit
 
+from .connections import Address, Connections
 from .errors import TimeMachineError
-
-CONNECT_TIMEOUT = 3
+from .version import USER_AGENT
 
 
 @dataclass(frozen=True)
@@ -27,40 +26,59 @@ class Request:
     """Reads the body of a successful response while it arrives."""
 
 
-def try_once(url: str, request: Request, tls: ssl.SSLContext | None) -> dict[str, Any]:
+def try_once(url: str, request: Request, connections: Connections) -> dict[str, Any]:
     """Sends a request to one node, and returns the body of a successful response."""
-    address = urlsplit(url)
-    connection = (http.client.HTTPSConnection(address.netloc, timeout=CONNECT_TIMEOUT, context=tls)
-                  if address.scheme == "https" else http.client.HTTPConnection(address.netloc, timeout=CONNECT_TIMEOUT))
-    is_connected = False
+    connection = None
     try:
-        connection.connect()
-        is_connected = True
-        connection.sock.settimeout(request.timeout)
-        connection.request(request.method, address.path.rstrip("/") + request.target, request.body, request.headers)
-        response = connection.getresponse()
-        if request.read_body and response.status == http.HTTPStatus.OK:
-            request.read_body(response)
-            return {}
-        body = object_of(response.read())
+        # The peer may close an idle connection just as it is used, so only a request that can be repeated takes one.
+        connection = connections.open(url, may_reuse=request.is_repeatable)
+        response, body = _exchange(connection, connections.addresses[url], request)
     except (OSError, http.client.HTTPException) as cause:
         error = TimeMachineError(f"{url} did not respond: {cause}")
-        error.may_have_taken_effect = is_connected
+        error.may_have_taken_effect = connection is not None
         raise error from cause
-    finally:
-        connection.close()
+    connections.keep(url, connection)
+    if body is None:
+        return {}
     is_of_node = any(body.get(mark) == "ok" if mark == "status" else mark in body for mark in request.response_marks)
     if response.status // 100 == 2 and is_of_node:
         return body
     raise error_of(url, response.status, response.getheader("Retry-After", ""), body)
 
 
+def _exchange(
+    connection: http.client.HTTPConnection, address: Address, request: Request
+) -> tuple[http.client.HTTPResponse, dict[str, Any] | None]:
+    """Returns no body if the request has read it. Closes the connection after a failure."""
+    try:
+        connection.sock.settimeout(request.timeout)
+        headers = {"User-Agent": USER_AGENT, **address.headers, **request.headers}
+        connection.request(request.method, address.prefix + request.target, request.body, headers)
+        with connection.getresponse() as response:
+            if request.read_body and response.status == http.HTTPStatus.OK:
+                request.read_body(response)
+                response.read()
+                return response, None
+            return response, object_of(response.read())
+    except BaseException:
+        connection.close()
+        raise
+
+
 def object_of(text: bytes) -> dict[str, Any]:
     try:
-        body = json.loads(text)
-    except ValueError:
+        body = json.loads(text, parse_int=_integer_of)
+    except (ValueError, RecursionError):
         return {}  # The caller reports that the response is not from a node.
     return body if isinstance(body, dict) else {}
+
+
+def _integer_of(digits: str) -> int | Decimal:
+    """Python refuses an int of more than 4,300 digits. One such meta must not spoil a whole response."""
+    try:
+        return int(digits)
+    except ValueError:
+        return Decimal(digits)
 
 
 def error_of(url: str, status: int, retry_after: str, body: dict[str, Any]) -> TimeMachineError:

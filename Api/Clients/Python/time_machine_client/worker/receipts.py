@@ -5,9 +5,10 @@ from dataclasses import dataclass, field
 from time import monotonic, sleep
 from typing import Literal, TypeAlias
 
-from .api import LeaseResult
-from .errors import TimeMachineError
-from .leases import LEASES_MAX, HeldJob
+from ..api import LeaseResult
+from ..errors import TimeMachineError
+from .calls import LEASES_MAX
+from .jobs import HeldJob
 
 Verdict: TypeAlias = Literal["begin", "release", "drop"]
 
@@ -74,16 +75,17 @@ class Receipts:
         timeout = min(FIRST_TRY_MAX * (index + 1), TRY_MAX)
         self._last_error = ""
         try:
-            results = self.send([held.job["lease"] for held in jobs], index, timeout)
+            results = self.send([held.lease for held in jobs], index, timeout)
         except TimeMachineError as error:
             self._last_error = f" {error}"
             return jobs
+        received_at = monotonic()
         again = []
         for held, result in zip(jobs, results, strict=True):
             lease_ms = result.get("lease_ms") or 0
             # A response that has used up half of its lease is repeated: the job might have to stop at once.
-            if result["status"] == "held" and 1000 * (monotonic() - sent_at) < lease_ms / 2:
-                held.keep(sent_at, lease_ms)
+            if result["status"] == "held" and 1000 * (received_at - sent_at) < lease_ms / 2:
+                held.keep(sent_at, lease_ms, ready_at=received_at)
                 begun.set()
                 self.decide(held, "begin")
             elif verdict := REFUSALS.get(result["status"]):

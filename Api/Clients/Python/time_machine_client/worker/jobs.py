@@ -1,0 +1,101 @@
+import json
+import math
+import threading
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from time import monotonic
+from typing import Any, NamedTuple, TypedDict
+
+from ..api import PulledJob
+from ..values import json_of
+
+PROGRESS_BYTES_MAX = 1024
+PROGRESS_EVERY = 1
+"""A lease sends at most one progress in so many seconds."""
+SUSPECT_LAPSES_MIN = 2
+
+TIMED_OUT = "the route's timeout is over"
+MAY_HAVE_LAPSED = "its lease may have lapsed"
+WORKER_STOPS = "the worker stops"
+
+
+class LeaseProgress(TypedDict):
+    lease: str
+    sequence: int
+    value: Any
+
+
+class _Numbered(NamedTuple):
+    sequence: int
+    value: Any
+
+
+@dataclass
+class Progress:
+    """The newest progress of an attempt. The handler sets it, and the keeper of the leases sends it."""
+
+    newest: _Numbered = _Numbered(0, None)
+    stored_sequence: int = 0
+    _sent_at: float = -math.inf
+
+    def set(self, value: object) -> None:
+        text = json.dumps(value, allow_nan=False, ensure_ascii=False, separators=(",", ":"), default=json_of)
+        if text == "null" or len(text.encode()) > PROGRESS_BYTES_MAX:
+            raise ValueError("A progress must not be None, and may have up to 1,024 bytes as JSON.")
+        # It is a copy, because the handler may change its value later.
+        self.newest = _Numbered(self.newest.sequence + 1, json.loads(text))
+
+    def is_due(self, now: float) -> bool:
+        return self.newest.sequence > self.stored_sequence and now >= self._sent_at + PROGRESS_EVERY
+
+    def take(self, lease: str, now: float) -> LeaseProgress:
+        newest = self.newest
+        self._sent_at = now
+        return {"lease": lease, "sequence": newest.sequence, "value": newest.value}
+
+
+@dataclass(eq=False)
+class HeldJob:
+    """A job from its pull until it is settled. Times are those of `time.monotonic`."""
+
+    job: PulledJob
+    has_protocol_2: bool
+    timeout_at: float
+    ready_at: float = math.inf
+    """When the worker learned that the job may begin."""
+    valid_until: float = math.inf
+    extend_at: float = math.inf
+    """Infinite before the job may begin, while a request is open, or if none would help."""
+    progress: Progress = field(default_factory=Progress)
+    cancelled: threading.Event = field(default_factory=threading.Event)
+    cancelled_at: float = math.inf
+    reason: str = ""
+    interrupt: Callable[[], None] | None = None
+    """Cancels the task of an async handler."""
+
+    @property
+    def lease(self) -> str:
+        return self.job["lease"]
+
+    @property
+    def is_suspect(self) -> bool:
+        """Whether the job may be one that kills its workers."""
+        lapses = self.job.get("lapses")
+        return isinstance(lapses, int) and lapses >= SUSPECT_LAPSES_MIN
+
+    def keep(self, since: float, lease_ms: int, ready_at: float) -> None:
+        """Lets the keeper watch and extend a lease that has begun at a time."""
+        lease = lease_ms / 1000
+        self.ready_at = ready_at
+        self.valid_until = since + lease
+        self.extend_at = since + min(lease / 4, 1)
+
+    def cancel(self, reason: str) -> None:
+        """Tells the handler to stop. The first reason counts."""
+        if self.reason:
+            return
+        self.reason = reason
+        self.cancelled_at = monotonic()
+        self.cancelled.set()
+        if interrupt := self.interrupt:
+            interrupt()

@@ -1,0 +1,111 @@
+import math
+import threading
+import time
+
+from ..api import LeaseResult, PulledJobs
+from ..errors import TimeMachineError
+from .calls import LEASES_MAX, RouteCalls
+from .jobs import MAY_HAVE_LAPSED, TIMED_OUT, HeldJob
+from .lease_process import LeaseProcess
+from .logs import Trouble, WorkerLog
+
+TICK = 0.1
+RENEW_EVERY = 5
+"""A cancel reaches the handler within so many seconds."""
+REASONS = {"cancelled": "a client has cancelled it", "timed_out": TIMED_OUT, "lost": "its lease is lost"}
+
+
+class LeaseKeeper:
+    """Extends the leases of a worker's jobs, and cancels the jobs that must stop. It is thread-safe."""
+
+    def __init__(self, calls: RouteCalls, process: LeaseProcess, log: WorkerLog) -> None:
+        self._calls = calls
+        self._process = process
+        self._trouble = Trouble(log.warn, "Leases are extended again.")
+        self._held: set[HeldJob] = set()
+        self._changed = threading.Condition()
+
+    def __len__(self) -> int:
+        return len(self._held)
+
+    def wait_for_fewer_than(self, count: int) -> bool:
+        """Waits for at most a tick."""
+        with self._changed:
+            return self._changed.wait_for(lambda: len(self._held) < count, TICK)
+
+    def hold(self, pulled: PulledJobs, pulled_at: float) -> list[HeldJob]:
+        has_protocol_2 = isinstance(protocol := pulled.get("protocol"), int) and protocol >= 2
+        jobs = [HeldJob(job, has_protocol_2, pulled_at + job["timeout_ms"] / 1000) for job in pulled["jobs"]]
+        with self._changed:
+            self._held.update(jobs)
+        # The first statement of a handler may block the interpreter, so the other process must know the leases before.
+        self._process.hold({held.lease: pulled_at + held.job["lease_ms"] / 2000 for held in jobs})
+        return jobs
+
+    def drop(self, jobs: list[HeldJob]) -> None:
+        with self._changed:
+            self._held.difference_update(jobs)
+            self._changed.notify_all()
+        self._process.drop([held.lease for held in jobs])
+
+    def cancel_all(self, reason: str) -> None:
+        for held in self._jobs():
+            held.cancel(reason)
+
+    def tick(self) -> None:
+        # The time is read first: a pause after it cannot make a lease look lapsed that the other process has extended.
+        now = time.monotonic()
+        extended = self._process.tick()
+        jobs = self._jobs()
+        for held in jobs:
+            if held.valid_until < math.inf:
+                held.valid_until = max(held.valid_until, extended.get(held.lease, 0))
+            if now >= held.timeout_at or now + TICK >= held.valid_until:
+                held.cancel(TIMED_OUT if now + TICK >= held.timeout_at else MAY_HAVE_LAPSED)
+        due = [held for held in jobs if _is_due(held, now)]
+        for first in range(0, len(due), LEASES_MAX):
+            self._start_renewal(due[first:first + LEASES_MAX])
+
+    def _jobs(self) -> list[HeldJob]:
+        with self._changed:
+            return list(self._held)
+
+    def _start_renewal(self, jobs: list[HeldJob]) -> None:
+        for held in jobs:
+            held.extend_at = math.inf
+        try:
+            threading.Thread(target=self._renew, args=[jobs], daemon=True).start()
+        except RuntimeError:
+            self._renew(jobs)  # The process cannot start a thread, so the next tick waits for the response.
+
+    def _renew(self, jobs: list[HeldJob]) -> None:
+        sent_at = time.monotonic()
+        progress = {held: held.progress.take(held.lease, sent_at) for held in jobs if held.progress.is_due(sent_at)}
+        try:
+            results = self._calls.extend([held.lease for held in jobs], list(progress.values()))
+            self._trouble.end()
+        except TimeMachineError as error:
+            self._trouble.note(f"{len(jobs)} leases could not be extended. The worker tries again. {error}")
+            results = [{"status": "unavailable"} for _ in jobs]
+        renewed: dict[str, float] = {}
+        for held, result in zip(jobs, results, strict=True):
+            if held in progress and result["status"] in ("held", "cancelled"):
+                held.progress.stored_sequence = progress[held]["sequence"]
+            if lease_ms := result.get("lease_ms"):
+                renewed[held.lease] = sent_at + lease_ms / 2000
+            _apply(held, result, sent_at)
+        self._process.move(renewed)
+
+
+def _is_due(held: HeldJob, now: float) -> bool:
+    return now >= held.extend_at or (held.extend_at < math.inf and held.progress.is_due(now))
+
+
+def _apply(held: HeldJob, result: LeaseResult, sent_at: float) -> None:
+    if lease_ms := result.get("lease_ms"):
+        held.valid_until = max(held.valid_until, sent_at + lease_ms / 1000)
+        held.extend_at = sent_at + RENEW_EVERY
+    elif result["status"] == "unavailable":
+        held.extend_at = time.monotonic() + 2 * TICK
+    if reason := REASONS.get(result["status"]):
+        held.cancel(reason)

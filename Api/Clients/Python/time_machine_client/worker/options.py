@@ -1,0 +1,44 @@
+import threading
+from collections.abc import Callable, Sequence
+from contextlib import AbstractAsyncContextManager, AbstractContextManager
+from dataclasses import dataclass
+from typing import TypeAlias, TypedDict
+
+from ..api import PulledJob
+
+Handler: TypeAlias = Callable[[PulledJob, threading.Event], object]
+"""Does one job. If it raises an exception, the attempt fails: see also GiveUp, RetryLater, Postpone and Decline.
+The event is set when the job is cancelled or times out, when its lease may have lapsed, and when the worker cannot wait
+any longer to stop. The task of an async handler is then cancelled too. A handler that leaves its work undone must raise
+an exception."""
+Middleware: TypeAlias = Callable[[PulledJob], AbstractContextManager[object] | AbstractAsyncContextManager[object]]
+"""Returns a context manager around the handler of a job. An asynchronous one needs an async handler."""
+
+SLOTS_MAX = 10_000
+
+
+class WorkArguments(TypedDict, total=False):
+    """The further arguments of `TimeMachine.work`."""
+
+    slots: int
+    name: str | None
+    stop: threading.Event | None
+    stop_within: float
+    embedded: bool
+    middleware: Sequence[Middleware]
+    lease_process: bool
+
+
+@dataclass(frozen=True)
+class WorkOptions:
+    slots: int = 16
+    name: str | None = None
+    stop: threading.Event | None = None
+    stop_within: float = 20
+    embedded: bool = False
+    middleware: Sequence[Middleware] = ()
+    lease_process: bool = True
+
+    def __post_init__(self) -> None:
+        if not 1 <= self.slots <= SLOTS_MAX:
+            raise ValueError("slots must be from 1 to 10,000.")
