@@ -10,7 +10,7 @@ from time import monotonic
 from .context import RunningJob, running_job
 from .event_loop import EventLoop
 from .handlers import WrappedHandler
-from .jobs import WORKER_STOPS, HeldJob, Progress
+from .jobs import WORKER_STOPS, HeldJob, JobProgress
 from .logs import Trouble, WorkerLog
 from .outcomes import CUT_OFF, RELEASED, Outcome, outcome_of
 from .process import workers
@@ -173,7 +173,7 @@ class Attempts:
         if held.has_protocol_2:
             held.progress.set(value)
             return
-        Progress().set(value)  # A value is refused in the same way before and after the cluster's upgrade.
+        JobProgress().set(value)  # A value is refused in the same way before and after the cluster's upgrade.
         if not self._has_warned_of_progress:
             self._has_warned_of_progress = True
             self.log.warn("The progress of jobs is not stored, because the cluster is below feature level 4.")

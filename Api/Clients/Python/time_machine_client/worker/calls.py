@@ -4,11 +4,10 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeVar
 
-from ..api import Api, Extend, LeaseResult, Pull, PulledJobs, Settle, Settlement
+from ..api import Api, Extend, LeaseResult, Progress, Pull, PulledJobs, Settle, Settlement
 from ..connections import Connections
 from ..errors import TimeMachineError
 from ..retries import Retries
-from .jobs import LeaseProgress
 
 T = TypeVar("T")
 
@@ -75,7 +74,7 @@ class RouteCalls:
             self.on_failure("extend")
             raise
 
-    def extend(self, leases: list[str], progress: Sequence[LeaseProgress] = ()) -> list[LeaseResult]:
+    def extend(self, leases: list[str], progress: Sequence[Progress] = ()) -> list[LeaseResult]:
         def call(body: Extend, api: Api) -> list[LeaseResult]:
             return _results_of(api.extend_leases(*self._names, body), len(leases), EXTEND_STATUSES)
 

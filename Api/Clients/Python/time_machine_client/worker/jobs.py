@@ -4,9 +4,9 @@ import threading
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from time import monotonic
-from typing import Any, NamedTuple, TypedDict
+from typing import Any, NamedTuple
 
-from ..api import PulledJob
+from ..api import Progress, PulledJob
 from ..values import json_of
 
 PROGRESS_BYTES_MAX = 1024
@@ -19,19 +19,13 @@ MAY_HAVE_LAPSED = "its lease may have lapsed"
 WORKER_STOPS = "the worker stops"
 
 
-class LeaseProgress(TypedDict):
-    lease: str
-    sequence: int
-    value: Any
-
-
 class _Numbered(NamedTuple):
     sequence: int
     value: Any
 
 
 @dataclass
-class Progress:
+class JobProgress:
     """The newest progress of an attempt. The handler sets it, and the keeper of the leases sends it."""
 
     newest: _Numbered = _Numbered(0, None)
@@ -48,7 +42,7 @@ class Progress:
     def is_due(self, now: float) -> bool:
         return self.newest.sequence > self.stored_sequence and now >= self._sent_at + PROGRESS_EVERY
 
-    def take(self, lease: str, now: float) -> LeaseProgress:
+    def take(self, lease: str, now: float) -> Progress:
         newest = self.newest
         self._sent_at = now
         return {"lease": lease, "sequence": newest.sequence, "value": newest.value}
@@ -66,7 +60,7 @@ class HeldJob:
     valid_until: float = math.inf
     extend_at: float = math.inf
     """Infinite before the job may begin, while a request is open, or if none would help."""
-    progress: Progress = field(default_factory=Progress)
+    progress: JobProgress = field(default_factory=JobProgress)
     cancelled: threading.Event = field(default_factory=threading.Event)
     cancelled_at: float = math.inf
     reason: str = ""
