@@ -1,7 +1,8 @@
 import createClient, { type Client } from 'openapi-fetch';
 import { BatchError, TimeMachineError } from './errors.js';
 import { follow, type ChangeEvent, type EventFilter } from './events.js';
-import type { Handler, WorkOptions } from './handler.js';
+import type { RunningHandler, WorkOptions } from './handler.js';
+import { Workers, type Health } from './health.js';
 import { stringifyExact, withExactJson } from './json.js';
 import { Operations } from './operations.js';
 import { dataOf, dataUnless, itemsOf } from './responses.js';
@@ -34,6 +35,7 @@ export class TimeMachine {
   readonly api: Client<paths>;
   readonly #db: string;
   readonly #options: Options;
+  readonly #workers = new Workers();
 
   constructor(options: Options) {
     const retries = new Retries(options);
@@ -226,11 +228,17 @@ export class TimeMachine {
 
   /**
    * Runs the jobs of a pull route until the worker is stopped. Needs the scope work, and Node.
-   * While the cluster is unavailable or the route does not exist, it keeps trying.
+   * While the cluster is unavailable or the route does not exist, it keeps trying. Unless it is `embedded`, it stops and
+   * rejects if a node refuses its key or its request, or if 100 handlers hang.
    */
-  async work<Meta = unknown>(route: string, handler: Handler<Meta>, options: WorkOptions = {}): Promise<void> {
-    const { WorkerRun } = await import('./worker.js');
-    await new WorkerRun(this.api, this.#options, route, handler, options).run();
+  async work<Meta = unknown>(route: string, handler: RunningHandler<Meta>, options: WorkOptions<Meta> = {}): Promise<void> {
+    const { createWorker } = await import('./worker/run.js');
+    await this.#workers.run(await createWorker(this.#options, route, handler, options));
+  }
+
+  /** Returns the health of this client's workers. It makes no request. */
+  workerHealth(): Health {
+    return this.#workers.health;
   }
 
   #put(collection: string, job: WithDates<JobSpec> & { id: string }, options = {}): Promise<JobChange> {

@@ -56,3 +56,23 @@ export class RetryLater extends Error {
     this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 0), 86_400_000);
   }
 }
+
+/** A worker's handler throws it to continue its job after a delay: 1 s to a day. That counts as no failure. */
+export class Postpone extends Error {
+  override name = 'Postpone';
+  readonly delayMs: number;
+
+  constructor(delayMs = 1_000) {
+    super('The handler has postponed the job.');
+    this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 1_000), 86_400_000);
+  }
+}
+
+/** A worker's handler throws it, before it has any effect, to leave its job to another worker. That is no failure. */
+export class Decline extends Error {
+  override name = 'Decline';
+
+  constructor(message = 'The handler has declined the job.') {
+    super(message);
+  }
+}

@@ -1,8 +1,10 @@
 export { TimeMachine, type CancelOutcome, type Job, type JobChange, type JobFilter, type JobSpec } from './client.js';
 export type { SetOutcome } from './client.js';
-export { BatchError, GiveUp, RetryLater, TimeMachineError, WebhookError } from './errors.js';
+export { BatchError, Decline, GiveUp, Postpone, RetryLater, TimeMachineError, WebhookError } from './errors.js';
 export type { ChangeEvent, EventFilter } from './events.js';
-export type { Handler, WorkerJob, WorkOptions } from './handler.js';
+export type { Handler, Middleware, RunningHandler, RunningJob, WorkerJob, WorkOptions } from './handler.js';
+export type { Health, HealthStatus, WorkerHealth } from './health.js';
+export { jobContext, type JobContext } from './job-context.js';
 export type { BulkChange, Operations } from './operations.js';
 export { handleWebhook, type WebhookReply } from './recipient.js';
 export type { Options } from './retries.js';

@@ -1,4 +1,5 @@
-import { GiveUp, RetryLater, WebhookError } from './errors.js';
+import { GiveUp, Postpone, RetryLater, WebhookError } from './errors.js';
+import { describe, isA } from './failures.js';
 import { verifyWebhook, type Webhook, type WebhookHeaders } from './webhooks.js';
 
 /** The response to a webhook. It also fits `new Response(reply.body, reply)`. */
@@ -7,8 +8,6 @@ export interface WebhookReply {
   headers: Record<string, string>;
   body?: string;
 }
-
-const reasonBytesMax = 1_024;
 
 /**
  * Verifies a webhook, runs the handler, and returns the response to send. If the handler throws, the response has the
@@ -45,12 +44,10 @@ export async function handleWebhook<Meta = unknown>(
 }
 
 function replyOf(error: unknown): WebhookReply {
-  const bytes = new Uint8Array(reasonBytesMax);
-  const { written } = new TextEncoder().encodeInto(error instanceof Error ? error.message : String(error), bytes);
-  const body = new TextDecoder().decode(bytes.subarray(0, written));
+  const body = describe(error).message;
   const headers = { 'content-type': 'text/plain; charset=utf-8' };
   // The usual statuses for a retry, 429 and 503, would hold all jobs of the route.
-  return error instanceof RetryLater
+  return isA(error, RetryLater) || isA(error, Postpone)
     ? { status: 409, headers: { ...headers, 'retry-after': `${Math.ceil(error.delayMs / 1_000)}` }, body }
-    : { status: error instanceof GiveUp ? 410 : 500, headers, body };
+    : { status: isA(error, GiveUp) ? 410 : 500, headers, body };
 }

@@ -1,6 +1,7 @@
 import { TimeMachineError } from './errors.js';
 import { Gatherer } from './gatherer.js';
 import { responseMarks } from './marks.js';
+import { defaultHeadersOf, fetchOf, urlsOf } from './network.js';
 import { parse, tryOnce } from './tries.js';
 
 /** The settings of a client. */
@@ -25,6 +26,8 @@ export interface Options {
   gather?: boolean;
   /** Replaces the global fetch. It must not repeat requests. */
   fetch?: typeof fetch;
+  /** The address of an HTTP proxy, perhaps with user and password. Loopback addresses bypass it. Needs Node. */
+  proxy?: string;
 }
 
 /** The cluster remembers an idempotency key for a minute. The rest of that minute is left for the last try. */
@@ -46,14 +49,13 @@ interface Rules {
 /** Repeats requests on the cluster's nodes. It stays with one node until that node fails. */
 export class Retries {
   readonly #urls: string[];
+  readonly #fetch?: typeof fetch;
   readonly #gatherer?: Gatherer;
   #node: number;
 
   constructor(private readonly options: Options) {
-    this.#urls = [options.urls].flat().flatMap((text) => text.split(',')).map((url) => url.trim().replace(/\/+$/, ''));
-    if (this.#urls.length === 0 || !this.#urls.every((url) => /^https?:\/\/[^?#]+$/.test(url) && URL.canParse(url))) {
-      throw new TypeError('urls must list addresses like http://localhost:8001.');
-    }
+    this.#urls = urlsOf(options);
+    this.#fetch = fetchOf(options);
     this.#node = Math.floor(Math.random() * this.#urls.length);
     if (options.gather ?? !options.fetch) this.#gatherer = new Gatherer(this.#urls.length);
   }
@@ -70,12 +72,6 @@ export class Retries {
       if (!(mayDropKey && error instanceof TimeMachineError && hasNoRoomForKey(error))) throw error;
       return this.#sendWithoutKey(request, template, init, error.details.version!);
     }
-  }
-
-  /** Returns a copy that makes one try, on the node that is so many places after the current one. */
-  once(nodeCount: number, tryTimeoutMs: number): Retries {
-    const urls = this.#urls[(this.#node + nodeCount) % this.#urls.length];
-    return new Retries({ ...this.options, urls, tryTimeoutMs, retryForMs: 0, gather: false });
   }
 
   /**
@@ -114,7 +110,7 @@ export class Retries {
     for (let failureCount = 0, node = this.#node; ; failureCount++) {
       const sentAt = performance.now();
       const url = this.#urls[node] + pathname + search;
-      const alone = { url, init, timeoutMs, marks, signal: request.signal, fetch: this.options.fetch };
+      const alone = { url, init, timeoutMs, marks, signal: request.signal, fetch: this.#fetch };
       const gatherer = rules.mayGather && failureCount === 0 ? this.#gatherer : undefined;
       const error = await (gatherer?.send(node, alone) ?? tryOnce(alone));
       if (error instanceof Response) {
@@ -148,13 +144,10 @@ export class Retries {
     const headers = new Headers(request.headers);
     const { pathname } = new URL(request.url);
     const defaults = {
-      accept: 'application/json',
-      authorization: this.options.apiKey && `Bearer ${this.options.apiKey.trim().split(' ').at(-1)}`,
+      ...defaultHeadersOf(this.options, pathname),
       'idempotency-key': isChange && crypto.randomUUID(),
       traceparent: this.options.traceparent?.(),
       tracestate: this.options.tracestate?.(),
-      // With this header, a node refuses the request if a proxy has decoded the path into that of another job.
-      'time-machine-path': /%(2F|5C|25)/.test(pathname) && pathname,
     };
     for (const [name, value] of Object.entries(defaults)) {
       if (value && !headers.has(name)) headers.set(name, value);

@@ -14,6 +14,7 @@ class Run {
 
   constructor(t) {
     t.mock.method(performance, 'now', () => this.#nowMs);
+    t.mock.method(process.hrtime, 'bigint', () => 0n);
     const fetch = (url, init) => this.#serve(new URL(url), init);
     const options = { slots: 2, signal: this.stop.signal, onError: (text) => this.#events.emit('warning', text) };
     const ended = new TimeMachine({ urls: 'http://a,http://b', fetch }).work('r', () => undefined, options);

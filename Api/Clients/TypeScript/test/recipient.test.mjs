@@ -35,3 +35,9 @@ test('only a verified request gets the reason, which is cut between characters',
     [[500, 'No.', undefined], [410, '€'.repeat(341), undefined], [409, 'Busy.', '2']],
   );
 });
+
+test('a reason has the inner errors, and an error without a text gives its type', async () => {
+  const errors = [new Error('No.', { cause: new RangeError('Too far.') }), Object.assign(new TypeError(), { message: {} })];
+  const replies = await Promise.all(errors.map((error) => replyAfter(error)));
+  assert.deepEqual(replies.map((reply) => reply.body), ['No.; caused by RangeError: Too far.', 'TypeError']);
+});

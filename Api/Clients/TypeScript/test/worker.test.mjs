@@ -1,99 +1,306 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { test } from 'node:test';
-import { Worker } from 'node:worker_threads';
-import { GiveUp, RetryLater, TimeMachine } from '../dist/index.js';
+import { beforeEach, test } from 'node:test';
+import { Decline, GiveUp, jobContext, Postpone, RetryLater } from '../dist/index.js';
+import { FakeNode, forever, jobOf, mockClock, page, refusal, until, untilAborted } from './fake-node.mjs';
 
-const jobOf = (id, fields) => ({ lease: id, collection: 'c', id, meta: 1, lease_ms: 600_000, timeout_ms: 3_600_000, ...fields });
+let advance;
+beforeEach((t) => {
+  advance = mockClock(t);
+});
 
-/** Runs a worker against a node that has the jobs, until all of them are settled. Returns what the node has seen. */
-async function work(jobs, handler, { extended = 'held', settled = [], ...options } = {}) {
-  const seen = { maxes: [], settlements: [], errors: [] };
-  const stop = new AbortController();
-  let leftCount = jobs.length;
-  const fetch = async (url, init) => {
-    const body = JSON.parse(init.body);
-    if (url.endsWith('/extend')) return Response.json({ results: body.leases.map(() => ({ status: extended })) });
-    if (url.endsWith('/settle')) {
-      const status = settled.shift() ?? 'settled';
-      seen.settlements.push(...body.jobs);
-      leftCount -= status === 'unavailable' ? 0 : body.jobs.length;
-      if (leftCount === 0) stop.abort();
-      return Response.json({ results: body.jobs.map(() => ({ status })) });
-    }
-    seen.maxes.push(body.max);
-    if (jobs.length === 0 && !stop.signal.aborted) await once(stop.signal, 'abort');
-    return Response.json({ jobs: jobs.splice(0, body.max) });
-  };
-  const onError = (text) => seen.errors.push(text);
-  await new TimeMachine({ urls: 'http://a', fetch })
-    .work('r', (job, signal) => handler(job, signal, stop), { signal: stop.signal, onError, ...options });
-  return seen;
+const errors = {
+  fails: new Error('no address \ud800'),
+  never: new GiveUp('gone'),
+  later: new RetryLater(1e12, 'busy'),
+  postponed: new Postpone(0),
+  declined: new Decline('unknown type'),
+};
+const throwById = (job) => {
+  if (errors[job.id]) throw errors[job.id];
+};
+
+async function reportsOfEachEnding(t, node) {
+  const ids = ['done', ...Object.keys(errors)];
+  node.give(...ids.map((id) => jobOf(id)));
+  node.start(t, throwById);
+  return Promise.all(ids.map((id) => node.reportOf(id)));
 }
 
-const untilAborted = (job, signal) => once(signal, 'abort').then(() => signal.throwIfAborted());
+test('each way in which a handler ends becomes a report', async (t) => {
+  const node = new FakeNode();
+  const reports = await reportsOfEachEnding(t, node);
+  assert.deepEqual(reports.map((report) => [report.outcome, report.error_type, report.delay_ms]), [
+    ['done', undefined, undefined],
+    ['retry', 'Error', undefined],
+    ['dead', 'GiveUp', undefined],
+    ['retry', 'RetryLater', 86_400_000],
+    ['postpone', undefined, 1_000],
+    ['decline', undefined, undefined],
+  ]);
+  assert.match(reports[1].error_stack, /^at .*worker\.test\.mjs/);
+  assert.match(node.bodies.settle[0].worker, new RegExp(`-${process.pid}$`));
+});
 
-test('each way in which a handler ends becomes a report', async () => {
-  const errors = { fails: new Error('no address \ud800'), never: new GiveUp('gone'), later: new RetryLater(1e12, 'busy') };
-  const { settlements } = await work(['done', 'fails', 'never', 'later'].map((id) => jobOf(id)), (job) => {
-    if (errors[job.id]) throw errors[job.id];
-  });
-  assert.deepEqual(settlements.sort((a, b) => a.lease.localeCompare(b.lease)), [
+test('an older node gets no additions', async (t) => {
+  const node = new FakeNode(null);
+  assert.deepEqual(await reportsOfEachEnding(t, node), [
     { lease: 'done', outcome: 'done' },
     { lease: 'fails', outcome: 'retry', error: 'no address \ufffd' },
-    { lease: 'later', outcome: 'retry', error: 'busy', delay_ms: 86_400_000 },
     { lease: 'never', outcome: 'dead', error: 'gone' },
+    { lease: 'later', outcome: 'retry', error: 'busy', delay_ms: 86_400_000 },
+    { lease: 'postponed', outcome: 'retry', error: 'The handler has postponed the job.', delay_ms: 1_000 },
+    { lease: 'declined', outcome: 'retry', error: 'unknown type' },
   ]);
+  assert.deepEqual(Object.keys(node.bodies.settle[0]), ['jobs']);
 });
 
-test('a worker asks only for its free slots', async () => {
-  const last = new AbortController();
-  const handler = (job) => (job.id === 'slow' ? once(last.signal, 'abort') : job.id === 'last' && last.abort());
-  const { maxes } = await work(['slow', 'a', 'b', 'last'].map((id) => jobOf(id)), handler, { slots: 2 });
-  assert.deepEqual(maxes.slice(0, 3), [2, 1, 1]);
+test('a report whose additions are refused is repeated without them', async (t) => {
+  const node = new FakeNode();
+  node.script.settle.push(refusal(400, 'E001'));
+  node.give(jobOf('declined'));
+  node.start(t, throwById);
+  await node.reportOf('declined', 1);
+  assert.deepEqual(node.bodies.settle[1], { jobs: [{ lease: 'declined', outcome: 'retry', error: 'unknown type' }] });
 });
 
-test('a cancel aborts the handler, and the report says why', async () => {
-  const { settlements } = await work([jobOf('a')], untilAborted, { extended: 'cancelled' });
-  assert.match(settlements[0].error, /a client has cancelled it/);
+test('a worker asks only for its free slots', async (t) => {
+  const node = new FakeNode();
+  node.give(...['slow', 'a', 'b', 'last'].map((id) => jobOf(id)));
+  node.start(t, (job) => job.id === 'slow' && node.reportOf('last'), { slots: 2 });
+  await node.reportOf('slow');
+  assert.deepEqual(node.bodies.pull.slice(0, 3).map((body) => body.max), [2, 1, 1]);
 });
 
-test('a handler is aborted when its lease cannot be extended', async () => {
-  const { settlements } = await work([jobOf('a', { lease_ms: 1 })], untilAborted, { extended: 'unavailable' });
-  assert.match(settlements[0].error, /its lease may have lapsed/);
+for (const [extended, afterMs, reason] of [
+  ['cancelled', 1_000, /a client has cancelled it/],
+  ['unavailable', 600_000, /its lease may have lapsed/],
+]) {
+  test(`a handler is aborted after extends that say ${extended}, and the report says why`, async (t) => {
+      const node = Object.assign(new FakeNode(), { extended });
+    node.give(jobOf('a'));
+    node.start(t, (job, signal) => (advance(afterMs), untilAborted(job, signal)));
+    assert.match((await node.reportOf('a')).error, reason);
+  });
+}
+
+test('an error after a timeout is reported as the timeout', async (t) => {
+  const node = new FakeNode();
+  node.give(jobOf('a', { timeout_ms: 2_000 }));
+  node.start(t, (job, signal) => (advance(2_000), untilAborted(job, signal).catch(() => Promise.reject('closed'))));
+  const report = await node.reportOf('a');
+  assert.equal(report.error, "The job had to stop, because the route's timeout is over.; caused by string: closed");
+  assert.equal(report.error_type, 'TimeoutError');
 });
 
-test('a report is repeated until the cluster has it', async () => {
-  const { settlements, errors } = await work([jobOf('a')], () => undefined, { settled: ['unavailable', 'lost'] });
-  assert.equal(settlements.length, 2);
-  assert.match(errors[0], /c\/a is done, but its lease was lost/);
+test('a report is repeated until the cluster has it, whatever a proxy responds', async (t) => {
+  const node = new FakeNode();
+  const resultOf = (status) => Response.json({ results: [{ status }] });
+  node.script.settle.push(page(500), page(403), Response.json({ results: [] }), resultOf('unavailable'), resultOf('lost'));
+  node.give(jobOf('a'));
+  await node.start(t, () => undefined).logged(/c\/a is done, but its lease was lost/);
+  assert.equal(node.reports.length, 5);
 });
 
-test('a stopping worker aborts the jobs that outlast its patience, and reports them', async () => {
-  const handler = (job, signal, stop) => (stop.abort(), untilAborted(job, signal));
-  const { settlements } = await work([jobOf('a')], handler, { stopWithinMs: 0 });
-  assert.match(settlements[0].error, /the worker stops/);
+test('large reports are split into requests that a node accepts', async (t) => {
+  const node = new FakeNode();
+  const sizes = [];
+  const fetch = (url, init) => (sizes.push(Buffer.byteLength(init.body)), node.fetch(url, init));
+  const ids = Array.from({ length: 200 }, (_, index) => `j${index}`);
+  let begunCount = 0;
+  const all = until(() => begunCount === ids.length);
+  node.give(...ids.map((id) => jobOf(id)));
+  const handler = () => (begunCount++, all.then(() => Promise.reject(new Error('\u0001'.repeat(2_000)))));
+  node.start(t, handler, { slots: ids.length }, { urls: 'http://a', fetch });
+  await until(() => node.reports.length === ids.length);
+  assert.ok(Math.max(...sizes) < 512 * 1024);
 });
 
-test('a worker whose key is refused ends with the error', async () => {
-  const fetch = async () => Response.json({ error: 'No.', code: 'E013' }, { status: 403 });
-  await assert.rejects(new TimeMachine({ urls: 'http://a', fetch }).work('r', () => undefined), { code: 'E013' });
+test('odd responses to a pull are logged once, and so is the recovery', async (t) => {
+  const node = new FakeNode();
+  node.script.pull.push(page(500), page(404), page(200), Response.json({ jobs: 'none' }), new Response('{"jobs":['));
+  node.give(jobOf('a'));
+  const worker = node.start(t, () => undefined, {}, { urls: 'http://a,http://b,http://c', fetch: node.fetch });
+  await node.reportOf('a');
+  assert.equal(worker.lines.length, 2);
+  assert.match(worker.lines.join('\n'), /status 500.*\n.*recovered/);
 });
 
-test('a lease is extended while its handler blocks the event loop', async (t) => {
-  const extended = new Int32Array(new SharedArrayBuffer(4));
-  const node = new Worker(`
-    const { parentPort, workerData: { extended, job } } = require('node:worker_threads');
-    const jobs = [job];
-    const server = require('node:http').createServer((request, response) => {
-      if (request.url.endsWith('/extend')) Atomics.store(extended, 0, 1), Atomics.notify(extended, 0);
-      response.end(JSON.stringify({ jobs: jobs.splice(0), results: [{ status: 'held', lease_ms: 600000 }] }));
-    }).listen(0, '127.0.0.1', () => parentPort.postMessage(server.address().port));
-  `, { eval: true, workerData: { extended, job: jobOf('a') } });
-  t.after(() => node.terminate());
-  const [port] = await once(node, 'message');
-  const stop = new AbortController();
-  const handler = () => (Atomics.wait(extended, 0, 0, 120_000), stop.abort());
-  await new TimeMachine({ urls: `http://127.0.0.1:${port}` }).work('r', handler, { signal: stop.signal });
-  assert.equal(extended[0], 1);
+test('a worker whose key is refused rejects, and stays unhealthy', async (t) => {
+  const node = new FakeNode();
+  node.script.pull.push(refusal(401, 'E024'));
+  const worker = node.start(t, () => undefined);
+  await assert.rejects(worker.ended, { name: 'TimeMachineError', code: 'E024' });
+  assert.equal(worker.health().status, 'unhealthy');
+});
+
+test('an embedded worker is degraded by a failure, unhealthy after a refusal, and then recovers', async (t) => {
+  const node = new FakeNode();
+  const statuses = [];
+  node.script.pull.push(refusal(404, 'E010'), refusal(403, 'E025'));
+  const worker = node.start(t, forever, { embedded: true, onError: () => statuses.push(worker.health().status) });
+  await until(() => statuses.length === 3);
+  assert.deepEqual(statuses, ['degraded', 'unhealthy', 'healthy']);
+});
+
+test('a handler that hangs is abandoned, its job is declined, and its late success still counts', async (t) => {
+  const node = new FakeNode();
+  let finish;
+  node.give(jobOf('a', { timeout_ms: 2_000 }), jobOf('again', { webhook_id: 'a' }), jobOf('good'));
+  const worker = node.start(t, (job, signal) => job.id === 'a' && new Promise((resolve) => {
+    finish = resolve;
+    signal.addEventListener('abort', () => advance(5_000));
+    advance(2_000);
+  }), { slots: 1 });
+
+  assert.match((await node.reportOf('a')).error, /timeout is over/);
+  assert.equal((await node.reportOf('again')).outcome, 'decline');
+  assert.equal((await node.reportOf('good')).outcome, 'done');
+  assert.match(worker.lines[0], /c\/a is abandoned/);
+  assert.equal(worker.health().status, 'unhealthy');
+
+  finish();
+  assert.equal((await node.reportOf('a', 1)).outcome, 'done');
+  assert.equal(worker.health().status, 'healthy');
+});
+
+test('a process runs only one job at a time whose last two workers have died', async (t) => {
+  const [first, second] = [new FakeNode(), new FakeNode()];
+  const handler = (job) => {
+    if (job.id !== 'a') return undefined;
+    second.give(jobOf('b', { lapses: 3 }), jobOf('c', { lapses: 1 }));
+    return second.reportOf('c');
+  };
+  first.give(jobOf('a', { lapses: 2 }));
+  for (const node of [first, second]) node.start(t, handler);
+  await first.reportOf('a');
+  second.give(jobOf('d', { lapses: 2 }));
+  await second.reportOf('d');
+  assert.deepEqual(second.reports.map((report) => report.outcome), ['decline', 'done', 'done']);
+});
+
+/** Returns a worker with 100 abandoned handlers, and the functions that end them. */
+async function abandonHundred(t, node, options) {
+  const signals = [];
+  const ends = [];
+  node.give(...Array.from({ length: 100 }, (_, index) => jobOf(`j${index}`, { timeout_ms: 2_000 })));
+  const handler = (job, signal) => job.id === 'next' || new Promise((end) => (signals.push(signal), ends.push(end)));
+  const worker = node.start(t, handler, { slots: 100, ...options });
+  await until(() => signals.length === 100);
+  advance(2_000);
+  await until(() => signals.every((signal) => signal.aborted));
+  advance(5_000);
+  return { worker, ends };
+}
+
+test('a worker with 100 abandoned handlers rejects', async (t) => {
+  const node = new FakeNode();
+  const { worker } = await abandonHundred(t, node);
+  await assert.rejects(worker.ended, /100 handlers are abandoned/);
+  assert.equal(node.reports.length, 100);
+});
+
+test('an embedded worker with 100 abandoned handlers pulls again when one ends', async (t) => {
+  const node = new FakeNode();
+  const { worker, ends } = await abandonHundred(t, node, { embedded: true });
+  await worker.logged(/pulls no more jobs/);
+  node.give(jobOf('next'));
+  await until(() => node.reports.length === 100);
+  assert.equal(node.bodies.pull.length, 1);
+  ends[0]();
+  assert.equal((await node.reportOf('next')).outcome, 'done');
+});
+
+test('a stop postpones the jobs that it cuts off, with their progress', async (t) => {
+  const node = new FakeNode();
+  const signals = [];
+  node.give(jobOf('obeys'), jobOf('hangs'));
+  const worker = node.start(t, (job, signal) => {
+    signals.push(signal);
+    job.reportProgress({ row: job.id });
+    return job.id === 'obeys' ? untilAborted(job, signal) : forever();
+  }, { stopWithinMs: 0 });
+  await until(() => signals.length === 2);
+
+  worker.stop();
+  await node.reportOf('obeys');
+  advance(5_000);
+  await worker.ended;
+
+  const reports = node.reports.map((report) => [report.outcome, report.progress.row]);
+  assert.deepEqual(reports, [['postpone', 'obeys'], ['postpone', 'hangs']]);
+});
+
+test('only the newest progress is sent, once a second, until it is stored', async (t) => {
+  const node = new FakeNode();
+  const sent = () => node.bodies.extend.map((body) => body.progress);
+  let running;
+  node.script.extend.push(page(502));
+  node.give(jobOf('a', { progress: 7 }));
+  const worker = node.start(t, (job, signal) => {
+    running = job;
+    [1, 2].forEach((step) => job.reportProgress(job.progress + step));
+    return untilAborted(job, signal);
+  }, { stopWithinMs: 0 });
+
+  await worker.logged(/could not be extended/);
+  advance(200);
+  await worker.logged(/extends leases again/);
+  advance(800);
+  await until(() => sent().length === 3);
+  await until(() => advance(100) && sent().length === 4);
+
+  const progress = [{ lease: 'a', sequence: 2, value: 9 }];
+  assert.deepEqual(sent(), [progress, undefined, progress, undefined]);
+  assert.equal(structuredClone(running).progress, 7);
+  for (const value of [null, undefined, NaN]) assert.throws(() => running.reportProgress(value), TypeError);
+  for (const value of ['é'.repeat(512), JSON.parse('['.repeat(65) + ']'.repeat(65))]) {
+    assert.throws(() => running.reportProgress(value), RangeError);
+  }
+});
+
+test('with an older node, the worker logs once that progress is not stored', async (t) => {
+  const node = new FakeNode(null);
+  node.give(jobOf('a'));
+  const worker = node.start(t, (job) => [1, 2].forEach(job.reportProgress));
+  await node.reportOf('a');
+  assert.deepEqual(worker.lines, ['Progress is not stored, because the cluster is below feature level 4.']);
+});
+
+test('middleware runs in order and in the context of its job, and may replace an error', async (t) => {
+  const node = new FakeNode();
+  const steps = [];
+  const outer = async (job, next) => {
+    steps.push('outer');
+    await next().catch(() => Promise.reject(new GiveUp('replaced')));
+  };
+  const inner = (job, next) => (steps.push(jobContext()), next());
+  const onError = (text, error, job) => steps.push(job);
+  node.give(jobOf('fails'));
+  node.start(t, throwById, { middleware: [outer, inner], onError });
+  assert.equal((await node.reportOf('fails')).outcome, 'dead');
+  const context = { route: 'r', collection: 'c', jobId: 'fails', attempt: 1 };
+  assert.deepEqual([...steps, jobContext()], ['outer', context, context, undefined]);
+});
+
+for (const [name, middleware, outcome] of [
+  ['forgets to await it', (job, next) => void next(), 'retry'],
+  ['catches the error', (job, next) => next().catch(() => undefined), 'done'],
+]) {
+  test(`if a handler fails and its middleware ${name}, the outcome is ${outcome}`, async (t) => {
+    const node = new FakeNode();
+    node.give(jobOf('fails'));
+    node.start(t, throwById, { middleware: [middleware] });
+    assert.equal((await node.reportOf('fails')).outcome, outcome);
+  });
+}
+
+test('an error without a text, and an onError that throws, fail only their attempt', async (t) => {
+  const printed = t.mock.method(console, 'error', () => undefined);
+  const node = new FakeNode();
+  node.give(jobOf('odd'), jobOf('good'));
+  const odd = Object.assign(new RangeError('x'), { message: { text: 'declined' } });
+  node.start(t, (job) => job.id === 'odd' && Promise.reject(odd), { slots: 1, onError: () => assert.fail('no log') });
+  assert.equal((await node.reportOf('good')).outcome, 'done');
+  assert.equal(node.reports[0].error, 'RangeError');
+  assert.match(printed.mock.calls[0].arguments[1], /c\/odd has failed.*no log\n +at /);
 });

@@ -1,23 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { components } from './schema.js';
-
-type LeaseResult = components['schemas']['LeaseResult'];
-
-/** The next step for a job that has arrived. A job whose lease is lost is dropped without a report. */
-export type Verdict = 'begin' | 'release' | 'drop';
-
-/** A job from its pull until the worker knows whether it may begin. */
-export interface ArrivedJob {
-  lease: string;
-  timeoutAt: number;
-}
+import type { LeaseResult } from './calls.js';
+import type { ArrivedJob } from './leases.js';
 
 /** The worker whose receipts are sent. */
 export interface ReceiptSender {
   /** Sends one try. The first goes to the node of the pulls, and each repeat to the next one. */
   send(leases: string[], tryIndex: number, timeoutMs: number): Promise<LeaseResult[]>;
   begin(job: ArrivedJob, sentAt: number, leaseMs: number): void;
-  refuse(job: ArrivedJob, verdict: Exclude<Verdict, 'begin'>): void;
+  release(job: ArrivedJob): void;
+  /** A job whose lease is lost gets no report. */
+  forget(job: ArrivedJob): void;
   warn(text: string): void;
 }
 
@@ -43,7 +35,7 @@ export class Receipts {
     return performance.now() >= this.#offeredFrom;
   }
 
-  /** Gives each job of one pull its verdict, as soon as that is known. Each part fits into one request. */
+  /** Begins or returns each job of one pull, as soon as its result is known. Each part fits into one request. */
   async confirm(parts: ArrivedJob[][]): Promise<void> {
     const pull = { hasBegun: false };
     await Promise.all(parts.map((jobs) => this.#confirmPart(jobs, pull)));
@@ -65,10 +57,10 @@ export class Receipts {
     if (!this.stop.aborted) {
       this.sender.warn(`${open.length} jobs are released, because no node confirmed their leases.${this.#lastError}`);
     }
-    for (const job of open) this.sender.refuse(job, 'release');
+    for (const job of open) this.sender.release(job);
   }
 
-  /** Returns the jobs that still have no verdict. */
+  /** Returns the jobs that still have no result. */
   async #try(jobs: ArrivedJob[], tryIndex: number, pull: { hasBegun: boolean }): Promise<ArrivedJob[]> {
     const sentAt = performance.now();
     const leases = jobs.map((job) => job.lease);
@@ -85,8 +77,10 @@ export class Receipts {
       if (status === 'held' && leaseMs && performance.now() - sentAt < leaseMs / 2) {
         pull.hasBegun = true;
         this.sender.begin(job, sentAt, leaseMs);
-      } else if (status === 'lost' || status === 'cancelled' || status === 'timed_out') {
-        this.sender.refuse(job, status === 'lost' ? 'drop' : 'release');
+      } else if (status === 'lost') {
+        this.sender.forget(job);
+      } else if (status === 'cancelled' || status === 'timed_out') {
+        this.sender.release(job);
       } else {
         again.push(job);
       }

@@ -1,0 +1,98 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { Decline, GiveUp, Postpone, RetryLater } from '../errors.js';
+import { describe, isA } from '../failures.js';
+import type { Middleware, RunningHandler, RunningJob, WorkerJob } from '../handler.js';
+import { contexts, type JobContext } from '../job-context.js';
+import { stringifyExact } from '../json.js';
+import { stopReasons, type Ending, type StopReason, type Ticket } from './messages.js';
+import type { Observation } from './telemetry.js';
+
+const progressBytesMax = 1_024;
+/** A node refuses a whole request with deeper JSON, and so the progress of the other jobs. */
+const progressDepthMax = 64;
+const storage = new AsyncLocalStorage<JobContext>();
+contexts.storage = storage;
+
+/** One call of a handler. */
+export class Attempt<Meta> {
+  readonly context: JobContext;
+  readonly #abort = new AbortController();
+  #stopReason?: StopReason;
+
+  constructor(
+    readonly job: WorkerJob<Meta>,
+    readonly ticket: Ticket,
+    route: string,
+    readonly observation: Observation,
+  ) {
+    this.context = { route, collection: job.collection, jobId: job.id, attempt: job.attempt };
+  }
+
+  /** Runs code with the job's log context and span. */
+  inContext<T>(code: () => T): T {
+    return storage.run(this.context, () => this.observation.run(code));
+  }
+
+  /** Never rejects. */
+  async run(handler: RunningHandler<Meta>, onProgress: (json: string) => void): Promise<Ending & { error?: unknown }> {
+    const reportProgress = (value: unknown) => onProgress(progressJsonOf(value));
+    // It is not enumerable, so that the job can still be cloned, as for another thread.
+    const job = Object.defineProperty({ ...this.job }, 'reportProgress', { value: reportProgress });
+    try {
+      await this.inContext(() => handler(job as RunningJob<Meta>, this.#abort.signal));
+      return { outcome: 'done' };
+    } catch (error) {
+      return { ...this.#endingOf(error), error };
+    }
+  }
+
+  abort(reason: StopReason): void {
+    this.#stopReason ??= reason;
+    this.inContext(() => this.#abort.abort(new Error(`The job had to stop, because ${stopReasons[reason]}.`)));
+  }
+
+  #endingOf(error: unknown): Ending {
+    const failure = describe(error);
+    const { message } = failure;
+    if (isA(error, Postpone)) return { outcome: 'postpone', delayMs: error.delayMs, failure: { message } };
+    if (isA(error, Decline)) return { outcome: 'decline', failure: { message } };
+    if (isA(error, GiveUp)) return { outcome: 'dead', failure };
+    if (isA(error, RetryLater)) return { outcome: 'retry', delayMs: error.delayMs, failure };
+    if (!this.#stopReason) return { outcome: 'retry', failure };
+
+    const reason = this.#abort.signal.reason as Error;
+    const isOfSignal = error === reason || failure.type === 'AbortError';
+    const both = describe(isOfSignal ? reason : new Error(reason.message, { cause: error })).message;
+    if (this.#stopReason === 'shutdown') return { outcome: 'postpone', failure: { message: both } };
+    const type = this.#stopReason === 'timed_out' ? 'TimeoutError' : 'AbortError';
+    return { outcome: 'retry', failure: { type, message: both, stack: error === reason ? undefined : failure.stack } };
+  }
+}
+
+/** Returns a handler that runs within middleware. */
+export function wrap<Meta>(handler: RunningHandler<Meta>, all: readonly Middleware<Meta>[]): RunningHandler<Meta> {
+  return all.reduceRight<RunningHandler<Meta>>((inner, middleware) => async (job, signal) => {
+    const open = new Set<Promise<unknown>>();
+    const next = () => {
+      const result = (async () => await inner(job, signal))();
+      open.add(result);
+      void Promise.allSettled([result]).then(() => open.delete(result));
+      return result;
+    };
+    await middleware(job, next, signal);
+    // The job is not done while its handler runs, even if the middleware has not awaited it.
+    await Promise.all(open);
+  }, handler);
+}
+
+function progressJsonOf(value: unknown): string {
+  const json = stringifyExact(value);
+  if (json === undefined || json === 'null') throw new TypeError('A progress must be a JSON value other than null.');
+  if (Buffer.byteLength(json) > progressBytesMax) throw new RangeError('A progress must have at most 1,024 bytes.');
+  if (depthOf(JSON.parse(json)) > progressDepthMax) throw new RangeError('A progress must have at most 64 levels.');
+  return json;
+}
+
+function depthOf(value: unknown): number {
+  return typeof value === 'object' && value !== null ? 1 + Math.max(0, ...Object.values(value).map(depthOf)) : 0;
+}

@@ -1,0 +1,173 @@
+import type { RunningHandler, WorkerJob } from '../handler.js';
+import { Attempt } from './attempt.js';
+import { blockedText } from './leases.js';
+import type { Log } from './log.js';
+import { sharedNowMs, tryClaim } from './messages.js';
+import type { Ending, Order, StopReason, Ticket } from './messages.js';
+import type { Telemetry } from './telemetry.js';
+
+interface Pulled<Meta> {
+  job: WorkerJob<Meta>;
+  ticket: Ticket;
+  tryClaim(): boolean;
+}
+
+/** The worker whose jobs are run. */
+export interface JobOwner<Meta> {
+  route: string;
+  handler: RunningHandler<Meta>;
+  log: Log;
+  telemetry: Telemetry;
+  stop: AbortSignal;
+  send(order: Order): void;
+  /** A slot is free, or an abandoned handler has ended. */
+  wake(): void;
+}
+
+/** A job may be what kills its workers if so many of them in a row have died. */
+const suspectLapsesMin = 2;
+/** The one such job that runs in this process. Two would be blamed for each other. */
+let suspect: object | undefined;
+
+/** The jobs of a worker on the main thread. Each has a slot from its pull until the cluster has its report. */
+export class Jobs<Meta> {
+  readonly #slots = new Map<string, Pulled<Meta>>();
+  readonly #ready: { lease: string; untilMs: number }[] = [];
+  readonly #running = new Map<string, Attempt<Meta>>();
+  /** The handlers that were told to stop, and still run. */
+  readonly #aborted = new Set<Attempt<Meta>>();
+  readonly #abandoned = new Set<Attempt<Meta>>();
+  #isScheduled = false;
+
+  constructor(private readonly owner: JobOwner<Meta>) {}
+
+  get usedSlotCount(): number {
+    return this.#slots.size;
+  }
+
+  get runningCount(): number {
+    return this.#running.size;
+  }
+
+  get abandonedNames(): string[] {
+    return [...this.#abandoned].map((attempt) => attempt.ticket.name);
+  }
+
+  add(jobs: WorkerJob<Meta>[], tickets: Ticket[], claims: Int32Array): void {
+    jobs.forEach((job, index) => {
+      this.#slots.set(job.lease, { job, ticket: tickets[index], tryClaim: () => tryClaim(claims, index) });
+    });
+  }
+
+  allow(lease: string, untilMs: number): void {
+    this.#ready.push({ lease, untilMs });
+    this.#schedule();
+  }
+
+  abort(lease: string, reason: StopReason): void {
+    const attempt = this.#running.get(lease);
+    if (!attempt) return;
+    this.#aborted.add(attempt);
+    attempt.abort(reason);
+  }
+
+  abandon(lease: string, ending: Ending): void {
+    const attempt = this.#running.get(lease);
+    if (!attempt) return;
+    this.#running.delete(lease);
+    this.#abandoned.add(attempt);
+    const remedy = 'Pass the signal to each call that can wait.';
+    this.#log(attempt, `is abandoned in attempt ${attempt.job.attempt}. ${ending.failure?.message} ${remedy}`);
+    attempt.observation.end(ending);
+  }
+
+  free(leases: string[]): void {
+    for (const lease of leases) this.#slots.delete(lease);
+    this.owner.wake();
+  }
+
+  /** Gives up all jobs, because their leases are no longer kept. */
+  loseAll(): void {
+    for (const lease of this.#running.keys()) {
+      this.abort(lease, 'lapsed');
+      this.abandon(lease, { outcome: 'retry', failure: { message: 'Its lease is no longer kept.' } });
+    }
+    this.free([...this.#slots.keys()]);
+  }
+
+  /** One handler begins in each turn of the event loop, so that signals and news are read between two that block. */
+  #schedule(): void {
+    if (this.#isScheduled || this.#ready.length === 0) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      const { lease, untilMs } = this.#ready.shift()!;
+      const pulled = this.#slots.get(lease);
+      this.#isScheduled = false;
+      this.#schedule();
+      if (pulled?.tryClaim()) this.#begin(pulled, untilMs);
+    });
+  }
+
+  #begin({ job, ticket }: Pulled<Meta>, untilMs: number): void {
+    const { log, stop, send } = this.owner;
+    const objection = this.#objectionTo(job);
+    if (stop.aborted) {
+      send({ kind: 'report', ticket, ending: { outcome: 'release' } });
+    } else if (sharedNowMs() > untilMs) {
+      log.failed('block', blockedText(ticket.name));
+      send({ kind: 'report', ticket, ending: { outcome: 'release' } });
+    } else if (objection) {
+      log.failed('decline', `The job ${ticket.name} is declined: ${objection}`);
+      send({ kind: 'report', ticket, ending: { outcome: 'decline', failure: { message: objection } } });
+    } else {
+      void this.#run(new Attempt(job, ticket, this.owner.route, this.owner.telemetry.observe(job)));
+    }
+  }
+
+  /** Returns why this worker must decline a job; undefined if it may run it. */
+  #objectionTo(job: WorkerJob<Meta>): string | undefined {
+    if ([...this.#aborted].some((earlier) => earlier.job.webhook_id === job.webhook_id)) {
+      return 'The handler of an earlier attempt still runs in this worker.';
+    }
+    return suspect && isSuspect(job) ? 'This process already runs a job whose last workers have died.' : undefined;
+  }
+
+  async #run(attempt: Attempt<Meta>): Promise<void> {
+    const { handler, send } = this.owner;
+    const { ticket } = attempt;
+    const { lease } = ticket;
+    this.#running.set(lease, attempt);
+    if (isSuspect(attempt.job)) suspect = attempt;
+    const { error, ...ending } = await attempt.run(handler, (json) => send({ kind: 'progress', lease, json }));
+    send({ kind: 'report', ticket, ending });
+    this.#running.delete(lease);
+    this.#aborted.delete(attempt);
+    if (suspect === attempt) suspect = undefined;
+    if (this.#abandoned.delete(attempt)) {
+      this.#log(attempt, `was abandoned, and its handler has now ended with the outcome ${ending.outcome}.`);
+      this.owner.wake();
+    } else {
+      this.#logEnding(attempt, ending, error);
+      attempt.observation.end(ending);
+    }
+  }
+
+  #logEnding(attempt: Attempt<Meta>, { outcome, failure }: Ending, error: unknown): void {
+    if (outcome === 'decline') {
+      this.owner.log.failed('decline', `The job ${attempt.ticket.name} is declined: ${failure?.message}`);
+    } else if (outcome === 'retry' || outcome === 'dead') {
+      this.#log(attempt, `has failed: ${failure?.message} (${failure?.type}, attempt ${attempt.job.attempt})`, error);
+    } else if (outcome === 'postpone' && this.owner.stop.aborted) {
+      this.#log(attempt, `is postponed: ${failure?.message}`);
+    }
+  }
+
+  #log(attempt: Attempt<Meta>, predicate: string, error?: unknown): void {
+    const text = `The job ${attempt.ticket.name} ${predicate}`;
+    attempt.inContext(() => this.owner.log.write(text, error, { ...attempt.context }));
+  }
+}
+
+function isSuspect(job: WorkerJob & { lapses?: number | null }): boolean {
+  return (job.lapses ?? 0) >= suspectLapsesMin;
+}

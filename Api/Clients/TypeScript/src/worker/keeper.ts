@@ -1,0 +1,95 @@
+import { setMaxListeners } from 'node:events';
+import type { WorkerJob } from '../handler.js';
+import { Calls, failureOf, takePart } from './calls.js';
+import { Leases, type ArrivedJob } from './leases.js';
+import { pullWaitMs, tryClaim, type Holder, type News, type Order } from './messages.js';
+import { Receipts } from './receipts.js';
+import { Settler } from './settler.js';
+
+/** The leases of a slower pull may have lapsed, so they are extended before their jobs begin. */
+const promptPullMsMax = pullWaitMs + 500;
+
+/** Makes all requests of a worker: it pulls jobs, confirms them, keeps their leases, and sends their reports. */
+export class Keeper {
+  readonly #closed = new AbortController();
+  readonly #stopping = new AbortController();
+  readonly #calls: Calls;
+  readonly #settler: Settler;
+  readonly #leases: Leases;
+  readonly #receipts: Receipts;
+
+  constructor(holder: Holder, private readonly tell: (news: News) => void) {
+    setMaxListeners(0, this.#closed.signal, this.#stopping.signal); // Each open request listens.
+    this.#calls = new Calls(holder, this.#closed.signal);
+    this.#settler = new Settler(this.#calls, tell, (leases) => this.#leases.free(leases), this.#closed.signal);
+    this.#leases = new Leases(this.#calls, this.#settler, tell);
+    const { signal } = this.#stopping;
+    this.#receipts = new Receipts({
+      send: (leases, nodeOffset, timeoutMs) => this.#calls.sendReceipt(leases, { nodeOffset, timeoutMs, signal }),
+      begin: (job, sentAt, leaseMs) => this.#leases.hold(job, sentAt, leaseMs),
+      release: (job) => this.#settler.add(job, { outcome: 'release' }),
+      forget: (job) => this.#leases.free([job.lease]),
+      warn: (text) => tell({ kind: 'failed', subject: 'receipt', text }),
+    }, signal);
+  }
+
+  take(order: Order): void {
+    switch (order.kind) {
+      case 'pull':
+        return void this.#pull(order.max);
+      case 'progress':
+        return this.#leases.noteProgress(order.lease, order.json);
+      case 'report':
+        return this.#leases.end(order.ticket, order.ending);
+      case 'stop':
+        this.#stopping.abort();
+        return this.#leases.stopAll(order.withinMs);
+      case 'drain':
+        return this.#settler.drain();
+      case 'probe':
+        return void this.#calls.reachesNode().then((isReached) => this.tell({ kind: 'probed', isReached }));
+      case 'ping':
+        return;
+    }
+  }
+
+  close(): void {
+    this.#leases.close();
+    this.#stopping.abort();
+    this.#closed.abort();
+  }
+
+  async #pull(max: number): Promise<void> {
+    try {
+      const sentAt = performance.now();
+      const pulled = await this.#calls.pull(max, this.#receipts.isOffered);
+      const arrived = this.#announce(pulled.jobs as WorkerJob[], (pulled.protocol ?? 1) >= 2);
+      const at = performance.now();
+      if (pulled.awaits_receipts || at - sentAt > promptPullMsMax) {
+        this.#confirm(arrived);
+      } else {
+        arrived.forEach((job, index) => this.#leases.hold(job, at, pulled.jobs[index].lease_ms));
+      }
+    } catch (error) {
+      this.tell({ kind: 'pullFailed', failure: failureOf(error) });
+    }
+  }
+
+  #announce(jobs: WorkerJob[], hasProtocol2: boolean): ArrivedJob[] {
+    const claims = new Int32Array(new SharedArrayBuffer(jobs.length * Int32Array.BYTES_PER_ELEMENT));
+    const tickets = jobs.map((job) => ({ lease: job.lease, name: `${job.collection}/${job.id}`, hasProtocol2 }));
+    const arrived = tickets.map((ticket, index) => ({
+      ...ticket,
+      timeoutAt: performance.now() + jobs[index].timeout_ms,
+      tryClaim: () => tryClaim(claims, index),
+    }));
+    this.tell({ kind: 'pulled', jobs, tickets, claims });
+    return arrived;
+  }
+
+  #confirm(jobs: ArrivedJob[]): void {
+    const parts: ArrivedJob[][] = [];
+    while (jobs.length > 0) parts.push(takePart(jobs));
+    if (parts.length > 0) void this.#receipts.confirm(parts);
+  }
+}

@@ -1,0 +1,189 @@
+import { parseExact } from '../json.js';
+import { failureOf, takePart, type Calls, type LeaseResult } from './calls.js';
+import { graceMs, sharedNowMs, stopReasons } from './messages.js';
+import type { Ending, News, StopReason, Ticket } from './messages.js';
+import type { Settler } from './settler.js';
+
+/** A job from its pull until the worker knows whether it may begin. */
+export interface ArrivedJob extends Ticket {
+  timeoutAt: number;
+  /** Returns true if the job has not begun. It then never will. */
+  tryClaim(): boolean;
+}
+
+interface Held extends ArrivedJob {
+  validUntil: number;
+  beginBy: number;
+  extendAt: number;
+  /** False while a request is open, or if none would help. */
+  mayExtend: boolean;
+  stop?: { reason: StopReason; abandonAt: number };
+  isReported?: boolean;
+  progress?: { json: string; sequence: number };
+  storedSequence: number;
+  progressAt: number;
+}
+
+const tickMs = 100;
+const lengthMs = 30_000;
+/** A cancel reaches the handler within this time. */
+const renewEveryMs = 5_000;
+const progressEveryMs = 1_000;
+/** A job that has not begun after this time is released. */
+const beginMsMax = 1_000;
+
+const now = () => performance.now();
+
+/** Keeps each job's lease until the cluster has its report. It releases, stops and abandons jobs on time. */
+export class Leases {
+  readonly #held = new Map<string, Held>();
+  readonly #timer = setInterval(() => this.#tick(), tickMs);
+  #shutdownAt?: number;
+  #hasWarnedOfProgress = false;
+
+  constructor(
+    private readonly calls: Calls,
+    private readonly settler: Settler,
+    private readonly tell: (news: News) => void,
+  ) {}
+
+  /** Lets a job begin, whose lease has been held since a time. */
+  hold(job: ArrivedJob, since: number, leaseMs: number): void {
+    const waitMs = Math.max(Math.min(job.timeoutAt - now(), since + leaseMs - now(), beginMsMax), tickMs);
+    // A lease cannot be extended after the timeout, but must last until the report of an abandoned job.
+    const extendAt = since + Math.min(leaseMs / 4, (job.timeoutAt - since) / 2, 1_000);
+    const times = { validUntil: since + leaseMs, beginBy: now() + waitMs, extendAt, progressAt: since };
+    const held = { ...job, ...times, mayExtend: true, storedSequence: 0 };
+    this.#held.set(job.lease, held);
+    if (this.#shutdownAt === undefined) {
+      this.tell({ kind: 'begin', lease: job.lease, untilMs: sharedNowMs() + waitMs });
+    } else {
+      this.#tryRelease(held);
+    }
+  }
+
+  noteProgress(lease: string, json: string): void {
+    const held = this.#held.get(lease);
+    if (!held || held.isReported || held.progress?.json === json) return;
+    if (held.hasProtocol2) {
+      held.progress = { json, sequence: (held.progress?.sequence ?? 0) + 1 };
+    } else if (!this.#hasWarnedOfProgress) {
+      this.#hasWarnedOfProgress = true;
+      this.tell({ kind: 'warning', text: 'Progress is not stored, because the cluster is below feature level 4.' });
+    }
+  }
+
+  /** Reports a job. If it was reported as abandoned, only `done` still counts. */
+  end(ticket: Ticket, ending: Ending): void {
+    const held = this.#held.get(ticket.lease);
+    if (ending.outcome !== 'done' && (!held || held.isReported)) return;
+    if (held) held.isReported = true;
+    this.settler.add(ticket, ending, ending.outcome === 'done' ? undefined : held?.progress?.json);
+  }
+
+  free(leases: string[]): void {
+    for (const lease of leases) this.#held.delete(lease);
+    this.tell({ kind: 'freed', leases });
+  }
+
+  /** Releases the jobs that have not begun, and stops the others after a time. */
+  stopAll(withinMs: number): void {
+    this.#shutdownAt = now() + withinMs;
+    for (const held of this.#held.values()) this.#tryRelease(held);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  #tick(): void {
+    const time = now();
+    const due: Held[] = [];
+    for (const held of this.#held.values()) {
+      if (!held.isReported) this.#watch(held, time);
+      if (held.mayExtend && (time >= held.extendAt || hasProgressToSend(held, time))) due.push(held);
+    }
+    while (due.length > 0) void this.#extend(takePart(due, (held) => Buffer.byteLength(held.progress?.json ?? '')));
+  }
+
+  #watch(held: Held, time: number): void {
+    if (held.stop) {
+      if (time >= held.stop.abandonAt) this.#abandon(held, held.stop.reason);
+    } else if (time >= held.beginBy && this.#tryRelease(held)) {
+      this.tell({ kind: 'failed', subject: 'block', text: blockedText(held.name) });
+    } else if (time >= held.timeoutAt) {
+      this.#stop(held, 'timed_out');
+    } else if (time + tickMs >= held.validUntil) {
+      this.#stop(held, time + tickMs >= held.timeoutAt ? 'timed_out' : 'lapsed');
+    } else if (time >= (this.#shutdownAt ?? Infinity)) {
+      this.#stop(held, 'shutdown');
+    }
+  }
+
+  #tryRelease(held: Held): boolean {
+    const isReleased = held.tryClaim();
+    if (isReleased) this.end(held, { outcome: 'release' });
+    return isReleased;
+  }
+
+  #stop(held: Held, reason: StopReason): void {
+    if (held.stop || held.isReported || this.#tryRelease(held)) return;
+    held.stop = { reason, abandonAt: now() + graceMs };
+    this.tell({ kind: 'abort', lease: held.lease, reason });
+  }
+
+  #abandon({ lease, name, hasProtocol2 }: Held, reason: StopReason): void {
+    const ticket = { lease, name, hasProtocol2 };
+    const message = `The job had to stop, because ${stopReasons[reason]}. Its handler did not end within 5 s.`;
+    const ending: Ending = { outcome: reason === 'shutdown' ? 'postpone' : 'retry', failure: { message } };
+    this.tell({ kind: 'abandoned', ticket, ending });
+    this.end(ticket, ending);
+  }
+
+  async #extend(jobs: Held[]): Promise<void> {
+    const sentAt = now();
+    const progress = jobs.map((held) => (hasProgressToSend(held, sentAt) ? held.progress : undefined));
+    for (const held of jobs) held.mayExtend = false;
+    const results = await this.#tryExtend(jobs, progress);
+    jobs.forEach((held, index) => {
+      const result = results[index] ?? { status: 'unavailable' };
+      const sent = progress[index];
+      if (sent) held.progressAt = now() + progressEveryMs;
+      if (sent && result.lease_ms) held.storedSequence = sent.sequence;
+      this.#apply(held, result, sentAt);
+    });
+  }
+
+  #apply(held: Held, { status, lease_ms: leaseMs }: LeaseResult, sentAt: number): void {
+    held.mayExtend = status !== 'lost' && status !== 'timed_out';
+    held.extendAt = leaseMs ? sentAt + renewEveryMs : now() + 2 * tickMs;
+    if (leaseMs) held.validUntil = sentAt + leaseMs;
+    if (status === 'cancelled' || status === 'timed_out' || status === 'lost') this.#stop(held, status);
+  }
+
+  /** Returns no results if the request has failed. */
+  async #tryExtend(jobs: Held[], progress: Held['progress'][]): Promise<LeaseResult[]> {
+    const leases = jobs.map((held) => held.lease);
+    const values = progress.flatMap((sent, index) =>
+      sent ? [{ lease: leases[index], sequence: sent.sequence, value: parseExact(sent.json) }] : []);
+    try {
+      const results = await this.calls.extend(leases, lengthMs, values);
+      this.tell({ kind: 'recovered', subject: 'extend' });
+      return results;
+    } catch (error) {
+      const failure = failureOf(error);
+      const text = `${leases.length} leases could not be extended. The worker tries again. ${failure.message}`;
+      this.tell({ kind: 'failed', subject: 'extend', text, failure });
+      return [];
+    }
+  }
+}
+
+export function blockedText(job: string): string {
+  const remedy = 'Give blocking handlers one slot for each process, or move their code to a thread or a child process.';
+  return `The job ${job} is released, because the event loop was blocked. ${remedy}`;
+}
+
+function hasProgressToSend(held: Held, time: number): boolean {
+  return !held.isReported && (held.progress?.sequence ?? 0) > held.storedSequence && time >= held.progressAt;
+}

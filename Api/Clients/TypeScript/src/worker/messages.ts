@@ -1,0 +1,94 @@
+// The messages between the main thread, which runs the handlers, and the keeper, which makes the requests.
+import type { TimeMachineError } from '../errors.js';
+import type { Failure } from '../failures.js';
+import type { WorkerJob } from '../handler.js';
+import type { Options } from '../retries.js';
+
+/** The worker for which a keeper makes requests. */
+export interface Holder {
+  options: Pick<Options, 'urls' | 'apiKey' | 'database' | 'fetch' | 'proxy'>;
+  route: string;
+  name: string;
+}
+
+/** Identifies an attempt. */
+export interface Ticket {
+  lease: string;
+  /** The job's collection and id. */
+  name: string;
+  /** Whether the job's pull has allowed the additions of protocol 2. */
+  hasProtocol2: boolean;
+}
+
+export type Outcome = 'done' | 'retry' | 'dead' | 'release' | 'decline' | 'postpone';
+
+/** How an attempt has ended. */
+export interface Ending {
+  outcome: Outcome;
+  delayMs?: number;
+  failure?: Partial<Failure>;
+}
+
+/** Why a handler must stop. */
+export const stopReasons = {
+  cancelled: 'a client has cancelled it',
+  timed_out: "the route's timeout is over",
+  lost: 'its lease is lost',
+  lapsed: 'its lease may have lapsed',
+  shutdown: 'the worker stops',
+};
+
+export type StopReason = keyof typeof stopReasons;
+
+/** The parts of a request's error that can be passed to another thread. */
+export type RequestFailure = Pick<TimeMachineError, 'message' | 'status' | 'code' | 'details'>;
+
+export type Order =
+  | { kind: 'pull'; max: number }
+  | { kind: 'progress'; lease: string; json: string }
+  | { kind: 'report'; ticket: Ticket; ending: Ending }
+  /** No further job may begin, and the running ones must stop after a time. */
+  | { kind: 'stop'; withinMs: number }
+  /** Asks for the news 'drained' once no report is left. */
+  | { kind: 'drain' }
+  | { kind: 'probe' }
+  /** Shows that the event loop is not blocked. */
+  | { kind: 'ping' };
+
+export type News =
+  | { kind: 'pulled'; jobs: WorkerJob[]; tickets: Ticket[]; claims: Int32Array }
+  | { kind: 'pullFailed'; failure: RequestFailure }
+  /** The job may begin until a time of the shared clock. */
+  | { kind: 'begin'; lease: string; untilMs: number }
+  | { kind: 'abort'; lease: string; reason: StopReason }
+  /** The handler has not ended in time, so the keeper has reported its job. */
+  | { kind: 'abandoned'; ticket: Ticket; ending: Ending }
+  /** The cluster has the reports of these jobs, or they need none. */
+  | { kind: 'freed'; leases: string[] }
+  /** The failures of one subject are repeats of each other. */
+  | { kind: 'failed'; subject: Subject; text: string; failure?: RequestFailure }
+  | { kind: 'recovered'; subject: Subject }
+  | { kind: 'warning'; text: string }
+  | { kind: 'probed'; isReached: boolean }
+  | { kind: 'drained' };
+
+export type Subject = 'pull' | 'extend' | 'settle' | 'receipt' | 'block' | 'decline' | 'limit';
+
+/** How long a handler may take to end after it was told to stop. */
+export const graceMs = 5_000;
+
+/** A stopping worker awaits its pull, because the response may have jobs. So a pull is short. */
+export const pullWaitMs = 2_000;
+
+/** Returns a monotonic time that is the same on all threads. */
+export function sharedNowMs(): number {
+  return Number(process.hrtime.bigint() / 1_000_000n);
+}
+
+/**
+ * Claims a job of a pull, and returns whether this call was the first. The main thread claims a job to begin it, and
+ * the keeper to release it. The memory is shared, because a blocked thread reads no messages.
+ */
+export function tryClaim(claims: Int32Array, index: number): boolean {
+  return Atomics.exchange(claims, index, 1) === 0;
+}

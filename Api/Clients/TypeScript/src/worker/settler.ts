@@ -1,0 +1,129 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { TimeMachineError } from '../errors.js';
+import { parseExact } from '../json.js';
+import { failureOf, takePart, type Calls } from './calls.js';
+import type { Ending, News, Ticket } from './messages.js';
+
+interface Report {
+  ticket: Ticket;
+  ending: Ending;
+  progressJson?: string;
+}
+
+/** A vnode without a leader delays its request for seconds. The others continue. */
+const requestsMax = 4;
+const pauseMs = 250;
+const postponementMs = 1_000;
+
+/** Repeats each report until the cluster has it, or a node refuses it. */
+export class Settler {
+  /** The newest report of each lease. An abandoned job gets a second one if its handler still finishes. */
+  readonly #newest = new Map<string, Report>();
+  readonly #waiting: Report[] = [];
+  #requestCount = 0;
+  #isScheduled = false;
+  #isDraining = false;
+
+  constructor(
+    private readonly calls: Calls,
+    private readonly tell: (news: News) => void,
+    private readonly free: (leases: string[]) => void,
+    private readonly closed: AbortSignal,
+  ) {}
+
+  add(ticket: Ticket, ending: Ending, progressJson?: string): void {
+    const report = { ticket, ending, progressJson };
+    this.#newest.set(ticket.lease, report);
+    this.#waiting.push(report);
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      if (this.#requestCount < requestsMax) void this.#settleAll();
+    });
+  }
+
+  drain(): void {
+    this.#isDraining = true;
+    if (this.#newest.size === 0) this.tell({ kind: 'drained' });
+  }
+
+  async #settleAll(): Promise<void> {
+    this.#requestCount++;
+    while (this.#waiting.length > 0 && !this.closed.aborted) {
+      const again = await this.#settle(takePart(this.#waiting, bytesOf));
+      if (again.length > 0) await sleep(pauseMs);
+      this.#waiting.push(...again.filter((report) => this.#isNewest(report)));
+    }
+    this.#requestCount--;
+  }
+
+  /** Returns the reports that must be repeated. */
+  async #settle(part: Report[]): Promise<Report[]> {
+    const reports = part.filter((report) => this.#isNewest(report));
+    if (reports.length === 0) return [];
+    const statuses = await this.#trySend(reports);
+    const isOver = (index: number) => ['settled', 'lost', 'refused'].includes(statuses[index]);
+    reports.forEach(({ ticket, ending }, index) => {
+      if (statuses[index] !== 'lost' || ending.outcome !== 'done') return;
+      this.tell({ kind: 'warning', text: `The job ${ticket.name} is done, but its lease was lost. It may run again.` });
+    });
+    const over = reports.filter((report, index) => isOver(index) && this.#isNewest(report));
+    for (const { ticket } of over) this.#newest.delete(ticket.lease);
+    if (over.length > 0) this.free(over.map(({ ticket }) => ticket.lease));
+    if (this.#isDraining) this.drain();
+    return reports.filter((_, index) => !isOver(index));
+  }
+
+  async #trySend(reports: Report[]): Promise<string[]> {
+    const extended = reports.some(({ ticket }) => ticket.hasProtocol2) ? reports.map(extendedOf) : undefined;
+    try {
+      const results = await this.calls.settle(reports.map(plainOf), extended);
+      this.tell({ kind: 'recovered', subject: 'settle' });
+      return results.map((result) => result.status);
+    } catch (error) {
+      const failure = failureOf(error);
+      const isRefused = isRefusal(error);
+      const next = isRefused ? 'Their leases will lapse.' : 'The worker tries again.';
+      const text = `${reports.length} jobs could not be settled. ${next} ${failure.message}`;
+      this.tell({ kind: 'failed', subject: 'settle', text, failure });
+      return reports.map(() => (isRefused ? 'refused' : 'unavailable'));
+    }
+  }
+
+  #isNewest(report: Report): boolean {
+    return this.#newest.get(report.ticket.lease) === report;
+  }
+}
+
+/** An error without a code is the page of a proxy. */
+function isRefusal(error: unknown): boolean {
+  return error instanceof TimeMachineError && error.code !== undefined && !error.isTransient && error.status! < 500;
+}
+
+/** Returns a report in the form that every node accepts. */
+function plainOf({ ticket, ending }: Report): object {
+  const { outcome, failure } = ending;
+  return {
+    lease: ticket.lease,
+    outcome: outcome === 'decline' || outcome === 'postpone' ? 'retry' : outcome,
+    error: failure?.message,
+    delay_ms: ending.delayMs ?? (outcome === 'postpone' ? postponementMs : undefined),
+  };
+}
+
+function extendedOf(report: Report): object {
+  const { ticket, ending, progressJson } = report;
+  if (!ticket.hasProtocol2) return plainOf(report);
+  return {
+    ...plainOf(report),
+    outcome: ending.outcome,
+    error_type: ending.failure?.type,
+    error_stack: ending.failure?.stack,
+    progress: progressJson === undefined ? undefined : parseExact(progressJson),
+  };
+}
+
+function bytesOf({ ticket, ending, progressJson }: Report): number {
+  return Buffer.byteLength(JSON.stringify([ticket.lease, ending, progressJson]));
+}

@@ -1,0 +1,99 @@
+// The worker runs in another process, whose handlers block and which gets real signals.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { FakeNode, jobOf, until } from './fake-node.mjs';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+
+/** Runs code that has `jobs`, and `block`, which blocks the event loop until the test writes a byte. */
+async function run(t, node, code, directory = root) {
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', `
+    import { readSync } from 'node:fs';
+    import { TimeMachine } from '${pathToFileURL(join(directory, 'dist/index.js'))}';
+    const jobs = new TimeMachine({ urls: '${await node.listen()}' });
+    const block = (job) => (console.error('began ' + job.id), void readSync(0, Buffer.alloc(1)));
+    ${code}`]);
+  const exited = once(child, 'exit');
+  let log = '';
+  child.stderr.on('data', (data) => (log += data));
+  t.after(() => child.kill('SIGKILL'));
+  return { child, exited, log: () => log, logged: (pattern) => until(() => pattern.test(log)) };
+}
+
+/** Gives a job again whenever it is released, as on a slow machine. */
+function giveUntilBegun(node, worker, job) {
+  let count = -1;
+  return until(() => {
+    if (count < node.reports.filter((report) => report.lease.startsWith(`${job.id}-`)).length) {
+      node.give({ ...job, lease: `${job.id}-${++count}` });
+    }
+    return worker.log().includes(`began ${job.id}`) && `${job.id}-${count}`;
+  });
+}
+
+test('while a handler blocks, its lease is extended', async (t) => {
+  const node = new FakeNode();
+  const worker = await run(t, node, "await jobs.work('r', block);");
+  const lease = await giveUntilBegun(node, worker, jobOf('first'));
+  await until(() => node.bodies.extend.some((body) => body.leases.includes(lease)));
+  worker.child.stdin.write('x');
+  assert.equal((await node.reportOf(lease)).outcome, 'done');
+});
+
+test('of jobs that arrive together, one blocks and the others are released', async (t) => {
+  const node = new FakeNode();
+  node.give(jobOf('a'), jobOf('b'), jobOf('c'));
+  const worker = await run(t, node, "await jobs.work('r', block);");
+  const outcomes = [(await node.reportOf('b')).outcome, (await node.reportOf('c')).outcome];
+  worker.child.kill('SIGTERM');
+  worker.child.stdin.write('xxx');
+  assert.deepEqual(await worker.exited, [0, null]);
+  assert.deepEqual(outcomes, ['release', 'release']);
+  assert.doesNotMatch(worker.log(), /began [bc]/);
+  assert.match(worker.log(), /released, because the event loop was blocked/);
+});
+
+test('a handler that blocks beyond its timeout is reported and logged meanwhile', async (t) => {
+  const node = new FakeNode();
+  const worker = await run(t, node, "await jobs.work('r', block);");
+  const lease = await giveUntilBegun(node, worker, jobOf('a', { timeout_ms: 1_000 }));
+  assert.match((await node.reportOf(lease)).error, /timeout is over/);
+  await worker.logged(/c\/a is abandoned, and the event loop is blocked/);
+  worker.child.stdin.write('x');
+  assert.equal((await node.reportOf(lease, 1)).outcome, 'done');
+});
+
+test('a signal that arrives twice stops all workers of a process without a loss', async (t) => {
+  const node = new FakeNode();
+  const worker = await run(t, node, `
+    const handler = (job) => new Promise((resolve) => {
+      process.once('SIGINT', () => setImmediate(() => (process.kill(process.pid, 'SIGINT'), setTimeout(resolve, 100))));
+      console.error('began ' + job.id);
+    });
+    await Promise.all(Array.from({ length: 2 }, () => jobs.work('r', handler)));`);
+  const lease = await giveUntilBegun(node, worker, jobOf('a'));
+  worker.child.kill('SIGINT');
+  assert.deepEqual(await worker.exited, [0, null]);
+  assert.equal((await node.reportOf(lease)).outcome, 'done');
+});
+
+test('a worker runs without its thread and without OpenTelemetry', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'bundle-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  for (const name of ['dist', 'package.json']) cpSync(join(root, name), join(directory, name), { recursive: true });
+  rmSync(join(directory, 'dist/lease-thread.js'));
+  mkdirSync(join(directory, 'node_modules'));
+  for (const name of ['lossless-json', 'openapi-fetch', 'standardwebhooks']) {
+    symlinkSync(join(root, 'node_modules', name), join(directory, 'node_modules', name), 'junction');
+  }
+  const node = new FakeNode();
+  const worker = await run(t, node, "await jobs.work('r', (job) => console.error('began ' + job.id));", directory);
+  assert.equal((await node.reportOf(await giveUntilBegun(node, worker, jobOf('a')))).outcome, 'done');
+  assert.match(worker.log(), /thread cannot start/);
+});
