@@ -1,0 +1,97 @@
+namespace TimeMachine.Workers.Tests;
+
+/// <summary>Rules 9 and 9a: a failure ends only its own attempt, which says what broke and where.</summary>
+public sealed class FailureTests(SharedNode node)
+{
+    private const string OneAttempt = """{"attempts_max":1}""";
+
+    [Theory, On(Libraries | PythonAsync)]
+    public async Task A_failure_has_its_inner_errors(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, OneAttempt);
+        await run.Jobs.CreateAsync("job", "fail");
+
+        run.Start();
+
+        var failure = Assert.Single((await run.WaitForStateAsync("job", "dead")).Errors);
+        Assert.Matches(@"the order has failed; caused by [\w.]+: the card was declined", failure.Message);
+    }
+
+    [Theory, On(Four, NeedsNewNode = true)]
+    public async Task A_failure_has_its_worker_its_type_and_its_first_frames(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, OneAttempt);
+        await run.Jobs.CreateAsync("job", "fail");
+
+        run.Start();
+
+        var failure = Assert.Single((await run.WaitForStateAsync("job", "dead")).Errors);
+        Assert.Equal("first", failure.Worker);
+        if (kind != Tm)
+        {
+            Assert.Matches("InvalidOperationException|RangeError|ValueError", failure.ErrorType);
+            Assert.Matches(@"Steps\.PerformAsync|worker\.mjs|worker\.py", failure.ErrorStack?.Split('\n')[0]);
+        }
+    }
+
+    [Theory, On(Four | DotNetEmbedded | PythonAsync)]
+    public async Task An_error_without_a_usable_text_fails_only_its_attempt(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateAsync("job", "once odd");
+
+        run.Start(run.Usual with { Slots = 1 });
+
+        var failure = Assert.Single((await run.WaitForStateAsync("job", "delivered")).Errors);
+        Assert.Matches(kind == Tm ? "137|KILL|signal" : "Odd(Error|Exception)", failure.Message);
+    }
+
+    [Theory, On(Four)]
+    public async Task Unreadable_data_fails_only_its_job(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, OneAttempt);
+        var huge = ScenarioJobs.SpecOf("huge", "") with { Meta = new string('7', 5_000) };
+        await run.Jobs.CreateAllAsync([huge, ScenarioJobs.SpecOf("healthy", "pass")]);
+
+        run.Start();
+
+        await run.WaitForStateAsync("healthy", "delivered");
+        Assert.NotEqual("lease_expired", Assert.Single((await run.WaitForStateAsync("huge", "dead")).Errors).Error);
+    }
+
+    [Theory, On(Four, NeedsNewNode = true)]
+    public async Task Jobs_that_may_have_killed_two_workers_do_not_run_together(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, """{"lease_ms":3000}""");
+        run.Faults = request => request.IsRenewal ? new Fault.Close() : null;
+        await run.Jobs.CreateManyAsync("job", 2, "wait:gate");
+        for (var killCount = 0; killCount < 2; killCount++)
+        {
+            var killed = run.Start();
+            await run.WaitAsync("both jobs", () => killed.Count(Began) >= 2 || HasDeclined());
+            await killed.SignalAsync("KILL");
+        }
+
+        await run.WaitAsync("both lapses", async () => (await run.Jobs.ListAsync()).All(job => job.Errors.Count >= 2));
+        run.Faults = _ => null;
+        run.Start();
+
+        await run.WaitAsync("a declined job", HasDeclined);
+        run.Open("gate");
+        await run.WaitForAllDeliveredAsync();
+
+        bool HasDeclined() => run.Requests.Any(request => request.Outcomes.Contains("decline"));
+    }
+
+    [Theory, On(Python)]
+    public async Task A_handler_can_terminate_a_process_that_it_has_forked(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, OneAttempt);
+        await run.Jobs.CreateAsync("job", "fork");
+
+        run.Start();
+
+        var failure = Assert.Single((await run.WaitForStateAsync("job", "dead")).Errors);
+        Assert.Contains("TimeoutError", failure.Message, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,152 @@
+namespace TimeMachine.Workers.Tests;
+
+/// <summary>Rules 5 to 8: a handler that blocks or hangs harms only its own job.</summary>
+public sealed class IsolationTests(SharedNode node)
+{
+    private const string ShortTimeout = """{"timeout_ms":3000}""";
+    private const int AbandonedMax = 100;
+
+    [Theory, On(Four)]
+    public async Task The_lease_of_a_handler_that_blocks_is_kept(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateAsync("job", "block:gate");
+
+        run.Start();
+        await run.WaitForEventAsync(Began);
+        await run.WaitForRequestsAsync("renewals", request => request.IsRenewal, count: 2);
+        run.Open("gate");
+
+        Assert.Empty((await run.WaitForStateAsync("job", "delivered")).Errors);
+    }
+
+    [Theory, On(DotNet | TypeScript | Tm)]
+    public async Task Each_job_begins_once_although_the_handlers_of_one_worker_block(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, """{"attempts_max":1}""");
+        await run.Jobs.CreateManyAsync("job", 8, "only:first block:gate");
+        run.Start();
+        await run.WaitForEventAsync(Began);
+
+        run.Start(run.Usual with { Name = "second" });
+        await run.WaitForEventAsync(Began, count: 8);
+        run.Open("gate");
+
+        await run.WaitForAllDeliveredAsync();
+        Assert.Equal(8, run.Count(Began));
+    }
+
+    [Theory, On(Four | PythonAsync)]
+    public async Task A_handler_is_told_when_its_job_is_cancelled(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateAsync("job", "wait:gate");
+        run.Start();
+        await run.WaitForEventAsync(Began);
+
+        await run.Jobs.CancelAsync("job");
+
+        await run.WaitForEventAsync(Told);
+        await run.WaitForStateAsync("job", "cancelled");
+    }
+
+    [Theory, On(Four | PythonAsync)]
+    public async Task A_timeout_stops_the_handler_and_is_reported_as_one(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, ShortTimeout);
+        await run.Jobs.CreateAsync("job", "wait:gate");
+
+        run.Start();
+
+        await run.WaitForEventAsync(Told);
+        await run.WaitForJobAsync("job", "to time out", HasTimedOut);
+    }
+
+    [Theory, On(Four)]
+    public async Task A_handler_is_told_when_its_lease_may_have_lapsed(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, """{"lease_ms":3000}""");
+        run.Faults = request => request.IsRenewal ? new Fault.Silence() : null;
+        await run.Jobs.CreateAsync("job", "wait:gate");
+
+        run.Start();
+
+        await run.WaitForEventAsync(Told);
+    }
+
+    [Theory, On(Four | PythonAsync, NeedsNewNode = true)]
+    public async Task A_handler_that_hangs_is_reported_as_a_timeout_and_frees_its_slot(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, ShortTimeout);
+        await run.Jobs.CreateAsync("stuck", "hang:gate");
+        var worker = run.Start(run.Usual with { Slots = 1 });
+        await run.WaitForEventAsync(Began);
+
+        await run.Jobs.CreateAsync("healthy", "pass");
+
+        await run.WaitForStateAsync("healthy", "delivered");
+        await run.WaitForJobAsync("stuck", "to time out", HasTimedOut);
+        await run.WaitAsync("a line about the job", () => worker.HasLogged("stuck"));
+    }
+
+    [Theory, On(Libraries)]
+    public async Task The_job_of_an_abandoned_handler_does_not_begin_again_beside_it(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, ShortTimeout);
+        await run.Jobs.CreateAsync("stuck", "hang:gate");
+        run.Start(run.Usual with { Slots = 1 });
+        await run.WaitForEventAsync(Began);
+        var before = (await run.Jobs.GetAsync("stuck")).Errors.Count;
+
+        var job = await run.WaitForJobAsync("stuck", "to return twice", job => job.Errors.Count >= before + 3);
+
+        Assert.Equal(1, run.Count(Began));
+        Assert.True(SharedNode.IsOlder || job.Errors.Any(attempt => attempt.Error == "declined"));
+        run.Open("gate");
+        await run.WaitForStateAsync("stuck", "delivered");
+    }
+
+    [Theory, On(Libraries)]
+    public async Task An_abandoned_handler_that_finishes_is_reported_as_done(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, ShortTimeout);
+        await run.Jobs.CreateAsync("stuck", "hang:gate");
+        var worker = run.Start(run.Usual with { Slots = 1 });
+        run.Faults = request => request.IsPull && worker.Count(Began) > 0 ? Fault.Html(502) : null;
+        await run.WaitForRequestsAsync("reports", request => request.Outcomes.Contains("retry") && request.HasEnded);
+
+        run.Open("gate");
+
+        await run.WaitForRequestsAsync("reports of done", request => request.Outcomes.Contains("done"));
+    }
+
+    [Theory, On(Libraries)]
+    public async Task A_standalone_worker_with_100_abandoned_handlers_ends_with_an_error(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, ShortTimeout);
+        await run.Jobs.CreateManyAsync("stuck", AbandonedMax, "hang:gate");
+
+        var worker = run.Start(run.Usual with { Slots = AbandonedMax, StopWithinSeconds = 1 });
+
+        Assert.NotEqual(0, await run.WaitForEndAsync(worker));
+        Assert.Equal(AbandonedMax, run.Count(Began));
+    }
+
+    [Theory, On(Embedded)]
+    public async Task An_application_with_100_abandoned_handlers_pulls_again_when_they_end(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, ShortTimeout);
+        await run.Jobs.CreateManyAsync("stuck", AbandonedMax, "hang:gate");
+        run.Start(run.Usual with { Slots = AbandonedMax + 1 });
+        await run.WaitForEventAsync(Began, count: AbandonedMax);
+
+        await run.WaitForLastPullAsync();
+        await run.Jobs.CreateAsync("healthy", "pass");
+        run.Open("gate");
+
+        await run.WaitForStateAsync("healthy", "delivered");
+    }
+
+    private static bool HasTimedOut(SeenJob job) => job.Errors.Any(
+        attempt => $"{attempt.Error} {attempt.Message}".Contains("timeout", StringComparison.Ordinal));
+}

@@ -1,0 +1,94 @@
+using System.Text.Json;
+using TimeMachine.AspNetCore;
+using TimeMachine.Client;
+
+namespace TimeMachine.ScenarioWorker;
+
+/// <summary>Performs the steps in a job's meta. As a typed handler, it only prints its events.</summary>
+internal sealed class Steps : IJobHandler<string>
+{
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
+
+    public static async Task<JobResult> RunAsync(PulledJob job, CancellationToken token)
+    {
+        Console.WriteLine($"@began {job.Id} null");
+        token.Register(() => Console.WriteLine($"@told {job.Id}"));
+        foreach (var step in JsonSerializer.Deserialize<string>(job.Meta)!.Split(' '))
+        {
+            var parts = step.Split(':');
+            if (await PerformAsync(job, parts[0], parts[^1], token) is { } result)
+            {
+                return result;
+            }
+        }
+
+        Console.WriteLine($"@finished {job.Id}");
+        return JobResult.Done;
+    }
+
+    public Task<JobResult> HandleAsync(string job, WebhookContext context, CancellationToken cancellationToken)
+    {
+        Console.WriteLine($"@began {context.JobId} null");
+        return Task.FromResult(JobResult.Done);
+    }
+
+    /// <returns>Null if the next step follows.</returns>
+    private static async Task<JobResult?> PerformAsync(
+        PulledJob job, string step, string value, CancellationToken token)
+    {
+        switch (step)
+        {
+            case "pass":
+                return null;
+            case "once":
+                return IsRepeat(job) ? JobResult.Done : null;
+            case "only":
+                return value == Environment.GetEnvironmentVariable("SCENARIO_NAME") ? null : JobResult.Done;
+            case "sleep":
+                await SleepAsync(TimeSpan.FromSeconds(double.Parse(value, provider: null)), token);
+                return null;
+            case "wait" or "hang":
+                await WaitAsync(value, step == "wait" ? token : CancellationToken.None);
+                return null;
+            case "block":
+                WaitAsync(value, CancellationToken.None).Wait(CancellationToken.None);
+                return null;
+            case "fail":
+                throw new InvalidOperationException("the order has failed", new IOException("the card was declined"));
+            case "odd":
+                throw new OddException();
+            case "never":
+                return JobResult.Never.Because("the order is gone");
+            case "later":
+                return JobResult.RetryAfter(TimeSpan.FromSeconds(1));
+            default:
+                throw new ArgumentException($"The step {step} is unknown.", nameof(step));
+        }
+    }
+
+    private static bool IsRepeat(PulledJob job)
+    {
+        var hasRun = File.Exists($"{job.Id}.ran");
+        File.WriteAllText($"{job.Id}.ran", "");
+        return hasRun;
+    }
+
+    private static async Task WaitAsync(string gate, CancellationToken token)
+    {
+        while (!File.Exists(gate))
+        {
+            await SleepAsync(LookEvery, token);
+        }
+    }
+
+    private static async Task SleepAsync(TimeSpan length, CancellationToken token)
+    {
+        using var timer = new PeriodicTimer(length);
+        await timer.WaitForNextTickAsync(token);
+    }
+
+    private sealed class OddException : Exception
+    {
+        public override string Message => throw new NotSupportedException("This error has no text.");
+    }
+}

@@ -1,0 +1,122 @@
+"""The Python worker of the scenarios. ../README.md describes its variables, steps and events."""
+import asyncio
+import ctypes
+import json
+import logging
+import multiprocessing
+import os
+import signal
+import threading
+import time
+from collections.abc import Iterator
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+
+import time_machine_client as tm
+
+KIND = os.environ["SCENARIO_KIND"]
+NAME = os.environ["SCENARIO_NAME"]
+LOOK_EVERY = 0.1
+
+
+class OddError(Exception):
+    def __str__(self) -> Any:
+        return 402
+
+
+def say(*words: str) -> None:
+    os.write(1, f"@{' '.join(words)}\n".encode())
+
+
+def pauses_of(job: tm.PulledJob) -> Iterator[tuple[float, bool]]:
+    """Performs the steps. For each pause, it yields the seconds, and whether a stop may end the job."""
+    say("began", job["id"], json.dumps(job.get("progress")))
+    for step, _, value in (text.partition(":") for text in job["meta"].split(" ")):
+        if (step == "once" and is_repeat(job)) or (step == "only" and value != NAME):
+            return
+        if step == "sleep":
+            yield float(value), True
+        elif step in ("wait", "hang"):
+            while not Path(value).exists():
+                yield LOOK_EVERY, step == "wait"
+        elif step not in ("pass", "once", "only"):
+            perform(step, value)
+    say("finished", job["id"])
+
+
+def is_repeat(job: tm.PulledJob) -> bool:
+    marker = Path(f"{job['id']}.ran")
+    has_run = marker.exists()
+    marker.touch()
+    return has_run
+
+
+def perform(step: str, value: str) -> None:
+    match step:
+        case "block":
+            # A function of a PyDLL keeps the GIL.
+            ctypes.PyDLL(None).system(f'until [ -e {value} ] || [ ! -d "$PWD" ]; do sleep 0.1; done'.encode())
+        case "fork":
+            with multiprocessing.get_context("fork").Pool(1) as pool:
+                pool.apply(os.getpid)
+                pool.apply_async(time.sleep, [3_600]).get(timeout=1)
+        case "progress":
+            tm.report_progress(json.loads(value))
+        case "fail":
+            raise ValueError("the order has failed") from OSError("the card was declined")
+        case "odd":
+            raise OddError
+        case "never":
+            raise tm.GiveUp("the order is gone")
+        case "later":
+            raise tm.RetryLater(timedelta(seconds=1))
+        case "postpone":
+            raise tm.Postpone(timedelta(seconds=1))
+        case "decline":
+            raise tm.Decline("this worker is too old")
+        case _:
+            raise ValueError(f"The step {step} is unknown.")
+
+
+def handle(job: tm.PulledJob, cancelled: threading.Event) -> None:
+    for seconds, may_stop in pauses_of(job):
+        if not may_stop:
+            time.sleep(seconds)
+        elif cancelled.wait(seconds):
+            say("told", job["id"])
+            raise InterruptedError
+
+
+async def handle_async(job: tm.PulledJob, _cancelled: object) -> None:
+    for seconds, may_stop in pauses_of(job):
+        try:
+            await asyncio.sleep(seconds)
+        except asyncio.CancelledError:
+            say("told", job["id"])
+            if may_stop:
+                raise
+
+
+def main() -> None:
+    logging.basicConfig(level=logging.INFO)
+    urls, key = os.environ["TIME_MACHINE_URLS"], os.environ["TIME_MACHINE_KEY"]
+    client = tm.TimeMachine(urls, key, os.environ["SCENARIO_DATABASE"])
+    handler = handle_async if KIND == "PythonAsync" else handle
+    options: dict[str, Any] = {
+        "name": NAME,
+        "slots": int(os.environ["SCENARIO_SLOTS"]),
+        "stop_within": int(os.environ["SCENARIO_STOP_SECONDS"]),
+    }
+    if KIND == "PythonEmbedded":
+        stop = threading.Event()
+        signal.signal(signal.SIGTERM, lambda *_: threading.Thread(target=stop.set).start())
+        options |= {"embedded": True, "stop": stop}
+    first, *others = os.environ["SCENARIO_ROUTES"].split(",")
+    for route in others:
+        threading.Thread(target=client.work, args=[route, handler], kwargs=options).start()
+    client.work(first, handler, **options)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,121 @@
+namespace TimeMachine.Workers.Tests;
+
+/// <summary>The requests of a worker, and the outcomes that it reports.</summary>
+public sealed class RequestTests(SharedNode node)
+{
+    [Theory, On(Four | PythonAsync)]
+    public async Task The_end_of_a_handler_decides_about_its_job(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateAsync("good", "pass");
+        await run.Jobs.CreateAsync("bad", "once fail");
+        await run.Jobs.CreateAsync("hopeless", "never");
+
+        run.Start();
+
+        Assert.Empty((await run.WaitForStateAsync("good", "delivered")).Errors);
+        var failure = Assert.Single((await run.WaitForStateAsync("bad", "delivered")).Errors);
+        Assert.Contains("the order has failed", failure.Message, StringComparison.Ordinal);
+        var last = Assert.Single((await run.WaitForStateAsync("hopeless", "dead")).Errors);
+        Assert.Contains("the order is gone", last.Message, StringComparison.Ordinal);
+    }
+
+    [Theory, On(Four)]
+    public async Task A_worker_asks_only_for_its_free_slots(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateManyAsync("job", 5, "wait:gate");
+
+        run.Start(run.Usual with { Slots = 2 });
+        await run.WaitForEventAsync(Began, count: 2);
+        await run.WaitForRequestsAsync("renewals", request => request.IsRenewal);
+
+        Assert.Equal(2, (await run.Jobs.ListAsync()).Count(job => job.State == "claimed"));
+        run.Open("gate");
+        await run.WaitForAllDeliveredAsync();
+        Assert.All(run.Requests.Where(request => request.IsPull), pull => Assert.InRange((int)pull.Body["max"]!, 1, 2));
+    }
+
+    [Theory, On(Four)]
+    public async Task Requests_name_the_client_reuse_connections_and_avoid_the_proxy_for_loopback(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await using var proxy = await node.BeginAsync(kind, route: null);
+        await run.Jobs.CreateManyAsync("job", 20, "pass");
+
+        run.Start(run.Usual with { Slots = 1, HttpProxy = proxy.Usual.Urls });
+        await run.WaitForAllDeliveredAsync();
+
+        Assert.Empty(proxy.Requests);
+        Assert.All(run.Requests, request => Assert.Matches(@"(?i)time.?machine\S*/\d+\.\d+", request.UserAgent));
+        Assert.InRange(run.Requests.DistinctBy(request => request.Connection).Count(), 1, run.Requests.Count / 2);
+    }
+
+    [Theory, On(Four, NeedsNewNode = true)]
+    public async Task A_job_that_is_lost_on_its_way_returns_without_an_attempt(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, """{"mode":"at_most_once"}""");
+        await run.Jobs.CreateAsync("job", "pass");
+        run.Faults = request => request.IsPull && !run.Requests.Any(HasJobs) ? new Fault.Cut() : null;
+
+        run.Start();
+
+        Assert.Empty((await run.WaitForStateAsync("job", "delivered")).Errors);
+        await run.WaitForEventAsync(Began);
+        Assert.Equal(1, run.Count(Began));
+
+        static bool HasJobs(ProxiedRequest request) =>
+            request.Response?.Contains("\"lease\"", StringComparison.Ordinal) == true;
+    }
+
+    [Theory, On(Four, NeedsNewNode = true)]
+    public async Task A_job_that_is_cancelled_before_its_receipt_does_not_begin(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateAsync("cancelled", "pass");
+        run.Before = request => request.IsReceipt ? run.Jobs.CancelAsync("cancelled") : Task.CompletedTask;
+
+        run.Start(run.Usual with { Slots = 1 });
+        await run.WaitForStateAsync("cancelled", "cancelled");
+        run.Before = _ => Task.CompletedTask;
+        await run.Jobs.CreateAsync("next", "pass");
+        await run.WaitForEventAsync(Began, "next");
+
+        Assert.Equal(0, run.Count(Began, "cancelled"));
+    }
+
+    [Theory, On(Four)]
+    public async Task Without_protocol_2_a_worker_sends_none_of_its_additions(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        run.Faults = request => request.IsPull ? new Fault.Without("protocol") : null;
+        await run.Jobs.CreateAsync("postponed", "once progress:1 postpone");
+        await run.Jobs.CreateAsync("declined", "once decline");
+        await run.Jobs.CreateAsync("failed", "once fail");
+
+        var worker = run.Start();
+        await run.WaitForAllDeliveredAsync();
+
+        Assert.Equal(["done", "retry"], run.Requests.SelectMany(one => one.Outcomes).Except(["release"]).Order());
+        Assert.All(run.Requests, one => Assert.DoesNotMatch("\"(progress|error_type|error_stack)\":", $"{one.Body}"));
+        Assert.DoesNotContain(run.Requests, request => request.IsSettle && request.Body.ContainsKey("worker"));
+        Assert.Matches("\"delay_ms\": 1000", string.Concat(run.Requests.Select(request => request.Body)));
+        await run.WaitAsync("a line about progress", () => worker.HasLogged("progress"));
+    }
+
+    [Theory, On(Four, NeedsNewNode = true)]
+    public async Task A_report_that_an_older_node_refuses_is_repeated_without_the_additions(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        var refusal = new Fault.Page(
+            400, "application/problem+json", """{"status":"error","code":"E001","error":"A field is unknown."}""");
+        run.Faults = request => request.IsSettle && request.Body.ContainsKey("worker") ? refusal : null;
+        await run.Jobs.CreateAsync("job", "once fail");
+
+        run.Start();
+
+        var failure = Assert.Single((await run.WaitForStateAsync("job", "delivered")).Errors);
+        Assert.Contains("the order has failed", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(run.Requests, request => request.Fault is not null);
+    }
+}
