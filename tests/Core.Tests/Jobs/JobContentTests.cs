@@ -16,6 +16,7 @@ public sealed class JobContentTests
         Nominal = new UnixMs(7),
         Tags = JobTags.Of([new("customer", "7")]),
         OriginVNode = 3,
+        Progress = "[1]",
     };
 
     [Fact]

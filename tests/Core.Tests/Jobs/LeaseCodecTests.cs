@@ -27,6 +27,8 @@ public sealed class LeaseCodecTests
         },
     ];
 
+    internal static JobCommand Noted => (ExtendClaim)Samples[0] with { Note = new("w", "7", Sequence: 2) };
+
     [Fact]
     public void The_commands_are_pinned_and_read_as_they_were_written()
     {
@@ -43,6 +45,39 @@ public sealed class LeaseCodecTests
             + "03640072" + "0700000000000000"
             + "060000" + "056400630069" + "0000" + "03640072" + "0000" + "4005" + "000000000000",
             Convert.ToHexString(batch.Payload));
+    }
+
+    [Fact]
+    public void The_details_of_workers_are_pinned_and_read_as_they_were_written()
+    {
+        var settle = (SettleLease)Samples[1] with { Details = AttemptDetails.Of("w", "T", "s"), Progress = "7" };
+        JobCommand[] commands = [Noted, settle with { Error = AttemptError.Postponed }];
+        var batch = new CommandBatch { Level = FeatureLevel.WorkDetails };
+        Assert.True(commands.All(batch.TryAdd));
+
+        Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(batch.Payload, out var read));
+
+        Assert.Equal(commands, read);
+        Assert.Equal(
+            "0202000000" + "210000" + "056400630069" + "0403" + "0177" + "0137" + "02"
+            + "1E0000" + "056400630069" + "0204" + "02" + "00" + "0000" + "1A" + "000034" + "02C3A9"
+            + "017701540173" + "0137" + "03640072" + "0700000000000000",
+            Convert.ToHexString(batch.Payload));
+    }
+
+    [Fact]
+    public void An_attempt_with_details_is_pinned_and_can_be_reduced_to_an_older_level()
+    {
+        var attempt = new AttemptRecord(1, default, 0, AttemptError.Worker, 2) { Details = AttemptDetails.Of("w") };
+        var writer = new ByteWriter();
+
+        writer.Attempts([attempt]);
+
+        var reader = new ByteReader(writer.Written);
+        Assert.Equal("01" + "0100" + "0000" + "39" + "02" + "01770000", Convert.ToHexString(writer.Written));
+        Assert.Equal([attempt], reader.Attempts());
+        Assert.Equal(attempt with { Details = null }, attempt.AtLevel(FeatureLevel.Pull));
+        Assert.Null((attempt with { Error = AttemptError.Declined }).AtLevel(FeatureLevel.Pull));
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed partial class LevelGateTests
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
           BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
-          Replay=3 Edit=3
+          Replay=3 Edit=3 ExtendNotedClaim=4
         JobCommand: Time RequestId Terms
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -33,11 +33,13 @@ public sealed partial class LevelGateTests
         RescheduleJob: Salt TriggerTime RouteRevision
         ClaimJob: Attempt Route RouteRevision RouteCreated Mode TimeoutMs AttemptsMax RetryForMs Due SendBy Supersedes
           OnDead=1 LeaseMs=3 AwaitsReceipt=4
-        ExtendClaim: Claim LeaseMs
+        ExtendClaim: Claim LeaseMs Note=4
+        WorkNote: Worker Progress Sequence
+        AttemptDetails: Worker ErrorType ErrorStack
         SettleLease: Route Salt
         OnDeadTerms: Route VNodeCount
         RecordOutcome: Claim Outcome At HttpStatus Error DurationMs Due WroteNothing KeepsDelivered=3 Message=3
-          TraceId=3
+          TraceId=3 Details=4 Progress=4
         RefileJob: ToBacklog
         AdvanceDueFloor: Floor AsOf
         AdvanceFinishedFloor: Floor DeadFloor
@@ -68,7 +70,7 @@ public sealed partial class LevelGateTests
         QueryKind: Jobs Count Histogram Collections Routes Operations
         VNodeQuery: Kind Filter After AfterName Limit StepMs
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
-        JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1 OriginVNode=4
+        JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1 OriginVNode=4 Progress=4
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         KeyedCall: Key RequestId
@@ -86,28 +88,28 @@ public sealed partial class LevelGateTests
         ChangeOperation: Spec IsStop SeenStart=2
         LeaseCall: Lease
         LeaseId: Route Version Claim Salt
-        ExtendLease: LeaseMs
+        ExtendLease: LeaseMs Note=4
         LeaseView: Status LeaseMs
         LeaseStatus: Held Cancelled TimedOut
-        EndLease: Result DelayMs Message
-        WorkResult: Done Retry Dead Release
+        EndLease: Result DelayMs Message Details=4 Progress=4
+        WorkResult: Done Retry Dead Release Postpone=4 Decline=4
         SystemCall: Command
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
           HasSameContent UnfinishedCount RestoredCount Body IsDeletePending HasChanged FilledCount FilledThrough
         JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
-          Attempts LastStatus LatenessMs IsStopped EndedAt Salt
+          Attempts LastStatus LatenessMs IsStopped EndedAt Salt Worker
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests RetentionShiftMs
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
-          Place IsStopped Route RowState RowCopy OnDead LeaseMs AwaitsReceipt
+          Place IsStopped Route RowState RowCopy OnDead LeaseMs AwaitsReceipt Note
         JobState: Scheduled Claimed Retrying Delivered Dead Unknown Cancelled Expired
         DeliveryMode: RouteDefault AtLeastOnce AtMostOnce
         OutcomeKind: Complete Retry Dead Unknown Release Abandon Postpone
         AttemptError: None Status Timeout Connect Broken LeaderLost RouteDeleted TargetForbidden
           ConnectRefused ConnectTimeout ConnectUnreachable CertificateExpired CertificateName
           CertificateIssuer NoTls TlsHandshake RouteCertificate NoSuchName NoNameAnswer ProxyConnect
-          ProxyRefused NotHttp ConnectClosed RouteKeyMissing LeaseExpired=3 Worker=3
+          ProxyRefused NotHttp ConnectClosed RouteKeyMissing LeaseExpired=3 Worker=3 Postponed=4 Declined=4
         CancelResult: None Won Stopped Erased
         SystemCommandKind: PutRoute MarkRouteDeleting FinishRouteDelete UndoRouteDelete PauseRoute ResumeRoute
           AdmitNode RetireNode GrantPermits PatchRoute PutDatabase RaiseLevel
@@ -152,7 +154,7 @@ public sealed partial class LevelGateTests
         PullDemand: Route Session Grant SlotCount SendsReceipts
         ContactList: Session TakesLeaders Heard
         PullSupply: Route Waiting Session Grant LeftCount Handed
-        PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content From
+        PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content From LapseCount
         PeerBatchHeader: From To Lane Session SentBytes SeenSession SeenBytes DueNow WallNow IsStorageFull
           Level
         Lane: Control Data
@@ -186,6 +188,6 @@ public sealed partial class LevelGateTests
         typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms), typeof(UsageCheck),
         typeof(LeaseId), typeof(LeaseView), typeof(LeaseStatus), typeof(WorkResult), typeof(PullDemand),
         typeof(PullSupply), typeof(PulledJob), typeof(TimetableSwitch), typeof(CronDialect), typeof(CalendarInterval),
-        typeof(CalendarUnit), typeof(ContactList),
+        typeof(CalendarUnit), typeof(ContactList), typeof(WorkNote), typeof(AttemptDetails),
     ];
 }

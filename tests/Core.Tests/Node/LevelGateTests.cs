@@ -71,6 +71,18 @@ public sealed partial class LevelGateTests
         ["NodeMessageKind.PullSupply"] = NodeMessage.LevelOf(NodeMessageKind.PullSupply),
         ["NodeMessageKind.Contacts"] = NodeMessage.LevelOf(NodeMessageKind.Contacts),
         ["ClaimJob.AwaitsReceipt"] = new ClaimJob { LeaseMs = 1, AwaitsReceipt = true }.LevelNeeded,
+        ["JobCommandKind.ExtendNotedClaim"] = new ExtendClaim { Note = new("w") }.LevelNeeded,
+        ["ExtendClaim.Note"] = new ExtendClaim { Note = new("w") }.LevelNeeded,
+        ["ExtendLease.Note"] = new ExtendLease { Key = default, Lease = default, Note = new("w") }.LevelNeeded,
+        ["RecordOutcome.Details"] = new SettleLease { Details = AttemptDetails.Of("w") }.LevelNeeded,
+        ["RecordOutcome.Progress"] = new SettleLease { Progress = "1" }.LevelNeeded,
+        ["JobContent.Progress"] = new JobContent { Progress = "1" }.LevelNeeded,
+        ["EndLease.Details"] = (AnEnd with { Details = AttemptDetails.Of("w") }).LevelNeeded,
+        ["EndLease.Progress"] = (AnEnd with { Progress = "1" }).LevelNeeded,
+        ["WorkResult.Postpone"] = (AnEnd with { Result = WorkResult.Postpone }).LevelNeeded,
+        ["WorkResult.Decline"] = (AnEnd with { Result = WorkResult.Decline }).LevelNeeded,
+        ["AttemptError.Postponed"] = new SettleLease { Error = AttemptError.Postponed }.LevelNeeded,
+        ["AttemptError.Declined"] = new SettleLease { Error = AttemptError.Declined }.LevelNeeded,
         ["Route.LeaseMs"] = new PutRoute { Route = NodeWorld.ARoute() with { LeaseMs = 1 } }.LevelNeeded,
         ["RouteFields.LeaseMs"] =
             new PatchRoute { Route = NodeWorld.ARoute(), Fields = Catalog.RouteFields.LeaseMs }.LevelNeeded,
@@ -104,6 +116,8 @@ public sealed partial class LevelGateTests
     };
 
     private static TraceContext ATrace => new(TraceId: 1, ParentId: 1, Flags: 0);
+
+    private static EndLease AnEnd => new() { Key = default, Lease = default, Result = WorkResult.Retry };
 
     private static OperationSpec ASpec => new() { Id = 1, Action = BulkAction.Run, Filter = new() { Database = "d" } };
 
@@ -139,6 +153,15 @@ public sealed partial class LevelGateTests
             Assert.Equal((part, level), (part, gate));
             Assert.True(level <= FeatureLevel.Newest, $"{part} is never written: FeatureLevel.Newest is lower.");
         }
+    }
+
+    [Fact]
+    public void Only_the_concurrency_of_a_pull_route_needs_a_level()
+    {
+        var limited = NodeWorld.ARoute() with { Concurrency = 1 };
+
+        Assert.Equal(FeatureLevel.First, new PatchRoute { Route = limited }.LevelNeeded);
+        Assert.Equal(new FeatureLevel(4), new PatchRoute { Route = limited with { LeaseMs = 1 } }.LevelNeeded);
     }
 
     [Fact]

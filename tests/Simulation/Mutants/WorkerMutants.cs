@@ -37,6 +37,10 @@ internal static class WorkerMutants
         {
             Rule = "lease-attempts",
         },
+        new("lapse-forgets-the-progress", "RecordOutcome.cs", " ?? claim.Note?.Progress", "")
+        {
+            Rule = "lease-progress",
+        },
         new("duplicate-jobs-reach-two-polls", "OpenGrants.cs",
             " || !grant!.Seen.Add(supply.LeftCount))", " || grant is null)") { Rule = "lease-twice" },
         new("due-jobs-not-announced", "RouteQueues.cs", "Supplied.Add(queue.Key);", "") { Rule = "lease-late" },

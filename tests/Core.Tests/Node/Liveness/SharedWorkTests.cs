@@ -28,7 +28,7 @@ public sealed class SharedWorkTests
         Assert.True(pull.Finish(running[0]).IsOk);
 
         Assert.Single(pull.Pull(pull.Third));
-        Assert.Empty(pull.Pull(pull.Front, waitMs: 20_000));
+        Assert.Empty(pull.Pull(pull.Front, waitMs: 15_000));
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class SharedWorkTests
         pull.Isolate(pull.First);
         pull.World.Run(3_000);
 
-        Assert.Empty(pull.Pull(pull.Third, waitMs: 20_000));
+        Assert.Empty(pull.Pull(pull.Third, waitMs: 15_000));
         Assert.True(pull.Finish(running[0]).IsOk);
         Assert.Single(pull.Pull(pull.Third));
         Assert.Empty(pull.Pull(pull.Third));
