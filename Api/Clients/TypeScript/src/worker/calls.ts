@@ -8,6 +8,8 @@ import { pullWaitMs, type Holder, type RequestFailure } from './messages.js';
 import { untraced } from './telemetry.js';
 
 export type LeaseResult = Schemas['LeaseResult'];
+export type Settlement = Schemas['Settlement'];
+type Progress = NonNullable<Schemas['Extend']['progress']>;
 
 interface Sending {
   timeoutMs: number;
@@ -38,7 +40,7 @@ export class Calls {
     this.#node = Math.floor(Math.random() * this.#urls.length);
   }
 
-  pull(max: number, usesReceipts: boolean): Promise<Schemas['PulledJobs'] & { protocol?: number | null }> {
+  pull(max: number, usesReceipts: boolean): Promise<Schemas['PulledJobs']> {
     const body = { max, wait_ms: pullWaitMs, worker: this.holder.name };
     const isValid = ({ jobs }: Schemas['PulledJobs']) => Array.isArray(jobs) && jobs.every((job) => job?.lease);
     return this.#post('pull', body, isValid, { timeoutMs: pullWaitMs + tryMsMax, usesReceipts });
@@ -49,14 +51,14 @@ export class Calls {
     return this.#postForResults('extend', body, leases.length, { ...sending, usesReceipts: true });
   }
 
-  extend(leases: string[], leaseMs: number, progress: object[]): Promise<LeaseResult[]> {
+  extend(leases: string[], leaseMs: number, progress: Progress): Promise<LeaseResult[]> {
     const plain = { leases, lease_ms: leaseMs, worker: this.holder.name };
     const send = (body: object) => this.#postForResults('extend', body, leases.length, { timeoutMs: tryMsMax });
     return progress.length > 0 ? withFallback(send, { ...plain, progress }, plain) : send(plain);
   }
 
   /** @param extended The same reports with the additions of protocol 2, if one of them allows these. */
-  settle(plain: object[], extended?: object[]): Promise<LeaseResult[]> {
+  settle(plain: Settlement[], extended?: Settlement[]): Promise<LeaseResult[]> {
     const send = (body: object) => this.#postForResults('settle', body, plain.length, { timeoutMs: settleMsMax });
     if (!extended) return send({ jobs: plain });
     return withFallback(send, { jobs: extended, worker: this.holder.name }, { jobs: plain });

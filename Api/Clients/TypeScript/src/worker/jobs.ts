@@ -168,6 +168,6 @@ export class Jobs<Meta> {
   }
 }
 
-function isSuspect(job: WorkerJob & { lapses?: number | null }): boolean {
+function isSuspect(job: WorkerJob): boolean {
   return (job.lapses ?? 0) >= suspectLapsesMin;
 }

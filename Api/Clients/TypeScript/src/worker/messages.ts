@@ -3,6 +3,7 @@ import type { TimeMachineError } from '../errors.js';
 import type { Failure } from '../failures.js';
 import type { WorkerJob } from '../handler.js';
 import type { Options } from '../retries.js';
+import type { Schemas } from '../values.js';
 
 /** The worker for which a keeper makes requests. */
 export interface Holder {
@@ -20,7 +21,7 @@ export interface Ticket {
   hasProtocol2: boolean;
 }
 
-export type Outcome = 'done' | 'retry' | 'dead' | 'release' | 'decline' | 'postpone';
+export type Outcome = Schemas['Settlement']['outcome'];
 
 /** How an attempt has ended. */
 export interface Ending {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TimeMachineError } from '../errors.js';
 import { parseExact } from '../json.js';
-import { failureOf, takePart, type Calls } from './calls.js';
+import { failureOf, takePart, type Calls, type Settlement } from './calls.js';
 import type { Ending, News, Ticket } from './messages.js';
 
 interface Report {
@@ -102,7 +102,7 @@ function isRefusal(error: unknown): boolean {
 }
 
 /** Returns a report in the form that every node accepts. */
-function plainOf({ ticket, ending }: Report): object {
+function plainOf({ ticket, ending }: Report): Settlement {
   const { outcome, failure } = ending;
   return {
     lease: ticket.lease,
@@ -112,7 +112,7 @@ function plainOf({ ticket, ending }: Report): object {
   };
 }
 
-function extendedOf(report: Report): object {
+function extendedOf(report: Report): Settlement {
   const { ticket, ending, progressJson } = report;
   if (!ticket.hasProtocol2) return plainOf(report);
   return {
