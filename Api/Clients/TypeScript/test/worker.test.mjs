@@ -258,6 +258,13 @@ test('only the newest progress is sent, once a second, until it is stored', asyn
   }
 });
 
+test('half a surrogate pair in a progress is replaced', async (t) => {
+  const node = new FakeNode();
+  node.give(jobOf('fails'));
+  node.start(t, (job) => (job.reportProgress({ '\udc00': '😀\ud83d \\ud800' }), throwById(job)));
+  assert.deepEqual((await node.reportOf('fails')).progress, { '\ufffd': '😀\ufffd \\ud800' });
+});
+
 test('with an older node, the worker logs once that progress is not stored', async (t) => {
   const node = new FakeNode(null);
   node.give(jobOf('a'));

@@ -86,7 +86,8 @@ export function wrap<Meta>(handler: RunningHandler<Meta>, all: readonly Middlewa
 }
 
 function progressJsonOf(value: unknown): string {
-  const json = stringifyExact(value);
+  // A node refuses the whole request for half a surrogate pair, which is the only surrogate that JSON escapes.
+  const json = stringifyExact(value)?.replace(/(\\\\)|\\ud[89a-f]../g, (_, slashes?: string) => slashes ?? '\ufffd');
   if (json === undefined || json === 'null') throw new TypeError('A progress must be a JSON value other than null.');
   if (Buffer.byteLength(json) > progressBytesMax) throw new RangeError('A progress must have at most 1,024 bytes.');
   if (depthOf(JSON.parse(json)) > progressDepthMax) throw new RangeError('A progress must have at most 64 levels.');
