@@ -130,9 +130,13 @@ internal sealed partial class WebhookEndpoint(
     private static Task RespondAsync(HttpContext http, JobResult result)
     {
         // The usual statuses for a retry, 429 and 503, would hold all jobs of the route.
-        http.Response.StatusCode = result == JobResult.Done ? StatusCodes.Status204NoContent
-            : result.IsNever ? StatusCodes.Status410Gone
-            : StatusCodes.Status409Conflict;
+        http.Response.StatusCode = result switch
+        {
+            _ when result == JobResult.Done => StatusCodes.Status204NoContent,
+            { IsNever: true } => StatusCodes.Status410Gone,
+            { IsDeclined: true } => StatusCodes.Status422UnprocessableEntity,
+            _ => StatusCodes.Status409Conflict,
+        };
         if (result.Delay is { } delay)
         {
             http.Response.Headers.RetryAfter = Math.Ceiling(delay.TotalSeconds).ToString(CultureInfo.InvariantCulture);

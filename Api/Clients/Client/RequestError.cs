@@ -13,6 +13,8 @@ public sealed record RequestError
     internal const string RouteNotFound = "E010";
     private const string RouteBeingDeleted = "E011";
     private const string OutcomeUnknown = "E017";
+    private const string Unauthorized = "E024";
+    private const string Forbidden = "E025";
 
     /// <summary>The reason, for people.</summary>
     public required string Message { get; init; }
@@ -37,6 +39,10 @@ public sealed record RequestError
     public bool IsTransient => Status is null or 408 or 429 or 502 or 503 or 504 || Code == RouteBeingDeleted;
 
     internal Exception? Cause { get; init; }
+
+    /// <summary>Whether a node itself has refused a worker's request. A worker repeats it after any other error.
+    /// </summary>
+    internal bool RefusesWorker => Code is InvalidRequest or Unauthorized or Forbidden;
 
     /// <summary>Whether the request certainly had no effect, because its route does not exist.</summary>
     internal bool LacksRoute => Code == RouteNotFound && !MayHaveTakenEffect;

@@ -46,8 +46,9 @@ public sealed partial class TimeMachineClient : IDisposable
     /// <see cref="TimeMachineBuilder.AddWorker(string, int)"/>.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
     public JobWorker Worker(string route, WorkerOptions? options = null, string? database = null) => new(
-        new WorkerCalls(this, _connection, RestPath.Of("route", database ?? Database, route)),
+        route,
         options ?? new WorkerOptions(),
+        new WorkerCalls(_connection, RestPath.Of("route", database ?? Database, route)),
         _connection.Time);
 
     /// <summary>Reads the nodes and vnodes of the cluster. Needs the scope <c>cluster:read</c>.</summary>

@@ -41,8 +41,12 @@ public sealed class TimeMachineOptions
     /// caller's context.</summary>
     public bool? Gather { get; set; }
 
-    /// <summary>Replaces the HTTP handler, for example to set a proxy or to trust a private certificate authority. It
-    /// must not repeat requests. The client does not dispose of it.</summary>
+    /// <summary>The proxy for all requests, such as <c>http://user:password@proxy:3128</c>. By default, the client uses
+    /// the proxy of the system, as in <c>HTTPS_PROXY</c>, but never for a loopback address.</summary>
+    public string? Proxy { get; set; }
+
+    /// <summary>Replaces the HTTP handler, for example to trust a private certificate authority. It chooses its own
+    /// proxy, and must not repeat requests. The client does not dispose of it.</summary>
     public HttpMessageHandler? Handler { get; set; }
 
     /// <summary>The clock for timeouts and for the pauses between tries. It has no effect on trigger times.</summary>
@@ -63,6 +67,7 @@ public sealed class TimeMachineOptions
         AddAll(WebhookSecrets, section.GetSection(nameof(WebhookSecrets)));
         ApiKey = section[nameof(ApiKey)] ?? ApiKey;
         Database = section[nameof(Database)] ?? Database;
+        Proxy = section[nameof(Proxy)] ?? Proxy;
         ReportExceptions = FlagOf(section.GetSection(nameof(ReportExceptions))) ?? ReportExceptions;
         Gather = FlagOf(section.GetSection(nameof(Gather))) ?? Gather;
         RetryFor = DurationOf(section.GetSection(nameof(RetryFor))) ?? RetryFor;
@@ -87,6 +92,11 @@ public sealed class TimeMachineOptions
         if (BearerToken?.Any(static character => character is <= ' ' or > '~') == true)
         {
             return "The API key may contain only printable ASCII characters.";
+        }
+
+        if (!string.IsNullOrEmpty(Proxy) && (Handler is not null || !ProxyChoice.IsAddress(Proxy)))
+        {
+            return "Proxy must be an address like http://proxy:3128, and cannot be combined with a Handler.";
         }
 
         if (!RestPath.IsName(Database))

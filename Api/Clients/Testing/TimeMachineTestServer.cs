@@ -111,7 +111,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
                 await Client.Routes(database).PutAsync(registered.Route, RouteSpec.ForWorkers).ConfigureAwait(false);
             }
 
-            var (worker, handler) = (registered.Create(services), registered.HandlerOf(services));
+            var (worker, handler) = registered.Create(services);
             var route = Core.Jobs.RouteKey.Of(database, registered.Route);
             _cluster.Workers[route] = token => worker.RunOneAsync(handler, token);
         }
@@ -168,6 +168,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
         }
 
         (options.ApiKey, options.Handler) = (null, null);
+        options.Proxy = null;
         (options.RetryFor, options.TryTimeout) = (TimeSpan.Zero, TimeSpan.FromHours(1));
         return options;
     }

@@ -157,7 +157,7 @@ public sealed class ReceiptTests : IAsyncDisposable
     {
         awaits_receipts = awaitsReceipts,
         jobs = ids.Select(id => JsonNode.Parse($$"""
-            {"lease":"{{id}}","collection":"c","id":"{{id}}","meta":1,"webhook_id":"w","attempt":1,"fence":1,
+            {"lease":"{{id}}","collection":"c","id":"{{id}}","meta":1,"webhook_id":"{{id}}","attempt":1,"fence":1,
             "trigger_time":1,"lease_ms":5000,"timeout_ms":3600000}
             """)),
     };

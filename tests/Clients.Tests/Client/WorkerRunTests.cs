@@ -127,7 +127,7 @@ public sealed class WorkerRunTests : HttpMessageHandler
     {
         _leftCount = ids.Length;
         Array.ForEach(ids, id => _jobs.Enqueue(JsonNode.Parse($$"""
-            {"lease":"{{id}}","collection":"c","id":"{{id}}","meta":1,"webhook_id":"w","attempt":1,"fence":1,
+            {"lease":"{{id}}","collection":"c","id":"{{id}}","meta":1,"webhook_id":"{{id}}","attempt":1,"fence":1,
             "trigger_time":1,"lease_ms":{{leaseMs}},"timeout_ms":3600000}
             """)!.AsObject()));
         using var client = new TimeMachineClient(new() { Urls = { "http://a" }, Handler = this, RetryClock = _time });
@@ -152,10 +152,10 @@ public sealed class WorkerRunTests : HttpMessageHandler
             Interlocked.Read(ref _startedAt) is > 0 and var startedAt ? base.GetTimestamp() - startedAt : 0;
     }
 
-    /// <summary>Stretches the worker's last wait of 5 s, so that a report is in time on a slow machine too.</summary>
+    /// <summary>Stretches the worker's last waits, so that a report is in time on a slow machine too.</summary>
     private sealed class PatientClock : WorkClock
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime == TimeSpan.FromSeconds(5) ? 60 * dueTime : dueTime, period);
+            base.CreateTimer(callback, state, dueTime.TotalSeconds is 5 or 9 ? 60 * dueTime : dueTime, period);
     }
 }

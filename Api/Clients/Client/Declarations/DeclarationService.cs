@@ -14,6 +14,7 @@ internal sealed partial class DeclarationService(
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private volatile bool _hasStarted;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -31,6 +32,7 @@ internal sealed partial class DeclarationService(
         catch (TimeoutException)
         {
             LogUnfinished();
+            _hasStarted = true;
         }
     }
 
@@ -47,6 +49,12 @@ internal sealed partial class DeclarationService(
             {
                 LogFailed(failure.Message);
                 await Task.Delay(Pause, client.Time, stoppingToken).ConfigureAwait(false);
+            }
+            catch (InvalidOperationException) when (_hasStarted && !stoppingToken.IsCancellationRequested)
+            {
+                // The host would stop with the status 0, and a supervisor would not start it again.
+                Environment.ExitCode = 1;
+                throw;
             }
         }
     }

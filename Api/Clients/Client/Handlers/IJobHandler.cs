@@ -1,3 +1,6 @@
+using System.Collections.ObjectModel;
+using TimeMachine.Client;
+
 // These types keep the namespace of the package that first had them. Workers use them without ASP.NET.
 namespace TimeMachine.AspNetCore;
 
@@ -24,4 +27,23 @@ public sealed record WebhookContext(
     /// <summary>For the job of a schedule: the time that it stands for, however late it arrives. Otherwise null.
     /// </summary>
     public DateTimeOffset? NominalTime { get; init; }
+
+    /// <summary>The job's tags. A webhook has none.</summary>
+    public IReadOnlyDictionary<string, string> Tags { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>The last progress that an earlier attempt has stored, as JSON; null if there is none.</summary>
+    public string? Progress { get; init; }
+
+    /// <summary>Why a worker has canceled the handler's token. For a webhook, it is always <c>None</c>.</summary>
+    public JobStopReason StopReason => Held?.StopReason ?? JobStopReason.None;
+
+    internal HeldJob? Held { get; init; }
+
+    /// <inheritdoc cref="PulledJob.ReportProgress"/>
+    /// <remarks>A webhook stores no progress.</remarks>
+    public void ReportProgress(string json)
+    {
+        var value = ProgressText.Check(json);
+        Held?.SetProgress(value);
+    }
 }

@@ -49,6 +49,17 @@ public sealed record Job
 
     /// <summary>When a waiting job is due next; otherwise null.</summary>
     public DateTimeOffset? NextAttemptAt { get; init; }
+
+    /// <summary>The last progress that a worker has stored, as JSON; null if there is none.</summary>
+    [JsonConverter(typeof(RawJsonConverter))]
+    public string? Progress { get; init; }
+
+    /// <summary>The name of the worker that is running it; otherwise null.</summary>
+    public string? Worker { get; init; }
+
+    /// <summary>For a dead or unknown job, the text by which jobs with the same failure are grouped; otherwise null.
+    /// </summary>
+    public string? Reason { get; init; }
 }
 
 /// <summary>One attempt to deliver a job.</summary>
@@ -70,6 +81,15 @@ public sealed record JobAttempt(
 
     /// <summary>The id of the attempt's W3C trace; null if it has none.</summary>
     public string? TraceId { get; init; }
+
+    /// <summary>The name of the worker that made it; null if that is not known.</summary>
+    public string? Worker { get; init; }
+
+    /// <summary>The type of the error that the worker's handler threw; otherwise null.</summary>
+    public string? ErrorType { get; init; }
+
+    /// <summary>The first frames of that error, innermost first. Only a job's newest attempt keeps them.</summary>
+    public string? ErrorStack { get; init; }
 }
 
 /// <summary>A stored job with its deserialized meta.</summary>

@@ -26,7 +26,7 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
 
     private int _failureCount;
 
-    private NodeAddresses Nodes => request.Nodes ?? connection.Nodes;
+    private NodeAddresses Nodes => connection.Nodes;
 
     private TimeSpan Elapsed => connection.Time.GetElapsedTime(_begun);
 

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Net.Http.Headers;
+using System.Reflection;
 using System.Text;
 
 namespace TimeMachine.Client;
@@ -7,7 +9,15 @@ namespace TimeMachine.Client;
 internal sealed class RestConnection : IDisposable
 {
     private const int ResponseBytesMax = 128 * 1024 * 1024;
+
+    private static readonly string UserAgent = "time-machine-client-dotnet/" + (typeof(RestConnection).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "unknown");
+
     private readonly HttpClient _http;
+
+    /// <summary>Creates no activities. It is null if the application has supplied the handler.</summary>
+    private readonly HttpClient? _untracedHttp;
+
     private readonly TimeSpan _tryTimeout;
 
     public RestConnection(TimeMachineOptions options)
@@ -15,15 +25,8 @@ internal sealed class RestConnection : IDisposable
         (Time, RetryFor, _tryTimeout) = (options.RetryClock, options.RetryFor, options.TryTimeout);
         Nodes = new NodeAddresses(options.Urls, Time);
         Gatherer = (options.Gather ?? options.Handler is null) ? new Gatherer(this, options.GatherClock) : null;
-        _http = new HttpClient(options.Handler ?? DefaultHandler(), disposeHandler: options.Handler is null)
-        {
-            Timeout = Timeout.InfiniteTimeSpan,
-            MaxResponseContentBufferSize = ResponseBytesMax,
-        };
-        if (options.BearerToken is { } token)
-        {
-            _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        }
+        _http = HttpOf(options.Handler ?? DefaultHandler(options, isTraced: true), options);
+        _untracedHttp = options.Handler is null ? HttpOf(DefaultHandler(options, isTraced: false), options) : null;
     }
 
     public NodeAddresses Nodes { get; }
@@ -44,12 +47,14 @@ internal sealed class RestConnection : IDisposable
         using var timeout = new CancellationTokenSource(limit, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var message = MessageOf(url, request, key);
+        using var parent = request.IsUntraced && _untracedHttp is null ? StartUnsampled() : null;
+        var http = (request.IsUntraced ? _untracedHttp : null) ?? _http;
         var completion = request.ReadBody is null && !request.HasLargeResponse
             ? HttpCompletionOption.ResponseContentRead
             : HttpCompletionOption.ResponseHeadersRead;
         try
         {
-            using var response = await _http.SendAsync(message, completion, either.Token).ConfigureAwait(false);
+            using var response = await http.SendAsync(message, completion, either.Token).ConfigureAwait(false);
             if (request.OnLeads is not null && response.Headers.TryGetValues(Leaders.Header, out var leads))
             {
                 request.OnLeads(leads.First());
@@ -87,7 +92,11 @@ internal sealed class RestConnection : IDisposable
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _untracedHttp?.Dispose();
+    }
 
     /// <summary>Returns a response if its status means success, or else its error.</summary>
     public static (RestResponse? Response, RequestError? Error) ResultOf(RestResponse got, TimeSpan? retryAfter) =>
@@ -108,8 +117,31 @@ internal sealed class RestConnection : IDisposable
         return Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(token).ConfigureAwait(false));
     }
 
-    private static SocketsHttpHandler DefaultHandler() => new()
+    private static HttpClient HttpOf(HttpMessageHandler handler, TimeMachineOptions options)
     {
+        var http = new HttpClient(handler, disposeHandler: options.Handler is null)
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+            MaxResponseContentBufferSize = ResponseBytesMax,
+        };
+        http.DefaultRequestHeaders.UserAgent.ParseAdd(UserAgent);
+        if (options.BearerToken is { } token)
+        {
+            http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        }
+
+        return http;
+    }
+
+    /// <summary>The usual samplers drop the children of a span that is not sampled.</summary>
+    private static Activity StartUnsampled() => new Activity("untraced")
+        .SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.None).Start();
+
+    private static SocketsHttpHandler DefaultHandler(TimeMachineOptions options, bool isTraced) => new()
+    {
+        // Without a propagator, the handler creates no activities.
+        ActivityHeadersPropagator = isTraced ? DistributedContextPropagator.Current : null,
+        Proxy = ProxyChoice.Of(options.Proxy),
         AllowAutoRedirect = false,
         UseCookies = false,
         ConnectTimeout = TimeSpan.FromSeconds(3),

@@ -22,8 +22,9 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// argument is whether an earlier try may have taken effect.</summary>
     internal Func<RestResponse, bool, RequestError?>? FindError { get; init; }
 
-    /// <summary>Replaces the client's choice of nodes.</summary>
-    internal NodeAddresses? Nodes { get; init; }
+    /// <summary>Whether the request is kept out of the application's traces. Otherwise each pull would be one.
+    /// </summary>
+    internal bool IsUntraced { get; init; }
 
     /// <summary>Replaces the client's time for one try.</summary>
     internal TimeSpan? TryTimeout { get; init; }

@@ -50,7 +50,8 @@ public sealed record RouteSpec
     [JsonPropertyName("backoff_max_ms")]
     public TimeSpan? BackoffMax { get; init; }
 
-    /// <summary>The most open requests in the whole cluster: 1 to 65,535.</summary>
+    /// <summary>The most open requests in the whole cluster, or for a pull route the most running jobs of all its
+    /// workers: 1 to 65,535.</summary>
     public int? Concurrency { get; init; }
 
     /// <summary>The most requests in any second in the whole cluster: 1 to 100,000.</summary>

@@ -64,7 +64,18 @@ public sealed partial class TimeMachineBuilder
         return this;
     }
 
-    /// <summary>Runs a worker as a hosted service. It passes the jobs of a pull route to their handlers.</summary>
+    /// <summary>Registers a scoped middleware around the handlers of all workers. The first one is the outermost.
+    /// </summary>
+    public TimeMachineBuilder AddWorkerMiddleware<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TMiddleware>()
+        where TMiddleware : class, IWorkerMiddleware
+    {
+        Services.AddScoped<IWorkerMiddleware, TMiddleware>();
+        return this;
+    }
+
+    /// <summary>Runs a worker as a hosted service. It passes the jobs of a pull route to their handlers, and declines
+    /// those that have none. It never stops the host: see <see cref="WorkerHealthCheck"/>.</summary>
     /// <param name="route">The id of the pull route. The worker waits until it exists.</param>
     /// <param name="slots">How many jobs run at once: 1 to 10,000.</param>
     public TimeMachineBuilder AddWorker(string route, int slots = WorkerOptions.SlotsDefault) =>
@@ -72,18 +83,23 @@ public sealed partial class TimeMachineBuilder
 
     /// <summary>Runs a worker as a hosted service, with all its settings.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
-    public TimeMachineBuilder AddWorker(string route, WorkerOptions options) =>
-        AddWorker(route, options, RegisteredWorker.TypedHandlerOf);
+    public TimeMachineBuilder AddWorker(string route, WorkerOptions options) => Add(new(route, options, null));
 
-    /// <summary>Runs a worker that passes all jobs of its route to one handler, whatever their collections.</summary>
+    /// <summary>Runs a worker that passes all jobs of its route to one handler, whatever their collections. The
+    /// handler is created once, and finds each job's scope in <see cref="PulledJob.Services"/>.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
     public TimeMachineBuilder AddWorker(string route, WorkerOptions options, Func<IServiceProvider, JobHandler> handler)
     {
         ArgumentNullException.ThrowIfNull(handler);
+        return Add(new RegisteredWorker(route, options, handler));
+    }
+
+    private TimeMachineBuilder Add(RegisteredWorker worker)
+    {
+        var (route, options, _) = worker;
         ArgumentException.ThrowIfNullOrEmpty(route);
         ArgumentNullException.ThrowIfNull(options);
         options.Check();
-        var worker = new RegisteredWorker(route, options, handler);
         Services.AddSingleton(worker).AddSingleton<IHostedService>(services => new WorkerService(worker, services));
         return this;
     }

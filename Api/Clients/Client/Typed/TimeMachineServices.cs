@@ -29,8 +29,8 @@ public static class TimeMachineServices
     }
 
     /// <summary>Adds the client with settings from a section of the configuration: <c>Urls</c>, <c>ApiKey</c>,
-    /// <c>Database</c>, <c>WebhookSecrets</c>, <c>ReportExceptions</c>, <c>Gather</c>, <c>RetryFor</c> and
-    /// <c>TryTimeout</c>.</summary>
+    /// <c>Database</c>, <c>WebhookSecrets</c>, <c>ReportExceptions</c>, <c>Gather</c>, <c>Proxy</c>, <c>RetryFor</c>
+    /// and <c>TryTimeout</c>.</summary>
     public static TimeMachineBuilder AddTimeMachine(this IServiceCollection services, IConfiguration section)
     {
         ArgumentNullException.ThrowIfNull(section);

@@ -3,46 +3,90 @@ namespace TimeMachine.Client;
 /// <summary>A job from its pull until it is settled. Times count from the start of its worker.</summary>
 [System.Diagnostics.CodeAnalysis.SuppressMessage(
     "Design", "CA1001", Justification = "The source has no timer and no wait handle, and is canceled from any thread.")]
-internal sealed class HeldJob(PulledJob job, TimeSpan pulledAt)
+internal sealed class HeldJob
 {
     private static readonly TimeSpan FirstExtendMax = TimeSpan.FromSeconds(1);
-    private readonly CancellationTokenSource _cancellation = new();
-    private string? _whyCanceled;
 
-    public PulledJob Job => job;
+    /// <summary>A job that has waited longer for a thread is released, so that another worker can begin it.</summary>
+    private static readonly TimeSpan BeginWithin = TimeSpan.FromSeconds(1);
+
+    private readonly CancellationTokenSource _cancellation = new();
+    private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly WorkerLog _log;
+    private Stop? _why;
+    private volatile string? _progress;
+
+    public HeldJob(PulledJob job, TimeSpan pulledAt, WorkerLog log)
+    {
+        _log = log;
+        Job = job with { Held = this };
+        TimeoutAt = pulledAt + job.Timeout;
+        Confirm(pulledAt, job.FirstLease, pulledAt);
+    }
+
+    public PulledJob Job { get; }
+
+    /// <summary>The collection and the id, for messages.</summary>
+    public string Name => $"{Job.Collection}/{Job.Id}";
+
+    public required bool HasProtocol2 { get; init; }
 
     public CancellationToken Token => _cancellation.Token;
 
-    /// <summary>Why the token is canceled; null if it is not.</summary>
-    public string? WhyCanceled => Volatile.Read(ref _whyCanceled);
+    public JobStopReason StopReason => Volatile.Read(ref _why)?.Reason ?? JobStopReason.None;
 
-    public TimeSpan TimeoutAt { get; } = pulledAt + job.Timeout;
+    /// <summary>The reason as a clause; null while the job may run.</summary>
+    public string? WhyStopped => Volatile.Read(ref _why)?.Text;
+
+    /// <summary>The last progress of this attempt; null if there is none.</summary>
+    public string? Progress => _progress;
+
+    public TimeSpan TimeoutAt { get; }
+
+    public TimeSpan BeginBy { get; private set; }
 
     /// <summary>No other worker gets the job before this time.</summary>
-    public TimeSpan ValidUntil { get; set; } = pulledAt + job.FirstLease;
+    public TimeSpan ValidUntil { get; set; }
 
     /// <summary>When to extend the lease; the maximum while a request is open, or if none would help.</summary>
-    public TimeSpan ExtendAt { get; set; } = pulledAt + FirstExtendOf(job.FirstLease);
+    public TimeSpan ExtendAt { get; set; }
 
-    /// <summary>Replaces the first lease by the one that a receipt has obtained.</summary>
-    public void Confirm(TimeSpan sentAt, TimeSpan lease)
+    public ProgressPace ProgressPace { get; } = new();
+
+    /// <summary>Sets the first lease, or the one that a receipt has obtained.</summary>
+    public void Confirm(TimeSpan sentAt, TimeSpan lease, TimeSpan now)
     {
         ValidUntil = sentAt + lease;
-        ExtendAt = sentAt + FirstExtendOf(lease);
+        ExtendAt = sentAt + (lease / 4 < FirstExtendMax ? lease / 4 : FirstExtendMax);
+        BeginBy = now + BeginWithin;
     }
 
-    /// <summary>Cancels the token once. The handler's callbacks run on the thread pool.</summary>
-    public void Cancel(string reason, WorkerOptions options)
+    /// <summary>Completes when the job must stop, even if a callback of the token blocks.</summary>
+    public Task WaitForStopAsync() => _stop.Task.WaitAsync(CancellationToken.None);
+
+    public void SetProgress(string json)
     {
-        if (Interlocked.CompareExchange(ref _whyCanceled, reason, null) is null)
+        if (HasProtocol2)
         {
-            _ = CancelAsync(options);
+            _progress = json;
+        }
+        else
+        {
+            _log.NoteUnstoredProgress();
         }
     }
 
-    private static TimeSpan FirstExtendOf(TimeSpan lease) => lease / 4 < FirstExtendMax ? lease / 4 : FirstExtendMax;
+    /// <summary>Cancels the token once. The handler's callbacks run on the thread pool.</summary>
+    public void Cancel(JobStopReason reason, string text)
+    {
+        if (_why is null && Interlocked.CompareExchange(ref _why, new Stop(reason, text), null) is null)
+        {
+            _ = CancelAsync();
+            _stop.SetResult();
+        }
+    }
 
-    private async Task CancelAsync(WorkerOptions options)
+    private async Task CancelAsync()
     {
         try
         {
@@ -50,7 +94,9 @@ internal sealed class HeldJob(PulledJob job, TimeSpan pulledAt)
         }
         catch (AggregateException error)
         {
-            options.OnError?.Invoke($"The job {job.Collection}/{job.Id} has failed while it was canceled.", error);
+            _log.Warn($"The job {Name} has failed while it was canceled.", error);
         }
     }
+
+    private sealed record Stop(JobStopReason Reason, string Text);
 }

@@ -1,37 +1,62 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
-/// <summary>Handles one job of a worker. If it throws, the attempt fails with the exception's message.</summary>
+/// <summary>Handles one job of a worker. If it throws, the attempt fails with the exception's messages, type and first
+/// frames.</summary>
 /// <param name="job">The job.</param>
-/// <param name="cancellationToken">Canceled when the job is cancelled or times out, when its lease may have lapsed,
-/// and when the worker cannot wait any longer to stop.</param>
+/// <param name="cancellationToken">Canceled when the job must stop: see <see cref="PulledJob.StopReason"/>. A handler
+/// that has not ended 5 s later is abandoned.</param>
 public delegate Task<JobResult> JobHandler(PulledJob job, CancellationToken cancellationToken);
 
 /// <summary>Pulls the jobs of a route and runs them. It asks only for free slots, keeps the leases of running jobs, and
 /// continues on another node if one fails.</summary>
-public sealed class JobWorker
+public sealed class JobWorker : IHealthCheck
 {
-    private readonly WorkerCalls _calls;
-    private readonly WorkerOptions _options;
-    private readonly TimeProvider _time;
+    /// <summary>The name of the <c>ActivitySource</c> and of the <c>Meter</c> of all workers.</summary>
+    public const string TelemetryName = "TimeMachine.Client";
 
-    internal JobWorker(WorkerCalls calls, WorkerOptions options, TimeProvider time)
+    private readonly WorkerParts _parts;
+    private readonly JobRunner _runner;
+
+    internal JobWorker(string route, WorkerOptions options, WorkerCalls calls, TimeProvider time)
     {
         options.Check();
-        (_calls, _options, _time) = (calls, options, time);
+        _parts = new WorkerParts(route, options, calls, time);
+        _runner = new JobRunner(_parts);
     }
 
+    internal WorkerLog Log => _parts.Log;
+
     /// <summary>Works until <paramref name="stop"/> is canceled. The running jobs then have
-    /// <see cref="WorkerOptions.StopWithin"/> to end. While the cluster is unavailable or the route does not exist, it
-    /// keeps trying.</summary>
-    /// <exception cref="TimeMachineException">The cluster refuses the worker: its key lacks the scope, or the route
-    /// sends webhooks. The running jobs have ended as after a stop.</exception>
-    public async Task RunAsync(JobHandler handler, CancellationToken stop)
+    /// <see cref="WorkerOptions.StopWithin"/> to end, and those that do not are postponed. After any failure of a
+    /// request except a node's own refusal, it keeps trying.</summary>
+    /// <exception cref="TimeMachineException">A node refuses the worker: its key is unknown or lacks the scope, or the
+    /// route sends webhooks. The running jobs have ended as after a stop.</exception>
+    /// <exception cref="InvalidOperationException">100 abandoned handlers are still running, so the process should be
+    /// restarted. The other jobs have ended as after a stop.</exception>
+    public Task RunAsync(JobHandler handler, CancellationToken stop) =>
+        RunAsync(handler, stop, hurry: CancellationToken.None);
+
+    /// <summary>Fails while a node refuses the worker, while an abandoned handler runs, and when pulls or reports have
+    /// failed for 10 s. During those 10 s, the worker is degraded.</summary>
+    public Task<HealthCheckResult> CheckHealthAsync(
+        HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(WorkerHealth.ResultOf(FindProblems(), context));
+
+    internal IEnumerable<WorkerProblem> FindProblems() => _parts.Health.FindProblems();
+
+    /// <param name="handler">The handler of all jobs.</param>
+    /// <param name="stop">Begins the stop.</param>
+    /// <param name="hurry">Ends the time that the running jobs have left after a stop.</param>
+    internal async Task RunAsync(JobHandler handler, CancellationToken stop, CancellationToken hurry)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        using var run = new WorkerRun(_calls, _options, _time, handler);
-        await run.RunAsync(stop).ConfigureAwait(false);
+        using var stages = new WorkerStop(_parts.Options.StopWithin, _parts.Time, stop);
+        using var hurrying = hurry.Register(stages.Hurry);
+        using var run = new WorkerRun(_parts, _runner, handler, stages);
+        await run.RunAsync().ConfigureAwait(false);
     }
 
     /// <summary>Runs one job that is due now, without keeping its lease. For a test server, whose clock stands still.
@@ -39,14 +64,16 @@ public sealed class JobWorker
     /// <returns>False if no job was due.</returns>
     internal async Task<bool> RunOneAsync(JobHandler handler, CancellationToken cancellationToken)
     {
-        var pulled = await _calls.PullOneAsync(_options.Name, cancellationToken).ConfigureAwait(false);
+        var pulled = await _parts.Calls.PullOneAsync(_parts.Options.Name, cancellationToken).ConfigureAwait(false);
         if (pulled.Jobs is not [var job])
         {
             return false;
         }
 
-        var result = await WorkerRun.HandleAsync(handler, new HeldJob(job, default), _options).ConfigureAwait(false);
-        await _calls.SettleAsync([result], cancellationToken).ConfigureAwait(false);
+        var held = new HeldJob(job, pulledAt: default, Log) { HasProtocol2 = pulled.HasProtocol2 };
+        var report = await _runner.RunAsync(held, handler, onLateDone: null).ConfigureAwait(false);
+        var body = SettleBody.Of([(held, report)], _parts.Options.Name);
+        await _parts.Calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);
         return true;
     }
 }

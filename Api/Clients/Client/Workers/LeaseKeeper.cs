@@ -1,8 +1,10 @@
 namespace TimeMachine.Client;
 
-/// <summary>Extends the leases of a worker's jobs, and cancels the jobs that must stop. Thread-safe.</summary>
-internal sealed class LeaseKeeper(WorkerCalls calls, WorkerOptions options, TimeProvider time)
+/// <summary>Extends the leases of a worker's jobs, sends their progress, and cancels the jobs that must stop.
+/// Thread-safe.</summary>
+internal sealed class LeaseKeeper(WorkerParts worker)
 {
+    private const string TimeoutIsOver = "the route's timeout is over";
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(30);
 
@@ -13,10 +15,7 @@ internal sealed class LeaseKeeper(WorkerCalls calls, WorkerOptions options, Time
     private static readonly TimeSpan RequestMax = TimeSpan.FromSeconds(6);
 
     private readonly HashSet<HeldJob> _held = [];
-    private readonly long _begun = time.GetTimestamp();
-
-    /// <summary>The time since the start of the worker.</summary>
-    public TimeSpan Now => time.GetElapsedTime(_begun);
+    private readonly RepeatedFailure _failure = new(worker.Time);
 
     public void Hold(HeldJob job)
     {
@@ -34,11 +33,11 @@ internal sealed class LeaseKeeper(WorkerCalls calls, WorkerOptions options, Time
         }
     }
 
-    public void CancelAll(string reason)
+    public void CutOffAll()
     {
         lock (_held)
         {
-            _held.ToList().ForEach(job => job.Cancel(reason, options));
+            _held.ToList().ForEach(static job => job.Cancel(JobStopReason.WorkerStopping, "the worker stops"));
         }
     }
 
@@ -47,31 +46,62 @@ internal sealed class LeaseKeeper(WorkerCalls calls, WorkerOptions options, Time
         var requests = new List<Task>();
         while (!ended.IsCancellationRequested)
         {
-            await Task.Delay(Tick, time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Tick, worker.Time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             requests.RemoveAll(static request => request.IsCompletedSuccessfully);
-            requests.AddRange(TakeDue().Chunk(WorkerCalls.LeasesMax).Select(jobs => ExtendAsync(jobs, ended)));
+            requests.AddRange(TakeDue().Chunk(WorkerCalls.LeasesMax).Select(due => ExtendAsync(due, ended)));
         }
 
         await Task.WhenAll(requests).ConfigureAwait(false);
     }
 
-    private List<HeldJob> TakeDue()
+    private static void CancelIfOver(HeldJob job, TimeSpan now)
     {
-        var (due, now) = (new List<HeldJob>(), Now);
+        if (now < job.TimeoutAt && now + Tick < job.ValidUntil)
+        {
+            return;
+        }
+
+        if (now + Tick >= job.TimeoutAt)
+        {
+            job.Cancel(JobStopReason.TimedOut, TimeoutIsOver);
+        }
+        else
+        {
+            job.Cancel(JobStopReason.LeaseLost, "its lease may have lapsed");
+        }
+    }
+
+    private static void CancelIfEnded(HeldJob job, string? status)
+    {
+        if (status == LeaseResult.Cancelled)
+        {
+            job.Cancel(JobStopReason.Cancelled, "a client has cancelled it");
+        }
+        else if (status == LeaseResult.TimedOut)
+        {
+            job.Cancel(JobStopReason.TimedOut, TimeoutIsOver);
+        }
+        else if (status == LeaseResult.Lost)
+        {
+            job.Cancel(JobStopReason.LeaseLost, "its lease is lost");
+        }
+    }
+
+    private List<Extension> TakeDue()
+    {
+        var due = new List<Extension>();
+        var now = worker.Now;
         lock (_held)
         {
             foreach (var job in _held)
             {
-                if (now >= job.TimeoutAt || now + Tick >= job.ValidUntil)
-                {
-                    var isTimeout = now + Tick >= job.TimeoutAt;
-                    job.Cancel(isTimeout ? "the route's timeout is over" : "its lease may have lapsed", options);
-                }
-
-                if (now >= job.ExtendAt)
+                CancelIfOver(job, now);
+                var progress = job.Progress;
+                var hasProgress = job.ExtendAt != TimeSpan.MaxValue && job.ProgressPace.IsDue(progress, now);
+                if (hasProgress || now >= job.ExtendAt)
                 {
                     job.ExtendAt = TimeSpan.MaxValue;
-                    due.Add(job);
+                    due.Add(new(job, hasProgress ? job.ProgressPace.Take(job.Job.Lease, progress!) : null));
                 }
             }
         }
@@ -79,62 +109,80 @@ internal sealed class LeaseKeeper(WorkerCalls calls, WorkerOptions options, Time
         return due;
     }
 
-    private async Task ExtendAsync(HeldJob[] jobs, CancellationToken ended)
+    private async Task ExtendAsync(Extension[] due, CancellationToken ended)
     {
-        var sentAt = Now;
-        var results = await TryExtendAsync(jobs, ended).ConfigureAwait(false);
+        var sentAt = worker.Now;
+        var results = await TryExtendAsync(due, ended).ConfigureAwait(false);
         lock (_held)
         {
-            foreach (var (index, job) in jobs.Index())
+            foreach (var (index, extension) in due.Index())
             {
-                Apply(job, results.ElementAtOrDefault(index), sentAt);
+                Apply(extension, results.ElementAtOrDefault(index), sentAt);
             }
         }
     }
 
     /// <returns>No results if the request has failed.</returns>
-    private async Task<IReadOnlyList<LeaseResult>> TryExtendAsync(HeldJob[] jobs, CancellationToken ended)
+    private async Task<IReadOnlyList<LeaseResult>> TryExtendAsync(Extension[] due, CancellationToken ended)
     {
-        using var limit = new CancellationTokenSource(RequestMax, time);
+        using var limit = new CancellationTokenSource(RequestMax, worker.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, ended);
+        var leases = due.Select(static one => one.Held.Job.Lease).ToList();
+        var progress = due.Select(static one => one.Progress).OfType<ProgressEntry>().ToList();
+        var body = new ExtendBody(leases, Length, worker.Options.Name, progress.Count > 0 ? progress : null);
         try
         {
-            var body = new ExtendBody([.. jobs.Select(static job => job.Job.Lease)], Length, options.Name);
-            return await calls.ExtendAsync(body, either.Token).ConfigureAwait(false);
+            var results = await worker.Calls.ExtendAsync(body, either.Token).ConfigureAwait(false);
+            if (_failure.End())
+            {
+                worker.Log.Inform("Leases are extended again.");
+            }
+
+            return results;
         }
         catch (Exception error) when (error is TimeMachineException or OperationCanceledException)
         {
             if (!ended.IsCancellationRequested)
             {
-                options.OnError?.Invoke($"{jobs.Length} leases could not be extended. The worker tries again.", error);
+                NoteFailure(due.Length, error);
             }
 
-            await Task.Delay(2 * Tick, time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(2 * Tick, worker.Time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return [];
         }
     }
 
-    private void Apply(HeldJob job, LeaseResult? result, TimeSpan sentAt)
+    private void NoteFailure(int leaseCount, Exception error)
     {
-        if (result is { Status: LeaseResult.Held or LeaseResult.Cancelled, Length: { } length })
+        worker.Meter.CountFailedRequest("extend");
+        var reason = (error as TimeMachineException)?.Error.Message ?? "No node has responded in time.";
+        if (_failure.Note(reason))
         {
-            (job.ValidUntil, job.ExtendAt) = (sentAt + length, sentAt + RenewEvery);
+            worker.Log.Warn($"{leaseCount} leases could not be extended. The worker tries again. {reason}", error);
+        }
+    }
+
+    private void Apply(Extension extension, LeaseResult? result, TimeSpan sentAt)
+    {
+        var job = extension.Held;
+        var isRenewed = result?.Status is LeaseResult.Held or LeaseResult.Cancelled;
+        if (extension.Progress is not null)
+        {
+            job.ProgressPace.OnResponse(isStored: isRenewed, worker.Now);
+        }
+
+        if (isRenewed && result!.Length is { } length)
+        {
+            job.ValidUntil = sentAt + length;
+            job.ExtendAt = sentAt + RenewEvery;
         }
         else if (result?.Status is not (LeaseResult.Lost or LeaseResult.TimedOut))
         {
             job.ExtendAt = TimeSpan.Zero;
         }
 
-        var reason = result?.Status switch
-        {
-            LeaseResult.Cancelled => "a client has cancelled it",
-            LeaseResult.TimedOut => "the route's timeout is over",
-            LeaseResult.Lost => "its lease is lost",
-            _ => null,
-        };
-        if (reason is not null)
-        {
-            job.Cancel(reason, options);
-        }
+        CancelIfEnded(job, result?.Status);
     }
+
+    private sealed record Extension(HeldJob Held, ProgressEntry? Progress);
 }

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace TimeMachine.Client;
 
 /// <summary>A due job that a worker holds.</summary>
@@ -13,11 +15,22 @@ public sealed record PulledJob
     [JsonConverter(typeof(RawJsonConverter))]
     public required string Meta { get; init; }
 
+    /// <summary>Its tags. A cluster below feature level 4 sends none.</summary>
+    public IReadOnlyDictionary<string, string> Tags { get => field ?? ReadOnlyDictionary<string, string>.Empty; init; }
+
+    /// <summary>The last progress that an earlier attempt has stored, as JSON; null if there is none.</summary>
+    [JsonConverter(typeof(RawJsonConverter))]
+    public string? Progress { get; init; }
+
     /// <summary>The same for all attempts of one version of a job, and different for any other job.</summary>
     public required string WebhookId { get; init; }
 
     /// <summary>The number of the attempt, from 1.</summary>
     public required int Attempt { get; init; }
+
+    /// <summary>The number of its latest attempts in a row whose worker died. A process runs only one job with two or
+    /// more at a time, because that job may be the cause.</summary>
+    public int Lapses { get; init; }
 
     /// <summary>Of two attempts of a job, the later one has the higher number.</summary>
     public required long Fence { get; init; }
@@ -49,4 +62,26 @@ public sealed record PulledJob
     /// <summary>The length of its first lease. The worker extends it.</summary>
     [JsonPropertyName("lease_ms")]
     public required TimeSpan FirstLease { get; init; }
+
+    /// <summary>Why the handler's token is canceled. It is set before the token is.</summary>
+    [JsonIgnore]
+    public JobStopReason StopReason => Held?.StopReason ?? JobStopReason.None;
+
+    /// <summary>The job's service scope, which its middleware and its handler share; null in a standalone worker.
+    /// </summary>
+    [JsonIgnore]
+    public IServiceProvider? Services { get; init; }
+
+    internal HeldJob? Held { get; init; }
+
+    /// <summary>Stores how far the work has come. Operators see it, and the next attempt gets it as
+    /// <see cref="Progress"/>. The call does not wait: the worker sends the latest value about once a second, and with
+    /// every result except <c>Done</c>. After a crash, the next attempt may therefore get an earlier value.</summary>
+    /// <param name="json">Any JSON value except <c>null</c>, of up to 1,024 bytes in UTF-8.</param>
+    /// <exception cref="ArgumentException">The value is invalid.</exception>
+    public void ReportProgress(string json)
+    {
+        var value = ProgressText.Check(json);
+        Held?.SetProgress(value);
+    }
 }

@@ -2,7 +2,7 @@ namespace TimeMachine.Client;
 
 /// <summary>Extends the leases of a pull before its jobs begin, and decides whether pulls offer that. Thread-safe.
 /// </summary>
-internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimeProvider time, LeaseKeeper keeper)
+internal sealed class Receipts(WorkerParts worker)
 {
     /// <summary>After so many pulls in a row of which no job could begin, the worker pauses its offer.</summary>
     private const int FailedPullsMax = 2;
@@ -21,6 +21,7 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
     private static readonly TimeSpan RepeatFor = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
+    private readonly RepeatedFailure _failure = new(worker.Time);
     private TimeSpan _offeredFrom;
     private int _failedPullCount;
     private volatile Exception? _lastError;
@@ -31,7 +32,7 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
         {
             lock (_gate)
             {
-                return keeper.Now >= _offeredFrom;
+                return worker.Now >= _offeredFrom;
             }
         }
     }
@@ -43,19 +44,19 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
         var haveBegun = await Task.WhenAll(parts).ConfigureAwait(false);
         if (!stop.IsCancellationRequested && CountPull(hasBegun: haveBegun.Contains(true)))
         {
-            options.OnError?.Invoke(
-                "No job of two pulls in a row could begin. The worker pulls without receipts for a minute.", null);
+            worker.Log.Warn(
+                "No job of two pulls in a row could begin. The worker pulls without receipts for a minute.");
         }
     }
 
     /// <returns>Whether any job may begin.</returns>
     private async Task<bool> ConfirmPartAsync(List<ArrivedJob> open, CancellationToken stop)
     {
-        var endAt = keeper.Now + RepeatFor;
+        var endAt = worker.Now + RepeatFor;
         var hasBegun = false;
-        for (var tryIndex = 0; keeper.Now < endAt && !stop.IsCancellationRequested; tryIndex++)
+        for (var tryIndex = 0; worker.Now < endAt && !stop.IsCancellationRequested; tryIndex++)
         {
-            var sentAt = keeper.Now;
+            var sentAt = worker.Now;
             var results = await TrySendAsync(open, tryIndex, stop).ConfigureAwait(false);
             foreach (var (job, result) in open.Zip(results))
             {
@@ -65,33 +66,42 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
             open.RemoveAll(static job => job.Verdict.Task.IsCompleted);
             if (open.Count == 0)
             {
+                NoteSuccess();
                 return hasBegun;
             }
 
-            await Task.Delay(TryPause * (tryIndex + 1), time, stop)
+            await Task.Delay(TryPause * (tryIndex + 1), worker.Time, stop)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        if (!stop.IsCancellationRequested)
+        var text = $"{open.Count} jobs are released, because no node confirmed their leases.";
+        if (!stop.IsCancellationRequested && _failure.Note(text))
         {
-            var text = $"{open.Count} jobs are released, because no node confirmed their leases.";
-            options.OnError?.Invoke(text, _lastError);
+            worker.Log.Warn(text, _lastError);
         }
 
         open.ForEach(static job => job.Verdict.SetResult(JobVerdict.Release));
         return hasBegun;
     }
 
+    private void NoteSuccess()
+    {
+        if (_failure.End())
+        {
+            worker.Log.Inform("Leases are confirmed again.");
+        }
+    }
+
     /// <returns>No results if the request has failed.</returns>
     private async Task<IReadOnlyList<LeaseResult>> TrySendAsync(
         List<ArrivedJob> jobs, int tryIndex, CancellationToken stop)
     {
-        var body = new ExtendBody(jobs.ConvertAll(static job => job.Held.Job.Lease), Length: null, options.Name);
+        var body = new ExtendBody(jobs.ConvertAll(static job => job.Held.Job.Lease), Length: null, worker.Options.Name);
         try
         {
             _lastError = null;
             var limit = FirstTryMax * Math.Min(tryIndex + 1, LongestTryFactor);
-            return await calls.SendReceiptAsync(body, tryIndex, limit, stop).ConfigureAwait(false);
+            return await worker.Calls.SendReceiptAsync(body, tryIndex, limit, stop).ConfigureAwait(false);
         }
         catch (Exception error) when (error is TimeMachineException or OperationCanceledException)
         {
@@ -104,9 +114,9 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
     private bool Apply(ArrivedJob job, LeaseResult result, TimeSpan sentAt)
     {
         // A response that has used up half of its lease is repeated: the job might have to stop at once.
-        if (result is { Status: LeaseResult.Held, Length: { } lease } && keeper.Now - sentAt < lease / 2)
+        if (result is { Status: LeaseResult.Held, Length: { } lease } && worker.Now - sentAt < lease / 2)
         {
-            job.Held.Confirm(sentAt, lease);
+            job.Held.Confirm(sentAt, lease, worker.Now);
             job.Verdict.SetResult(JobVerdict.Begin);
             return true;
         }
@@ -131,7 +141,7 @@ internal sealed class Receipts(WorkerCalls calls, WorkerOptions options, TimePro
             }
 
             _failedPullCount = 0;
-            _offeredFrom = keeper.Now + OfferPause;
+            _offeredFrom = worker.Now + OfferPause;
             return true;
         }
     }

@@ -3,20 +3,25 @@ using System.Threading.Channels;
 namespace TimeMachine.Client;
 
 /// <summary>Reports ended jobs to the cluster. Reports that wait meanwhile share a request. Thread-safe.</summary>
-/// <remarks>The worker's slots limit the waiting reports.</remarks>
-internal sealed class Settler(WorkerCalls calls, WorkerOptions options, TimeProvider time, ReportPace pace)
+/// <remarks>The worker's slots and its limit of abandoned handlers limit the waiting reports.</remarks>
+internal sealed class Settler(WorkerParts worker, ReportPace pace)
 {
     /// <summary>A vnode without a leader delays its request for seconds. The others continue.</summary>
     private const int RequestsMax = 4;
 
+    /// <summary>A request takes no further report at this length. It then stays below 1 MiB, a usual limit of proxies.
+    /// </summary>
+    private const int RequestCharsMax = 128 * 1_024;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private readonly Channel<Report> _reports = Channel.CreateUnbounded<Report>();
+    private readonly RepeatedFailure _refusal = new(worker.Time);
 
     /// <summary>Completes when the cluster has the report, or has refused it for good.</summary>
-    public Task SettleAsync(PulledJob job, Settlement settlement)
+    public Task SettleAsync(HeldJob held, Settlement settlement)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _reports.Writer.TryWrite(new Report(job, settlement, ended));
+        _reports.Writer.TryWrite(new Report(held, settlement, ended));
         return ended.Task;
     }
 
@@ -30,24 +35,33 @@ internal sealed class Settler(WorkerCalls calls, WorkerOptions options, TimeProv
             while (await _reports.Reader.WaitToReadAsync(ended).ConfigureAwait(false))
             {
                 await pace.WaitAsync().ConfigureAwait(false);
-                var reports = new List<Report>();
-                while (reports.Count < WorkerCalls.LeasesMax && _reports.Reader.TryRead(out var report))
-                {
-                    reports.Add(report);
-                }
-
+                var reports = TakeWaiting();
                 if (reports.Count > 0 && await SendAsync(reports, ended).ConfigureAwait(false) is [_, ..] again)
                 {
-                    await Task.Delay(Pause, time, ended).ConfigureAwait(false);
+                    await Task.Delay(worker.Health.Reports.Pause ?? Pause, worker.Time, ended).ConfigureAwait(false);
                     again.ForEach(report => _reports.Writer.TryWrite(report));
                 }
             }
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
-            // The worker has reported the jobs that it abandons.
+            // The worker has logged the jobs that it leaves unsettled.
             return;
         }
+    }
+
+    private List<Report> TakeWaiting()
+    {
+        var reports = new List<Report>();
+        var charCount = 0;
+        while (reports.Count < WorkerCalls.LeasesMax && charCount < RequestCharsMax
+            && _reports.Reader.TryRead(out var report))
+        {
+            reports.Add(report);
+            charCount += report.Settlement.CharCount;
+        }
+
+        return reports;
     }
 
     /// <returns>The reports to send again.</returns>
@@ -56,40 +70,55 @@ internal sealed class Settler(WorkerCalls calls, WorkerOptions options, TimeProv
         try
         {
             pace.OnSent();
-            var jobs = reports.ConvertAll(static report => report.Settlement);
-            var results = await calls.SettleAsync(jobs, ended).ConfigureAwait(false);
+            var body = SettleBody.Of(reports.ConvertAll(static one => (one.Held, one.Settlement)), worker.Options.Name);
+            var results = await worker.Calls.SettleAsync(body, ended).ConfigureAwait(false);
+            if (worker.Health.Reports.End() | _refusal.End())
+            {
+                worker.Log.Inform("Jobs are settled again.");
+            }
+
             return [.. reports.Where((report, index) => !TryEnd(report, results.ElementAtOrDefault(index)))];
+        }
+        catch (TimeMachineException error) when (error.Error.RefusesWorker)
+        {
+            worker.Health.Reports.End();
+            NoteFailure(_refusal, $"{reports.Count} jobs could not be settled. Their leases will lapse.", error);
+            reports.ForEach(static report => report.Ended.SetResult());
+            return [];
         }
         catch (TimeMachineException error)
         {
-            var next = error.Error.IsTransient ? "The worker tries again." : "Their leases will lapse.";
-            options.OnError?.Invoke($"{reports.Count} jobs could not be settled. {next}", error);
-            if (error.Error.IsTransient)
-            {
-                return reports;
-            }
+            var text = $"{reports.Count} jobs could not be settled. The worker tries again.";
+            NoteFailure(worker.Health.Reports, text, error);
+            return reports;
+        }
+    }
 
-            reports.ForEach(static report => report.Ended.SetResult());
-            return [];
+    private void NoteFailure(RepeatedFailure failure, string text, TimeMachineException error)
+    {
+        worker.Meter.CountFailedRequest("settle");
+        text = $"{text} {error.Error.Message}";
+        if (failure.Note(text))
+        {
+            worker.Log.Warn(text, error);
         }
     }
 
     private bool TryEnd(Report report, LeaseResult? result)
     {
-        if (result is null or { Status: LeaseResult.Unavailable })
+        if (result?.Status is not (LeaseResult.Settled or LeaseResult.Lost))
         {
             return false;
         }
 
-        if (result.Status == LeaseResult.Lost && report.Settlement.IsDone)
+        if (result.Status == LeaseResult.Lost && report.Settlement.Outcome == Settlement.Done)
         {
-            var job = $"{report.Job.Collection}/{report.Job.Id}";
-            options.OnError?.Invoke($"The job {job} is done, but its lease was lost. It may run again.", null);
+            worker.Log.Warn($"The job {report.Held.Name} is done, but its lease was lost. It may run again.");
         }
 
         report.Ended.SetResult();
         return true;
     }
 
-    private sealed record Report(PulledJob Job, Settlement Settlement, TaskCompletionSource Ended);
+    private sealed record Report(HeldJob Held, Settlement Settlement, TaskCompletionSource Ended);
 }

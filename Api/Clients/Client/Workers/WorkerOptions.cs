@@ -1,3 +1,6 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+
 namespace TimeMachine.Client;
 
 /// <summary>The settings of a worker.</summary>
@@ -17,8 +20,18 @@ public sealed record WorkerOptions
     /// </summary>
     public TimeSpan StopWithin { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Receives each failure that the worker survives, with a description. It must not throw.</summary>
+    /// <summary>Receives each failure that the worker survives, and the end of a repeated one, with a
+    /// description.</summary>
     public Action<string, Exception?>? OnError { get; init; }
+
+    /// <summary>Gets the same messages as <see cref="OnError"/>, and a scope around each job. A worker inside an
+    /// application uses that application's log by default.</summary>
+    public ILogger? Logger { get; init; }
+
+    internal IMeterFactory? Meters { get; init; }
+
+    /// <summary>Whether the worker runs inside an application, and so never ends by itself.</summary>
+    internal bool IsHosted { get; init; }
 
     internal void Check()
     {

@@ -1,128 +1,106 @@
 using System.Diagnostics;
+using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
 /// <summary>One run of a worker, from its first pull until its last job is settled.</summary>
-internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimeProvider time, JobHandler handler)
-    : IDisposable
+internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler handler, WorkerStop stop) : IDisposable
 {
-    /// <summary>A stopping worker awaits its pull, because the response may have jobs. So a pull is short.</summary>
-    private static readonly TimeSpan PullWait = TimeSpan.FromSeconds(2);
-
     /// <summary>The leases of a slower pull may have lapsed, so they are extended before their jobs begin.</summary>
-    private static readonly TimeSpan PromptPullMax = PullWait + TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PromptPullMax = Puller.Wait + TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan PullPause = TimeSpan.FromSeconds(2);
-
-    /// <summary>How long canceled handlers may take to end, and their reports to arrive.</summary>
-    private static readonly TimeSpan LastWait = TimeSpan.FromSeconds(5);
-
-    private static readonly ActivitySource Traces = new("TimeMachine.Client");
-    private readonly SemaphoreSlim _free = new(options.Slots);
-    private readonly LeaseKeeper _keeper = new(calls, options, time);
-    private readonly List<Task> _running = [];
+    private static readonly TimeSpan AbandonedPause = TimeSpan.FromMilliseconds(250);
+    private readonly SemaphoreSlim _free = new(worker.Options.Slots);
+    private readonly LeaseKeeper _keeper = new(worker);
+    private readonly Puller _puller = new(worker, stop.Begun, stop.PullOverdue);
+    private readonly Receipts _receipts = new(worker);
     private readonly List<Task> _confirming = [];
 
-    /// <summary>Ends the open receipts after a stop, or after the cluster has refused the worker.</summary>
-    private readonly CancellationTokenSource _ending = new();
+    /// <summary>The jobs that are not settled yet, and some that are. Guarded by itself.</summary>
+    private readonly List<Task> _jobs = [];
 
-    private Receipts Receipts => field ??= new(calls, options, time, _keeper);
+    private ReportPace Pace => field ??= new(worker.Time, () => 2 * _free.CurrentCount > worker.Options.Slots);
 
-    private ReportPace Pace => field ??= new(time, () => 2 * _free.CurrentCount > options.Slots);
+    private Settler Settler => field ??= new(worker, Pace);
 
-    private Settler Settler => field ??= new(calls, options, time, Pace);
-
-    public async Task RunAsync(CancellationToken stop)
+    public async Task RunAsync()
     {
+        // Otherwise each job without a trace would join that of the worker's caller.
+        Activity.Current = null;
         using var ended = new CancellationTokenSource();
-        using var stopping = stop.Register(_ending.Cancel);
-        using var threads = new ReservedThreads(options.Slots);
+        using var cutOff = stop.CutOff.Register(_keeper.CutOffAll);
+        using var threads = new ReservedThreads(worker.Options.Slots);
         var background = Task.WhenAll(_keeper.RunAsync(ended.Token), Settler.RunAsync(ended.Token));
         try
         {
-            await PullAllAsync(stop).ConfigureAwait(false);
+            while (await WaitForRoomAsync().ConfigureAwait(false))
+            {
+                await PullOnceAsync().ConfigureAwait(false);
+                Pace.OnSlotsTaken();
+            }
         }
         finally
         {
-            await _ending.CancelAsync().ConfigureAwait(false);
+            stop.Begin();
             await EndJobsAsync().ConfigureAwait(false);
             await ended.CancelAsync().ConfigureAwait(false);
             await Task.WhenAll([background, .. _confirming]).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Runs a handler, and turns its result or its exception into a report.</summary>
-    public static async Task<Settlement> HandleAsync(JobHandler handler, HeldJob held, WorkerOptions options)
-    {
-        var job = held.Job;
-        var isTraced = ActivityContext.TryParse(job.TraceParent, job.TraceState, isRemote: true, out var parent);
-        using var activity = Traces.StartActivity(job.Collection, ActivityKind.Consumer, isTraced ? parent : default);
-        try
-        {
-            var result = await handler(job, held.Token).ConfigureAwait(false);
-            if ((result ?? throw new InvalidOperationException("The handler returned null.")).IsNever)
-            {
-                options.OnError?.Invoke($"The job {job.Collection}/{job.Id} is given up. {result.Reason}".Trim(), null);
-            }
+    public void Dispose() => _free.Dispose();
 
-            return Settlement.Of(job, result);
-        }
-#pragma warning disable CA1031 // Whatever a handler throws fails only its own job.
-        catch (Exception error)
-#pragma warning restore CA1031
+    /// <returns>False if the worker stops.</returns>
+    private async Task<bool> WaitForRoomAsync()
+    {
+        await _free.WaitAsync(stop.Begun).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (worker.Health.IsFullOfAbandoned && !stop.HasBegun)
         {
-            var text = error is OperationCanceledException && held.WhyCanceled is { } reason
-                ? $"The job had to stop, because {reason}."
-                : error.Message;
-            activity?.SetStatus(ActivityStatusCode.Error, text);
-            options.OnError?.Invoke($"The job {job.Collection}/{job.Id} has failed: {text}", error);
-            return Settlement.Failure(job, text);
+            await WaitForAbandonedAsync().ConfigureAwait(false);
         }
+
+        if (stop.HasBegun)
+        {
+            return false;
+        }
+
+        // Only the loop of pulls takes slots, so the count can only rise meanwhile.
+        _free.Release();
+        return true;
     }
 
-    public void Dispose()
+    private async Task WaitForAbandonedAsync()
     {
-        _free.Dispose();
-        _ending.Dispose();
-    }
-
-    private async Task PullAllAsync(CancellationToken stop)
-    {
-        using var overdue = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        using var stopping = stop.Register(() => overdue.CancelAfter(PullWait + PullPause));
-        while (!stop.IsCancellationRequested)
+        var text = $"The worker pulls no more jobs, because {WorkerHealth.AbandonedMax} abandoned handlers still run.";
+        if (!worker.Options.IsHosted)
         {
-            await _free.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (stop.IsCancellationRequested)
-            {
-                return;
-            }
+            throw new InvalidOperationException(text);
+        }
 
-            // Only this loop takes slots, so the count can only rise meanwhile.
-            _free.Release();
-            await PullOnceAsync(stop, overdue.Token).ConfigureAwait(false);
-            Pace.OnSlotsTaken();
-            if (_running.Count > 2 * options.Slots)
-            {
-                _running.RemoveAll(static job => job.IsCompletedSuccessfully);
-            }
+        worker.Log.Error(text);
+        while (worker.Health.IsFullOfAbandoned && !stop.HasBegun)
+        {
+            await Task.Delay(AbandonedPause, worker.Time, stop.Begun)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task PullOnceAsync(CancellationToken stop, CancellationToken overdue)
+    private async Task PullOnceAsync()
     {
-        var sentAt = _keeper.Now;
-        if (await TryPullAsync(stop, overdue).ConfigureAwait(false) is not { Jobs.Count: > 0 } pulled)
+        var sentAt = worker.Now;
+        var pulled = await _puller.TryPullAsync(_free.CurrentCount, _receipts.IsOffered).ConfigureAwait(false);
+        if (pulled is not { Jobs.Count: > 0 })
         {
             return;
         }
 
-        var pulledAt = _keeper.Now;
-        var jobs = pulled.Jobs.Select(job => new ArrivedJob(new HeldJob(job, pulledAt))).ToList();
+        var pulledAt = worker.Now;
+        var jobs = pulled.Jobs.Select(job =>
+            new ArrivedJob(new HeldJob(job, pulledAt, worker.Log) { HasProtocol2 = pulled.HasProtocol2 })).ToList();
         if (pulled.AwaitsReceipts || pulledAt - sentAt > PromptPullMax)
         {
             _confirming.RemoveAll(static pull => pull.IsCompletedSuccessfully);
-            _confirming.Add(Receipts.ConfirmAsync(jobs, _ending.Token));
+            _confirming.Add(_receipts.ConfirmAsync(jobs, stop.Begun));
         }
         else
         {
@@ -132,34 +110,18 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
         foreach (var job in jobs)
         {
             await _free.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-            _running.Add(RunJobAsync(job, stop));
-        }
-    }
-
-    private async Task<PulledJobs?> TryPullAsync(CancellationToken stop, CancellationToken overdue)
-    {
-        try
-        {
-            return await calls.PullAsync(_free.CurrentCount, PullWait, options.Name, Receipts.IsOffered, overdue)
-                .ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (overdue.IsCancellationRequested)
-        {
-            return null;
-        }
-        catch (TimeMachineException error) when (error.Error.IsTransient || error.Code == RequestError.RouteNotFound)
-        {
-            options.OnError?.Invoke($"No jobs can be pulled. The worker tries again. {error.Error.Message}", null);
-            await Task.Delay(PullPause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return null;
+            Track(RunJobAsync(job));
         }
     }
 
     /// <summary>A job keeps its slot and its lease until the cluster has its report.</summary>
-    private async Task RunJobAsync(ArrivedJob job, CancellationToken stop)
+    private async Task RunJobAsync(ArrivedJob job)
     {
         var held = job.Held;
-        var verdict = await job.Verdict.Task.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+
+        // The job waits for its thread here, so that it is checked after that wait.
+        var verdict = await job.Verdict.Task.WaitAsync(CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         if (verdict == JobVerdict.Begin)
         {
             _keeper.Hold(held);
@@ -167,26 +129,51 @@ internal sealed class WorkerRun(WorkerCalls calls, WorkerOptions options, TimePr
 
         if (verdict != JobVerdict.Drop)
         {
-            var settlement = verdict == JobVerdict.Release || stop.IsCancellationRequested
-                ? Settlement.Release(held.Job)
-                : await Task.Run(() => HandleAsync(handler, held, options), CancellationToken.None)
-                    .ConfigureAwait(false);
-            await Settler.SettleAsync(held.Job, settlement).ConfigureAwait(false);
+            var settlement = verdict == JobVerdict.Begin && MayBegin(held)
+                ? await runner.RunAsync(held, handler, () => ReportLateDone(held)).ConfigureAwait(false)
+                : new Settlement(held.Job.Lease, Settlement.Release);
+            await Settler.SettleAsync(held, settlement).ConfigureAwait(false);
         }
 
         _keeper.Drop(held);
         _free.Release();
     }
 
+    private bool MayBegin(HeldJob held) => !stop.HasBegun && worker.Now <= held.BeginBy;
+
+    private void ReportLateDone(HeldJob held) => Track(Settler.SettleAsync(held, Settlement.Of(held, JobResult.Done)));
+
+    private void Track(Task job)
+    {
+        lock (_jobs)
+        {
+            if (_jobs.Count > 2 * worker.Options.Slots)
+            {
+                _jobs.RemoveAll(static other => other.IsCompletedSuccessfully);
+            }
+
+            _jobs.Add(job);
+        }
+    }
+
+    private List<Task> Unsettled()
+    {
+        lock (_jobs)
+        {
+            return _jobs.FindAll(static job => !job.IsCompleted);
+        }
+    }
+
     private async Task EndJobsAsync()
     {
-        var all = Task.WhenAll(_running);
-        await all.WaitAsync(options.StopWithin, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _keeper.CancelAll("the worker stops");
-        await all.WaitAsync(LastWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_running.Count(static job => !job.IsCompletedSuccessfully) is > 0 and var count)
+        while (!stop.Over.IsCancellationRequested && Unsettled() is [_, ..] jobs)
         {
-            options.OnError?.Invoke($"The worker stops with {count} unsettled jobs. Their leases will lapse.", null);
+            await Task.WhenAll(jobs).WaitAsync(stop.Over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (Unsettled().Count is > 0 and var count)
+        {
+            worker.Log.Warn($"The worker stops with {count} unsettled jobs. Their leases will lapse.");
         }
     }
 }

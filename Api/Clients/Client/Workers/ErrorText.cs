@@ -1,0 +1,74 @@
+using System.Text;
+
+namespace TimeMachine.Client;
+
+/// <summary>Describes an exception of the application, whose members may themselves throw.</summary>
+internal static class ErrorText
+{
+    private const int CausesMax = 10;
+    private const int FramesMax = 10;
+
+    public static string TypeOf(Exception error) => error.GetType().ToString();
+
+    /// <summary>Returns the message, or else the type, and then the inner exceptions.</summary>
+    public static string Of(Exception error) =>
+        WithCauses(MessageOf(error) ?? TypeOf(error), InnerOf(error).SelectMany(WithInner));
+
+    /// <summary>Returns a text, followed by an exception and its inner ones.</summary>
+    public static string Of(string text, Exception cause) => WithCauses(text, WithInner(cause));
+
+    /// <summary>Returns the first frames, innermost first; null if there are none.</summary>
+    public static string? StackOf(Exception error)
+    {
+        var lines = (TryRead(() => error.StackTrace) ?? "")
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var frames = lines.Where(static line => !line.StartsWith("---", StringComparison.Ordinal)).Take(FramesMax);
+        return lines.Length == 0 ? null : string.Join('\n', frames);
+    }
+
+    /// <summary>Returns the exception if a log or a trace can print it; otherwise null.</summary>
+    public static Exception? IfPrintable(Exception? error) =>
+        error is not null && TryRead(() => error.Message + error.ToString()) is not null ? error : null;
+
+    private static string WithCauses(string first, IEnumerable<Exception> causes)
+    {
+        var text = new StringBuilder(first);
+        foreach (var cause in causes.Take(CausesMax))
+        {
+            text.Append("; caused by ").Append(TypeOf(cause));
+            if (MessageOf(cause) is { } message)
+            {
+                text.Append(": ").Append(message);
+            }
+        }
+
+        return text.ToString();
+    }
+
+    private static IEnumerable<Exception> WithInner(Exception error) =>
+        InnerOf(error).SelectMany(WithInner).Prepend(error);
+
+    private static Exception[] InnerOf(Exception error) => error switch
+    {
+        AggregateException many => [.. many.InnerExceptions],
+        { InnerException: { } inner } => [inner],
+        _ => [],
+    };
+
+    private static string? MessageOf(Exception error) =>
+        TryRead(() => error.Message) is var message && string.IsNullOrWhiteSpace(message) ? null : message;
+
+    private static string? TryRead(Func<string?> read)
+    {
+        try
+        {
+            return read();
+        }
+#pragma warning disable CA1031 // The caller describes the exception by its type instead.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return null;
+        }
+    }
+}

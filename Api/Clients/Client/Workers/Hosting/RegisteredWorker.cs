@@ -1,0 +1,39 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using TimeMachine.AspNetCore;
+
+namespace TimeMachine.Client;
+
+/// <summary>A worker that an application has registered.</summary>
+/// <param name="Route">The id of its route.</param>
+/// <param name="Options">Its settings.</param>
+/// <param name="HandlerOf">Returns the handler of all its jobs; null if each job type has its own.</param>
+internal sealed record RegisteredWorker(
+    string Route, WorkerOptions Options, Func<IServiceProvider, JobHandler>? HandlerOf)
+{
+    /// <summary>Creates the worker, and a handler that gives each job a service scope and the middleware.</summary>
+    public (JobWorker Worker, JobHandler Handler) Create(IServiceProvider services)
+    {
+        var worker = services.GetRequiredService<TimeMachineClient>().Worker(Route, Options with
+        {
+            Logger = Options.Logger ?? services.GetService<ILogger<JobWorker>>(),
+            Meters = services.GetService<IMeterFactory>(),
+            IsHosted = true,
+        });
+        var handler = HandlerOf is null ? TypedHandlers.Create(services, Route, worker.Log) : HandlerOf(services);
+        return (worker, (job, token) => HandleInScopeAsync(services, handler, job, token));
+    }
+
+    private static async Task<JobResult> HandleInScopeAsync(
+        IServiceProvider services, JobHandler handler, PulledJob job, CancellationToken token)
+    {
+        var scope = services.CreateAsyncScope();
+        await using var _ = scope.ConfigureAwait(false);
+        var chain = scope.ServiceProvider.GetServices<IWorkerMiddleware>().Reverse().Aggregate(handler, Wrap);
+        return await chain(job with { Services = scope.ServiceProvider }, token).ConfigureAwait(false);
+    }
+
+    private static JobHandler Wrap(JobHandler next, IWorkerMiddleware middleware) =>
+        (job, token) => middleware.InvokeAsync(job, next, token);
+}

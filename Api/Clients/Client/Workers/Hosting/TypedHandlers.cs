@@ -1,0 +1,56 @@
+using Microsoft.Extensions.DependencyInjection;
+using TimeMachine.AspNetCore;
+
+namespace TimeMachine.Client;
+
+/// <summary>Passes each job to the <see cref="IJobHandler{T}"/> of its collection. A job that has none is declined,
+/// because another worker or the next deployment may have one.</summary>
+internal static class TypedHandlers
+{
+    /// <summary>Returns the handler of a route's jobs, and logs each type of that route that it will decline.</summary>
+    public static JobHandler Create(IServiceProvider services, string route, WorkerLog log)
+    {
+        var types = services.GetRequiredService<JobTypes>();
+        var registered = services.GetService<IServiceProviderIsService>();
+        foreach (var type in types.All.Where(type => type.Route == route))
+        {
+            if (registered?.IsService(type.Accept(new HandlerType())) == false)
+            {
+                log.Warn($"The jobs of the collection '{type.Collection}' will be declined. {NoHandlerOf(type)}");
+            }
+        }
+
+        return (job, token) => types.Find(job.Collection) is { } type
+            ? type.Accept(new TypedCall(job, token))
+            : Task.FromResult(JobResult.Decline.Because($"No job type has the collection '{job.Collection}'."));
+    }
+
+    private static string NoHandlerOf(JobType type) => $"No IJobHandler<{type.DataType.Name}> is registered.";
+
+    private sealed class HandlerType : IJobTypeVisitor<Type>
+    {
+        Type IJobTypeVisitor<Type>.Visit<T>(JobType<T> type) => typeof(IJobHandler<T>);
+    }
+
+    private sealed class TypedCall(PulledJob job, CancellationToken token) : IJobTypeVisitor<Task<JobResult>>
+    {
+        Task<JobResult> IJobTypeVisitor<Task<JobResult>>.Visit<T>(JobType<T> type)
+        {
+            if (job.Services!.GetService<IJobHandler<T>>() is not { } handler)
+            {
+                return Task.FromResult(JobResult.Decline.Because(NoHandlerOf(type)));
+            }
+
+            var data = JsonSerializer.Deserialize(job.Meta, type.Json)
+                ?? throw new JsonException($"The meta is null, and not a {typeof(T).Name}.");
+            var context = new WebhookContext(job.WebhookId, job.Id, job.Attempt, job.TriggerTime, job.Fence)
+            {
+                NominalTime = job.NominalTime,
+                Tags = job.Tags,
+                Progress = job.Progress,
+                Held = job.Held,
+            };
+            return handler.HandleAsync(data, context, token);
+        }
+    }
+}

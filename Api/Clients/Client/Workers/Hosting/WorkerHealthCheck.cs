@@ -1,0 +1,18 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace TimeMachine.Client;
+
+/// <summary>Checks all workers of an application, as <see cref="JobWorker.CheckHealthAsync"/> checks one. Register it
+/// with <c>AddHealthChecks().AddCheck&lt;WorkerHealthCheck&gt;("workers")</c>.</summary>
+/// <param name="services">The application's hosted services.</param>
+public sealed class WorkerHealthCheck(IEnumerable<IHostedService> services) : IHealthCheck
+{
+    /// <inheritdoc/>
+    public Task<HealthCheckResult> CheckHealthAsync(
+        HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var problems = services.OfType<WorkerService>().SelectMany(static worker => worker.FindProblems());
+        return Task.FromResult(WorkerHealth.ResultOf(problems, context));
+    }
+}

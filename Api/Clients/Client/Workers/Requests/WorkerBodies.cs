@@ -1,0 +1,61 @@
+namespace TimeMachine.Client;
+
+internal sealed record PullBody(int Max, [property: JsonPropertyName("wait_ms")] TimeSpan Wait, string Worker);
+
+internal sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs, bool AwaitsReceipts = false, int Protocol = 1)
+    : IJsonOnDeserialized
+{
+    [JsonIgnore]
+    public bool HasProtocol2 => Protocol >= 2;
+
+    void IJsonOnDeserialized.OnDeserialized()
+    {
+        if (Jobs.Any(static job => job is null))
+        {
+            throw new JsonException("A job is null.");
+        }
+    }
+}
+
+internal sealed record ExtendBody(
+    IReadOnlyList<string> Leases,
+    [property: JsonPropertyName("lease_ms")] TimeSpan? Length,
+    string Worker,
+    IReadOnlyList<ProgressEntry>? Progress = null);
+
+internal sealed record ProgressEntry(
+    string Lease, int Sequence, [property: JsonConverter(typeof(RawJsonConverter))] string Value);
+
+internal sealed record SettleBody(IReadOnlyList<Settlement> Jobs, string? Worker = null)
+{
+    /// <summary>Whether only a node with protocol 2 accepts it.</summary>
+    [JsonIgnore]
+    public bool HasAdditions => Worker is not null || Jobs.Any(static job => job != job.WithoutAdditions());
+
+    /// <summary>Returns the body for some reports. Each gets only what the response to its pull has allowed.</summary>
+    public static SettleBody Of(IReadOnlyList<(HeldJob Held, Settlement Settlement)> reports, string worker) => new(
+        [.. reports.Select(static one => one.Held.HasProtocol2 ? one.Settlement : one.Settlement.WithoutAdditions())],
+        reports.All(static one => one.Held.HasProtocol2) ? worker : null);
+
+    public SettleBody WithoutAdditions() => new([.. Jobs.Select(static job => job.WithoutAdditions())]);
+}
+
+internal sealed record LeaseResults(IReadOnlyList<LeaseResult> Results) : IJsonOnDeserialized
+{
+    void IJsonOnDeserialized.OnDeserialized()
+    {
+        if (Results.Count == 0 || Results.Any(static result => result is null))
+        {
+            throw new JsonException("A result is missing.");
+        }
+    }
+}
+
+internal sealed record LeaseResult(string Status, [property: JsonPropertyName("lease_ms")] TimeSpan? Length = null)
+{
+    public const string Held = "held";
+    public const string Cancelled = "cancelled";
+    public const string TimedOut = "timed_out";
+    public const string Settled = "settled";
+    public const string Lost = "lost";
+}

@@ -1,0 +1,145 @@
+using System.Text.Json.Serialization.Metadata;
+
+namespace TimeMachine.Client;
+
+/// <summary>The three requests of a worker, for the route at <paramref name="path"/>. A call tries each node at most
+/// once, so that the worker learns of a failure at once. It fails only with <see cref="TimeMachineException"/>.
+/// </summary>
+/// <remarks>Pulls stay with one node, because jobs that were claimed for one pull wait there for the next.</remarks>
+internal sealed class WorkerCalls(RestConnection connection, string path)
+{
+    /// <summary>With the longest ids and progress, a request for so many leases stays within the limit of a body.
+    /// </summary>
+    public const int LeasesMax = 400;
+
+    private const int JobsMax = 1_000;
+
+    /// <summary>A node responds within 2 s. After this time, the next node still has time before a first lease ends.
+    /// A pull gets this time on top of its wait.</summary>
+    private static readonly TimeSpan TryMax = TimeSpan.FromSeconds(2.5);
+
+    private readonly NodeAddresses _home = connection.Nodes.Staying();
+
+    /// <param name="body">The request.</param>
+    /// <param name="offersReceipts">Whether the worker will send a receipt.</param>
+    /// <param name="stop">Lets the open try end, but begins no further one.</param>
+    /// <param name="cancellationToken">Ends the open try.</param>
+    public Task<PulledJobs> PullAsync(
+        PullBody body, bool offersReceipts, CancellationToken stop, CancellationToken cancellationToken)
+    {
+        var request = PullOf(body) with { TryTimeout = TryMax, UsesReceipts = offersReceipts, HasLargeResponse = true };
+        return TryEachAsync(
+            _home, url => TryAsync(url, request, ClientJson.Default.PulledJobs, cancellationToken), stop);
+    }
+
+    /// <summary>Pulls from a test server. It loses no job and has no other node, so the usual time limit applies.
+    /// </summary>
+    public Task<PulledJobs> PullOneAsync(string worker, CancellationToken token) =>
+        TryAsync(_home[0], PullOf(new(Max: 1, TimeSpan.Zero, worker)), ClientJson.Default.PulledJobs, token);
+
+    /// <summary>Sends one try of a receipt. The first goes to the node of the pulls, and each repeat to the next one.
+    /// </summary>
+    public async Task<IReadOnlyList<LeaseResult>> SendReceiptAsync(
+        ExtendBody body, int tryIndex, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var request = ExtendOf(body) with { TryTimeout = limit, UsesReceipts = true };
+        var url = _home.UrlAfter(tryIndex);
+        var response = await TryAsync(url, request, ClientJson.Default.LeaseResults, cancellationToken)
+            .ConfigureAwait(false);
+        return response.Results;
+    }
+
+    public async Task<IReadOnlyList<LeaseResult>> ExtendAsync(ExtendBody body, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await SendAsync(connection.Nodes, ExtendOf(body), cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeMachineException error) when (error.Code == RequestError.InvalidRequest && body.Progress is not null)
+        {
+            return await ExtendAsync(body with { Progress = null }, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Reports follow the pulls. Otherwise slots would wait for a frozen node that the pulls have left.
+    /// </summary>
+    public async Task<IReadOnlyList<LeaseResult>> SettleAsync(SettleBody body, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var request = Post("/settle", body, ClientJson.Default.SettleBody);
+            return await SendAsync(_home, request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeMachineException error) when (error.Code == RequestError.InvalidRequest && body.HasAdditions)
+        {
+            return await SettleAsync(body.WithoutAdditions(), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Whether another node may give a better response. An overload concerns the whole cluster.</summary>
+    private static bool ConcernsOneNode(RequestError error) => error is { Code: null } or { Status: >= 500 or 408 };
+
+    private RestRequest PullOf(PullBody body) =>
+        Post("/pull", body with { Max = Math.Min(body.Max, JobsMax) }, ClientJson.Default.PullBody) with
+        {
+            ExtraTime = body.Wait,
+        };
+
+    private RestRequest ExtendOf(ExtendBody body) =>
+        Post("/extend", body, ClientJson.Default.ExtendBody) with { TryTimeout = TryMax };
+
+    private RestRequest Post<T>(string action, T body, JsonTypeInfo<T> json) =>
+        new(HttpMethod.Post, path + action, JsonSerializer.Serialize(body, json)) { IsUntraced = true };
+
+    private async Task<IReadOnlyList<LeaseResult>> SendAsync(
+        NodeAddresses nodes, RestRequest request, CancellationToken token)
+    {
+        var response = await TryEachAsync(
+            nodes, url => TryAsync(url, request, ClientJson.Default.LeaseResults, token), token).ConfigureAwait(false);
+        return response.Results;
+    }
+
+    private async Task<T> TryEachAsync<T>(NodeAddresses nodes, Func<string, Task<T>> tryAsync, CancellationToken stop)
+    {
+        var tried = new HashSet<int>();
+        while (true)
+        {
+            var node = nodes.Choose(other => !tried.Contains(other));
+            var sentAt = connection.Time.GetTimestamp();
+            tried.Add(node);
+            try
+            {
+                var response = await tryAsync(nodes[node]).ConfigureAwait(false);
+                nodes.NoteResponse(node);
+                return response;
+            }
+            catch (TimeMachineException failure) when (ConcernsOneNode(failure.Error))
+            {
+                nodes.NoteFailure(node, connection.Time.GetElapsedTime(sentAt));
+                if (tried.Count == nodes.Count || stop.IsCancellationRequested)
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    private async Task<T> TryAsync<T>(string url, RestRequest request, JsonTypeInfo<T> json, CancellationToken token)
+    {
+        try
+        {
+            var (response, error) = await connection.TryAsync(url, request, key: null, token).ConfigureAwait(false);
+            return (response ?? throw new TimeMachineException(error!)).Read(json);
+        }
+        catch (Exception error) when (error is not TimeMachineException)
+        {
+            // The application's own HTTP handler may throw anything.
+            token.ThrowIfCancellationRequested();
+            throw new TimeMachineException(new RequestError
+            {
+                Message = $"A request to {url} has failed: {ErrorText.Of(error)}",
+                Cause = error,
+            });
+        }
+    }
+}
