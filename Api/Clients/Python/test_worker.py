@@ -228,6 +228,16 @@ class AsyncTests(NodeTests):
         self.work(lambda *_: leave_in_task(), job_of("a"), job_of("b"), slots=1)
         self.assertEqual([self.node.report_of(name)["error"] for name in "ab"], ["a", "b"])
 
+    def test_calls_that_hang_on_threads_leave_room_for_others_and_do_not_keep_the_process_alive(self):
+        barrier = threading.Barrier(40)
+
+        def meet():
+            barrier.wait(PATIENCE)
+            raise KeyError(threading.current_thread().daemon)
+
+        self.work(lambda *_: asyncio.to_thread(meet), *(job_of(str(index)) for index in range(40)), slots=40)
+        self.assertEqual({self.node.report_of(str(index))["error"] for index in range(40)}, {"True"})
+
     def test_a_job_that_a_blocked_loop_keeps_from_beginning_is_released(self):
         began, may_end = [], threading.Event()
 

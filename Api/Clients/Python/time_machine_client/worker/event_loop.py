@@ -4,6 +4,8 @@ from collections.abc import Coroutine
 from concurrent.futures import Future
 from typing import Any, TypeVar
 
+from .executor import DaemonExecutor
+
 T = TypeVar("T")
 
 
@@ -54,6 +56,7 @@ class EventLoop:
             if self._loop is None:
                 runner = asyncio.Runner(loop_factory=asyncio.new_event_loop)
                 loop = runner.get_loop()
+                loop.set_default_executor(DaemonExecutor())
                 threading.Thread(target=self._run, args=[runner], daemon=True).start()
                 self._loop = loop
                 self._is_own = True

@@ -148,8 +148,8 @@ class WorkerRun:
             now = time.monotonic()
             if now - ticked_at >= BLOCKED_MIN and len(self._keeper) > 0:
                 self._blocks.note(
-                    f"The interpreter was blocked for {now - ticked_at:.0f} s, probably by a handler that holds the "
-                    "GIL. Run such calls in another process. If leases lapse, raise the route's lease_ms.")
+                    f"The interpreter was blocked for {now - ticked_at:.0f} s. If a handler holds the GIL, run its "
+                    "call in another process. If leases lapse, raise the route's lease_ms.")
             ticked_at = now
             self._keeper.tick()
             self._attempts.tick()
