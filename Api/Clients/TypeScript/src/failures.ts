@@ -31,7 +31,7 @@ function typeOf(error: unknown): string {
   if (!isObject(error)) return error === null ? 'null' : typeof error;
   const name = stringOf(() => error.name);
   // A subclass inherits the name 'Error', and the name of a plain object is its data.
-  const isTelling = name && name !== 'Error' && stringOf(() => error.stack);
+  const isTelling = name && name !== 'Error' && (isA(error, Error) || stringOf(() => error.stack));
   return isTelling ? name : stringOf(() => error.constructor.name) || name || 'Object';
 }
 

@@ -15,6 +15,7 @@ for (const [name, thrown, type, message] of [
   ['a plain object', { code: 402, name: 'Jane', message: 'card declined' }, 'Object', 'card declined'],
   ['an object without a prototype', Object.create(null), 'Object', 'Object'],
   ['an error whose message throws', withGetter, 'TypeError', 'TypeError'],
+  ['an error without a stack', Object.assign(new Error(), { name: 'Odd', stack: undefined }), 'Odd', 'Odd'],
   ['a revoked proxy', revoked.proxy, 'Object', 'Object'],
   ['undefined', undefined, 'undefined', 'undefined'],
   ['a symbol', Symbol('s'), 'symbol', 'Symbol(s)'],

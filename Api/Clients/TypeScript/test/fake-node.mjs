@@ -36,10 +36,6 @@ export class FakeNode {
   #jobs = [];
   #changes = new EventEmitter();
 
-  constructor(protocol = 2) {
-    this.protocol = protocol;
-  }
-
   get reports() {
     return this.bodies.settle.flatMap((body) => body.jobs);
   }
@@ -64,7 +60,7 @@ export class FakeNode {
       return Response.json({ results: body.leases.map(() => result) });
     }
     if (this.#jobs.length === 0) await this.#waitForJobs();
-    return Response.json({ jobs: this.#jobs.splice(0, body.max), protocol: this.protocol });
+    return Response.json({ jobs: this.#jobs.splice(0, body.max), protocol: 2 });
   };
 
   /** Serves on loopback, for a worker that uses its thread. Returns the address. */

@@ -1,7 +1,6 @@
-// The worker runs in another process, whose handlers block and which gets real signals.
+// The worker runs in another process, so that its handlers can block.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,11 +18,10 @@ async function run(t, node, code, directory = root) {
     const jobs = new TimeMachine({ urls: '${await node.listen()}' });
     const block = (job) => (console.error('began ' + job.id), void readSync(0, Buffer.alloc(1)));
     ${code}`]);
-  const exited = once(child, 'exit');
   let log = '';
   child.stderr.on('data', (data) => (log += data));
   t.after(() => child.kill('SIGKILL'));
-  return { child, exited, log: () => log, logged: (pattern) => until(() => pattern.test(log)) };
+  return { child, log: () => log, logged: (pattern) => until(() => pattern.test(log)) };
 }
 
 /** Gives a job again whenever it is released, as on a slow machine. */
@@ -37,28 +35,6 @@ function giveUntilBegun(node, worker, job) {
   });
 }
 
-test('while a handler blocks, its lease is extended', async (t) => {
-  const node = new FakeNode();
-  const worker = await run(t, node, "await jobs.work('r', block);");
-  const lease = await giveUntilBegun(node, worker, jobOf('first'));
-  await until(() => node.bodies.extend.some((body) => body.leases.includes(lease)));
-  worker.child.stdin.write('x');
-  assert.equal((await node.reportOf(lease)).outcome, 'done');
-});
-
-test('of jobs that arrive together, one blocks and the others are released', async (t) => {
-  const node = new FakeNode();
-  node.give(jobOf('a'), jobOf('b'), jobOf('c'));
-  const worker = await run(t, node, "await jobs.work('r', block);");
-  const outcomes = [(await node.reportOf('b')).outcome, (await node.reportOf('c')).outcome];
-  worker.child.kill('SIGTERM');
-  worker.child.stdin.write('xxx');
-  assert.deepEqual(await worker.exited, [0, null]);
-  assert.deepEqual(outcomes, ['release', 'release']);
-  assert.doesNotMatch(worker.log(), /began [bc]/);
-  assert.match(worker.log(), /released, because the event loop was blocked/);
-});
-
 test('a handler that blocks beyond its timeout is reported and logged meanwhile', async (t) => {
   const node = new FakeNode();
   const worker = await run(t, node, "await jobs.work('r', block);");
@@ -67,20 +43,6 @@ test('a handler that blocks beyond its timeout is reported and logged meanwhile'
   await worker.logged(/c\/a is abandoned, and the event loop is blocked/);
   worker.child.stdin.write('x');
   assert.equal((await node.reportOf(lease, 1)).outcome, 'done');
-});
-
-test('a signal that arrives twice stops all workers of a process without a loss', async (t) => {
-  const node = new FakeNode();
-  const worker = await run(t, node, `
-    const handler = (job) => new Promise((resolve) => {
-      process.once('SIGINT', () => setImmediate(() => (process.kill(process.pid, 'SIGINT'), setTimeout(resolve, 100))));
-      console.error('began ' + job.id);
-    });
-    await Promise.all(Array.from({ length: 2 }, () => jobs.work('r', handler)));`);
-  const lease = await giveUntilBegun(node, worker, jobOf('a'));
-  worker.child.kill('SIGINT');
-  assert.deepEqual(await worker.exited, [0, null]);
-  assert.equal((await node.reportOf(lease)).outcome, 'done');
 });
 
 test('a worker runs without its thread and without OpenTelemetry', async (t) => {

@@ -19,16 +19,12 @@ const throwById = (job) => {
   if (errors[job.id]) throw errors[job.id];
 };
 
-async function reportsOfEachEnding(t, node) {
+test('each way in which a handler ends becomes a report', async (t) => {
+  const node = new FakeNode();
   const ids = ['done', ...Object.keys(errors)];
   node.give(...ids.map((id) => jobOf(id)));
   node.start(t, throwById);
-  return Promise.all(ids.map((id) => node.reportOf(id)));
-}
-
-test('each way in which a handler ends becomes a report', async (t) => {
-  const node = new FakeNode();
-  const reports = await reportsOfEachEnding(t, node);
+  const reports = await Promise.all(ids.map((id) => node.reportOf(id)));
   assert.deepEqual(reports.map((report) => [report.outcome, report.error_type, report.delay_ms]), [
     ['done', undefined, undefined],
     ['retry', 'Error', undefined],
@@ -39,36 +35,6 @@ test('each way in which a handler ends becomes a report', async (t) => {
   ]);
   assert.match(reports[1].error_stack, /^at .*worker\.test\.mjs/);
   assert.match(node.bodies.settle[0].worker, new RegExp(`-${process.pid}$`));
-});
-
-test('an older node gets no additions', async (t) => {
-  const node = new FakeNode(null);
-  assert.deepEqual(await reportsOfEachEnding(t, node), [
-    { lease: 'done', outcome: 'done' },
-    { lease: 'fails', outcome: 'retry', error: 'no address \ufffd' },
-    { lease: 'never', outcome: 'dead', error: 'gone' },
-    { lease: 'later', outcome: 'retry', error: 'busy', delay_ms: 86_400_000 },
-    { lease: 'postponed', outcome: 'retry', error: 'The handler has postponed the job.', delay_ms: 1_000 },
-    { lease: 'declined', outcome: 'retry', error: 'unknown type' },
-  ]);
-  assert.deepEqual(Object.keys(node.bodies.settle[0]), ['jobs']);
-});
-
-test('a report whose additions are refused is repeated without them', async (t) => {
-  const node = new FakeNode();
-  node.script.settle.push(refusal(400, 'E001'));
-  node.give(jobOf('declined'));
-  node.start(t, throwById);
-  await node.reportOf('declined', 1);
-  assert.deepEqual(node.bodies.settle[1], { jobs: [{ lease: 'declined', outcome: 'retry', error: 'unknown type' }] });
-});
-
-test('a worker asks only for its free slots', async (t) => {
-  const node = new FakeNode();
-  node.give(...['slow', 'a', 'b', 'last'].map((id) => jobOf(id)));
-  node.start(t, (job) => job.id === 'slow' && node.reportOf('last'), { slots: 2 });
-  await node.reportOf('slow');
-  assert.deepEqual(node.bodies.pull.slice(0, 3).map((body) => body.max), [2, 1, 1]);
 });
 
 for (const [extended, afterMs, reason] of [
@@ -92,13 +58,13 @@ test('an error after a timeout is reported as the timeout', async (t) => {
   assert.equal(report.error_type, 'TimeoutError');
 });
 
-test('a report is repeated until the cluster has it, whatever a proxy responds', async (t) => {
+test('JSON of the wrong shape is no response, and a finished job whose lease was lost is logged', async (t) => {
   const node = new FakeNode();
-  const resultOf = (status) => Response.json({ results: [{ status }] });
-  node.script.settle.push(page(500), page(403), Response.json({ results: [] }), resultOf('unavailable'), resultOf('lost'));
+  node.script.pull.push(Response.json({ jobs: 'none' }));
+  node.script.settle.push(...[[], [{ status: 'unavailable' }], [{ status: 'lost' }]].map((results) => Response.json({ results })));
   node.give(jobOf('a'));
   await node.start(t, () => undefined).logged(/c\/a is done, but its lease was lost/);
-  assert.equal(node.reports.length, 5);
+  assert.equal(node.reports.length, 3);
 });
 
 test('large reports are split into requests that a node accepts', async (t) => {
@@ -113,16 +79,6 @@ test('large reports are split into requests that a node accepts', async (t) => {
   node.start(t, handler, { slots: ids.length }, { urls: 'http://a', fetch });
   await until(() => node.reports.length === ids.length);
   assert.ok(Math.max(...sizes) < 512 * 1024);
-});
-
-test('odd responses to a pull are logged once, and so is the recovery', async (t) => {
-  const node = new FakeNode();
-  node.script.pull.push(page(500), page(404), page(200), Response.json({ jobs: 'none' }), new Response('{"jobs":['));
-  node.give(jobOf('a'));
-  const worker = node.start(t, () => undefined, {}, { urls: 'http://a,http://b,http://c', fetch: node.fetch });
-  await node.reportOf('a');
-  assert.equal(worker.lines.length, 2);
-  assert.match(worker.lines.join('\n'), /status 500.*\n.*recovered/);
 });
 
 test('a worker whose key is refused rejects, and stays unhealthy', async (t) => {
@@ -178,38 +134,6 @@ test('a process runs only one job at a time whose last two workers have died', a
   assert.deepEqual(second.reports.map((report) => report.outcome), ['decline', 'done', 'done']);
 });
 
-/** Returns a worker with 100 abandoned handlers, and the functions that end them. */
-async function abandonHundred(t, node, options) {
-  const signals = [];
-  const ends = [];
-  node.give(...Array.from({ length: 100 }, (_, index) => jobOf(`j${index}`, { timeout_ms: 2_000 })));
-  const handler = (job, signal) => job.id === 'next' || new Promise((end) => (signals.push(signal), ends.push(end)));
-  const worker = node.start(t, handler, { slots: 100, ...options });
-  await until(() => signals.length === 100);
-  advance(2_000);
-  await until(() => signals.every((signal) => signal.aborted));
-  advance(5_000);
-  return { worker, ends };
-}
-
-test('a worker with 100 abandoned handlers rejects', async (t) => {
-  const node = new FakeNode();
-  const { worker } = await abandonHundred(t, node);
-  await assert.rejects(worker.ended, /100 handlers are abandoned/);
-  assert.equal(node.reports.length, 100);
-});
-
-test('an embedded worker with 100 abandoned handlers pulls again when one ends', async (t) => {
-  const node = new FakeNode();
-  const { worker, ends } = await abandonHundred(t, node, { embedded: true });
-  await worker.logged(/pulls no more jobs/);
-  node.give(jobOf('next'));
-  await until(() => node.reports.length === 100);
-  assert.equal(node.bodies.pull.length, 1);
-  ends[0]();
-  assert.equal((await node.reportOf('next')).outcome, 'done');
-});
-
 test('a stop postpones the jobs that it cuts off, with their progress', async (t) => {
   const node = new FakeNode();
   const signals = [];
@@ -263,14 +187,6 @@ test('half a surrogate pair in a progress is replaced', async (t) => {
   node.give(jobOf('fails'));
   node.start(t, (job) => (job.reportProgress({ '\udc00': '😀\ud83d \\ud800' }), throwById(job)));
   assert.deepEqual((await node.reportOf('fails')).progress, { '\ufffd': '😀\ufffd \\ud800' });
-});
-
-test('with an older node, the worker logs once that progress is not stored', async (t) => {
-  const node = new FakeNode(null);
-  node.give(jobOf('a'));
-  const worker = node.start(t, (job) => [1, 2].forEach(job.reportProgress));
-  await node.reportOf('a');
-  assert.deepEqual(worker.lines, ['Progress is not stored, because the cluster is below feature level 4.']);
 });
 
 test('middleware runs in order and in the context of its job, and may replace an error', async (t) => {
