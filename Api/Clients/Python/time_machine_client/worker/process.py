@@ -78,9 +78,11 @@ class _Workers:
             if member.fail:
                 member.fail(error)
 
-    def await_others(self) -> None:
+    def await_others(self, error: BaseException | None) -> None:
         """Waits for the workers that stop together with the caller, because the process may end when it returns."""
         while any(self.is_signalled or member.fail for member in list(self.members)):
+            if error and not self.is_signalled:
+                self.fail_all(error)  # A worker may have started since the failure.
             time.sleep(POLL)
         if self.is_signalled:
             time.sleep(max(0, self._signalled_at + SAME_STOP_WITHIN - time.monotonic()))

@@ -9,6 +9,7 @@ from ..api import LeaseResult
 from ..errors import TimeMachineError
 from .calls import LEASES_MAX
 from .jobs import HeldJob
+from .logs import Trouble
 
 Verdict: TypeAlias = Literal["begin", "release", "drop"]
 
@@ -38,6 +39,9 @@ class Receipts:
     _last_error: str = ""
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
+    def __post_init__(self) -> None:
+        self._trouble = Trouble(self.warn, "Nodes confirm leases again.")
+
     @property
     def is_offered(self) -> bool:
         return monotonic() >= self._offered_from
@@ -61,11 +65,12 @@ class Receipts:
         while monotonic() < end_at and not self.is_stopping():
             jobs = self._try(jobs, try_index, begun)
             if not jobs:
+                self._trouble.end()
                 return
             try_index += 1
             sleep(TRY_PAUSE * try_index)
         if not self.is_stopping():
-            self.warn(f"{len(jobs)} jobs are released, because no node confirmed their leases.{self._last_error}")
+            self._trouble.note(f"{len(jobs)} jobs are released, because no node confirmed them.{self._last_error}")
         for held in jobs:
             self.decide(held, "release")
 

@@ -90,7 +90,7 @@ class WorkerRun:
                 self._lease_process.close()
                 self._loop.close()
         if handles_signals and (workers.is_signalled or (self._error and self._is_standalone)):
-            workers.await_others()
+            workers.await_others(self._error)
         if self._error:
             raise self._error
 
