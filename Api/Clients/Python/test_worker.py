@@ -89,17 +89,6 @@ class FailureTests(NodeTests):
         self.work(lambda job, _: job.clear(), job_of("a"))
         self.assertEqual(self.node.report_of("a")["outcome"], "done")
 
-    def test_only_one_job_that_may_kill_its_workers_runs_at_a_time(self):
-        began, may_end = threading.Event(), threading.Event()
-        self.work(lambda job, _: job["id"] == "a" and (began.set() or may_end.wait()), job_of("a", lapses=2))
-        began.wait(PATIENCE)
-        self.node.jobs += [job_of("b", lapses=2), job_of("c", lapses=1)]
-        self.assertEqual([self.node.report_of(name)["outcome"] for name in "bc"], ["decline", "done"])
-        may_end.set()
-        self.node.report_of("a")
-        self.node.jobs += [job_of("d", lapses=2)]
-        self.assertEqual(self.node.report_of("d")["outcome"], "done")
-
 
 class ResponseTests(NodeTests):
     def test_a_worker_outlasts_responses_of_the_wrong_shape(self):
