@@ -9,12 +9,16 @@ public sealed partial class RouteGate
 {
     private readonly Queue<(RouteKey Route, MonoMs FreeAt)> _handedLeases = new();
 
+    /// <summary>The number of slots that the leases in this node's vnodes use, on all routes.</summary>
+    public int LeaseSlotCount { get; private set; }
+
     /// <summary>Takes a slot for a lease, even if the share has none.</summary>
     public void AddLease(RouteKey route, MonoMs now)
     {
         var use = UseOf(route);
         use.InUse++;
         use.LeaseCount++;
+        LeaseSlotCount++;
         HoldLeases(use, now);
     }
 
@@ -22,12 +26,18 @@ public sealed partial class RouteGate
     /// </summary>
     public void RemoveLease(RouteKey route, MonoMs freeAt, MonoMs now)
     {
+        LeaseSlotCount--;
         if (freeAt > now)
         {
             _handedLeases.Enqueue((route, freeAt));
             return;
         }
 
+        FreeLeaseSlot(route, now);
+    }
+
+    private void FreeLeaseSlot(RouteKey route, MonoMs now)
+    {
         _uses[route].LeaseCount--;
         Unreserve(route, now, written: true);
     }
@@ -37,7 +47,7 @@ public sealed partial class RouteGate
     {
         while (_handedLeases.TryPeek(out var handed) && handed.FreeAt <= now)
         {
-            RemoveLease(_handedLeases.Dequeue().Route, freeAt: now, now);
+            FreeLeaseSlot(_handedLeases.Dequeue().Route, now);
         }
 
         foreach (var use in _uses.Values)

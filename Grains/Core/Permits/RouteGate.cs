@@ -173,8 +173,8 @@ public sealed partial class RouteGate
     /// <summary>Returns the sends per second that paced a route's last send; 0 if there was none lately.</summary>
     public int PaceOf(RouteKey key) => _uses.TryGetValue(key, out var use) ? use.PacedBy : 0;
 
-    /// <summary>Returns how many slots of a route are in use on this node.</summary>
-    public int InUse(RouteKey key) => _uses.TryGetValue(key, out var use) ? use.InUse : 0;
+    /// <summary>Returns how many slots of a route the claims of this node use.</summary>
+    public int InUse(RouteKey key) => _uses.TryGetValue(key, out var use) ? use.InUse - use.LeaseCount : 0;
 
     private bool HasSlot(Route route, RouteUse use, MonoMs now) =>
         route.Concurrency == 0 || use.InUse < SlotShare(route, use, now);

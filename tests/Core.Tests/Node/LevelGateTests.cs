@@ -160,7 +160,7 @@ public sealed partial class LevelGateTests
     {
         var limited = NodeWorld.ARoute() with { Concurrency = 1 };
 
-        Assert.Equal(FeatureLevel.First, new PatchRoute { Route = limited }.LevelNeeded);
+        Assert.Equal(FeatureLevel.First, new PutRoute { Route = limited }.LevelNeeded);
         Assert.Equal(new FeatureLevel(4), new PatchRoute { Route = limited with { LeaseMs = 1 } }.LevelNeeded);
     }
 

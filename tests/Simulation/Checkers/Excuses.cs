@@ -22,6 +22,9 @@ internal static class Excuses
     public static readonly Counter TimeoutJudged = Judged("lease-timeout");
     public static readonly Counter WrongClock = Excused("lease-timeout", "wrong-clock");
 
+    public static readonly Counter ConcurrencyJudged = Judged("lease-concurrency");
+    public static readonly Counter UncountedLeases = Excused("lease-concurrency", "uncounted-leases");
+
     public static readonly Counter LeaseLateJudged = Judged("lease-late");
     public static readonly Counter LossyLinks = Excused("lease-late", "lossy-links");
 

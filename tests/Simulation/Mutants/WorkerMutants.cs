@@ -41,6 +41,12 @@ internal static class WorkerMutants
         {
             Rule = "lease-progress",
         },
+        new("inherited-leases-take-no-slots", "Workers/Leases.cs",
+            "HoldSlot(Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now), now);",
+            "Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now);")
+        {
+            Rule = "lease-concurrency",
+        },
         new("duplicate-jobs-reach-two-polls", "OpenGrants.cs",
             " || !grant!.Seen.Add(supply.LeftCount))", " || grant is null)") { Rule = "lease-twice" },
         new("due-jobs-not-announced", "RouteQueues.cs", "Supplied.Add(queue.Key);", "") { Rule = "lease-late" },

@@ -102,7 +102,7 @@ public sealed class NodeSetup(
         AddSchedulerAndSearcher(run, plan, options.MayReplay);
         observer.Jobs.Schedules.HasMixedZones = SimZones.AreMixed(world.Seed);
         observer.Jobs.Searches.Count = counter => world.Count(counter);
-        AddWorkers(run, plan, observer.Jobs.Leases);
+        AddWorkers(run, plan, observer.Jobs.Leases, versions);
         var driver = new ClusterDriver(run, plan, nodes);
         var health = new GroupHealth(run, nodes);
         clients.ForEach(client => client.Health = health);
@@ -140,7 +140,7 @@ public sealed class NodeSetup(
         searcher.Host = run.AddOutsider(FirstClient - 3, searcher);
     }
 
-    private void AddWorkers(SimRun run, ClusterPlan plan, LeaseChecker checker)
+    private void AddWorkers(SimRun run, ClusterPlan plan, LeaseChecker checker, VersionMix versions)
     {
         if (run.Swarm.HasLargeHerd || !(hasWorkers || run.World.Seed % 4 == 2))
         {
@@ -148,6 +148,7 @@ public sealed class NodeSetup(
         }
 
         checker.Count = counter => run.World.Count(counter);
+        checker.Concurrency.Limit = versions.IsMixed || run.World.Seed % 3 == 0 ? 0 : 4 + (int)(run.World.Seed % 5);
         var producer = new SimProducer(run, plan, checker);
         producer.Host = run.AddOutsider(Producer, producer);
         for (var number = 1; number <= WorkerCount; number++)

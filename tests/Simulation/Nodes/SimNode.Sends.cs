@@ -81,7 +81,7 @@ public sealed partial class SimNode
         }
     }
 
-    /// <summary>Checks that each slot of a route that this node holds belongs to an open claim.</summary>
+    /// <summary>Checks that each slot of a route that this node holds belongs to an open claim or lease.</summary>
     public void CheckSlots()
     {
         if (_core is null)
@@ -93,6 +93,11 @@ public sealed partial class SimNode
         if (held > _core.Trigger.ClaimCount)
         {
             _run.World.Violate("slot-kept", $"node {Id} holds {held} slots for {_core.Trigger.ClaimCount} claims");
+        }
+
+        if (_core.Gate.LeaseSlotCount > _core.Trigger.LeaseCount)
+        {
+            _run.World.Violate("slot-kept", $"node {Id} holds {_core.Gate.LeaseSlotCount} slots for fewer leases");
         }
     }
 

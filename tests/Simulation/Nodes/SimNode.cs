@@ -175,6 +175,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         {
             case LoopStep.Sampled:
                 CheckClockStep(_core!);
+                _observer.Jobs.Leases.Concurrency.NoteLeader(_core!, Now);
                 break;
             case LoopStep.Advanced:
                 NoteClocks(output);

@@ -27,6 +27,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     /// <summary>Counts how often a rule has judged or excused.</summary>
     public Action<Counter> Count { get; set; } = static _ => { };
 
+    public ConcurrencyChecker Concurrency => field ??= new(violations, counter => Count(counter));
+
     private long NowUs => violations.NowUs;
 
     /// <summary>Suspends the rule <c>lease-timeout</c> while any node has a wrong due clock. A group that misses the
@@ -47,7 +49,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             case ClaimJob claim when answer.IsOk:
                 var job = _jobs[command.Key];
                 EndUnreported(job.Open, "another claim");
-                _leases.Add((command.Key, number), job.Open = new LeaseRecord(command.Key, number, claim.Mode));
+                job.Open = new LeaseRecord(command.Key, number, claim.Mode) { ClaimedUs = NowUs };
+                _leases.Add((command.Key, number), job.Open);
                 job.State = JobState.Claimed;
                 break;
             case ExtendClaim receipt when _leases.GetValueOrDefault((command.Key, receipt.Claim)) is { } lease:
@@ -83,7 +86,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             CheckDue(_jobs[pulled.Key], lease);
             if (!response.AwaitsReceipts)
             {
-                Begin(_jobs[pulled.Key], lease);
+                Begin(pulled, lease);
                 Promise(lease, NowUs + (1_000L * pulled.LeaseMs));
             }
         }
@@ -113,7 +116,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         }
         else if (answer.Body is LeaseView { Status: not LeaseStatus.TimedOut } view)
         {
-            Begin(job, lease);
+            Begin(pulled, lease);
             _progress.Confirmed((ExtendLease)call);
             Promise(lease, sentUs + (1_000L * view.LeaseMs));
             var isStopped = job.StoppedUs < sentUs;
@@ -162,6 +165,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     private void Settled(JobRecord job, RecordOutcome outcome, JobState state)
     {
         var lease = _leases.GetValueOrDefault((outcome.Key, outcome.Claim));
+        Concurrency.Ended(outcome.Key, outcome.Claim);
         var isOpen = lease is not null && lease == job.Open;
         Require(isOpen || job.Open is null || state == JobState.Claimed, "lease-fence", $"{lease} ends {job.Open}");
         var isDone = state != JobState.Delivered || job.Handed.Exists(old => old.Result == WorkResult.Done);
@@ -182,14 +186,19 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     }
 
     /// <summary>Called when a worker may run a job: with the poll's response, or with that to its receipt.</summary>
-    private void Begin(JobRecord job, LeaseRecord lease)
+    private void Begin(PulledJob pulled, LeaseRecord lease)
     {
+        var job = _jobs[pulled.Key];
         if (!job.Handed.Contains(lease))
         {
             var isRepeat = lease.Mode == DeliveryMode.AtMostOnce && job.Handed.Exists(old => !old.MayBeReleased);
             Require(!isRepeat, "lease-twice", $"{lease} repeats an at-most-once job");
             job.Handed.Add(lease);
             CheckPunctual(job, lease);
+            if (job.Open == lease)
+            {
+                Concurrency.Begun(pulled, lease.ClaimedUs);
+            }
         }
     }
 
@@ -274,6 +283,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     private sealed class LeaseRecord(JobKey key, CommandNumber claim, DeliveryMode mode)
     {
         public DeliveryMode Mode => mode;
+
+        public long ClaimedUs { get; init; }
 
         public long? HandedUs { get; set; }
 

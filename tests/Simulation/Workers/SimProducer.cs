@@ -58,7 +58,9 @@ public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker check
         var punctualUs = run.Swarm.EndUs - PunctualBeforeEndUs;
         if (_routeCount < WorkPlan.Routes.Count)
         {
-            var put = new PutRoute { Route = WorkPlan.Routes[_routeCount], RequestId = NextId() };
+            var limit = _routeCount == 0 ? checker.Concurrency.Limit : 0;
+            var route = WorkPlan.Routes[_routeCount] with { Concurrency = limit };
+            var put = new PutRoute { Route = route, RequestId = NextId() };
             _router.Submit(Host, GroupId.System, new SystemCall(put), _sequence);
             return long.MaxValue;
         }
