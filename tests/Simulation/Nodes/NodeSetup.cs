@@ -148,7 +148,7 @@ public sealed class NodeSetup(
         }
 
         checker.Count = counter => run.World.Count(counter);
-        checker.Concurrency.Limit = versions.IsMixed || run.World.Seed % 3 == 0 ? 0 : 4 + (int)(run.World.Seed % 5);
+        checker.Concurrency.Limit = versions.IsMixed || run.World.Seed % 3 == 0 ? 0 : 3 + (int)(run.World.Seed % 2);
         var producer = new SimProducer(run, plan, checker);
         producer.Host = run.AddOutsider(Producer, producer);
         for (var number = 1; number <= WorkerCount; number++)

@@ -93,8 +93,14 @@ public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker check
         return NowUs + _draws.Between(500_000, 6_000_000);
     }
 
-    private Work DrawWork() =>
-        _draws.Below(24) switch { < 5 => Work.Lasting, 5 => Work.Deadly, 6 => Work.Endless, _ => Work.Quick };
+    /// <summary>Endless jobs would keep the few slots of a limited route busy beyond the end of the run.</summary>
+    private Work DrawWork() => _draws.Below(24) switch
+    {
+        < 5 => Work.Lasting,
+        5 => Work.Deadly,
+        6 when checker.Concurrency.Limit == 0 => Work.Endless,
+        _ => Work.Quick,
+    };
 
     private void Create(Work work, long delayMs) => Submit(new JobRequest
     {
