@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace TimeMachine.Workers.Tests;
 
 /// <summary>Rules 10 to 12: a deployment costs nothing.</summary>
@@ -98,15 +100,15 @@ public sealed class DeploymentTests(SharedNode node)
     {
         await using var run = await node.BeginAsync(kind, """{"attempts_max":1,"mode":"at_most_once"}""");
         await run.Jobs.CreateAsync("job", "only:first decline");
+        var watch = Stopwatch.StartNew();
         var old = run.Start();
-        await run.WaitForJobAsync("job", "to return twice", job => job.Errors.Count >= 2);
+        await run.WaitForEventAsync(Began, count: 4);
+        Assert.InRange(old.Count(Began), 4, 2 + watch.Elapsed.TotalSeconds);
 
         await old.SignalAsync("TERM");
         run.Start(run.Usual with { Name = "second" });
 
-        var returns = (await run.WaitForStateAsync("job", "delivered")).Errors;
-        Assert.All(returns, attempt => Assert.Equal("declined", attempt.Error));
-        Assert.InRange(returns[1].At - returns[0].At, 500, long.MaxValue);
+        await run.WaitForStateAsync("job", "delivered");
     }
 
     [Theory, On(DotNetTyped, NeedsNewNode = true)]

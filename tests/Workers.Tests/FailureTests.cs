@@ -1,3 +1,5 @@
+using TimeMachine.Client;
+
 namespace TimeMachine.Workers.Tests;
 
 /// <summary>Rules 9 and 9a: a failure ends only its own attempt, which says what broke and where.</summary>
@@ -81,6 +83,23 @@ public sealed class FailureTests(SharedNode node)
         await run.WaitForAllDeliveredAsync();
 
         bool HasDeclined() => run.Requests.Any(request => request.Outcomes.Contains("decline"));
+    }
+
+    [Theory, On(Libraries)]
+    public async Task Many_long_reports_stay_within_the_limit_of_a_body(WorkerKind kind)
+    {
+        const int Count = 750;
+        await using var run = await node.BeginAsync(kind, OneAttempt);
+        run.Faults = request => request.IsSettle ? Fault.Html(502) : null;
+        await run.Jobs.CreateManyAsync("job", Count, "loud");
+        run.Start(run.Usual with { Slots = Count });
+        await run.WaitForEventAsync(Began, count: Count);
+
+        run.Faults = _ => null;
+
+        await run.WaitAsync("all reports", async () => await run.Jobs.CountAsync(JobState.Dead) == Count);
+        Assert.Equal("worker", Assert.Single((await run.Jobs.GetAsync($"job{Count}")).Errors).Error);
+        Assert.All(run.Requests, request => Assert.InRange(request.BodyBytes, 0, 4 << 20));
     }
 
     [Theory, On(Python)]

@@ -77,7 +77,8 @@ public sealed class IsolationTests(SharedNode node)
     [Theory, On(Four | PythonAsync, NeedsNewNode = true)]
     public async Task A_handler_that_hangs_is_reported_as_a_timeout_and_frees_its_slot(WorkerKind kind)
     {
-        await using var run = await node.BeginAsync(kind, ShortTimeout);
+        // The timeout limits the first lease, which must not lapse on a slow machine.
+        await using var run = await node.BeginAsync(kind, """{"timeout_ms":10000}""");
         await run.Jobs.CreateAsync("stuck", "hang:gate");
         var worker = run.Start(run.Usual with { Slots = 1 });
         await run.WaitForEventAsync(Began);
@@ -96,12 +97,12 @@ public sealed class IsolationTests(SharedNode node)
         await run.Jobs.CreateAsync("stuck", "hang:gate");
         run.Start(run.Usual with { Slots = 1 });
         await run.WaitForEventAsync(Began);
-        var before = (await run.Jobs.GetAsync("stuck")).Errors.Count;
 
-        var job = await run.WaitForJobAsync("stuck", "to return twice", job => job.Errors.Count >= before + 3);
+        // Without protocol 2, a decline is one more retry.
+        var (outcome, count) = SharedNode.IsOlder ? ("retry", 3) : ("decline", 1);
+        await run.WaitForRequestsAsync("returns", request => request.Outcomes.Contains(outcome), count);
 
         Assert.Equal(1, run.Count(Began));
-        Assert.True(SharedNode.IsOlder || job.Errors.Any(attempt => attempt.Error == "declined"));
         run.Open("gate");
         await run.WaitForStateAsync("stuck", "delivered");
     }
@@ -120,31 +121,51 @@ public sealed class IsolationTests(SharedNode node)
         await run.WaitForRequestsAsync("reports of done", request => request.Outcomes.Contains("done"));
     }
 
+    [Theory, On(Embedded)]
+    public async Task A_worker_is_unhealthy_until_its_abandoned_handler_ends(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        var worker = run.Start();
+        await run.WaitAsync("good health", () => worker.Health == "healthy");
+
+        await AbandonAsync(run, count: 1);
+        await run.WaitAsync("bad health", () => worker.Health == "unhealthy");
+        run.Open("gate");
+
+        await run.WaitAsync("good health", () => worker.Health == "healthy");
+    }
+
     [Theory, On(Libraries)]
     public async Task A_standalone_worker_with_100_abandoned_handlers_ends_with_an_error(WorkerKind kind)
     {
-        await using var run = await node.BeginAsync(kind, ShortTimeout);
-        await run.Jobs.CreateManyAsync("stuck", AbandonedMax, "hang:gate");
-
+        await using var run = await node.BeginAsync(kind);
         var worker = run.Start(run.Usual with { Slots = AbandonedMax, StopWithinSeconds = 1 });
 
+        await AbandonAsync(run, AbandonedMax);
+
         Assert.NotEqual(0, await run.WaitForEndAsync(worker));
-        Assert.Equal(AbandonedMax, run.Count(Began));
     }
 
     [Theory, On(Embedded)]
     public async Task An_application_with_100_abandoned_handlers_pulls_again_when_they_end(WorkerKind kind)
     {
-        await using var run = await node.BeginAsync(kind, ShortTimeout);
-        await run.Jobs.CreateManyAsync("stuck", AbandonedMax, "hang:gate");
+        await using var run = await node.BeginAsync(kind);
         run.Start(run.Usual with { Slots = AbandonedMax + 1 });
-        await run.WaitForEventAsync(Began, count: AbandonedMax);
 
+        await AbandonAsync(run, AbandonedMax);
         await run.WaitForLastPullAsync();
         await run.Jobs.CreateAsync("healthy", "pass");
         run.Open("gate");
 
         await run.WaitForStateAsync("healthy", "delivered");
+    }
+
+    /// <summary>Cancels jobs whose handlers hang until the gate opens.</summary>
+    private static async Task AbandonAsync(Scenario run, int count)
+    {
+        await run.Jobs.CreateManyAsync("stuck", count, "hang:gate");
+        await run.WaitForEventAsync(Began, count: count);
+        await Task.WhenAll(Enumerable.Range(1, count).Select(number => run.Jobs.CancelAsync($"stuck{number}")));
     }
 
     private static bool HasTimedOut(SeenJob job) => job.Errors.Any(

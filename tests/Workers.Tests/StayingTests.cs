@@ -64,7 +64,7 @@ public sealed class StayingTests(SharedNode node)
     }
 
     [Theory, On(Embedded)]
-    public async Task After_a_refusal_a_worker_inside_an_application_tries_again(WorkerKind kind)
+    public async Task After_a_refusal_a_worker_inside_an_application_is_unhealthy_and_tries_again(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind);
         run.Faults = _ => new Fault.NoKey();
@@ -73,9 +73,11 @@ public sealed class StayingTests(SharedNode node)
         var worker = run.Start();
         await run.WaitForRequestsAsync("pulls", request => request.IsPull, count: 2);
         await run.WaitAsync("a line about the key", () => worker.HasLogged("key"));
+        await run.WaitAsync("bad health", () => worker.Health == "unhealthy");
         run.Faults = _ => null;
 
         await run.WaitForStateAsync("job", "delivered");
+        await run.WaitAsync("good health", () => worker.Health == "healthy");
     }
 
     [Theory, On(Four)]

@@ -54,7 +54,10 @@ internal sealed class FaultProxy : IAsyncDisposable
             context.Request.Path.Value!.Split('/')[^1],
             body.Length == 0 ? [] : JsonNode.Parse(body)!.AsObject(),
             context.Connection.Id,
-            $"{context.Request.Headers.UserAgent}");
+            $"{context.Request.Headers.UserAgent}")
+        {
+            BodyBytes = Encoding.UTF8.GetByteCount(body),
+        };
         try
         {
             request.Fault = await _choose(request);

@@ -9,6 +9,8 @@ namespace TimeMachine.Chaos.Workers;
 /// <param name="UserAgent">Its header; empty if it has none.</param>
 internal sealed record ProxiedRequest(string Operation, JsonObject Body, string Connection, string UserAgent)
 {
+    public long BodyBytes { get; init; }
+
     public bool IsPull => Operation == "pull";
 
     public bool IsSettle => Operation == "settle";

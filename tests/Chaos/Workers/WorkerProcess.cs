@@ -9,6 +9,7 @@ internal sealed class WorkerProcess : IDisposable
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _log = new();
     private readonly ConcurrentQueue<WorkerEvent> _events = new();
+    private bool _isDisposed;
 
     public WorkerProcess(WorkerStart start)
     {
@@ -36,6 +37,9 @@ internal sealed class WorkerProcess : IDisposable
 
     public IReadOnlyCollection<WorkerEvent> Events => _events;
 
+    /// <summary>The last result of an embedded worker's health check: <c>healthy</c> or <c>unhealthy</c>.</summary>
+    public string? Health => _events.LastOrDefault(static one => one.Name == "health")?.Job;
+
     /// <summary>Counts the events of one job, or of all jobs.</summary>
     public int Count(string name, string? job = null) =>
         _events.Count(one => one.Name == name && (job is null || one.Job == job));
@@ -51,8 +55,12 @@ internal sealed class WorkerProcess : IDisposable
 
     public void Dispose()
     {
-        _process.Kill(entireProcessTree: true);
-        _process.Dispose();
+        if (!_isDisposed)
+        {
+            _isDisposed = true;
+            _process.Kill(entireProcessTree: true);
+            _process.Dispose();
+        }
     }
 
     private async Task KillAsync(string script)

@@ -45,6 +45,9 @@ internal sealed class ScenarioJobs(TimeMachineClient client, string database)
     public async Task<IReadOnlyList<SeenJob>> ListAsync() =>
         (await ReadAsync($"/job/{database}/{Collection}?limit=1000"))["jobs"].Deserialize<List<SeenJob>>(Json)!;
 
+    public async Task<long> CountAsync(JobState state) =>
+        (await client.CountAsync(database: database)).States.GetValueOrDefault(state);
+
     public static JobSpec SpecOf(string id, string steps) =>
         new() { Id = id, Route = WorkerStart.Route, Delay = TimeSpan.Zero, Meta = $"\"{steps}\"" };
 

@@ -1,6 +1,7 @@
 // The .NET worker of the scenarios. ../README.md describes its variables, steps and events.
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using TimeMachine.Client;
@@ -53,8 +54,27 @@ async Task<int> RunApplicationAsync()
             : jobs.AddWorker(route, options, _ => Steps.RunAsync);
     }
 
-    await builder.Build().RunAsync();
+    using var host = builder.Build();
+    _ = WatchAsync(ActivatorUtilities.CreateInstance<WorkerHealthCheck>(host.Services));
+    await host.StartAsync();
+    await host.WaitForShutdownAsync();
     return Environment.ExitCode;
+}
+
+static async Task WatchAsync(IHealthCheck health)
+{
+    using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+    for (var last = ""; await timer.WaitForNextTickAsync();)
+    {
+        var result = await health.CheckHealthAsync(new HealthCheckContext());
+        var now = result.Status == HealthStatus.Unhealthy ? "unhealthy" : "healthy";
+        if (now != last)
+        {
+            Console.WriteLine($"@health {now}");
+        }
+
+        last = now;
+    }
 }
 
 static void Configure(TimeMachineOptions settings)

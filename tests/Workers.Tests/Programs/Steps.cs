@@ -11,7 +11,7 @@ internal sealed class Steps : IJobHandler<string>
 
     public static async Task<JobResult> RunAsync(PulledJob job, CancellationToken token)
     {
-        Console.WriteLine($"@began {job.Id} null");
+        Console.WriteLine($"@began {job.Id} {job.Progress ?? "null"}");
         token.Register(() => Console.WriteLine($"@told {job.Id}"));
         foreach (var step in JsonSerializer.Deserialize<string>(job.Meta)!.Split(' '))
         {
@@ -53,6 +53,11 @@ internal sealed class Steps : IJobHandler<string>
             case "block":
                 WaitAsync(value, CancellationToken.None).Wait(CancellationToken.None);
                 return null;
+            case "progress":
+                job.ReportProgress(value);
+                return null;
+            case "loud":
+                throw new IOException(new string('\u0001', 2_000));
             case "fail":
                 throw new InvalidOperationException("the order has failed", new IOException("the card was declined"));
             case "odd":
@@ -61,6 +66,10 @@ internal sealed class Steps : IJobHandler<string>
                 return JobResult.Never.Because("the order is gone");
             case "later":
                 return JobResult.RetryAfter(TimeSpan.FromSeconds(1));
+            case "postpone":
+                return JobResult.Postpone(TimeSpan.FromSeconds(1));
+            case "decline":
+                return JobResult.Decline;
             default:
                 throw new ArgumentException($"The step {step} is unknown.", nameof(step));
         }

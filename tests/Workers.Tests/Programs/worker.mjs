@@ -9,6 +9,8 @@ const finish = Symbol('The job is done without its further steps.');
 const print = (...words) => writeSync(1, `@${words.join(' ')}\n`);
 const raise = (error) => Promise.reject(error);
 
+class OddError extends Error {}
+
 async function wait(gate, signal) {
   while (!existsSync(gate)) await sleep(lookEveryMs, undefined, { signal });
 }
@@ -28,7 +30,8 @@ const steps = {
   },
   progress: (value, job) => job.reportProgress(JSON.parse(value)),
   fail: () => raise(new RangeError('the order has failed', { cause: new TypeError('the card was declined') })),
-  odd: () => raise(Object.assign(new Error(), { name: 'OddError', message: Object.create(null) })),
+  odd: () => raise(Object.assign(new OddError(), { message: Object.create(null) })),
+  loud: () => raise(new Error('\x01'.repeat(2_000))),
   never: () => raise(new tm.GiveUp('the order is gone')),
   later: () => raise(new tm.RetryLater(1_000)),
   postpone: () => raise(new tm.Postpone(1_000)),
@@ -46,6 +49,13 @@ async function handle(job, signal) {
   print('finished', job.id);
 }
 
+function watch(last) {
+  const now = client.workerHealth().status === 'unhealthy' ? 'unhealthy' : 'healthy';
+  if (now !== last) print('health', now);
+  setTimeout(watch, 2 * lookEveryMs, now);
+}
+
+const client = new tm.TimeMachine({ urls: env.TIME_MACHINE_URLS, apiKey: env.TIME_MACHINE_KEY, database: env.SCENARIO_DATABASE });
 const options = {
   name: env.SCENARIO_NAME,
   slots: Number(env.SCENARIO_SLOTS),
@@ -55,9 +65,9 @@ if (env.SCENARIO_KIND === 'TypeScriptEmbedded') {
   const stop = new AbortController();
   process.on('SIGTERM', () => stop.abort());
   Object.assign(options, { embedded: true, signal: stop.signal });
+  watch();
 }
 
-const client = new tm.TimeMachine({ urls: env.TIME_MACHINE_URLS, apiKey: env.TIME_MACHINE_KEY, database: env.SCENARIO_DATABASE });
 await Promise.all(env.SCENARIO_ROUTES.split(',').map((route) => client.work(route, handle, options)));
 // The timers of a handler that hangs would keep the process alive.
 process.exit();

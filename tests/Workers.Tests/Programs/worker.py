@@ -67,6 +67,8 @@ def perform(step: str, value: str) -> None:
             raise ValueError("the order has failed") from OSError("the card was declined")
         case "odd":
             raise OddError
+        case "loud":
+            raise OSError("\x01" * 2_000)
         case "never":
             raise tm.GiveUp("the order is gone")
         case "later":
@@ -98,6 +100,16 @@ async def handle_async(job: tm.PulledJob, _cancelled: object) -> None:
                 raise
 
 
+def watch() -> None:
+    last = ""
+    while True:
+        time.sleep(2 * LOOK_EVERY)
+        now = "healthy" if tm.worker_health().is_healthy else "unhealthy"
+        if now != last:
+            say("health", now)
+        last = now
+
+
 def main() -> None:
     logging.basicConfig(level=logging.INFO)
     urls, key = os.environ["TIME_MACHINE_URLS"], os.environ["TIME_MACHINE_KEY"]
@@ -112,6 +124,7 @@ def main() -> None:
         stop = threading.Event()
         signal.signal(signal.SIGTERM, lambda *_: threading.Thread(target=stop.set).start())
         options |= {"embedded": True, "stop": stop}
+        threading.Thread(target=watch, daemon=True).start()
     first, *others = os.environ["SCENARIO_ROUTES"].split(",")
     for route in others:
         threading.Thread(target=client.work, args=[route, handler], kwargs=options).start()
