@@ -23,10 +23,13 @@ internal sealed record ChaosOptions
     /// <summary>How long the run <c>soak</c> lasts, in seconds. The option <c>--seconds</c> sets it, too.</summary>
     public int SoakSeconds { get; init; } = 7_200;
 
+    /// <summary>How long the run <c>fleet</c> lasts: 1 to 1,440.</summary>
+    public int Minutes { get; init; } = 20;
+
     /// <summary>The time from one fault to the next in the run <c>soak</c>, in seconds: 5 to 86,400.</summary>
     public int FaultSeconds { get; init; } = 300;
 
-    /// <summary>Chooses the faults of the run <c>soak</c>.</summary>
+    /// <summary>Chooses the faults of the runs <c>soak</c> and <c>fleet</c>.</summary>
     public int Seed { get; init; } = 1;
 
     /// <summary>How long the database is down in the run <c>sql</c>, in seconds.</summary>
@@ -137,6 +140,7 @@ internal sealed record ChaosOptions
             "--creates" when isNumber && number is >= 1 and <= 100_000 => this with { CreatesPerSecond = number },
             "--seconds" when isNumber && number is >= 10 and <= 86_400 =>
                 this with { Seconds = number, SoakSeconds = number },
+            "--minutes" when isNumber && number is >= 1 and <= 1_440 => this with { Minutes = number },
             "--fault-seconds" when isNumber && number is >= 5 and <= 86_400 => this with { FaultSeconds = number },
             "--limit-mib" when isNumber && number >= 64 => this with { LimitMib = number },
             "--meta-bytes" when isNumber && number is >= 32 and <= 262_144 => this with { MetaBytes = number },

@@ -5,7 +5,7 @@ const string Usage = """
         [--nodes N] [--triggers N] [--creates N] [--seconds N] [--sql-seconds N] [--away-seconds N] [--jobs N]
         [--gap-ms N] [--late-ms N] [--rate-min N] [--first-port P] [--directory D] [--fault-seconds N] [--seed N]
         [--silo PATH/TimeMachine.Silo.dll] [--older-silo PATH/TimeMachine.Silo.dll]
-        [--limit-mib N] [--meta-bytes N] [--multiple N] [--copies 1|3] [--rounds N]
+        [--limit-mib N] [--meta-bytes N] [--multiple N] [--copies 1|3] [--rounds N] [--minutes N]
         [--postgres CONNECTION --sql-stop COMMAND --sql-start COMMAND]
     Starts a cluster of processes on this machine, puts it under load (1,000 triggers and 500 creates a second), and
       none     does nothing to it
@@ -54,10 +54,12 @@ const string Usage = """
       manual   each tm and curl command of the user manual, in a cluster of the scripts on ports 22000 to 22999
       soak     two hours (--seconds) of --creates, workers and 100 schedules (--jobs), with a fault every five minutes
                (--fault-seconds, --seed). Memory, descriptors, disk and lateness must be flat in the second half (Linux)
+      fleet    twenty minutes (--minutes) of all four workers, with failing requests, deployments, killed nodes, and
+               jobs that hang or throw. No worker may end, stall or grow (Linux; '.ci/long workers' builds them)
       memory   one node (--copies) with 512 MiB (--limit-mib), and five times as much (--multiple, or --jobs) in jobs
                of 2,000 bytes (--meta-bytes): all kinds of work at full speed (--seconds), and a kill (Linux).
                With --older-silo, that build cancels jobs until it aborts, and this build opens its directory
-    Without a name, all runs but none, soak and memory are performed.
+    Without a name, all runs but none, soak, fleet and memory are performed.
     """;
 
 var names = args.TakeWhile(Runs.All.ContainsKey).Distinct().ToList();
@@ -68,7 +70,7 @@ if (ChaosOptions.Parse(args[args.TakeWhile(Runs.All.ContainsKey).Count()..]) is 
 }
 
 var areGood = true;
-foreach (var name in names.Count > 0 ? names : [.. Runs.All.Keys.Except(["none", "soak", "memory"])])
+foreach (var name in names.Count > 0 ? names : [.. Runs.All.Keys.Except(["none", "soak", "fleet", "memory"])])
 {
     areGood &= await Runs.All[name](options, Console.Out);
 }

@@ -3,6 +3,7 @@ using TimeMachine.Chaos.Links;
 using TimeMachine.Chaos.Memory;
 using TimeMachine.Chaos.Routines;
 using TimeMachine.Chaos.Soak;
+using TimeMachine.Chaos.Workers;
 
 namespace TimeMachine.Chaos;
 
@@ -46,6 +47,8 @@ internal static class Runs
                 AloneAsync(options with { Nodes = 1 }, cluster => new ImportRun(options, cluster, output).RunAsync()),
             [SoakRun.Name] = static (options, output) =>
                 AloneAsync(SoakRun.Adapt(options), cluster => new SoakRun(options, cluster, output).RunAsync()),
+            [FleetRun.Name] = static (options, output) => AloneAsync(
+                options with { ApiKey = FleetRun.Key }, cluster => new FleetRun(options, cluster, output).RunAsync()),
             [LinksRun.Name] = LinksRun.RunAsync,
             [DrainsRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new DrainsRun(options, cluster, output).RunAsync()),
