@@ -154,6 +154,25 @@ test('a stop postpones the jobs that it cuts off, with their progress', async (t
   assert.deepEqual(reports, [['postpone', 'obeys'], ['postpone', 'hangs']]);
 });
 
+test('a stopping worker listens for a repeat of SIGINT for a second, and for one of SIGTERM until it ends', async (t) => {
+  const node = new FakeNode();
+  const listenerCounts = () => ['SIGINT', 'SIGTERM'].map((name) => process.listenerCount(name));
+  const [interruptCount, terminateCount] = listenerCounts();
+  let finish;
+  node.give(jobOf('a'));
+  const worker = node.start(t, () => new Promise((resolve) => (finish = resolve)), { signal: undefined });
+  await until(() => finish);
+
+  process.listeners('SIGINT').at(-1)();
+  assert.deepEqual(listenerCounts(), [interruptCount + 1, terminateCount + 1]);
+  await until(() => listenerCounts()[0] === interruptCount);
+  assert.equal(listenerCounts()[1], terminateCount + 1);
+
+  finish();
+  await worker.ended;
+  assert.deepEqual(listenerCounts(), [interruptCount, terminateCount]);
+});
+
 test('only the newest progress is sent, once a second, until it is stored', async (t) => {
   const node = new FakeNode();
   const sent = () => node.bodies.extend.map((body) => body.progress);

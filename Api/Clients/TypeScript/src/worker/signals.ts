@@ -1,35 +1,32 @@
-const names = ['SIGTERM', 'SIGINT'];
-/** A terminal and npm may both send the signal of one Ctrl+C. A later repeat has its usual effect. */
+/** A terminal and npm may both send the signal of one Ctrl+C. A later SIGINT has its usual effect. */
 const sameStopMs = 1_000;
 
 const stops = new Set<() => void>();
-let isListening = false;
 let repeats: NodeJS.Timeout | undefined;
 
 /** Stops a worker at SIGTERM or SIGINT, with all others of the process. Returns a function that undoes that. */
 export function stopOnSignal(stop: () => void): () => void {
   stops.add(stop);
   if (repeats) stop();
-  setListening(true);
+  for (const name of ['SIGTERM', 'SIGINT'] as const) {
+    if (!process.listeners(name).includes(onSignal)) process.on(name, onSignal);
+  }
   return () => {
     stops.delete(stop);
-    if (stops.size === 0 && !repeats) setListening(false);
+    if (stops.size === 0 && !repeats) removeListeners();
   };
 }
 
 function onSignal(): void {
   repeats ??= setTimeout(() => {
     repeats = undefined;
-    setListening(false);
+    removeListeners();
   }, sameStopMs).unref();
   for (const stop of stops) stop();
 }
 
-function setListening(shouldListen: boolean): void {
-  if (isListening === shouldListen) return;
-  isListening = shouldListen;
-  for (const name of names) {
-    if (shouldListen) process.on(name, onSignal);
-    else process.off(name, onSignal);
-  }
+/** A supervisor that has lost its patience sends SIGKILL. So no repeat of SIGTERM cuts off a worker. */
+function removeListeners(): void {
+  process.off('SIGINT', onSignal);
+  if (stops.size === 0) process.off('SIGTERM', onSignal);
 }
