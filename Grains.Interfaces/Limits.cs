@@ -72,6 +72,9 @@ public static partial class Limits
     /// <summary>The most steps of a histogram of due times: the minutes of a day.</summary>
     public const int HistogramStepsMax = 1_440;
 
+    /// <summary>The most reasons that a count by reason returns.</summary>
+    public const int ReasonsMax = 100;
+
     /// <summary>The maximum length of a cursor, in characters.</summary>
     public const int CursorCharsMax = 8_192;
 

@@ -63,6 +63,7 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(ProblemResponse))]
 [JsonSerializable(typeof(PulledJobsResponse))]
 [JsonSerializable(typeof(PullRequest))]
+[JsonSerializable(typeof(ReasonCountsResponse))]
 [JsonSerializable(typeof(RecoveryRequest))]
 [JsonSerializable(typeof(RecoveryReportResponse))]
 [JsonSerializable(typeof(RemovedNodeRequest))]

@@ -99,4 +99,9 @@ public sealed record Job
     /// <summary>The worker that runs the job; null if there is none, or it has given no name.</summary>
     [Id(22)]
     public string? Worker { get; init; }
+
+    /// <summary>Why a dead or unknown job has failed, as a short text that jobs with the same cause share. Null in
+    /// other states. See <see cref="JobSelector.Reason"/>.</summary>
+    [Id(23)]
+    public string? Reason { get; init; }
 }

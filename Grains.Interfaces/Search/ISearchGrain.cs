@@ -25,6 +25,12 @@ public interface ISearchGrain : IGrainWithStringKey
     [Alias("histogram")]
     public Task<HistogramReply> CountDueAsync(JobSelector selector, long stepMs);
 
+    /// <summary>Counts matching dead and unknown jobs by <see cref="Job.Reason"/>, for up to five seconds. It needs
+    /// feature level 4.</summary>
+    [ResponseTimeout("00:00:30")]
+    [Alias("reasons")]
+    public Task<ReasonsReply> CountByReasonAsync(JobSelector selector);
+
     /// <summary>Reads a page of the collections that have jobs.</summary>
     [ResponseTimeout("00:00:30")]
     [Alias("collections")]

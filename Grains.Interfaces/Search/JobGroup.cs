@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A collection or a route, with the number of its jobs.</summary>
+/// <summary>A collection, a route or a reason, with the number of its jobs.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.job-group")]
 public sealed record JobGroup
 {
-    /// <summary>The collection's name or the route's id.</summary>
+    /// <summary>The collection's name, the route's id, or the reason.</summary>
     [Id(0)]
     public required string Name { get; init; }
 

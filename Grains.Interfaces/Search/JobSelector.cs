@@ -44,4 +44,9 @@ public sealed record JobSelector
     /// <summary>Only jobs that finished before this time, in ms since 1970.</summary>
     [Id(8)]
     public long? FinishedToMs { get; init; }
+
+    /// <summary>Only dead and unknown jobs with exactly this <see cref="Job.Reason"/>. A node of version 0.2.0 ignores
+    /// it, so set it only after <see cref="ISearchGrain.CountByReasonAsync"/> has succeeded once.</summary>
+    [Id(9)]
+    public string? Reason { get; init; }
 }

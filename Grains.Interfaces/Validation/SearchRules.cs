@@ -24,10 +24,12 @@ public static class SearchRules
     };
 
     /// <summary>Checks the conditions of an event stream.</summary>
-    public static ErrorReply? CheckForEvents(JobSelector? selector) => Check(selector)
-        ?? (selector is { DueFromMs: null, DueToMs: null, FinishedFromMs: null, FinishedToMs: null }
-            ? null
-            : InvalidField.Because("filter", "must have no time window"));
+    public static ErrorReply? CheckForEvents(JobSelector? selector) => Check(selector) ?? selector switch
+    {
+        { Reason: not null } => InvalidField.Because("reason", "is not a condition of events"),
+        { DueFromMs: null, DueToMs: null, FinishedFromMs: null, FinishedToMs: null } => null,
+        _ => InvalidField.Because("filter", "must have no time window"),
+    };
 
     /// <summary>Checks a bulk operation.</summary>
     public static ErrorReply? Check(BulkSpec? operation) => operation switch
@@ -43,7 +45,7 @@ public static class SearchRules
         { ByMs: < -Limits.HorizonMs or > Limits.HorizonMs } =>
             InvalidField.NotWithin("by_ms", -Limits.HorizonMs, Limits.HorizonMs),
         { Limit: < 1 } => InvalidField.Because("limit", "must be at least 1", "1"),
-        _ => CheckFit(operation.Action, operation.Selector),
+        _ => CheckFit(operation.Action, operation.Selector) ?? CheckReasonFit(operation.Action, operation.Selector),
     };
 
     /// <summary>Returns the states that an action takes if the selector has none. Empty stands for all.</summary>
@@ -62,6 +64,7 @@ public static class SearchRules
         : (selector.Collection is null ? null : NameRules.Check("collection", selector.Collection))
             ?? (selector.Route is null ? null : NameRules.Check("route", selector.Route))
             ?? (selector.IdPrefix is null or "." or ".." ? null : NameRules.Check("id_prefix", selector.IdPrefix))
+            ?? (selector.Reason is null or "." or ".." ? null : NameRules.Check("reason", selector.Reason))
             ?? CheckStates(statesField, selector.States)
             ?? TagRules.Check(selector.Tags)
             ?? CheckWindow("due", selector.DueFromMs, selector.DueToMs)
@@ -82,9 +85,17 @@ public static class SearchRules
             : InvalidField.Because("states", $"must be among those that the action can change: {words}", words);
     }
 
+    private static ErrorReply? CheckReasonFit(BulkKind action, JobSelector selector)
+    {
+        var states = selector.States.IsEmpty ? DefaultStatesOf(action) : selector.States;
+        return selector.Reason is null || states.IsEmpty || states.Any(Undelivered.Contains)
+            ? null
+            : InvalidField.Because("reason", "selects only dead and unknown jobs, so the states must include them");
+    }
+
     private static bool HasNoCondition(JobSelector selector) =>
         selector is { Collection: null, Route: null, IdPrefix: null, States: [], Tags: null or { Count: 0 } }
-            and { DueFromMs: null or 0, DueToMs: null, FinishedFromMs: null, FinishedToMs: null };
+            and { DueFromMs: null or 0, DueToMs: null, FinishedFromMs: null, FinishedToMs: null, Reason: null };
 
     private static ErrorReply? CheckStates(string field, ImmutableArray<JobStatus> states) =>
         states.IsDefault || states.Any(static state => state == JobStatus.None || !Enum.IsDefined(state))

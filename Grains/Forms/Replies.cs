@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Grains.Interfaces;
 using Attempt = TimeMachine.Grains.Interfaces.Attempt;
 
@@ -129,6 +130,7 @@ internal static class Replies
         FinishedAtMs = TimingForms.OrNull(view.EndedAt.Value),
         Progress = view.Content.Progress,
         Worker = view.Worker,
+        Reason = FailureReason.Of(view.State, view.Attempts),
     };
 
     private static Attempt AttemptOf(AttemptRecord attempt) => new(

@@ -21,6 +21,7 @@ internal static class SearchForms
             ? StateSet.All
             : StateSet.Of([.. selector.States.Select(static state => (JobState)state)]),
         Tags = TagsOf(selector.Tags),
+        Reason = selector.Reason ?? "",
         Due = WindowOf(selector.DueFromMs, selector.DueToMs),
 
         // A window from 0 would be the unbounded one, which unfinished jobs match too.
@@ -34,6 +35,7 @@ internal static class SearchForms
         Route = filter.Route.IsEmpty ? null : filter.Route.Id,
         States = filter.States == StateSet.All ? [] : [.. filter.States.ToList().Select(state => (JobStatus)state)],
         Tags = TagsOf(filter.Tags),
+        Reason = filter.Reason.Length == 0 ? null : filter.Reason,
         DueFromMs = OrNull(filter.Due.From, TimeWindow.Always.From),
         DueToMs = OrNull(filter.Due.To, TimeWindow.Always.To),
         FinishedFromMs = filter.Finished.From.Value == 1 ? 0 : OrNull(filter.Finished.From, TimeWindow.Always.From),
@@ -48,6 +50,8 @@ internal static class SearchForms
 
     public static ImmutableDictionary<JobStatus, long> StatesOf(IReadOnlyList<long> counts) =>
         StateSet.All.ToList().ToImmutableDictionary(state => (JobStatus)state, state => counts[(int)state - 1]);
+
+    public static JobGroup GroupOf(CountedGroup group) => new() { Name = group.Name, States = StatesOf(group.Counts) };
 
     /// <summary>Encodes a position in URL-safe base64; null for the end.</summary>
     public static string? CursorOf(JobPosition position)

@@ -47,6 +47,11 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
                 return new BulkReply { Error = Replies.NeedsLevel("Jobs can be replayed", FeatureLevel.History) };
             }
 
+            if (searches.CheckLevel(operation.Selector) is { } tooNew)
+            {
+                return new BulkReply { Error = tooNew };
+            }
+
             if (operation.IsDryRun)
             {
                 var counted = OperationOf(await CountAsync(search, spec, FullCountTime), []);

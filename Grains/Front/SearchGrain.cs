@@ -19,7 +19,7 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
 
     public Task<JobPage> FindAsync(JobSelector selector, PageQuery query)
     {
-        var error = SearchRules.Check(selector) ?? PageRules.Check(query);
+        var error = Check(selector) ?? PageRules.Check(query);
         var after = error is null ? SearchForms.PositionOf(query.Cursor) : null;
         return searches.RunAsync(Database, error ?? (after is null ? PageRules.BadCursor : null), async search =>
         {
@@ -29,14 +29,14 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
     }
 
     public Task<CountReply> CountAsync(JobSelector selector) =>
-        searches.RunAsync(Database, SearchRules.Check(selector), async search =>
+        searches.RunAsync(Database, Check(selector), async search =>
         {
             var (counts, isExact) = await SumAsync(search, new VNodeQuery(QueryKind.Count, FilterOf(selector)));
             return new CountReply { States = SearchForms.StatesOf(counts), IsExact = isExact };
         });
 
     public Task<HistogramReply> CountDueAsync(JobSelector selector, long stepMs) =>
-        searches.RunAsync(Database, SearchRules.Check(selector, stepMs), async search =>
+        searches.RunAsync(Database, SearchRules.Check(selector, stepMs) ?? Check(selector), async search =>
         {
             var filter = FilterOf(selector);
             filter = filter with { States = filter.States.Intersect(StateSet.Unfinished) };
@@ -45,11 +45,26 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
             return new HistogramReply { Counts = [.. counts], IsExact = isExact };
         });
 
+    public Task<ReasonsReply> CountByReasonAsync(JobSelector selector) =>
+        searches.RunAsync(Database, SearchRules.Check(selector) ?? searches.CheckReasonsLevel(), async search =>
+        {
+            var (counts, isAtEnd) = await search.CountReasonsAsync(FilterOf(selector), CountTime);
+            var listed = counts.ToList().Take(Limits.ReasonsMax).ToList();
+            return new ReasonsReply
+            {
+                Reasons = [.. listed.Select(SearchForms.GroupOf)],
+                OtherCount = counts.JobCount - listed.Sum(static group => group.Total),
+                IsExact = isAtEnd && !counts.HasForgotten,
+            };
+        });
+
     public Task<JobGroupPage> CountByCollectionAsync(PageQuery query) =>
         searches.CountGroupsAsync(Database, QueryKind.Collections, query);
 
     public Task<JobGroupPage> CountByRouteAsync(PageQuery query) =>
         searches.CountGroupsAsync(Database, QueryKind.Routes, query);
+
+    private ErrorReply? Check(JobSelector selector) => SearchRules.Check(selector) ?? searches.CheckLevel(selector);
 
     private JobFilter FilterOf(JobSelector selector) => SearchForms.FilterOf(Database, selector);
 

@@ -69,14 +69,19 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
                 await search.CountGroupsAsync(new VNodeQuery(kind, all) { AfterName = after, Limit = query.Limit });
             return new JobGroupPage
             {
-                Groups = [.. groups.Select(GroupOf)],
+                Groups = [.. groups.Select(SearchForms.GroupOf)],
                 Cursor = next is null ? null : NameCursor.Of(next),
             };
         });
     }
 
-    private static JobGroup GroupOf(CountedGroup group) =>
-        new() { Name = group.Name, States = SearchForms.StatesOf(group.Counts) };
+    /// <summary>Returns the refusal of a count by reason while some nodes cannot read it; otherwise null.</summary>
+    public ErrorReply? CheckReasonsLevel() => vnodes.Count > 0 && vnodes.Level < FeatureLevel.Reasons
+        ? Replies.NeedsLevel("Jobs can be counted and selected by reason", FeatureLevel.Reasons)
+        : null;
+
+    /// <summary>Returns the refusal of a selector that some nodes cannot read; otherwise null.</summary>
+    public ErrorReply? CheckLevel(JobSelector selector) => selector.Reason is null ? null : CheckReasonsLevel();
 
     private bool TryBegin((string Database, bool IsUrgent) owner)
     {

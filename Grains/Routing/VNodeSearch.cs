@@ -120,6 +120,35 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
         return [.. sums.Select((counts, vnode) => (counts, reached[vnode] == JobPosition.End))];
     }
 
+    /// <summary>Counts dead and unknown jobs by reason until all vnodes have finished, or the time is over.</summary>
+    /// <returns>The counts, and whether all vnodes have finished.</returns>
+    public async Task<(ReasonCounts Counts, bool IsAtEnd)> CountReasonsAsync(JobFilter filter, TimeSpan timeMax)
+    {
+        var query = new VNodeQuery(QueryKind.Reasons, filter);
+        var counts = new ReasonCounts();
+        var reached = new JobPosition[vnodes.Count];
+        var waiting = new Queue<int>(Enumerable.Range(0, vnodes.Count));
+        var begun = time.GetTimestamp();
+        do
+        {
+            // Without waves, the memory of a count would grow with the number of vnodes.
+            var wave = waiting.Take(ParallelMax).ToList();
+            foreach (var result in await AskAsync(wave, vnode => query with { After = reached[vnode] }))
+            {
+                var vnode = waiting.Dequeue();
+                counts.Add(result.Groups);
+                reached[vnode] = result.Reached;
+                if (result.Reached != JobPosition.End)
+                {
+                    waiting.Enqueue(vnode);
+                }
+            }
+        }
+        while (waiting.Count > 0 && time.GetElapsedTime(begun) < timeMax);
+
+        return (counts, waiting.Count == 0);
+    }
+
     /// <summary>Counts the jobs of the next collections or routes.</summary>
     /// <returns>The groups, and the name after which the next page begins; null on the last page.</returns>
     public async Task<(List<CountedGroup> Groups, string? Next)> CountGroupsAsync(VNodeQuery query)

@@ -42,6 +42,11 @@ public sealed partial class TimeMachineClient
         return GetAsync($"{PathOf("count", database)}/due{query}", ClientJson.Default.DueCounts, cancellationToken);
     }
 
+    /// <summary>Counts the dead and unknown jobs that match a filter by their reasons.</summary>
+    public Task<ReasonCounts> CountByReasonAsync(
+        JobSearch? filter = null, string? database = null, CancellationToken cancellationToken = default) => GetAsync(
+        $"{PathOf("count", database)}/reasons{filter?.ToQuery()}", ClientJson.Default.ReasonCounts, cancellationToken);
+
     /// <summary>Counts the jobs of each collection that has some.</summary>
     public IAsyncEnumerable<GroupCount> CountByCollectionAsync(
         string? database = null, CancellationToken cancellationToken = default) =>

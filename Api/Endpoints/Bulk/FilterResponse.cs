@@ -21,6 +21,9 @@ internal readonly struct FilterResponse(JobSelector selector)
     /// <summary>Only jobs that have all of these tags.</summary>
     public IReadOnlyDictionary<string, string>? Tags => selector.Tags;
 
+    /// <summary>Only dead and unknown jobs with this reason.</summary>
+    public string? Reason => selector.Reason;
+
     /// <summary>Only jobs that are due at this time or later, in milliseconds since 1970.</summary>
     public long? DueFrom => selector.DueFromMs;
 

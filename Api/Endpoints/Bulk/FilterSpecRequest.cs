@@ -27,6 +27,9 @@ internal sealed record FilterSpecRequest
     [JsonConverter(typeof(TagsConverter))]
     public IReadOnlyDictionary<string, string>? Tags { get; set; }
 
+    /// <summary>Only dead and unknown jobs with exactly this <c>reason</c>.</summary>
+    public string? Reason { get; set; }
+
     /// <summary>Only jobs that are due at this time or later: milliseconds since 1970, or an RFC 3339 time.</summary>
     [JsonConverter(typeof(TimeConverter)), DataType(DataType.DateTime)]
     public long? DueFrom { get; set; }
@@ -50,6 +53,7 @@ internal sealed record FilterSpecRequest
         States = [.. (States ?? []).Select(JobStateConverter.Parse)],
         IdPrefix = IdPrefix,
         Tags = Tags,
+        Reason = Reason,
         DueFromMs = DueFrom,
         DueToMs = DueTo,
         FinishedFromMs = FinishedFrom,

@@ -20,6 +20,10 @@ internal readonly struct JobResponse(Job job) : IVersioned
     /// <summary>The state of the job.</summary>
     public JobStatus State => job.State;
 
+    /// <summary>Why a dead or unknown job has failed, as a short text that jobs with the same cause share. It is also
+    /// a filter. Absent in other states.</summary>
+    public string? Reason => job.Reason;
+
     /// <summary>The version of the job. Each change increases it.</summary>
     /// <example>65536</example>
     public long Version => job.Version;

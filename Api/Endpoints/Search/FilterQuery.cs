@@ -21,6 +21,9 @@ internal readonly record struct FilterQuery
     [FromQuery(Name = "tags"), Description("Only jobs with all of these tags, such as `customer=7,region=eu`.")]
     public string? Tags { get; init; }
 
+    [FromQuery(Name = "reason"), Description("Only dead and unknown jobs with this `reason`, such as `status 404`.")]
+    public string? Reason { get; init; }
+
     [FromQuery(Name = "due_from"), Description("Only jobs that are due at this time or later: " + QueryTimes.Forms)]
     public string? DueFrom { get; init; }
 
@@ -44,6 +47,7 @@ internal readonly record struct FilterQuery
             States = State is null ? [] : [.. State.Split(',').Select(JobStateConverter.Parse)],
             IdPrefix = IdPrefix,
             Tags = Tags is null ? null : ReadTags(Tags, ref refusal),
+            Reason = Reason,
             DueFromMs = QueryTimes.Read("due_from", DueFrom, ref refusal),
             DueToMs = QueryTimes.Read("due_to", DueTo, ref refusal),
             FinishedFromMs = QueryTimes.Read("finished_from", FinishedFrom, ref refusal),

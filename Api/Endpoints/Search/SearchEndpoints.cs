@@ -13,6 +13,7 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
         api.MapGet("/job/{db}", FindAsync).WithName("searchJobs").RequireScope(ApiScope.Read).ReservePage();
         api.MapGet("/count/{db}", CountAsync).WithName("countJobs").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/due", CountDueAsync).WithName("countDueJobs").RequireScope(ApiScope.Read);
+        api.MapGet("/count/{db}/reasons", ReasonsAsync).WithName("countByReason").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/collections", CollectionsAsync).WithName("listCollections").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/routes", RoutesAsync).WithName("countByRoute").RequireScope(ApiScope.Read);
     }
@@ -74,6 +75,23 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
 
         var reply = await grains.Search(db).CountDueAsync(selector, stepMs);
         return new(new HistogramResponse(selector.DueFromMs!.Value, stepMs, reply.Counts, reply.IsExact), reply.Error);
+    }
+
+    /// <summary>Count dead and unknown jobs by reason</summary>
+    /// <remarks>Returns the 100 most frequent reasons of the matching jobs. It reads each job, and ends after five
+    /// seconds: <c>exact</c> is then false. It needs feature level 4.</remarks>
+    [Errors(ErrorCodes.IndexBuilding)]
+    private async Task<ApiResult<ReasonCountsResponse>> ReasonsAsync(string db, [AsParameters] FilterQuery filter)
+    {
+        if (filter.Check(out var selector) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var reply = await grains.Search(db).CountByReasonAsync(selector);
+        var reasons = reply.Reasons.Select(
+            static one => new ReasonCountResponse(one.Name, one.States.Values.Sum(), new(one.States)));
+        return new(new ReasonCountsResponse(reasons, reply.OtherCount, reply.IsExact), reply.Error);
     }
 
     /// <summary>List the collections of a database</summary>

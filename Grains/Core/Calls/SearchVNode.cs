@@ -10,7 +10,7 @@ public sealed record SearchVNode(VNodeQuery Query) : LongRead, IReturns<QueryRes
     /// <summary>Further searches of a database are refused, so that the open ones end in time.</summary>
     private const int OpenSearchesMax = 64;
 
-    public override FeatureLevel LevelNeeded => Query.Filter.LevelNeeded;
+    public override FeatureLevel LevelNeeded => Query.LevelNeeded;
 
     internal override string Owner => Query.Filter.Database;
 

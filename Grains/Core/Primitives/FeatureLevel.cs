@@ -102,6 +102,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// its way waits for its first lease.</summary>
     public static readonly FeatureLevel Receipts = new(4);
 
+    /// <summary>Dead and unknown jobs can be counted and selected by their reasons. Below this level that is refused.
+    /// </summary>
+    public static readonly FeatureLevel Reasons = new(4);
+
     /// <summary>Backups record the vnode of each job, and a restored job keeps it in its <c>webhook-id</c>. Below this
     /// level a restore with another number of vnodes changes that id.</summary>
     public static readonly FeatureLevel Origins = new(4);

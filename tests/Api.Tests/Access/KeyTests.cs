@@ -128,6 +128,7 @@ public sealed class KeyTests : IAsyncLifetime
     [InlineData(Keys.Reader, "GET", "/job/other", 403)]
     [InlineData(Keys.Reader, "GET", "/count/shop/due", 400)]
     [InlineData(Keys.Writer, "GET", "/count/shop/due", 403)]
+    [InlineData(Keys.Writer, "GET", "/count/shop/reasons", 403)]
     [InlineData(Keys.Reader, "GET", "/operation/shop/none", 404)]
     [InlineData(Keys.Writer, "GET", "/operation/shop/none", 403)]
     [InlineData(Keys.Reader, "POST", "/operation/shop", 403)]

@@ -173,6 +173,7 @@ public sealed partial class RealSearchTests(SearchCluster cluster) : IClassFixtu
     [InlineData(QueryKind.Jobs, "/job/shop")]
     [InlineData(QueryKind.Count, "/count/shop")]
     [InlineData(QueryKind.Collections, "/count/shop/collections")]
+    [InlineData(QueryKind.Reasons, "/count/shop/reasons")]
     [InlineData(QueryKind.Operations, "/operation/shop")]
     public async Task A_result_without_one_vnode_is_not_returned(QueryKind lost, string path)
     {

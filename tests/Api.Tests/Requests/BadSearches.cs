@@ -29,6 +29,8 @@ internal static class BadSearches
         ("/job/shop?finished_from=1893456000000&finished_to=1893456000000", "finished_to"),
         ("/job/shop?limit=1001", "limit"), ("/count/shop/routes?state=dead", "state"),
         ("/count/shop?limit=1", "limit"), ("/count/shop?finished_to=x", "finished_to"),
+        ("/job/shop?reason=", "reason"), ("/count/shop/reasons?reason=a%0Ab", "reason"),
+        ($"/count/shop?reason={new string('a', 257)}", "reason"), ("/event/shop?reason=a", "reason"),
         ("/count/shop/due?due_to=1893456000000&step_ms=1", "due_from"),
         ("/count/shop/due?due_from=1893456000000&step_ms=1", "due_to"), ($"/count/shop/due?{Window}", "step_ms"),
         ($"/count/shop/due?{Window}&step_ms=0", "step_ms"), ($"/count/shop/due?{Window}&step_ms=1", "step_ms"),
@@ -48,6 +50,7 @@ internal static class BadSearches
         ("""{"due_from":1893456000}""", "due_from"), ("""{"due_to":"tomorrow"}""", "due_to"),
         ("""{"due_from":1893456000001,"due_to":1893456000000}""", "due_to"),
         ("""{"finished_from":-1}""", "finished_from"), ("""{"finished_to":{}}""", "finished_to"),
+        ("""{"reason":"a"}""", "reason"), ("""{"reason":"","states":["dead"]}""", "reason"),
         ("""{"filter":{"route":"a"}}""", "filter"), ("""{"route":"a",}""", "body"),
     ];
 

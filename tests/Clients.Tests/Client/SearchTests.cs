@@ -66,6 +66,28 @@ public sealed class SearchTests
     }
 
     [Fact]
+    public async Task Dead_jobs_are_counted_found_and_redriven_by_reason()
+    {
+        await using var app = await StartAsync();
+        var client = app.Cluster.Client;
+        await client.Routes().PatchAsync("shop", RouteSpec.Unchanged with { AttemptsMax = 1 });
+        foreach (var status in (HttpStatusCode[])[HttpStatusCode.Gone, HttpStatusCode.NotFound, HttpStatusCode.Gone])
+        {
+            app.Cluster.RespondWith(status);
+            await app.Jobs.ScheduleAsync(new PaymentTimeout(1), app.Cluster.Time.GetUtcNow());
+            await app.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+        }
+
+        var gone = new JobSearch { Reason = "status 410" };
+        var counts = await client.CountByReasonAsync();
+        var foundCount = await client.SearchAsync(gone).CountAsync();
+        var operation = await client.Operations().RunAsync(new(BulkAction.Redrive, gone));
+
+        Assert.Equal([("status 410", 2L), ("status 404", 1L)], counts.Reasons.Select(one => (one.Reason, one.Total)));
+        Assert.Equal((true, 2, 2L), (counts.IsExact, foundCount, operation.Changed));
+    }
+
+    [Fact]
     public async Task Events_refuse_a_window_of_times()
     {
         await using var cluster = await TimeMachineTestServer.StartAsync();

@@ -66,8 +66,8 @@ public sealed partial class LevelGateTests
         OperationSpec: Id Action Filter ByMs Limit Quotas ExpectedCount CreatedAt
         OperationRow: Spec Start Quota Cursor StepCount ChangedCount SkippedCount MarkCount IsStopped FinishedAt
         BulkAction: Cancel Run Redrive Move Delete Replay=3
-        JobFilter: Database Collection IdPrefix Route States Tags Due Finished IsReplayableOnly=3
-        QueryKind: Jobs Count Histogram Collections Routes Operations
+        JobFilter: Database Collection IdPrefix Route States Tags Due Finished IsReplayableOnly=3 Reason=4
+        QueryKind: Jobs Count Histogram Collections Routes Operations Reasons=4
         VNodeQuery: Kind Filter After AfterName Limit StepMs
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
         JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1 OriginVNode=4 Progress=4

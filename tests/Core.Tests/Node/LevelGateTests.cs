@@ -95,6 +95,8 @@ public sealed partial class LevelGateTests
         ["BulkAction.Replay"] = new ChangeOperation(ASpec with { Action = BulkAction.Replay }).LevelNeeded,
         ["JobFilter.IsReplayableOnly"] =
             new SearchVNode(new(QueryKind.Count, ASpec.Filter with { IsReplayableOnly = true })).LevelNeeded,
+        ["JobFilter.Reason"] = new SearchVNode(new(QueryKind.Count, ASpec.Filter with { Reason = "r" })).LevelNeeded,
+        ["QueryKind.Reasons"] = new SearchVNode(new(QueryKind.Reasons, ASpec.Filter)).LevelNeeded,
         ["Database.KeepsDelivered"] =
             new PutDatabase { Database = new() { Name = "d", KeepsDelivered = true } }.LevelNeeded,
         ["RecordOutcome.KeepsDelivered"] = new RecordOutcome { KeepsDelivered = true }.LevelNeeded,

@@ -47,6 +47,7 @@ internal sealed class MixedJobs
             Collection = Draw(3) > 0 ? "" : Draw(2) == 0 ? "cart" : "cart3",
             IdPrefix = Draw(5) > 0 ? "" : Draw(4) == 0 ? "job" : $"job-{Draw(10)}",
             States = Draw(2) == 0 ? StateSet.All : new StateSet((byte)(1 + Draw(255))),
+            Reason = Draw(5) > 0 ? "" : "status 500",
             Tags = Draw(3) > 0 ? default : DrawTags(),
             Due = Draw(3) > 0 ? TimeWindow.Always : new TimeWindow(from, from + Draw((int)(3 * HourMs)) + 1),
             Finished = Draw(6) > 0 ? TimeWindow.Always : new TimeWindow(Vnode.Now - 90_000, Vnode.Now - Draw(9_000)),
@@ -70,6 +71,9 @@ internal sealed class MixedJobs
             : [last, .. AskToEnd(query with { After = last.Reached, AfterName = last.GroupsReached })];
     }
 
+    public static string? ReasonOf(JobView job) =>
+        job.State is JobState.Dead or JobState.Unknown ? $"status {job.LastStatus}" : null;
+
     private static bool Matches(JobFilter filter, JobView job) =>
         job.Key.Database == filter.Database
         && (filter.Collection.Length == 0 || job.Key.Collection == filter.Collection)
@@ -77,6 +81,7 @@ internal sealed class MixedJobs
         && (filter.Route.IsEmpty || job.Content.Route == filter.Route)
         && filter.States.Contains(job.State)
         && !filter.Tags.ToPairs().Except(job.Content.Tags.ToPairs()).Any()
+        && (filter.Reason.Length == 0 || filter.Reason == ReasonOf(job))
         && filter.Due.Contains(job.Due)
         && filter.Finished.Contains(job.EndedAt);
 
@@ -100,7 +105,8 @@ internal sealed class MixedJobs
         if (claims.TryGetValue(key, out var claim))
         {
             var outcome = Vnode.OutcomeOf("none", claim, (OutcomeKind)(1 + Draw(5)));
-            return outcome with { Key = key, Version = job!.Version, Terms = terms };
+            var status = (ushort)(Draw(2) == 0 ? 500 : 500 + Draw(300));
+            return outcome with { Key = key, Version = job!.Version, Terms = terms, HttpStatus = status };
         }
 
         return (job, Draw(10)) switch

@@ -38,6 +38,27 @@ public sealed class OperationTests
         Assert.Contains(jobs.Vnode.Machine.AllOperations, static operation => operation.ChangedCount > 0);
     }
 
+    [Theory]
+    [InlineData(BulkAction.Redrive)]
+    [InlineData(BulkAction.Delete)]
+    public void An_operation_by_reason_leaves_other_reasons_alone_even_if_they_arise_meanwhile(BulkAction action)
+    {
+        void Fail(string id, ushort status) =>
+            _vnode.Apply(_vnode.OutcomeOf(id, _vnode.Claim(id), OutcomeKind.Dead) with { HttpStatus = status });
+        string[] ids = ["same", "changed", "other"];
+        Array.ForEach(ids, id => _vnode.Create(id));
+        Array.ForEach(ids, id => Fail(id, id == "other" ? (ushort)404 : (ushort)500));
+        _vnode.Apply(Start(action, Shop with { Reason = "status 500" }));
+
+        _vnode.Ask(JobCommandKind.Redrive, "changed");
+        Fail("changed", 404);
+        _vnode.Restart();
+        RunToEnd();
+
+        Assert.Equal(["changed", "other"], ids.Where(id => _vnode.Get(id)?.State == JobState.Dead));
+        Assert.Equal((1, 1), (Operation.ChangedCount, Operation.SkippedCount));
+    }
+
     [Fact]
     public void A_move_adds_its_span_once_and_leaves_a_job_alone_that_a_client_has_replaced()
     {

@@ -15,6 +15,8 @@ public sealed class SearchCodecTests
         + "0278008080808080808080200406020204010004001A0000848008000605640063006904000000000000000A010564006300"
         + "691201";
 
+    private const string FilterEnd = "00FF0000808080808080808020008080808080808080200000000100";
+
     private static readonly JobKey Key = JobKey.Of("d", "c", "i");
     private static readonly JobTags Tags = JobTags.Of([new("b", "2"), new("a", "1")]);
     private static readonly JobPosition Position = new(3, Key);
@@ -65,6 +67,29 @@ public sealed class SearchCodecTests
     [Fact]
     public void The_bytes_of_commands_are_pinned() => Assert.Equal(GoldenBatch, Convert.ToHexString(Encode(Samples)));
 
+    [Theory]
+    [InlineData(false, "09070101017201640000" + FilterEnd)]
+    [InlineData(true, "0907010101720001640000" + FilterEnd)]
+    public void The_bytes_of_a_count_by_reason_are_pinned_and_refused_below_level_4(bool isReplayable, string golden)
+    {
+        var filter = new JobFilter { Database = "d", Reason = "r", IsReplayableOnly = isReplayable };
+        var search = new SearchVNode(new VNodeQuery(QueryKind.Reasons, filter));
+
+        var bytes = Encode(writer => CallCodec.Write(writer, search));
+
+        Assert.Equal(golden, Convert.ToHexString(bytes));
+        Assert.Equal(search, CallCodec.ReadCall(bytes, FeatureLevel.Reasons));
+        Assert.Null(CallCodec.ReadCall(bytes, new FeatureLevel(3)));
+    }
+
+    [Fact]
+    public void An_operation_with_a_reason_needs_level_4()
+    {
+        var start = new PutOperation { Spec = Spec with { Filter = Filter with { Reason = "r" } } };
+
+        Assert.Equal(new FeatureLevel(4), start.LevelNeeded);
+    }
+
     [Fact]
     public void Changed_commands_are_refused_or_applied_without_a_crash()
     {
@@ -91,7 +116,8 @@ public sealed class SearchCodecTests
         vnode.Apply(new CreateJob { Key = Key, TriggerTime = new(9), Content = Content });
         for (var i = 0; i < 6_000; i++)
         {
-            var search = new SearchVNode(Query with { Kind = (QueryKind)(1 + (i % 6)) });
+            var filter = i % 2 == 0 ? Filter : Filter with { Reason = "r" };
+            var search = new SearchVNode(Query with { Kind = (QueryKind)(1 + (i % 7)), Filter = filter });
             var bytes = Encode(writer => CallCodec.Write(writer, search));
             bytes[draws.Below(bytes.Length)] = (byte)draws.Next();
 

@@ -115,6 +115,26 @@ public sealed class SearchTests
         Assert.True(reached.Key.IsEmpty || reached.Key.Database == "shop");
     }
 
+    [Theory]
+    [InlineData(1, 1_024)]
+    [InlineData(1_500, 200)]
+    public void A_count_by_reason_reads_few_jobs_in_a_turn_and_returns_few_groups(int reasonCount, int jobsMax)
+    {
+        var vnode = new AVnode();
+        foreach (var number in Enumerable.Range(0, 1_500))
+        {
+            vnode.Create($"{number}");
+            var outcome = vnode.OutcomeOf($"{number}", vnode.Claim($"{number}"), OutcomeKind.Dead);
+            vnode.Apply(outcome with { HttpStatus = (ushort)(400 + (number % reasonCount)) });
+        }
+
+        var turns = vnode.Machine.Query(new VNodeQuery(QueryKind.Reasons, Shop)).ToList();
+
+        var jobCount = turns[^1]!.Groups.Sum(static group => group.Total);
+        Assert.InRange(jobCount, 100, Math.Min(jobsMax, 32 * turns.Count));
+        Assert.NotEqual(JobPosition.End, turns[^1]!.Reached);
+    }
+
     [Fact]
     public void A_job_shows_when_it_finished_although_its_database_has_its_own_retention()
     {
@@ -171,6 +191,7 @@ public sealed class SearchTests
 
             Assert.Equal(expected.Select(Summary), pages.SelectMany(static page => page.Jobs).Select(Summary));
             Assert.Equal(CountByState(expected), Sum(jobs.AskToEnd(new VNodeQuery(QueryKind.Count, filter))));
+            ShouldCountByReason(jobs, filter);
             ShouldCountByDueTime(jobs, filter, stepMs: i % 2 == 0 ? HourMs : 1_000_001);
         }
 
@@ -187,6 +208,17 @@ public sealed class SearchTests
         jobs.Matching(filter).ForEach(job => expected[(job.Due - from) / stepMs]++);
 
         Assert.Equal(expected, Sum(jobs.AskToEnd(query)));
+    }
+
+    private static void ShouldCountByReason(MixedJobs jobs, JobFilter filter)
+    {
+        var expected = jobs.Matching(filter).GroupBy(MixedJobs.ReasonOf).Where(static same => same.Key is not null)
+            .OrderByDescending(static same => same.Count()).ThenBy(static same => same.Key, StringComparer.Ordinal)
+            .Select(static same => $"{same.Key} {string.Join(',', CountByState([.. same]))}");
+        var counts = new ReasonCounts();
+        jobs.AskToEnd(new VNodeQuery(QueryKind.Reasons, filter)).ForEach(page => counts.Add(page.Groups));
+
+        Assert.Equal(expected, counts.ToList().Select(group => $"{group.Name} {string.Join(',', group.Counts)}"));
     }
 
     private static void ShouldCountGroups(MixedJobs jobs, QueryKind kind, Func<JobView, string> nameOf)

@@ -38,6 +38,7 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(Problem))]
 [JsonSerializable(typeof(PullBody))]
 [JsonSerializable(typeof(PulledJobs))]
+[JsonSerializable(typeof(ReasonCounts))]
 [JsonSerializable(typeof(RouteChange))]
 [JsonSerializable(typeof(RouteHead))]
 [JsonSerializable(typeof(RouteSpec))]

@@ -19,6 +19,9 @@ public sealed record JobSearch
     /// <summary>Selects jobs with all of these tags. At least one is required.</summary>
     public IReadOnlyDictionary<string, string>? Tags { get; init; }
 
+    /// <summary>Selects dead and unknown jobs with exactly this reason. Events refuse it.</summary>
+    public string? Reason { get; init; }
+
     /// <summary>Selects jobs that are, or were last, due at this time or later.</summary>
     public DateTimeOffset? DueFrom { get; init; }
 
@@ -42,6 +45,7 @@ public sealed record JobSearch
         ("state", States is null ? null : string.Join(',', States).ToLowerInvariant()),
         ("id_prefix", IdPrefix),
         ("tags", Tags is null ? null : TagsConverter.TextOf(Tags)),
+        ("reason", Reason),
         ("due_from", TimeConverter.TextOf(DueFrom)),
         ("due_to", TimeConverter.TextOf(DueTo)),
         ("finished_from", TimeConverter.TextOf(FinishedFrom)),

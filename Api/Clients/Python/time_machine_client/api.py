@@ -407,6 +407,8 @@ class Filter(TypedDict):
     """Only jobs whose ids begin with this text."""
     tags: NotRequired['dict[str, Any] | None']
     """Only jobs that have all of these tags."""
+    reason: NotRequired['str | None']
+    """Only dead and unknown jobs with this reason."""
     due_from: NotRequired['int | None']
     """Only jobs that are due at this time or later, in milliseconds since 1970."""
     due_to: NotRequired['int | None']
@@ -431,6 +433,8 @@ class FilterSpec(TypedDict):
     """Only jobs whose ids begin with this text."""
     tags: NotRequired['dict[str, Any] | None']
     """Only jobs that have all of these tags."""
+    reason: NotRequired['str | None']
+    """Only dead and unknown jobs with exactly this `reason`."""
     due_from: NotRequired['int | None | str']
     """Only jobs that are due at this time or later: milliseconds since 1970, or an RFC 3339 time."""
     due_to: NotRequired['int | None | str']
@@ -552,6 +556,9 @@ class Job(TypedDict):
     """The collection of the job."""
     state: 'JobState'
     """The state of the job."""
+    reason: NotRequired['str | None']
+    """Why a dead or unknown job has failed, as a short text that jobs with the same cause share. It is also a
+    filter. Absent in other states."""
     version: 'int'
     """The version of the job. Each change increases it."""
     trigger_time: 'int'
@@ -1037,6 +1044,27 @@ class PulledJobs(TypedDict):
     protocol: NotRequired['int | None']
     """2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise
     absent."""
+
+
+class ReasonCount(TypedDict):
+    """A reason, with the number of its jobs."""
+    reason: 'str'
+    """Send it as the filter `reason` to select these jobs."""
+    total: 'int'
+    """The number of dead and unknown jobs together."""
+    states: 'StateCounts'
+    """The number in each state."""
+
+
+class ReasonCounts(TypedDict):
+    """The numbers of dead and unknown jobs for each reason."""
+    reasons: 'list[ReasonCount]'
+    """The most frequent reason comes first."""
+    other: 'int'
+    """The number of counted jobs that the list leaves out."""
+    exact: 'bool'
+    """False if the time for counting ran out, or there were more than 1,000 reasons. The numbers of the reasons are
+    then lower bounds."""
 
 
 class Recovery(TypedDict):
@@ -2174,6 +2202,7 @@ class Api:
         state: str | None = None,
         id_prefix: str | None = None,
         tags: str | None = None,
+        reason: str | None = None,
         due_from: str | None = None,
         due_to: str | None = None,
         finished_from: str | None = None,
@@ -2185,7 +2214,7 @@ class Api:
         return cast("JobPage", self._send(
             "GET", "/job/{db}",
             {"db": db},
-            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "limit": limit, "cursor": cursor},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "limit": limit, "cursor": cursor},
             {},
             None))
 
@@ -2198,6 +2227,7 @@ class Api:
         state: str | None = None,
         id_prefix: str | None = None,
         tags: str | None = None,
+        reason: str | None = None,
         due_from: str | None = None,
         due_to: str | None = None,
         finished_from: str | None = None,
@@ -2207,7 +2237,7 @@ class Api:
         return cast("Count", self._send(
             "GET", "/count/{db}",
             {"db": db},
-            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to},
             {},
             None))
 
@@ -2220,6 +2250,7 @@ class Api:
         state: str | None = None,
         id_prefix: str | None = None,
         tags: str | None = None,
+        reason: str | None = None,
         due_from: str | None = None,
         due_to: str | None = None,
         finished_from: str | None = None,
@@ -2230,7 +2261,30 @@ class Api:
         return cast("Histogram", self._send(
             "GET", "/count/{db}/due",
             {"db": db},
-            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "step_ms": step_ms},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "step_ms": step_ms},
+            {},
+            None))
+
+    def count_by_reason(
+        self,
+        db: str,
+        *,
+        collection: str | None = None,
+        route: str | None = None,
+        state: str | None = None,
+        id_prefix: str | None = None,
+        tags: str | None = None,
+        reason: str | None = None,
+        due_from: str | None = None,
+        due_to: str | None = None,
+        finished_from: str | None = None,
+        finished_to: str | None = None,
+    ) -> ReasonCounts:
+        """Count dead and unknown jobs by reason"""
+        return cast("ReasonCounts", self._send(
+            "GET", "/count/{db}/reasons",
+            {"db": db},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to},
             {},
             None))
 
@@ -3060,7 +3114,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
     "POST /job/{db}/{collection}/gather": ["results"],
-    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "collection", "created_at", "db", "expire_after_ms", "finished_at", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "route", "state", "stopped", "tags", "trigger_time", "version", "webhook_id", "worker"],
+    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "collection", "created_at", "db", "expire_after_ms", "finished_at", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "tags", "trigger_time", "version", "webhook_id", "worker"],
     "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],
     "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
@@ -3070,6 +3124,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /job/{db}": ["cursor", "jobs"],
     "GET /count/{db}": ["exact", "states", "total"],
     "GET /count/{db}/due": ["counts", "exact", "from", "step_ms"],
+    "GET /count/{db}/reasons": ["exact", "other", "reasons"],
     "GET /count/{db}/collections": ["cursor", "groups"],
     "GET /count/{db}/routes": ["cursor", "groups"],
     "POST /operation/{db}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "state"],

@@ -250,6 +250,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/count/{db}/reasons": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Count dead and unknown jobs by reason
+         * @description Returns the 100 most frequent reasons of the matching jobs. It reads each job, and ends after five seconds: `exact` is then false. It needs feature level 4.
+         */
+        get: operations["countByReason"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/count/{db}/collections": {
         parameters: {
             query?: never;
@@ -1885,6 +1905,8 @@ export interface components {
             tags?: {
                 [key: string]: string;
             } | null;
+            /** @description Only dead and unknown jobs with this reason. */
+            reason?: string | null;
             /**
              * Format: int64
              * @description Only jobs that are due at this time or later, in milliseconds since 1970.
@@ -1923,6 +1945,8 @@ export interface components {
             tags?: {
                 [key: string]: string;
             } | null;
+            /** @description Only dead and unknown jobs with exactly this `reason`. */
+            reason?: string | null;
             /** @description Only jobs that are due at this time or later: milliseconds since 1970, or an RFC 3339 time. */
             due_from?: (number | null) | string;
             /** @description Only jobs that are due before this time. */
@@ -2099,6 +2123,8 @@ export interface components {
             collection: string;
             /** @description The state of the job. */
             state: components["schemas"]["JobState"];
+            /** @description Why a dead or unknown job has failed, as a short text that jobs with the same cause share. It is also a filter. Absent in other states. */
+            reason?: string | null;
             /**
              * Format: int64
              * @description The version of the job. Each change increases it.
@@ -2922,6 +2948,35 @@ export interface components {
              * @description 2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise absent.
              */
             protocol?: number | null;
+        };
+        /** @description A reason, with the number of its jobs. */
+        ReasonCount: {
+            /**
+             * @description Send it as the filter `reason` to select these jobs.
+             * @example status 404
+             */
+            reason: string;
+            /**
+             * Format: int64
+             * @description The number of dead and unknown jobs together.
+             * @example 12
+             */
+            total: number;
+            /** @description The number in each state. */
+            states: components["schemas"]["StateCounts"];
+        };
+        /** @description The numbers of dead and unknown jobs for each reason. */
+        ReasonCounts: {
+            /** @description The most frequent reason comes first. */
+            reasons: components["schemas"]["ReasonCount"][];
+            /**
+             * Format: int64
+             * @description The number of counted jobs that the list leaves out.
+             * @example 0
+             */
+            other: number;
+            /** @description False if the time for counting ran out, or there were more than 1,000 reasons. The numbers of the reasons are then lower bounds. */
+            exact: boolean;
         };
         /** @description A request for a report, or its confirmation. */
         Recovery: {
@@ -5461,6 +5516,8 @@ export interface operations {
                 id_prefix?: string;
                 /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
                 tags?: string;
+                /** @description Only dead and unknown jobs with this `reason`, such as `status 404`. */
+                reason?: string;
                 /** @description Only jobs that are due at this time or later: milliseconds since 1970, or RFC 3339. */
                 due_from?: string;
                 /** @description Only jobs that are due before this time: milliseconds since 1970, or RFC 3339. */
@@ -5529,6 +5586,8 @@ export interface operations {
                 id_prefix?: string;
                 /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
                 tags?: string;
+                /** @description Only dead and unknown jobs with this `reason`, such as `status 404`. */
+                reason?: string;
                 /** @description Only jobs that are due at this time or later: milliseconds since 1970, or RFC 3339. */
                 due_from?: string;
                 /** @description Only jobs that are due before this time: milliseconds since 1970, or RFC 3339. */
@@ -5593,6 +5652,8 @@ export interface operations {
                 id_prefix?: string;
                 /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
                 tags?: string;
+                /** @description Only dead and unknown jobs with this `reason`, such as `status 404`. */
+                reason?: string;
                 /**
                  * @description Only jobs that are due at this time or later: milliseconds since 1970, or RFC 3339.
                  * @example 2030-01-01T00:00:00Z
@@ -5632,6 +5693,72 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Histogram"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    countByReason: {
+        parameters: {
+            query?: {
+                /** @description Only jobs of this collection. */
+                collection?: string;
+                /** @description Only jobs of this route. */
+                route?: string;
+                /** @description Only jobs in one of these states, such as `dead,unknown`. */
+                state?: string;
+                /** @description Only jobs whose ids begin with this text. */
+                id_prefix?: string;
+                /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
+                tags?: string;
+                /** @description Only dead and unknown jobs with this `reason`, such as `status 404`. */
+                reason?: string;
+                /** @description Only jobs that are due at this time or later: milliseconds since 1970, or RFC 3339. */
+                due_from?: string;
+                /** @description Only jobs that are due before this time: milliseconds since 1970, or RFC 3339. */
+                due_to?: string;
+                /** @description Only jobs that finished then or later: milliseconds since 1970, or RFC 3339. */
+                finished_from?: string;
+                /** @description Only jobs that finished before this time: milliseconds since 1970, or RFC 3339. */
+                finished_to?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ReasonCounts"];
                 };
             };
             /** @description E001 Invalid request */

@@ -142,14 +142,16 @@ public sealed record AdvanceOperation : JobCommand
     }
 
     /// <summary>Returns false if the job has a new version since the start, unless its mark has followed it and the
-    /// filter includes its new time. Also returns false if the job has left the selected states. Moving between the
-    /// unfinished states does not count, because every job does that by itself.</summary>
+    /// filter includes its new time. Also returns false if the job has left the selected states, or has failed
+    /// again for another reason. Moving between the unfinished states does not count, because every job does that by
+    /// itself.</summary>
     private static bool IsStillMeant(OperationRow operation, OperationItem item, JobRow row)
     {
         var filter = operation.Spec.Filter;
         var present = row.IsUnfinished ? StateSet.Unfinished : StateSet.Of(row.State);
         var isFollowed = row.Version == item.MovedVersion && filter.Due.Contains(row.TriggerTime);
-        return (row.Version < operation.Start || isFollowed) && !filter.PossibleStates.Intersect(present).IsEmpty;
+        return (row.Version < operation.Start || isFollowed) && !filter.PossibleStates.Intersect(present).IsEmpty
+            && filter.MatchesReason(row);
     }
 
     private bool Change(ApplyContext vnode, OperationSpec spec, OperationItem item, JobRow row) => spec.Action switch

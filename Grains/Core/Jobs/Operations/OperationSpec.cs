@@ -48,9 +48,9 @@ public sealed record OperationSpec
     }
 
     /// <summary>Returns the level that a start or a stop needs, with or without a check for conflicts.</summary>
-    internal FeatureLevel LevelNeeded(bool isChecked) => FeatureLevel.Search
+    internal FeatureLevel LevelNeeded(bool isChecked) => Filter.LevelNeeded
         .With(FeatureLevel.CheckedStarts, isChecked)
-        .With(FeatureLevel.History, Action == BulkAction.Replay || Filter.IsReplayableOnly);
+        .With(FeatureLevel.History, Action == BulkAction.Replay);
 
     internal static OperationSpec Read(ref ByteReader reader)
     {

@@ -6,6 +6,10 @@ namespace TimeMachine.Core.Jobs.Search;
 /// <remarks>Format: docs/formats/search.md.</remarks>
 public sealed record JobFilter
 {
+    /// <summary>The format has no flags. No database has these names, so each marks a condition.</summary>
+    private const string ReplayableMark = "";
+    private const string ReasonMark = "\u0001";
+
     public required string Database { get; init; }
 
     /// <summary>Empty for any collection.</summary>
@@ -30,22 +34,40 @@ public sealed record JobFilter
     /// <summary>Whether only delivered jobs that have kept their meta match.</summary>
     public bool IsReplayableOnly { get; init; }
 
+    /// <summary>The job's <see cref="FailureReason"/>; empty for any job.</summary>
+    public string Reason { get; init; } = "";
+
     /// <summary>The lowest feature level at which other nodes can read this filter.</summary>
-    public FeatureLevel LevelNeeded => IsReplayableOnly ? FeatureLevel.History : FeatureLevel.Search;
+    public FeatureLevel LevelNeeded => FeatureLevel.Search
+        .With(FeatureLevel.History, IsReplayableOnly)
+        .With(FeatureLevel.Reasons, Reason.Length > 0);
 
     /// <summary>The states that a matching job can have.</summary>
-    public StateSet PossibleStates => Finished == TimeWindow.Always ? States : States.Intersect(StateSet.Finished);
+    public StateSet PossibleStates => States
+        .Intersect(Finished == TimeWindow.Always ? StateSet.All : StateSet.Finished)
+        .Intersect(Reason.Length == 0 ? StateSet.All : StateSet.Failed);
 
     /// <summary>Whether the counters have the number of matching jobs, so that no job has to be read.</summary>
-    public bool HasCounters => !IsReplayableOnly
+    public bool HasCounters => !NeedsRows
         && IdPrefix.Length == 0 && Tags.IsEmpty && Due == TimeWindow.Always && Finished == TimeWindow.Always;
+
+    /// <summary>Whether a condition can be tested only on the job's own row.</summary>
+    internal bool NeedsRows => IsReplayableOnly || Reason.Length > 0;
+
+    internal bool MatchesReason(JobRow row) =>
+        Reason.Length == 0 || Reason == FailureReason.Of(row.State, row.Attempts);
 
     public void Write(ByteWriter writer)
     {
-        // The format has no flags. No database has an empty name, so that name marks the condition.
+        if (Reason.Length > 0)
+        {
+            writer.Name(ReasonMark);
+            writer.Name(Reason);
+        }
+
         if (IsReplayableOnly)
         {
-            writer.Name("");
+            writer.Name(ReplayableMark);
         }
 
         writer.Name(Database);
@@ -58,12 +80,22 @@ public sealed record JobFilter
         Finished.Write(writer);
     }
 
-    internal static JobFilter Read(ref ByteReader reader) => Read(reader.Name(mayBeEmpty: true), ref reader);
+    internal static JobFilter Read(ref ByteReader reader)
+    {
+        var firstName = reader.Name(mayBeEmpty: true);
+        if (firstName != ReasonMark)
+        {
+            return Read(firstName, ref reader);
+        }
+
+        var reason = reader.Name();
+        return Read(reader.Name(mayBeEmpty: true), ref reader) with { Reason = reason };
+    }
 
     private static JobFilter Read(string firstName, ref ByteReader reader) => new()
     {
-        IsReplayableOnly = firstName.Length == 0,
-        Database = firstName.Length == 0 ? reader.Name() : firstName,
+        IsReplayableOnly = firstName == ReplayableMark,
+        Database = firstName == ReplayableMark ? reader.Name() : firstName,
         Collection = reader.Name(mayBeEmpty: true),
         IdPrefix = reader.Name(mayBeEmpty: true),
         Route = reader.Route(mayBeEmpty: true),

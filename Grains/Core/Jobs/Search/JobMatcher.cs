@@ -45,5 +45,6 @@ public sealed class JobMatcher(JobFilter filter)
         && filter.Due.Contains(row.Due)
         && filter.Finished.Contains(row.EndedAt)
         && (!filter.IsReplayableOnly || row.IsReplayable)
-        && row.Content.Tags.ContainsAll(filter.Tags);
+        && row.Content.Tags.ContainsAll(filter.Tags)
+        && filter.MatchesReason(row);
 }

@@ -114,7 +114,7 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
     {
         var isFinished = job.Position > JobPosition.FirstFinished;
         var isDecided = job.State != default && job.State != JobState.Claimed && filter.Tags.Count <= 1
-            && !(isFinished && filter.Due != TimeWindow.Always) && !filter.IsReplayableOnly;
+            && !(isFinished && filter.Due != TimeWindow.Always) && !filter.NeedsRows;
         return job.Row is null && isDecided && !needsRows;
     }
 

@@ -15,6 +15,12 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
     /// <summary>A result ends with the job at which its metas reach this size.</summary>
     private const int MetaBytesMax = 64 * 1024;
 
+    /// <summary>A step of a count by reason ends at this many jobs, and its result at this many reasons.</summary>
+    private const int ReasonsMax = 100;
+
+    /// <summary>A step of a count by reason ends with the job at which the metas reach this size.</summary>
+    private const int ReasonStepBytesMax = 512 * 1024;
+
     private JobFilter Filter => query.Filter;
 
     public IEnumerable<QueryResult?> Steps() => query.Kind switch
@@ -25,6 +31,7 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
         QueryKind.Collections => ReadGroups(JobCounters.ByCollection),
         QueryKind.Routes => ReadGroups(JobCounters.ByRoute),
         QueryKind.Operations => [new QueryResult { Operations = vnode.Operations.Of(Filter.Database) }],
+        QueryKind.Reasons => CountReasons(),
         _ => throw new InvariantViolationException($"{query.Kind} is no kind of query."),
     };
 
@@ -72,6 +79,28 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
             if (search.IsAtEnd || step == CountStepsMax)
             {
                 yield return new QueryResult { Counts = counts, Reached = search.Position };
+                yield break;
+            }
+
+            yield return null;
+        }
+    }
+
+    private IEnumerable<QueryResult?> CountReasons()
+    {
+        var failed = Filter with { States = Filter.States.Intersect(StateSet.Failed) };
+        var search = new JobSearch(vnode, failed, query.After, needsRows: true);
+        var found = new List<FoundJob>();
+        var reasons = new ReasonCounts();
+        for (var step = 0; ;)
+        {
+            search.Step(ReasonsMax, found, ReasonStepBytesMax);
+            step += vnode.Jobs.Probe.HasMissed ? 0 : 1;
+            found.ForEach(job => reasons.Add(FailureReason.Of(job.State, job.Row!.Attempts)!, job.State, count: 1));
+            found.Clear();
+            if (search.IsAtEnd || step == CountStepsMax || reasons.ReasonCount >= ReasonsMax)
+            {
+                yield return new QueryResult { Groups = reasons.ToList(), Reached = search.Position };
                 yield break;
             }
 

@@ -12,6 +12,9 @@ public readonly record struct StateSet(byte Bits)
 
     public static StateSet Finished { get; } = new((byte)~Unfinished.Bits);
 
+    /// <summary>The states in which a job has a <see cref="FailureReason"/>.</summary>
+    public static StateSet Failed { get; } = Of(JobState.Dead, JobState.Unknown);
+
     public bool IsEmpty => Bits == 0;
 
     public static StateSet Of(params ReadOnlySpan<JobState> states)

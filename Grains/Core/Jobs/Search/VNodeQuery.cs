@@ -22,6 +22,9 @@ public enum QueryKind : byte
 
     /// <summary>Returns the database's bulk operations.</summary>
     Operations = 6,
+
+    /// <summary>Counts the next matching dead and unknown jobs by their reasons.</summary>
+    Reasons = 7,
 }
 
 /// <summary>A read that the front sends to the leaders of all vnodes. Each query does limited work,
@@ -47,9 +50,12 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
     /// <summary>The number of a histogram's steps. The last one may be shorter.</summary>
     public long StepCount => StepMs <= 0 ? 0 : ((Filter.Due.To - Filter.Due.From - 1) / StepMs) + 1;
 
+    /// <summary>The lowest feature level at which other nodes can read this query.</summary>
+    public FeatureLevel LevelNeeded => Filter.LevelNeeded.With(FeatureLevel.Reasons, Kind == QueryKind.Reasons);
+
     internal static VNodeQuery Read(ref ByteReader reader)
     {
-        var kind = (QueryKind)reader.Closed((byte)QueryKind.Jobs, (byte)QueryKind.Operations);
+        var kind = (QueryKind)reader.Closed((byte)QueryKind.Jobs, (byte)QueryKind.Reasons);
         var query = new VNodeQuery(kind, JobFilter.Read(ref reader))
         {
             After = JobPosition.Read(ref reader),
