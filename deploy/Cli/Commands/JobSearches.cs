@@ -6,6 +6,8 @@ namespace TimeMachine.Cli.Commands;
 internal sealed class JobSearches(Session session, Symbols shared)
 {
     private const long HourMs = 3_600_000;
+    private const string TooSlow = "Counting took too long.";
+    private const string TooManyJobsOrReasons = "There are too many jobs or reasons for an exact count.";
 
     /// <summary>A node counts for up to five seconds.</summary>
     private static readonly TimeSpan CountTime = TimeSpan.FromSeconds(5);
@@ -46,6 +48,17 @@ internal sealed class JobSearches(Session session, Symbols shared)
             [.. Selection, _by],
             () => session.Get(_by) is { } group ? CountGroupsAsync(group) : CountAsync(),
             idField: "name"),
+        session.ListCommand(
+            "reasons",
+            """
+            Count dead and unknown jobs by the reason of their last attempt, with the most frequent first
+
+              tm job reasons shop --finished-from -1d
+              tm job redrive shop --reason 'status 404'
+            """,
+            Selection,
+            CountReasonsAsync,
+            idField: "reason"),
         session.Command(
             "due",
             """
@@ -92,6 +105,21 @@ internal sealed class JobSearches(Session session, Symbols shared)
         return ExitStatus.Done;
     }
 
+    private async Task<int> CountReasonsAsync()
+    {
+        var counts = await ReadCountAsync(CountPath + "/reasons", _filters.Read(), TooManyJobsOrReasons);
+        if (!session.Output.HasRows)
+        {
+            session.Output.WriteObject(counts);
+            return ExitStatus.Done;
+        }
+
+        await session.Output.WriteListAsync(counts.GetProperty("reasons"), "states.dead", "states.unknown", "reason");
+        var otherCount = counts.GetProperty("other").GetInt64();
+        session.Note(otherCount == 0 ? null : $"The list leaves out {Plural.Of(otherCount, "job")} with rare reasons.");
+        return ExitStatus.Done;
+    }
+
     private async Task<int> CountDueAsync()
     {
         var fields = _filters.Read();
@@ -112,12 +140,12 @@ internal sealed class JobSearches(Session session, Symbols shared)
         return ExitStatus.Done;
     }
 
-    private async Task<JsonElement> ReadCountAsync(string path, Dictionary<string, string> fields)
+    private async Task<JsonElement> ReadCountAsync(
+        string path, Dictionary<string, string> fields, string cause = TooSlow)
     {
         var query = RestPath.QueryOf(JobFilters.QueryOf(fields));
         var count = await session.SendAsync(new(HttpMethod.Get, path + query) { ExtraTime = CountTime });
-        session.Note(
-            count.GetProperty("exact").GetBoolean() ? null : "Counting took too long. There are at least this many:");
+        session.Note(count.GetProperty("exact").GetBoolean() ? null : $"{cause} There are at least this many:");
         return count;
     }
 }

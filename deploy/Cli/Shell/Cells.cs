@@ -4,13 +4,14 @@ namespace TimeMachine.Cli.Shell;
 internal static class Cells
 {
     public const string Absent = "-";
+    private const string Stack = "error_stack";
 
     /// <summary>Lists the fields of an object. Nested objects, and arrays of objects, get one row for each part.
     /// </summary>
     public static IEnumerable<string[]> FieldsOf(JsonElement value, string prefix) =>
         value.EnumerateObject().SelectMany(field => field switch
         {
-            { Name: "meta" } => [[field.Name, Output.Printable(field.Value.GetRawText())]],
+            { Name: "meta" or "progress" } => [[field.Name, Output.Printable(field.Value.GetRawText())]],
             { Value.ValueKind: JsonValueKind.Object } => FieldsOf(field.Value, $"{prefix}{field.Name}."),
             { Value.ValueKind: JsonValueKind.Array } when field.Value.GetArrayLength() > 0
                 && field.Value[0].ValueKind == JsonValueKind.Object => field.Value.EnumerateArray()
@@ -21,11 +22,12 @@ internal static class Cells
     public static string Of(JsonElement item, string column) =>
         column == Output.LastError ? LastErrorOf(item) ?? Absent
         : Find(item, column) is not { } value ? Absent
-        : column == "meta" ? Output.Printable(value.GetRawText())
+        : column is "meta" or "progress" ? Output.Printable(value.GetRawText())
         : TextOf(IsOfMeta(column) ? "" : column.Split('.')[^1], value);
 
-    /// <summary>The fields of a meta belong to the user, so their names do not make them times or durations.</summary>
-    public static bool IsOfMeta(string column) => column.Split('.')[0] == "meta";
+    /// <summary>The fields of a meta or a progress belong to the user, so their names do not make them times or
+    /// durations.</summary>
+    public static bool IsOfMeta(string column) => column.Split('.')[0] is "meta" or "progress";
 
     /// <summary>Finds a field, or a nested one such as <c>usage.routes</c>. In an array, it looks only at the first
     /// item.</summary>
@@ -59,14 +61,18 @@ internal static class Cells
         : DateTimeOffset.FromUnixTimeMilliseconds(ms)
             .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>A message with several lines becomes an indented block below its item.</summary>
+    /// <summary>A message with several lines, and a stack, become indented blocks below their item.</summary>
     private static IEnumerable<string[]> RowsOf(string name, JsonElement item)
     {
-        var lines = $"{Find(item, "message")}".TrimEnd().Split('\n') is { Length: > 1 } many ? many : [];
-        var fields = FieldsOf(item, "").Where(row => lines.Length == 0 || row[0] != "message");
-        return lines.Select(static line => (string[])["", "  " + Output.Printable(line)])
+        var message = LinesOf(item, "message") is { Length: > 1 } many ? many : [];
+        var stack = LinesOf(item, Stack).Select(static frame => "  " + frame);
+        var fields = FieldsOf(item, "").Where(row => row[0] != Stack && (message.Length == 0 || row[0] != "message"));
+        return message.Concat(stack).Select(static line => (string[])["", "  " + Output.Printable(line)])
             .Prepend([name, string.Join(", ", fields.Select(Spaced))]);
     }
+
+    private static string[] LinesOf(JsonElement item, string field) =>
+        Find(item, field) is { } text ? $"{text}".TrimEnd().Split('\n') : [];
 
     private static string Spaced(string[] row) => string.Join(' ', row);
 

@@ -92,7 +92,7 @@ internal sealed partial class TextTable(IReadOnlyList<string[]> rows)
         public Column(IReadOnlyList<string[]> rows, int index)
         {
             var (title, cells) = (rows[0][index], rows.Skip(1).Select(row => row[index]));
-            var (isId, isReason) = (title is "ID" or "JOB.ID", title is "LAST_ERROR" or "MESSAGE");
+            var (isId, isReason) = (title is "ID" or "JOB.ID", title is "LAST_ERROR" or "MESSAGE" or "REASON");
             (Index, Width) = (index, rows.Max(row => WidthOf(row[index])));
             IsEmpty = cells.All(static cell => cell == Cells.Absent);
             Importance = IsEmpty ? 0

@@ -19,7 +19,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
 
     private const string Filter = """
         --state scheduled,dead --route hook --id-prefix a --tag a=1 --tag b=2 --due-from -1d --due-to +1d
-        --finished-from -1d --finished-to now
+        --finished-from -1d --finished-to now --reason timeout
         """;
 
     private const string Timing = "--every 1h --anchor -9d --zone Asia/Tokyo --start -9d --end +9d --count 9";
@@ -63,6 +63,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, $"job search shop c {Filter}"), (0, "job search shop --limit 1001"), (0, $"job count shop c {Filter}"),
         (0, $"job due shop c {Filter} --step 1h"), (0, "job due shop"), (0, "job count shop --by collection"),
         (0, "job count shop --by route"), (0, "job move shop --all --by -1s --limit 2 --yes"),
+        (0, $"job reasons shop c {Filter}"),
         (0, $"job delete shop c {Filter} --dry-run"), (0, "operation list shop"), (1, "operation stop shop none"),
         (1, "operation get shop none"), (1, "operation wait shop none"),
         (0, $"schedule create shop c a {Timing} {Policies} {Job}"),
