@@ -20,6 +20,7 @@ export type Operation = Schemas["Operation"];
 export type OperationChange = Schemas["OperationChange"];
 export type OperationSpec = Schemas["OperationSpec"];
 export type Problem = Schemas["Problem"];
+export type ReasonCounts = Schemas["ReasonCounts"];
 export type Route = Schemas["Route"];
 export type RoutePatch = Schemas["RoutePatch"];
 export type Schedule = Schemas["Schedule"];

@@ -4,7 +4,7 @@ import type { Params } from "../state/address";
 import { absolute, isRelative, parseTime } from "./times";
 
 export const timeNames = ["due_from", "due_to", "finished_from", "finished_to"] as const;
-export const filterNames = ["id_prefix", "collection", "route", "tags", "state", ...timeNames] as const;
+export const filterNames = ["id_prefix", "collection", "route", "tags", "reason", "state", ...timeNames] as const;
 
 export type Filter = Partial<Record<(typeof filterNames)[number], string>>;
 
@@ -69,6 +69,7 @@ export const filterLabels: Record<keyof Filter, string> = {
   collection: "Collection",
   route: "Route",
   tags: "Tags",
+  reason: "Reason",
   state: "State",
   due_from: "Due from",
   due_to: "Due before",

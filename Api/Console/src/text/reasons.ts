@@ -45,8 +45,14 @@ const byError: Record<string, string> = {
   leader_lost: "The node that sent the request failed, or lost its leadership, before it knew the outcome.",
   lease_expired: "The worker did not extend its lease or report a result in time. It may have stopped.",
   worker: "The worker reported a failure.",
+  postponed: "The worker postponed the job, or was stopped while it ran. That does not count as a failure.",
+  declined: "The worker did not begin the job. Usually it has no handler for the job's type. That does not count as a "
+    + "failure, but the route's time for retries still ends the job.",
   route_deleted: "The route was deleted. Create it again, and then redrive the job.",
 };
+
+/** Returns whether a worker has given the job back without a failure. */
+export const isHandedBack = ({ error }: Outcome) => error === "postponed" || error === "declined";
 
 /** Returns a few words, such as "HTTP 500" or "connect: refused". */
 export const shortReason = ({ status, error }: Outcome) =>

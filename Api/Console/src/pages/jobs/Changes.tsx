@@ -12,7 +12,7 @@ import { precise } from "../../text/times";
 
 const shownCountMax = 10;
 
-/** The newest changes of the jobs that match a filter. The stream has no conditions on times. */
+/** The newest changes of the jobs that match a filter. The stream has no conditions on times or reasons. */
 export function Changes({ db, filter }: { db: string; filter: Filter }) {
   const { collection, route, state, id_prefix } = filter;
   const { tags } = queryOf({ tags: filter.tags });
@@ -30,6 +30,7 @@ export function Changes({ db, filter }: { db: string; filter: Filter }) {
     <Card title="Changes" aside={<span class="muted">{total}</span>}>
       {error && <Failure error={error} />}
       {timeNames.some((name) => filter[name]) && <p class="muted">These changes ignore the times of the filter.</p>}
+      {filter.reason && <p class="muted">These changes ignore the reason of the filter.</p>}
       {seen.count === 0 ? <Empty>Waiting for a matching job to change.</Empty> : (
         <Table label="Changes" rows={seen.newest} keyOf={(event) => event.number} columns={[
           { title: "Job", kind: "main", cell: (event) => <Name text={event.id} href={jobLink(event)} /> },

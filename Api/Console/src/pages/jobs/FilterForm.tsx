@@ -68,6 +68,7 @@ export function FilterForm({ db, filter, edits, setEdits }: Props) {
         {field("collection", { list: "collections" })}
         {field("route", { list: "routes" })}
         {field("tags", { placeholder: "name=value" })}
+        {filter.reason && field("reason")}
       </div>
       <details open={timeNames.some((name) => filter[name])}>
         <summary>Times</summary>
@@ -88,7 +89,7 @@ export function FilterForm({ db, filter, edits, setEdits }: Props) {
   );
 }
 
-/** A preset replaces the states and the times, and keeps the other conditions. */
+/** A preset replaces the states, the times and the reason, and keeps the other conditions. */
 function Presets({ onChoose }: { onChoose: () => void }) {
   const presets = {
     "Due in the next hour": { state: "scheduled,retrying", due_from: "now", due_to: "+1h" },
@@ -102,7 +103,7 @@ function Presets({ onChoose }: { onChoose: () => void }) {
   return (
     <span class="presets">
       {Object.entries(presets).map(([title, values]) => (
-        <a href={linkHere({ ...noTimes, ...values })} onClick={onChoose}>{title}</a>
+        <a href={linkHere({ ...noTimes, reason: undefined, ...values })} onClick={onChoose}>{title}</a>
       ))}
     </span>
   );

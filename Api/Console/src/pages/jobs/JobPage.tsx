@@ -25,13 +25,16 @@ interface Found {
   job: Job;
   /** The meta, byte for byte. */
   meta?: string;
+  /** The progress as text, so that large numbers keep their digits. */
+  progress?: string;
 }
 
 export function JobPage({ db, params: { collection = "", id = "" } }: PageProps) {
   const found = useLive<Found | null>(async (signal) => {
     const params = { path: { db, collection, id } };
     const text = await okOrNull(rest.GET("/job/{db}/{collection}/{id}", { params, signal, parseAs: "text" }));
-    return text === null ? null : { job: JSON.parse(text) as Job, meta: rawField(text, "meta") };
+    if (text === null) return null;
+    return { job: JSON.parse(text) as Job, meta: rawField(text, "meta"), progress: rawField(text, "progress") };
   }, [db, collection, id], (value) => (value ? paceMs(value.job) : 3_000));
   return (
     <>
@@ -59,7 +62,7 @@ const JobButtons = ({ job, meta }: Found) => (
   </>
 );
 
-function Details({ job, meta }: Found) {
+function Details({ job, meta, progress }: Found) {
   const schedule = job.nominal_time ? job.id.slice(0, job.id.lastIndexOf("@")).replace(/^\{|\}$/g, "") : undefined;
   const traceId = job.attempts?.findLast((attempt) => attempt.trace_id)?.trace_id;
   return (
@@ -71,6 +74,8 @@ function Details({ job, meta }: Found) {
           <Facts facts={{
             Collection: <Name text={job.collection} href={link("jobs", { collection: job.collection })} />,
             Route: <Name text={job.route} href={routeLink(job.route)} />,
+            Worker: job.worker && <Name text={job.worker} />,
+            Reason: job.reason && <Name text={job.reason} href={link("jobs", { reason: job.reason })} />,
             Schedule: schedule && <Name text={schedule} href={scheduleLink({ ...job, id: schedule })} />,
             "Nominal time": job.nominal_time && <Time at={job.nominal_time} withDate />,
             Tags: Object.keys(job.tags ?? {}).length > 0 && <Tags job={job} />,
@@ -80,6 +85,7 @@ function Details({ job, meta }: Found) {
             Expires: job.expire_after_ms && `${duration(job.expire_after_ms)} after its trigger time (expire_after_ms)`,
             Version: job.version,
           }} />
+          {progress && <><h3>Progress</h3><Code label="the progress" text={indent(progress)} /></>}
           {job.webhook_id && <><h3>webhook-id</h3><Code label="the webhook-id" text={job.webhook_id} /></>}
           {traceId && <><h3>Trace id</h3><Code label="the trace id" text={traceId} /></>}
         </Card>

@@ -16,6 +16,7 @@ import { FoundSchedules } from "../schedules/FoundSchedules";
 import { actions, rules } from "./actions";
 import { BulkDialog, statesFor } from "./BulkDialog";
 import { Changes } from "./Changes";
+import { FailureGroups, hasFailureGroups } from "./FailureGroups";
 import { editedNames, FilterForm, useEdits } from "./FilterForm";
 import { JobList } from "./JobList";
 import { NewJobDialog } from "./NewJobDialog";
@@ -55,6 +56,7 @@ export function JobsPage({ db, params }: PageProps) {
       {filter.id_prefix && <FoundSchedules db={db} text={filter.id_prefix} />}
       <FilterForm db={db} filter={filter} edits={edits} setEdits={setEdits} />
       <StateButtons filter={filter} counted={counted} counts={counts.value} />
+      {hasFailureGroups(filter) && <FailureGroups db={db} filter={filter} isEdited={isEdited} />}
       {params.watch && <Changes key={JSON.stringify(filter)} db={db} filter={filter} />}
       <JobList key={JSON.stringify([filter, params.cursor])} db={db} cursor={params.cursor} read={read}
         summary={(hasFailed) => counts.value

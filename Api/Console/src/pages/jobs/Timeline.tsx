@@ -1,7 +1,7 @@
 import type { Attempt, Job } from "../../api/types";
 import { Message, stateTones, Time, type Tone } from "../../parts/basics";
 import { now } from "../../state/clock";
-import { shortReason } from "../../text/reasons";
+import { isHandedBack, shortReason } from "../../text/reasons";
 import { duration, precise } from "../../text/times";
 
 interface Step {
@@ -9,8 +9,7 @@ interface Step {
   tone: Tone;
   title: string;
   detail?: string;
-  message?: string | null;
-  traceId?: string | null;
+  attempt?: Attempt;
 }
 
 export function Timeline({ job }: { job: Job }) {
@@ -30,12 +29,11 @@ export function Timeline({ job }: { job: Job }) {
   return (
     <>
       <ol class="timeline">
-        {steps.sort((a, b) => a.at - b.at).map(({ at, tone, title, detail, message, traceId }) => (
+        {steps.sort((a, b) => a.at - b.at).map(({ at, tone, title, detail, attempt }) => (
           <li class={at > now() ? `${tone} future` : tone}>
             <span><strong>{title}</strong> {detail}</span>
             <span class="muted">{precise(at)} · <Time at={at} /></span>
-            {message && <Message text={message} />}
-            {traceId && <small>Trace id <code>{traceId}</code></small>}
+            {attempt && <Evidence attempt={attempt} />}
           </li>
         ))}
       </ol>
@@ -46,11 +44,20 @@ export function Timeline({ job }: { job: Job }) {
   );
 }
 
+const Evidence = ({ attempt: { worker, error_type, message, error_stack, trace_id } }: { attempt: Attempt }) => (
+  <>
+    {worker && <small>Worker <code>{worker}</code></small>}
+    {error_type && <small>Error type <code>{error_type}</code></small>}
+    {message && <Message text={message} />}
+    {error_stack && <><small>Stack</small><Message text={error_stack} /></>}
+    {trace_id && <small>Trace id <code>{trace_id}</code></small>}
+  </>
+);
+
 const stepOf = (attempt: Attempt, job: Job): Step => ({
   at: attempt.at,
-  tone: attempt.error ? "bad" : "good",
+  tone: isHandedBack(attempt) ? "plain" : attempt.error ? "bad" : "good",
   title: attempt.n > job.attempt_count ? "Try, not counted as an attempt" : `Attempt ${attempt.n}`,
   detail: `${shortReason(attempt) || "succeeded"}, after ${duration(attempt.ms)}`,
-  message: attempt.message,
-  traceId: attempt.trace_id,
+  attempt,
 });

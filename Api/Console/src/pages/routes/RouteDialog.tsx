@@ -13,6 +13,7 @@ const webhookNumbers = [
 
 const pullNumbers = [
   { name: "lease_ms", label: "First lease", empty: "5s" },
+  { name: "concurrency", label: "Running jobs, at most", empty: "no limit" },
   { name: "rate_per_s", label: "Jobs a second, at most", empty: "no limit" },
   { name: "timeout_ms", label: "Timeout", empty: "1h" },
 ] as const;

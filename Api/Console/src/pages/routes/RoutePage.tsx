@@ -141,7 +141,7 @@ const Settings = ({ route, isPull }: { route: Route; isPull: boolean }) => (
     Timeout: duration(route.timeout_ms),
     "Gives up after": `${plural(route.attempts_max, "failure")} or ${duration(route.retry_for_ms)}`,
     "Pause after a failure": `${duration(route.backoff_initial_ms)} to ${duration(route.backoff_max_ms)}`,
-    "Open requests": !isPull && (route.concurrency ? `at most ${count(route.concurrency)}` : "no limit"),
+    [isPull ? "Running jobs" : "Open requests"]: route.concurrency ? `at most ${count(route.concurrency)}` : "no limit",
     Rate: route.rate_per_s ? `at most ${count(route.rate_per_s)} a second` : "no limit",
     Order: route.prefer_new && "jobs that have just become due first",
     "Notifies of dead jobs": route.on_dead && <a href={routeLink(route.on_dead)}>{route.on_dead}</a>,
