@@ -20,7 +20,8 @@ internal sealed class WebhookPrinter(Session session, WebhookVerifier? verifier,
 
     private static readonly string[] OfConnection = ["Host", "Connection", "Content-Length", "Transfer-Encoding"];
     private readonly Lock _gate = new();
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
+    private readonly HttpClient _http =
+        new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, Proxy = ProxyChoice.Of(null) });
 
     public void Announce(string url)
     {

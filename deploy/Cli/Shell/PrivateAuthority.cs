@@ -8,16 +8,9 @@ internal static class PrivateAuthority
 {
     public const string Variable = "TIME_MACHINE_AUTHORITY_FILE";
 
-    /// <summary>Returns a handler that trusts only the authorities in a PEM file; null if there is no path.</summary>
+    /// <summary>Returns a policy that trusts only the authorities in a PEM file.</summary>
     /// <exception cref="FormatException">The file is missing, or has no certificate.</exception>
-    public static SocketsHttpHandler? HandlerFor(string? path) => path is null ? null : new()
-    {
-        AllowAutoRedirect = false,
-        ConnectTimeout = TimeSpan.FromSeconds(3),
-        SslOptions = { CertificateChainPolicy = PolicyOf(path) },
-    };
-
-    private static X509ChainPolicy PolicyOf(string path)
+    public static X509ChainPolicy PolicyOf(string path)
     {
         var problem = $"{Variable} must name a file with certificates in PEM, but is '{path}'.";
         var policy = new X509ChainPolicy

@@ -15,6 +15,9 @@ internal sealed class Session(Terminal terminal) : IDisposable
     private readonly Option<string> _profile = Global<string>(
         "--profile", "name", "Saved addresses and key. Default: $TIME_MACHINE_PROFILE, then the current profile");
 
+    private readonly Option<string> _proxy = Global<string>(
+        "--proxy", "url|@file", "The proxy of all requests. Default: $HTTPS_PROXY or $HTTP_PROXY, except for loopback");
+
     private readonly Option<TimeSpan?> _retryFor = new("--retry-for")
     {
         Description = "How long to repeat a request while the cluster is unavailable. "
@@ -32,9 +35,10 @@ internal sealed class Session(Terminal terminal) : IDisposable
     }.AcceptOnlyFromAmong(Output.Table, Output.Json, Output.Ndjson, Output.Csv);
 
     private readonly List<TimeMachineClient> _clients = [];
+    private Network? _network;
     private ParseResult _parsed = null!;
 
-    public IEnumerable<Option> Options => [_urls, _key, _profile, _retryFor, _format];
+    public IEnumerable<Option> Options => [_urls, _key, _profile, _proxy, _retryFor, _format];
 
     public Terminal Terminal => terminal;
 
@@ -117,7 +121,8 @@ internal sealed class Session(Terminal terminal) : IDisposable
             ApiKey = key ?? Target.Key,
             RetryFor = retryFor,
             RetryClock = terminal.RetryClock,
-            Handler = terminal.Handler ?? PrivateAuthority.HandlerFor(terminal.Variable(PrivateAuthority.Variable)),
+            Handler = terminal.Handler ?? (_network ??= CreateNetwork()),
+            Gather = terminal.Handler is null,
         };
         urls.ToList().ForEach(options.Urls.Add);
         _clients.Add(new TimeMachineClient(options));
@@ -194,7 +199,15 @@ internal sealed class Session(Terminal terminal) : IDisposable
         }
     }
 
-    public void Dispose() => _clients.ForEach(static client => client.Dispose());
+    public void Dispose()
+    {
+        _clients.ForEach(static client => client.Dispose());
+        _network?.Dispose();
+    }
+
+    private Network CreateNetwork() => Network.Create(
+        Get(_proxy) is { } proxy ? Input.TextOf(proxy, this).Trim() : null,
+        terminal.Variable(PrivateAuthority.Variable));
 
     /// <summary>With several addresses, the client itself tries the next one after a timeout.</summary>
     private Task<RestResponse> SendRawAsync(RestRequest request) => Get(_retryFor) is null && Target.Urls.Count == 1
