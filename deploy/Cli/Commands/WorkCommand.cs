@@ -1,8 +1,10 @@
+using System.Net;
 using TimeMachine.Cli.Local;
+using TimeMachine.Cli.Work;
 
 namespace TimeMachine.Cli.Commands;
 
-internal static class WorkCommand
+internal sealed class WorkCommand(Session session)
 {
     private const string Description = """
         Run a command for each due job of a pull route, until you press Ctrl+C
@@ -10,49 +12,139 @@ internal static class WorkCommand
           tm route set shop reports --pull
           tm work shop reports --slots 4 -- ./build-report --fast
 
-        The command gets the job's meta on its standard input, and its names in the variables TM_JOB_ID,
+        The command gets the job's meta as one line on its standard input, and its names in the variables TM_JOB_ID,
         TM_JOB_COLLECTION, TM_JOB_ATTEMPT and others. No shell reads the command line.
         Exit status 0 means done, and 65 that the job can never succeed. Any other status fails the attempt, and the
         job keeps the end of the standard error. A job that is cancelled or times out gets SIGTERM.
+        To report progress, write a JSON value to $TM_JOB_PROGRESS_FILE. The next attempt finds it in TM_JOB_PROGRESS.
         """;
 
-    public static Command Create(Session session)
+    private static readonly TimeSpan PostponeDefault = TimeSpan.FromMinutes(1);
+
+    private readonly Argument<string> _database = new Symbols(session).Database;
+    private readonly Argument<string> _route = new("route") { Description = "The pull route, such as reports" };
+    private readonly Option<int> _slots = Values.Count("--slots", "How many commands run at once", 1, 1, 1_000);
+
+    private readonly Argument<string[]> _program = new("command")
     {
-        var database = new Symbols(session).Database;
-        var route = new Argument<string>("route") { Description = "The pull route, such as reports" };
-        var program = new Argument<string[]>("command")
+        Description = "The program and its arguments, after --",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    private readonly Option<string> _name = new("--name")
+    {
+        Description = "The name under which operators see the worker. Default: the machine and the process id",
+        HelpName = "text",
+    };
+
+    private readonly Option<TimeSpan?> _stopWithin =
+        Duration("--stop-within", "How long running commands may continue after Ctrl+C or SIGTERM. Default: 20s");
+
+    private readonly Option<int?> _postponeOn =
+        Number("--postpone-on", "status", "This exit status continues the job later, without a failure", 1, 255);
+
+    private readonly Option<TimeSpan?> _postponeFor =
+        Duration("--postpone-for", "The delay after --postpone-on, at least a second. Default: 1m");
+
+    private readonly Option<int?> _declineOn =
+        Number("--decline-on", "status", "This exit status leaves a job that has not begun to another worker", 1, 255);
+
+    private readonly Option<int?> _probePort =
+        Number("--probe-port", "port", "Serves /healthz and /metrics on this port; 0 for a free one", 0, 65_535);
+
+    private readonly Option<IPAddress> _probeAddress = new("--probe-address")
+    {
+        Description = "The IP address of --probe-port. Default: 127.0.0.1",
+        HelpName = "address",
+        CustomParser = Values.Parser(IPAddress.Parse),
+    };
+
+    private readonly Option<bool> _verbose = new("--verbose")
+    {
+        Description = "Logs the start and end of each command, and names the job in each line of its standard error",
+    };
+
+    public static Command Create(Session session) => new WorkCommand(session).Create();
+
+    private Command Create() => session.Command(
+        "work",
+        Description,
+        [
+            _database, _route, _program, _slots, _name, _stopWithin, _postponeOn, _postponeFor, _declineOn, _probePort,
+            _probeAddress, _verbose,
+        ],
+        RunAsync);
+
+    private async Task<int> RunAsync()
+    {
+        var log = new WorkLog(session.Terminal.Error, session.Get(_verbose));
+        using var signals = new StopSignals(session.Token, session.Terminal.Aborted);
+        var program = new JobProgram(session.Get(_program), ReadMeanings(), signals, log);
+        var usual = new WorkerOptions();
+        var options = usual with
         {
-            Description = "The program and its arguments, after --",
-            Arity = ArgumentArity.OneOrMore,
+            Slots = session.Get(_slots),
+            Name = session.Get(_name) ?? usual.Name,
+            StopWithin = session.Get(_stopWithin) ?? usual.StopWithin,
+            Logger = log,
         };
-        var slots = Values.Count("--slots", "How many commands run at once", 1, 1, 1_000);
-        var name = new Option<string>("--name")
+        var worker = session.Client.Worker(session.Get(_route), options, session.Get(_database));
+        using var probe = new WorkProbe(worker);
+        await using var listener = await ListenAsync(probe, log);
+        log.Write($"Waiting for the jobs of {session.Get(_database)}/{session.Get(_route)} as {options.Name}.");
+        try
         {
-            Description = "The name under which operators see the worker. Default: the machine and the process id",
-            HelpName = "text",
-        };
-        var stopWithin = new Option<TimeSpan?>("--stop-within")
-        {
-            Description = "How long running commands may continue after Ctrl+C or SIGTERM. Default: 20s",
-            HelpName = "duration",
-            CustomParser = Values.Parser(static text => (TimeSpan?)Values.DurationOf(text)),
-        };
-        return session.Command("work", Description, [database, route, program, slots, name, stopWithin], async () =>
-        {
-            var usual = new WorkerOptions();
-            var options = usual with
-            {
-                Slots = session.Get(slots),
-                Name = session.Get(name) ?? usual.Name,
-                StopWithin = session.Get(stopWithin) ?? usual.StopWithin,
-                OnError = (text, _) => session.Note(text),
-            };
-            var command = new JobProgram(session.Get(program), session.Terminal.Error);
-            await session.Client.SendAsync(new RestRequest(HttpMethod.Get, "/livez"), session.Token);
-            session.Note($"Waiting for the jobs of {session.Get(database)}/{session.Get(route)} as {options.Name}.");
-            await session.Client.Worker(session.Get(route), options, session.Get(database))
-                .RunAsync(command.RunAsync, session.Token);
+            await worker.RunAsync(program.RunAsync, session.Token);
             return ExitStatus.Done;
-        });
+        }
+        catch (InvalidOperationException error)
+        {
+            // Too many commands have outlived SIGKILL.
+            log.Write(error.Message);
+            return ExitStatus.Refused;
+        }
     }
+
+    private StatusMeanings ReadMeanings()
+    {
+        var postponeOn = session.Get(_postponeOn);
+        if (postponeOn is null && session.Get(_postponeFor) is not null)
+        {
+            throw new FormatException("--postpone-for needs --postpone-on.");
+        }
+
+        return postponeOn is not null && postponeOn == session.Get(_declineOn)
+            ? throw new FormatException("--postpone-on and --decline-on need different statuses.")
+            : new(postponeOn, session.Get(_postponeFor) ?? PostponeDefault, session.Get(_declineOn));
+    }
+
+    private async Task<Recipient?> ListenAsync(WorkProbe probe, WorkLog log)
+    {
+        if (session.Get(_probePort) is not { } port)
+        {
+            return session.Get(_probeAddress) is null
+                ? null
+                : throw new FormatException("--probe-address needs --probe-port.");
+        }
+
+        var listener = await Recipient.StartAsync(port, probe.HandleAsync, session.Get(_probeAddress));
+        log.Write($"Serving {new Uri(new Uri(listener.Url), "/healthz")} and /metrics.");
+        return listener;
+    }
+
+    private static Option<TimeSpan?> Duration(string name, string description) => new(name)
+    {
+        Description = description,
+        HelpName = "duration",
+        CustomParser = Values.Parser(static text => Values.DurationOf(text) is { TotalDays: <= 1 } duration
+            ? (TimeSpan?)duration
+            : throw new FormatException($"'{text}' is longer than a day.")),
+    };
+
+    private static Option<int?> Number(string name, string helpName, string description, int min, int max) => new(name)
+    {
+        Description = description,
+        HelpName = helpName,
+        CustomParser = Values.Parser(text => (int?)Values.NumberOf(text, min, max)),
+    };
 }

@@ -21,6 +21,9 @@ internal sealed record Terminal(TextReader In, TextWriter Out, TextWriter Error,
     /// <summary>Null for the network.</summary>
     public HttpMessageHandler? Handler { get; init; }
 
+    /// <summary>Canceled when a signal ends the process at once. Its callbacks run before that.</summary>
+    public CancellationToken Aborted { get; init; }
+
     public TimeProvider RetryClock { get; init; } = TimeProvider.System;
 
     public static Terminal OfProcess() => new(

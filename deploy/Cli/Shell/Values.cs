@@ -62,6 +62,11 @@ internal static partial class Values
             ? number
             : throw new FormatException($"'{text}' is not a whole number.");
 
+    public static int NumberOf(string text, int min, int max) =>
+        NumberOf(text) is var number && number >= min && number <= max
+            ? (int)number
+            : throw new FormatException($"'{text}' is out of range. Allowed: {min:N0} to {max:N0}.");
+
     /// <summary>Parses tags such as <c>customer=7,region=eu</c>, and returns each name with its value as JSON.
     /// </summary>
     public static Dictionary<string, string> TagsOf(IEnumerable<string> texts)
@@ -115,9 +120,7 @@ internal static partial class Values
         Description = description,
         HelpName = "number",
         DefaultValueFactory = _ => byDefault,
-        CustomParser = Parser(text => NumberOf(text) is var number && number >= min && number <= max
-            ? (int)number
-            : throw new FormatException($"'{text}' is out of range. Allowed: {min:N0} to {max:N0}.")),
+        CustomParser = Parser(text => NumberOf(text, min, max)),
     };
 
     private static DateTimeOffset StartOfDay(DateTimeOffset now, int days)

@@ -36,6 +36,12 @@ public sealed class UsageTests : IDisposable
     [InlineData("job cancel shop c a --ids", "'--ids' is not known.")]
     [InlineData("activity shop --show attempts", "needs --route.")]
     [InlineData("activity shop --range day --ids", "--ids lists routes")]
+    [InlineData("work shop r --postpone-for 1m -- true", "--postpone-for needs --postpone-on.")]
+    [InlineData("work shop r --postpone-on 75 --decline-on 75 -- true", "need different statuses")]
+    [InlineData("work shop r --decline-on 0 -- true", "Allowed: 1 to 255.")]
+    [InlineData("work shop r --postpone-on 75 --postpone-for 2d -- true", "'2d' is longer than a day.")]
+    [InlineData("work shop r --probe-address 127.0.0.1 -- true", "--probe-address needs --probe-port.")]
+    [InlineData("route update shop r --header 'A: ${NONE}'", "--header: needs the variable NONE")]
     [InlineData("demo --jobs 0", "Allowed: 1 to 10,000.")]
     public async Task A_mistake_is_explained_before_anything_is_sent(string line, string explanation)
     {

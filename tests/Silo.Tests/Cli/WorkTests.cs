@@ -1,4 +1,6 @@
+using System.Net;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using TimeMachine.Silo.Tests.Documents;
 using TimeMachine.Silo.Tests.Hosting;
 
@@ -74,6 +76,77 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
         Assert.Equal((1, 2), (webhook.Status, missing.Status));
         Assert.Contains("not a pull route", webhook.Errors, StringComparison.Ordinal);
         Assert.Contains("'no-such-program' is not a program", missing.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failure_keeps_its_last_line_as_the_reason_and_the_lines_before_it_as_the_stack()
+    {
+        await _tm.OutputAsync("route set shop once --pull --attempts-max 1");
+        await _tm.OutputAsync("job create shop c --id broken --in 0s --route once");
+
+        using var worker = Start("once --verbose", "seq 20 >&2; echo 'no address' >&2; exit 3");
+        await WaitForAsync("broken", "dead");
+
+        var attempt = JsonNode.Parse(await _tm.OutputAsync("job get shop c broken -o json"))!["attempts"]![0]!;
+        Assert.StartsWith("Exit status 3. no address\n\n1\n2\n", (string?)attempt["message"], StringComparison.Ordinal);
+        Assert.EndsWith(".ExitStatusException", (string?)attempt["error_type"], StringComparison.Ordinal);
+        Assert.Equal(string.Join('\n', Enumerable.Range(12, 9)) + "\nno address", (string?)attempt["error_stack"]);
+        await worker.WaitForOutputAsync("[Job c/broken, attempt 1, route once] no address\n");
+        await worker.WaitForOutputAsync("attempt 1, route once] The job c/broken has failed: Exit status 3. no");
+    }
+
+    [Fact]
+    public async Task A_meta_with_line_breaks_is_one_line_and_an_invalid_progress_fails_nothing()
+    {
+        await _tm.OutputAsync("route set shop lines --pull");
+        await _tm.OutputAsync("job create shop c --id lines --in 0s --route lines --meta '[1,\n2]'");
+
+        using var worker = Start("lines", """while read -r m; do echo "<$m>"; done; echo x > $TM_JOB_PROGRESS_FILE""");
+
+        await WaitForAsync("lines", "delivered");
+        await worker.WaitForOutputAsync("<[1, 2]>");
+        await worker.WaitForOutputAsync("$TM_JOB_PROGRESS_FILE is ignored");
+    }
+
+    [Fact]
+    public async Task A_command_runs_without_a_temporary_directory()
+    {
+        await _tm.OutputAsync("route set shop bare --pull");
+        await _tm.OutputAsync("job create shop c --id bare --in 0s --route bare");
+        _tm.Variables["TMPDIR"] = Path.Combine(_tm.Directory, "none");
+
+        using var worker = Start("bare", "echo 1 > $TM_JOB_PROGRESS_FILE");
+
+        await WaitForAsync("bare", "delivered");
+        await worker.WaitForOutputAsync("Set TMPDIR to a writable directory.");
+    }
+
+    [Fact]
+    public async Task The_probe_shows_the_health_and_the_metrics_of_the_worker()
+    {
+        using var worker = Start("probed --probe-port 0", "true");
+        await worker.WaitForOutputAsync("/healthz and /metrics.");
+        using var probe = new NodeProbe(Regex.Match(worker.Output, @"Serving (\S+)/healthz").Groups[1].Value);
+
+        await probe.WaitForAsync("/metrics", () => worker.HasEnded, "timemachine_worker_request_failures");
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+        while ((await probe.GetAsync("/healthz")).Status != HttpStatusCode.ServiceUnavailable)
+        {
+            Assert.False(worker.HasEnded);
+            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
+        }
+
+        await _tm.OutputAsync("route set shop probed --pull");
+        await _tm.OutputAsync("job create shop c --id probed --in 0s --route probed");
+
+        await probe.WaitForAsync("/healthz", () => worker.HasEnded, "Healthy");
+        await probe.WaitForAsync("/metrics", () => worker.HasEnded, "timemachine_job_outcome=\"done\"");
+    }
+
+    private ChildProcess Start(string routeAndOptions, string script)
+    {
+        File.WriteAllText(Path.Combine(_tm.Directory, "job.sh"), script);
+        return _tm.Start($"work shop {routeAndOptions} -- sh ~/job.sh");
     }
 
     private Task WaitForAsync(string id, string state) =>

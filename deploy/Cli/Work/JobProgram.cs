@@ -1,0 +1,112 @@
+using System.Diagnostics;
+using System.Text;
+using TimeMachine.AspNetCore;
+
+namespace TimeMachine.Cli.Work;
+
+/// <summary>Runs a program for each job of <c>tm work</c>. A job's data never becomes a part of the command line.
+/// </summary>
+internal sealed class JobProgram
+{
+    /// <summary>A child of the program may keep its standard error open, or still pass on the end of it.</summary>
+    private static readonly TimeSpan ErrorsMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>The reason of a failure is worth a longer wait.</summary>
+    private static readonly TimeSpan ReasonMax = TimeSpan.FromSeconds(5);
+
+    private static readonly JobResult CutOff = JobResult.Postpone(TimeSpan.Zero)
+        .Because("The command may have got the signal that stops its worker, so its exit status does not count.");
+
+    private readonly string[] _command;
+    private readonly StatusMeanings _meanings;
+    private readonly StopSignals _signals;
+    private readonly WorkLog _log;
+
+    /// <exception cref="FormatException">The program does not exist. It would fail every job.</exception>
+    public JobProgram(string[] command, StatusMeanings meanings, StopSignals signals, WorkLog log)
+    {
+        var path = Executables.Find(command[0]) ?? throw new FormatException(
+            $"'{command[0]}' is not a program that can be run. Give its path, or a name from the PATH.");
+        _command = [path, .. command[1..]];
+        _meanings = meanings;
+        _signals = signals;
+        _log = log;
+        Signals.StopPassingOnIgnored();
+    }
+
+    public async Task<JobResult> RunAsync(PulledJob job, CancellationToken cancellationToken)
+    {
+        await using var progress = new ProgressFile(job, _log);
+        var witness = _signals.Witness();
+        using var process = Process.Start(StartOf(job, progress.Path))!;
+        var family = new ProcessFamily(process);
+        using var aborting = _signals.Aborted.Register(family.Kill);
+        _log.Detail($"The command has begun as process {process.Id}.");
+        _ = WriteInputAsync(process.StandardInput, job.Meta);
+        var errors = new ErrorOutput(process.StandardError, _log);
+        bool isCutOff;
+        try
+        {
+            isCutOff = await _signals.WaitForExitAsync(process, witness, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // A program may end with status 0 after SIGTERM, although its work is not done.
+            await family.StopAsync();
+            await process.WaitForExitAsync(CancellationToken.None);
+            await errors.WaitForEndAsync(ErrorsMax / 2, CancellationToken.None);
+            throw;
+        }
+
+        await errors.WaitForEndAsync(ErrorsMax, cancellationToken);
+        _log.Detail($"The command has ended with status {process.ExitCode}.");
+        if (process.ExitCode == 0 && !isCutOff)
+        {
+            return JobResult.Done;
+        }
+
+        // Its children must not overlap the next attempt.
+        await family.StopAsync();
+        await errors.WaitForEndAsync(ReasonMax, cancellationToken);
+        if (isCutOff)
+        {
+            _log.Write($"{CutOff.Reason} The job is postponed. Send signals only to tm: in systemd, KillMode=mixed.");
+            return CutOff;
+        }
+
+        return _meanings.ResultOf(new ExitStatusException(process.ExitCode, errors.Tail));
+    }
+
+    private ProcessStartInfo StartOf(PulledJob job, string progressPath)
+    {
+        var start = Executables.StartOf(_command);
+        start.RedirectStandardInput = true;
+        start.RedirectStandardError = true;
+        start.StandardInputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
+        (string Name, string? Value)[] variables =
+        [
+            ("TM_JOB_ID", job.Id), ("TM_JOB_COLLECTION", job.Collection), ("TM_JOB_WEBHOOK_ID", job.WebhookId),
+            ("TM_JOB_ATTEMPT", $"{job.Attempt}"), ("TM_JOB_FENCE", $"{job.Fence}"), ("TM_JOB_SCHEDULE", job.Schedule),
+            ("TM_JOB_TRIGGER_TIME", $"{job.TriggerTime.ToUnixTimeMilliseconds()}"),
+            ("TM_JOB_NOMINAL_TIME", $"{job.NominalTime?.ToUnixTimeMilliseconds()}"), ("TRACEPARENT", job.TraceParent),
+            ("TRACESTATE", job.TraceState), ("TM_JOB_PROGRESS", job.Progress), ("TM_JOB_PROGRESS_FILE", progressPath),
+        ];
+        Array.ForEach(variables, variable => start.Environment[variable.Name] = variable.Value ?? "");
+        return start;
+    }
+
+    /// <summary>Writes one whole line, as <c>read</c> expects. JSON has line breaks only between its tokens.</summary>
+    private static async Task WriteInputAsync(StreamWriter writer, string meta)
+    {
+        try
+        {
+            await using var input = writer;
+            await input.WriteAsync(meta.Replace('\r', ' ').Replace('\n', ' ') + "\n");
+        }
+        catch (IOException)
+        {
+            // A program need not read its input. Its exit status decides.
+            return;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Diagnostics;
+
+namespace TimeMachine.Cli.Work;
+
+/// <summary>Finds out whether the signal that stops <c>tm</c> has also reached a command. A command may catch it and
+/// end with status 0, although its work is not done. No system reports that, so a doubt counts as a signal.</summary>
+/// <param name="stop">Canceled by the signal to <c>tm</c>.</param>
+/// <param name="aborted">Canceled when a signal ends <c>tm</c> at once.</param>
+internal sealed class StopSignals(CancellationToken stop, CancellationToken aborted) : IDisposable
+{
+    /// <summary>A command that ends this soon after the signal to <c>tm</c> may have ended because of it.</summary>
+    private static readonly TimeSpan ReactionMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>A supervisor signals one process after another, so a command may end before <c>tm</c> has its signal.
+    /// </summary>
+    private static readonly TimeSpan DelayMax = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _gate = new();
+    private SignalWitness? _witness;
+
+    public CancellationToken Aborted => aborted;
+
+    /// <summary>Returns the witness for a command that is about to start; null if the system has none.</summary>
+    public SignalWitness? Witness()
+    {
+        lock (_gate)
+        {
+            // Running commands still use one that has ended. The garbage collector closes its pipes afterwards.
+            _witness = _witness is { HasEnded: false } ? _witness : SignalWitness.Start();
+            return _witness;
+        }
+    }
+
+    /// <returns>Whether the command may have got the signal.</returns>
+    public async Task<bool> WaitForExitAsync(Process command, SignalWitness? witness, CancellationToken token)
+    {
+        var watch = Stopwatch.StartNew();
+        var exit = command.WaitForExitAsync(token);
+        await exit.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var stoppedAt = watch.Elapsed;
+        var mayCatch = exit.IsCompleted || Signals.MayCatch(command.Id, Signals.Terminate);
+        await exit;
+        var isSoon = watch.Elapsed - stoppedAt < ReactionMax;
+
+        // A short command waits less, so that it stays fast.
+        await Task.Delay(watch.Elapsed < DelayMax ? watch.Elapsed : DelayMax, CancellationToken.None);
+        if (witness is not null && await witness.WasSignalledAsync())
+        {
+            return true;
+        }
+
+        var isKilled = (command.ExitCode - Signals.StatusBase)
+            is Signals.Hangup or Signals.Interrupt or Signals.Terminate;
+        return stop.IsCancellationRequested && (isKilled || (mayCatch && (isSoon || witness is null)));
+    }
+
+    public void Dispose() => _witness?.Dispose();
+}

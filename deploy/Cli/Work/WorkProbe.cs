@@ -1,0 +1,29 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace TimeMachine.Cli.Work;
+
+/// <summary>Serves the health and the metrics of a worker.</summary>
+internal sealed class WorkProbe(JobWorker worker) : IDisposable
+{
+    private readonly WorkMetrics _metrics = new();
+
+    public async Task HandleAsync(HttpContext http)
+    {
+        var (status, text) = http.Request.Path.Value switch
+        {
+            "/healthz" => ResponseOf(await worker.CheckHealthAsync(new HealthCheckContext(), http.RequestAborted)),
+            "/metrics" => (StatusCodes.Status200OK, _metrics.Write()),
+            _ => (StatusCodes.Status404NotFound, "The paths are /healthz and /metrics.\n"),
+        };
+        http.Response.StatusCode = status;
+        http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
+        await http.Response.WriteAsync(text, http.RequestAborted);
+    }
+
+    public void Dispose() => _metrics.Dispose();
+
+    private static (int Status, string Text) ResponseOf(HealthCheckResult health) => (
+        health.Status == HealthStatus.Unhealthy ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK,
+        $"{health.Status}\n{health.Description}".TrimEnd() + "\n");
+}
