@@ -134,6 +134,17 @@ test('a process runs only one job at a time whose last two workers have died', a
   assert.deepEqual(second.reports.map((report) => report.outcome), ['decline', 'done', 'done']);
 });
 
+for (const [blockMs, begunCount] of [[10, 200], [400, 3]]) {
+  test(`of 200 jobs whose handlers block for ${blockMs} ms, ${begunCount} begin and any others are released`, async (t) => {
+    const node = new FakeNode();
+    node.give(...Array.from({ length: 200 }, (_, index) => jobOf(`j${index}`)));
+    node.start(t, () => advance(blockMs), { slots: 200 });
+    await until(() => node.reports.length === 200);
+    const countOf = (outcome) => node.reports.filter((report) => report.outcome === outcome).length;
+    assert.deepEqual([countOf('done'), countOf('release')], [begunCount, 200 - begunCount]);
+  });
+}
+
 test('a stop postpones the jobs that it cuts off, with their progress', async (t) => {
   const node = new FakeNode();
   const signals = [];

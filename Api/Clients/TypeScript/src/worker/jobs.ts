@@ -1,10 +1,9 @@
 import type { RunningHandler, WorkerJob } from '../handler.js';
 import { Attempt } from './attempt.js';
-import { blockedText } from './leases.js';
 import type { Log } from './log.js';
-import { sharedNowMs, tryClaim } from './messages.js';
 import type { Ending, Order, StopReason, Ticket } from './messages.js';
 import type { Telemetry } from './telemetry.js';
+import { blockedText, tryClaim, type Turns, type Wait } from './turns.js';
 
 interface Pulled<Meta> {
   job: WorkerJob<Meta>;
@@ -18,6 +17,7 @@ export interface JobOwner<Meta> {
   handler: RunningHandler<Meta>;
   log: Log;
   telemetry: Telemetry;
+  turns: Turns;
   stop: AbortSignal;
   send(order: Order): void;
   /** A slot is free, or an abandoned handler has ended. */
@@ -32,7 +32,7 @@ let suspect: object | undefined;
 /** The jobs of a worker on the main thread. Each has a slot from its pull until the cluster has its report. */
 export class Jobs<Meta> {
   readonly #slots = new Map<string, Pulled<Meta>>();
-  readonly #ready: { lease: string; untilMs: number }[] = [];
+  readonly #ready: { lease: string; wait: Wait }[] = [];
   readonly #running = new Map<string, Attempt<Meta>>();
   /** The handlers that were told to stop, and still run. */
   readonly #aborted = new Set<Attempt<Meta>>();
@@ -59,8 +59,8 @@ export class Jobs<Meta> {
     });
   }
 
-  allow(lease: string, untilMs: number): void {
-    this.#ready.push({ lease, untilMs });
+  allow(lease: string, wait: Wait): void {
+    this.#ready.push({ lease, wait });
     this.#schedule();
   }
 
@@ -100,26 +100,27 @@ export class Jobs<Meta> {
     if (this.#isScheduled || this.#ready.length === 0) return;
     this.#isScheduled = true;
     setImmediate(() => {
-      const { lease, untilMs } = this.#ready.shift()!;
+      const { lease, wait } = this.#ready.shift()!;
       const pulled = this.#slots.get(lease);
       this.#isScheduled = false;
       this.#schedule();
-      if (pulled?.tryClaim()) this.#begin(pulled, untilMs);
+      if (pulled?.tryClaim()) this.#begin(pulled, wait);
     });
   }
 
-  #begin({ job, ticket }: Pulled<Meta>, untilMs: number): void {
-    const { log, stop, send } = this.owner;
+  #begin({ job, ticket }: Pulled<Meta>, wait: Wait): void {
+    const { log, stop, send, turns } = this.owner;
     const objection = this.#objectionTo(job);
     if (stop.aborted) {
       send({ kind: 'report', ticket, ending: { outcome: 'release' } });
-    } else if (sharedNowMs() > untilMs) {
+    } else if (turns.isOverdue(wait)) {
       log.failed('block', blockedText(ticket.name));
       send({ kind: 'report', ticket, ending: { outcome: 'release' } });
     } else if (objection) {
       log.failed('decline', `The job ${ticket.name} is declined: ${objection}`);
       send({ kind: 'report', ticket, ending: { outcome: 'decline', failure: { message: objection } } });
     } else {
+      turns.countBegin();
       void this.#run(new Attempt(job, ticket, this.owner.route, this.owner.telemetry.observe(job)));
     }
   }

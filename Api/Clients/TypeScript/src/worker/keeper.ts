@@ -2,9 +2,10 @@ import { setMaxListeners } from 'node:events';
 import type { WorkerJob } from '../handler.js';
 import { Calls, failureOf, takePart } from './calls.js';
 import { Leases, type ArrivedJob } from './leases.js';
-import { pullWaitMs, tryClaim, type Holder, type News, type Order } from './messages.js';
+import { pullWaitMs, type Holder, type News, type Order } from './messages.js';
 import { Receipts } from './receipts.js';
 import { Settler } from './settler.js';
+import { sharedCells, tryClaim, Turns } from './turns.js';
 
 /** The leases of a slower pull may have lapsed, so they are extended before their jobs begin. */
 const promptPullMsMax = pullWaitMs + 500;
@@ -22,7 +23,7 @@ export class Keeper {
     setMaxListeners(0, this.#closed.signal, this.#stopping.signal); // Each open request listens.
     this.#calls = new Calls(holder, this.#closed.signal);
     this.#settler = new Settler(this.#calls, tell, (leases) => this.#leases.free(leases), this.#closed.signal);
-    this.#leases = new Leases(this.#calls, this.#settler, tell);
+    this.#leases = new Leases(this.#calls, this.#settler, new Turns(holder.begun), tell);
     const { signal } = this.#stopping;
     this.#receipts = new Receipts({
       send: (leases, nodeOffset, timeoutMs) => this.#calls.sendReceipt(leases, { nodeOffset, timeoutMs, signal }),
@@ -76,7 +77,7 @@ export class Keeper {
   }
 
   #announce(jobs: WorkerJob[], hasProtocol2: boolean): ArrivedJob[] {
-    const claims = new Int32Array(new SharedArrayBuffer(jobs.length * Int32Array.BYTES_PER_ELEMENT));
+    const claims = sharedCells(jobs.length);
     const tickets = jobs.map((job) => ({ lease: job.lease, name: `${job.collection}/${job.id}`, hasProtocol2 }));
     const arrived = tickets.map((ticket, index) => ({
       ...ticket,

@@ -1,8 +1,8 @@
 import { parseExact } from '../json.js';
 import { failureOf, takePart, type Calls, type LeaseResult } from './calls.js';
-import { graceMs, sharedNowMs, stopReasons } from './messages.js';
-import type { Ending, News, StopReason, Ticket } from './messages.js';
+import { graceMs, stopReasons, type Ending, type News, type StopReason, type Ticket } from './messages.js';
 import type { Settler } from './settler.js';
+import { blockedText, type Turns, type Wait } from './turns.js';
 
 /** A job from its pull until the worker knows whether it may begin. */
 export interface ArrivedJob extends Ticket {
@@ -13,7 +13,7 @@ export interface ArrivedJob extends Ticket {
 
 interface Held extends ArrivedJob {
   validUntil: number;
-  beginBy: number;
+  wait: Wait;
   extendAt: number;
   /** False while a request is open, or if none would help. */
   mayExtend: boolean;
@@ -29,8 +29,6 @@ const lengthMs = 30_000;
 /** A cancel reaches the handler within this time. */
 const renewEveryMs = 5_000;
 const progressEveryMs = 1_000;
-/** A job that has not begun after this time is released. */
-const beginMsMax = 1_000;
 
 const now = () => performance.now();
 
@@ -44,19 +42,20 @@ export class Leases {
   constructor(
     private readonly calls: Calls,
     private readonly settler: Settler,
+    private readonly turns: Turns,
     private readonly tell: (news: News) => void,
   ) {}
 
   /** Lets a job begin, whose lease has been held since a time. */
   hold(job: ArrivedJob, since: number, leaseMs: number): void {
-    const waitMs = Math.max(Math.min(job.timeoutAt - now(), since + leaseMs - now(), beginMsMax), tickMs);
+    const wait = this.turns.startWait(Math.max(Math.min(job.timeoutAt, since + leaseMs) - now(), tickMs));
     // A lease cannot be extended after the timeout, but must last until the report of an abandoned job.
     const extendAt = since + Math.min(leaseMs / 4, (job.timeoutAt - since) / 2, 1_000);
-    const times = { validUntil: since + leaseMs, beginBy: now() + waitMs, extendAt, progressAt: since };
+    const times = { validUntil: since + leaseMs, wait, extendAt, progressAt: since };
     const held = { ...job, ...times, mayExtend: true, storedSequence: 0 };
     this.#held.set(job.lease, held);
     if (this.#shutdownAt === undefined) {
-      this.tell({ kind: 'begin', lease: job.lease, untilMs: sharedNowMs() + waitMs });
+      this.tell({ kind: 'begin', lease: job.lease, wait });
     } else {
       this.#tryRelease(held);
     }
@@ -109,7 +108,7 @@ export class Leases {
   #watch(held: Held, time: number): void {
     if (held.stop) {
       if (time >= held.stop.abandonAt) this.#abandon(held, held.stop.reason);
-    } else if (time >= held.beginBy && this.#tryRelease(held)) {
+    } else if (this.turns.isOverdue(held.wait) && this.#tryRelease(held)) {
       this.tell({ kind: 'failed', subject: 'block', text: blockedText(held.name) });
     } else if (time >= held.timeoutAt) {
       this.#stop(held, 'timed_out');
@@ -177,11 +176,6 @@ export class Leases {
       return [];
     }
   }
-}
-
-export function blockedText(job: string): string {
-  const remedy = 'Give blocking handlers one slot for each process, or move their code to a thread or a child process.';
-  return `The job ${job} is released, because the event loop was blocked. ${remedy}`;
 }
 
 function hasProgressToSend(held: Held, time: number): boolean {

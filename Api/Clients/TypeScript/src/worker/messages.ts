@@ -4,12 +4,15 @@ import type { Failure } from '../failures.js';
 import type { WorkerJob } from '../handler.js';
 import type { Options } from '../retries.js';
 import type { Schemas } from '../values.js';
+import type { Wait } from './turns.js';
 
 /** The worker for which a keeper makes requests. */
 export interface Holder {
   options: Pick<Options, 'urls' | 'apiKey' | 'database' | 'fetch' | 'proxy'>;
   route: string;
   name: string;
+  /** The shared counter of Turns. */
+  begun: Int32Array;
 }
 
 /** Identifies an attempt. */
@@ -59,8 +62,7 @@ export type Order =
 export type News =
   | { kind: 'pulled'; jobs: WorkerJob[]; tickets: Ticket[]; claims: Int32Array }
   | { kind: 'pullFailed'; failure: RequestFailure }
-  /** The job may begin until a time of the shared clock. */
-  | { kind: 'begin'; lease: string; untilMs: number }
+  | { kind: 'begin'; lease: string; wait: Wait }
   | { kind: 'abort'; lease: string; reason: StopReason }
   /** The handler has not ended in time, so the keeper has reported its job. */
   | { kind: 'abandoned'; ticket: Ticket; ending: Ending }
@@ -80,16 +82,3 @@ export const graceMs = 5_000;
 
 /** A stopping worker awaits its pull, because the response may have jobs. So a pull is short. */
 export const pullWaitMs = 2_000;
-
-/** Returns a monotonic time that is the same on all threads. */
-export function sharedNowMs(): number {
-  return Number(process.hrtime.bigint() / 1_000_000n);
-}
-
-/**
- * Claims a job of a pull, and returns whether this call was the first. The main thread claims a job to begin it, and
- * the keeper to release it. The memory is shared, because a blocked thread reads no messages.
- */
-export function tryClaim(claims: Int32Array, index: number): boolean {
-  return Atomics.exchange(claims, index, 1) === 0;
-}

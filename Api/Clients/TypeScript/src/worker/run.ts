@@ -11,6 +11,7 @@ import { Log } from './log.js';
 import { graceMs, pullWaitMs, type Holder, type News, type RequestFailure } from './messages.js';
 import { stopOnSignal } from './signals.js';
 import { loadTelemetry, Telemetry } from './telemetry.js';
+import { sharedCells, Turns } from './turns.js';
 
 /** A node's refusal of a pull with one of these codes is final. */
 const finalCodes = ['E001', 'E024', 'E025'];
@@ -57,7 +58,7 @@ export class WorkerRun<Meta> {
     }
     const { urls, apiKey, database, fetch, proxy } = options;
     const name = work.name ?? `${hostname()}-${process.pid}`;
-    this.#holder = { options: { urls, apiKey, database, fetch, proxy }, route, name };
+    this.#holder = { options: { urls, apiKey, database, fetch, proxy }, route, name, begun: sharedCells(1) };
     this.#log = new Log(route, work.onError);
     this.#link = new Link(this.#holder, { hear: (news) => this.#hear(news), loseAll: () => this.#loseAll() });
     this.#telemetry = new Telemetry(this.#holder, () => this.health);
@@ -66,6 +67,7 @@ export class WorkerRun<Meta> {
       handler: wrap(handler, work.middleware ?? []),
       log: this.#log,
       telemetry: this.#telemetry,
+      turns: new Turns(this.#holder.begun),
       stop: this.#stop.signal,
       send: (order) => this.#link.send(order),
       wake: () => this.#wake(),
@@ -172,7 +174,7 @@ export class WorkerRun<Meta> {
       case 'pullFailed':
         return this.#onPullFailed(errorOf(news.failure));
       case 'begin':
-        return this.#jobs.allow(news.lease, news.untilMs);
+        return this.#jobs.allow(news.lease, news.wait);
       case 'abort':
         return this.#jobs.abort(news.lease, news.reason);
       case 'abandoned':
