@@ -70,6 +70,7 @@ npm version --silent --no-git-tag-version --allow-same-version "$version"
 npm pack --silent --pack-destination "$out/npm"
 cd ../Python
 sed -i "s/^version = .*/version = \"$version\"/" pyproject.toml
+sed -i "s/^VERSION = .*/VERSION = \"$version\"/" time_machine_client/version.py
 "$python" -m build --no-isolation --outdir "$out/python" > "$work/python.log" || fail "$(< "$work/python.log")"
 
 cd "$out"
