@@ -81,7 +81,7 @@ public sealed class SearchTests
         var gone = new JobSearch { Reason = "status 410" };
         var counts = await client.CountByReasonAsync();
         var foundCount = await client.SearchAsync(gone).CountAsync();
-        var operation = await client.Operations().RunAsync(new(BulkAction.Redrive, gone));
+        var operation = await client.Operations().RunAsync(new(BulkAction.Redrive, gone), CancellationToken.None);
 
         Assert.Equal([("status 410", 2L), ("status 404", 1L)], counts.Reasons.Select(one => (one.Reason, one.Total)));
         Assert.Equal((true, 2, 2L), (counts.IsExact, foundCount, operation.Changed));
