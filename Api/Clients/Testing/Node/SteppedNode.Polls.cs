@@ -12,7 +12,11 @@ internal sealed partial class SteppedNode : IPolls
 {
     public WorkerRoster Workers { get; }
 
-    public bool HasDueJob(RouteKey route) => Read(loop => loop.Core.Trigger.OldestDueOf(route) <= _clock.Sample().Wall);
+    /// <summary>A route with a limit may get its permit only after a pull has ended. Its job is then leased, and waits
+    /// for the next pull.</summary>
+    public bool HasDueJob(RouteKey key) => Read(loop => loop.Core.Trigger.OldestDueOf(key) <= _clock.Sample().Wall
+        || (loop.Core.Trigger.LeasesByRoute.ContainsKey(key) && loop.Core.Routes.TryGet(key, out var route)
+            && route.IsLimited));
 
     bool IPolls.IsPullRoute(RouteKey key) => Read(loop => loop.Core.Routes.TryGet(key, out var route) && route.IsPull);
 
