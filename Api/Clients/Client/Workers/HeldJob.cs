@@ -58,7 +58,9 @@ internal sealed class HeldJob
     {
         ValidUntil = sentAt + lease;
         ExtendAt = sentAt + (lease / 4 < FirstExtendMax ? lease / 4 : FirstExtendMax);
-        BeginBy = now + BeginWithin;
+
+        // Only a tiny timeout makes a lease shorter than a second. Such a job must begin, or it would never fail.
+        BeginBy = lease >= BeginWithin && ValidUntil < now + BeginWithin ? ValidUntil : now + BeginWithin;
     }
 
     /// <summary>Completes when the job must stop, even if a callback of the token blocks.</summary>

@@ -105,6 +105,11 @@ internal sealed class Receipts(WorkerParts worker)
         }
         catch (Exception error) when (error is TimeMachineException or OperationCanceledException)
         {
+            if (error is TimeMachineException)
+            {
+                worker.Meter.CountFailedRequest("extend");
+            }
+
             _lastError = error;
             return [];
         }

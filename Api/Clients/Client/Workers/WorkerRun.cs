@@ -14,6 +14,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     private readonly LeaseKeeper _keeper = new(worker);
     private readonly Puller _puller = new(worker, stop.Begun, stop.PullOverdue);
     private readonly Receipts _receipts = new(worker);
+    private readonly RepeatedFailure _lateJobs = new(worker.Time);
     private readonly List<Task> _confirming = [];
 
     /// <summary>The jobs that are not settled yet, and some that are. Guarded by itself.</summary>
@@ -139,7 +140,18 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         _free.Release();
     }
 
-    private bool MayBegin(HeldJob held) => !stop.HasBegun && worker.Now <= held.BeginBy;
+    private bool MayBegin(HeldJob held)
+    {
+        var isLate = worker.Now > held.BeginBy;
+        if (isLate && _lateJobs.Note(held.Name))
+        {
+            worker.Log.Warn(
+                $"The job {held.Name} is released, because it has waited too long for a thread. Use fewer slots, or "
+                + "handlers that do not block.");
+        }
+
+        return !isLate && !stop.HasBegun;
+    }
 
     private void ReportLateDone(HeldJob held) => Track(Settler.SettleAsync(held, Settlement.Of(held, JobResult.Done)));
 

@@ -77,7 +77,8 @@ internal sealed class WorkerCalls(RestConnection connection, string path)
     }
 
     /// <summary>Whether another node may give a better response. An overload concerns the whole cluster.</summary>
-    private static bool ConcernsOneNode(RequestError error) => error is { Code: null } or { Status: >= 500 or 408 };
+    private static bool ConcernsOneNode(RequestError error) =>
+        error is { Code: not ['E', _, _, _] } or { Status: >= 500 or 408 };
 
     private RestRequest PullOf(PullBody body) =>
         Post("/pull", body with { Max = Math.Min(body.Max, JobsMax) }, ClientJson.Default.PullBody) with
