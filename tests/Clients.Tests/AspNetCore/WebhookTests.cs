@@ -45,6 +45,20 @@ public sealed class WebhookTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_declined_or_postponed_webhook_is_a_failed_attempt()
+    {
+        _handler.Results.Enqueue(() => Task.FromResult(JobResult.Decline));
+        _handler.Results.Enqueue(() => Task.FromResult(JobResult.Postpone(TimeSpan.FromHours(2))));
+        await _app.Jobs.ScheduleAsync(new PaymentTimeout(1), TimeSpan.Zero, "a");
+
+        await _app.Cluster.AdvanceAsync(TimeSpan.FromHours(1));
+
+        var job = (await _app.Jobs.GetAsync<PaymentTimeout>("a"))!.Details;
+        Assert.Equal(JobState.Retrying, job.State);
+        Assert.Equal([422, 409], job.Attempts!.Select(attempt => attempt.Status));
+    }
+
+    [Fact]
     public async Task A_job_that_was_given_up_is_handled_again_after_a_redrive()
     {
         _handler.Results.Enqueue(() => Task.FromResult(JobResult.Never));

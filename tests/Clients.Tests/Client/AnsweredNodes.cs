@@ -37,7 +37,8 @@ internal sealed class AnsweredNodes : HttpMessageHandler
         var action = request.RequestUri.Segments[^1];
         RequestsOf(action).Writer.TryWrite(open);
         var response = action == "pull" ? Task.WhenAny(open.Response, _lastPull.Task).Unwrap() : open.Response;
-        return new HttpResponseMessage { Content = JsonContent.Create(await response.WaitAsync(cancellationToken)) };
+        var content = await response.WaitAsync(cancellationToken);
+        return content as HttpResponseMessage ?? new HttpResponseMessage { Content = JsonContent.Create(content) };
     }
 
     private Channel<OpenRequest> RequestsOf(string action) =>
@@ -47,17 +48,24 @@ internal sealed class AnsweredNodes : HttpMessageHandler
     internal sealed class WorkerClock : FakeTimeProvider
     {
         private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(250);
+        private readonly ConcurrentBag<TimeSpan> _shortened = [];
         private long _skippedTicks;
+
+        /// <summary>Makes the later timers of this length end at once.</summary>
+        public void Shorten(TimeSpan length) => _shortened.Add(length);
 
         /// <summary>Moves the time without firing any timer.</summary>
         public void Skip(TimeSpan time) => Interlocked.Add(ref _skippedTicks, time.Ticks);
 
         public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skippedTicks);
 
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            dueTime >= TimeSpan.Zero && dueTime <= PauseMax
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            dueTime = _shortened.Contains(dueTime) ? TimeSpan.Zero : dueTime;
+            return dueTime >= TimeSpan.Zero && dueTime <= PauseMax
                 ? System.CreateTimer(callback, state, dueTime, period)
                 : base.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }
 
@@ -68,4 +76,7 @@ internal sealed record OpenRequest(string Host, bool UsesReceipts, JsonNode Body
     public Task<object> Response => _response.Task;
 
     public void Respond(object body) => _response.SetResult(body);
+
+    public void Fail(int status, string body) =>
+        Respond(new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(body) });
 }

@@ -96,6 +96,22 @@ public sealed class DeclarationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_refusal_after_the_start_ends_the_application_with_the_status_1()
+    {
+        await Routes.PutAsync("shop", Hook);
+        using var network = new FaultyNetwork { Before = _ => FaultyNetwork.BreakAsync() };
+        var host = Build(RouteSpec.ForWorkers, network);
+        await PassTimeUntilAsync(host.StartAsync());
+
+        network.Before = _ => Task.CompletedTask;
+        await PassTimeUntilAsync(Task.WhenAny(host.WaitForShutdownAsync()));
+
+        var status = Environment.ExitCode;
+        Environment.ExitCode = 0;
+        Assert.Equal(1, status);
+    }
+
+    [Fact]
     public async Task A_route_of_the_other_type_fails_the_start()
     {
         await Routes.PutAsync("shop", Hook);

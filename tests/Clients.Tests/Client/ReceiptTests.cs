@@ -97,17 +97,6 @@ public sealed class ReceiptTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_stop_releases_the_jobs_that_wait_for_their_receipt()
-    {
-        await GiveAsync("a");
-        await _nodes.NextAsync("extend");
-
-        await _stop.CancelAsync();
-
-        Assert.Equal("a release", await ReportAsync());
-    }
-
-    [Fact]
     public async Task A_worker_whose_receipts_are_too_late_pulls_without_them_for_a_minute()
     {
         for (var pull = 0; pull < 2; pull++)

@@ -1,0 +1,131 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace TimeMachine.Clients.Tests.Workers;
+
+/// <summary>The spans, metrics and log scope of a worker. Listeners are global, so they heed only this test.</summary>
+public sealed class TelemetryTests : IDisposable
+{
+    private readonly AsyncLocal<bool> _isOurs = new();
+    private readonly ConcurrentQueue<Activity> _spans = new();
+    private readonly ActivityListener _listener;
+
+    public TelemetryTests()
+    {
+        _listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name is JobWorker.TelemetryName or "System.Net.Http",
+            Sample = (ref options) => _isOurs.Value && IsSampled(options.Parent)
+                ? ActivitySamplingResult.AllDataAndRecorded
+                : ActivitySamplingResult.None,
+            ActivityStopped = _spans.Enqueue,
+        };
+        ActivitySource.AddActivityListener(_listener);
+    }
+
+    public void Dispose() => _listener.Dispose();
+
+    [Fact]
+    public async Task A_failed_job_has_a_span_with_the_attributes_of_messaging_and_its_exception()
+    {
+        await using var app = await StartAsync(() => throw new IOException("No paper."));
+        _isOurs.Value = true;
+
+        await app.Cluster.AdvanceAsync(TimeSpan.Zero);
+
+        var span = Assert.Single(_spans);
+        Assert.Equal(("process work", ActivityKind.Consumer), (span.DisplayName, span.Kind));
+        Assert.Equal((ActivityStatusCode.Error, "exception"), (span.Status, Assert.Single(span.Events).Name));
+        Assert.Equal("work", span.GetTagItem("messaging.destination.name"));
+        Assert.Equal("a", span.GetTagItem("timemachine.job.id"));
+        Assert.Equal("System.IO.IOException", span.GetTagItem("error.type"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_pull_makes_no_span_although_other_requests_do(bool hasOwnHandler)
+    {
+        await using var cluster = await TimeMachineTestServer.StartAsync();
+        using var handler = hasOwnHandler ? new SocketsHttpHandler() : null;
+        using var client = new TimeMachineClient(new() { Urls = { cluster.Url }, Handler = handler });
+        _isOurs.Value = true;
+
+        await client.Routes().PutAsync("work", RouteSpec.ForWorkers);
+        await client.Worker("work").RunOneAsync((_, _) => Task.FromResult(JobResult.Done), default);
+
+        Assert.Equal("PUT", Assert.Single(_spans).DisplayName);
+    }
+
+    [Fact]
+    public async Task A_job_is_counted_and_timed_by_the_meter_of_its_application()
+    {
+        await using var app = await StartAsync(() => { });
+        var seen = new ConcurrentQueue<string>();
+        using var meters = new MeterListener();
+        meters.InstrumentPublished = (instrument, listener) =>
+        {
+            if (instrument.Meter.Scope == app.Services.GetRequiredService<IMeterFactory>())
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        meters.SetMeasurementEventCallback<long>((of, value, _, _) => seen.Enqueue($"{of.Name} {value}"));
+        meters.SetMeasurementEventCallback<double>((of, _, tags, _) => seen.Enqueue($"{of.Name} {tags[^1]}"));
+        meters.Start();
+
+        await app.Cluster.AdvanceAsync(TimeSpan.Zero);
+
+        string[] expected =
+        [
+            "messaging.client.consumed.messages 1", "timemachine.worker.running 1", "timemachine.worker.running -1",
+            "messaging.process.duration [timemachine.job.outcome, done]",
+        ];
+        Assert.Equal(expected, seen);
+    }
+
+    [Fact]
+    public async Task A_handler_logs_within_a_scope_that_names_its_job()
+    {
+        using var log = new ScopeReader();
+        var scopes = new List<object?>();
+        await using var app = await StartAsync(() => log.Scopes!.ForEachScope((one, all) => all.Add(one), scopes), log);
+
+        await app.Cluster.AdvanceAsync(TimeSpan.Zero);
+
+        Assert.Equal("Job numbers/a, attempt 1, route work", $"{Assert.Single(scopes)}");
+    }
+
+    /// <summary>Decides as OpenTelemetry does by default.</summary>
+    private static bool IsSampled(ActivityContext parent) =>
+        parent == default || parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);
+
+    private static async Task<TestApplication> StartAsync(Action handle, ILoggerProvider? log = null)
+    {
+        var app = await TestApplication.StartAsync(builder => builder
+            .AddJob<int>("numbers", "work").AddWorker("work", new(), _ => HandleAsync)
+            .Services.AddSingleton(log ?? NullLoggerProvider.Instance));
+        await app.Jobs.ScheduleAsync(1, TimeSpan.Zero, "a");
+        return app;
+
+        Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+        {
+            handle();
+            return Task.FromResult(JobResult.Done);
+        }
+    }
+
+    private sealed class ScopeReader : ILoggerProvider, ISupportExternalScope
+    {
+        public IExternalScopeProvider? Scopes { get; private set; }
+
+        public void SetScopeProvider(IExternalScopeProvider scopeProvider) => Scopes = scopeProvider;
+
+        public ILogger CreateLogger(string categoryName) => NullLogger.Instance;
+
+        public void Dispose() => Scopes = null;
+    }
+}
