@@ -93,7 +93,8 @@ public sealed class FailureTests(SharedNode node)
         run.Faults = request => request.IsSettle ? Fault.Html(502) : null;
         await run.Jobs.CreateManyAsync("job", Count, "loud");
         run.Start(run.Usual with { Slots = Count });
-        await run.WaitForEventAsync(Began, count: Count);
+        await run.WaitForEventAsync(Began);
+        await run.WaitForLastPullAsync();
 
         run.Faults = _ => null;
 

@@ -50,7 +50,7 @@ internal sealed class Fleet : IDisposable
     public async Task StopAndJudgeAsync(Report report)
     {
         await StopAsync([.. Running]);
-        report.Say($"{_deploymentCount} deployments; {_problems.Count} workers have ended early, late or with an error");
+        report.Say($"{_deploymentCount} deployments; {_problems.Count} workers ended early, late or with an error");
         report.Require(_problems);
         _lasting.ForEach(usage => usage.Judge(report));
     }

@@ -82,7 +82,8 @@ internal sealed class FleetLoad(ChaosCluster cluster, string gates, int seed)
         var healthy = jobs.FindAll(static job => IsOfKind(job, Healthy));
         var others = jobs.FindAll(static job => !IsOfKind(job, Healthy));
         var seconds = healthy.Where(IsRight)
-            .Select(static job => (job.FinishedAt!.Value - job.TriggerTime).TotalSeconds).DefaultIfEmpty().Order().ToList();
+            .Select(static job => (job.FinishedAt!.Value - job.TriggerTime).TotalSeconds)
+            .DefaultIfEmpty().Order().ToList();
         var errors = healthy.SelectMany(static job => job.Attempts ?? []).Select(static attempt => attempt.Error)
             .OfType<string>().CountBy(static error => error).Select(static error => $"{error.Value} {error.Key}");
         return $"{healthy.Count(IsRight):N0} of {healthy.Count:N0} healthy jobs are delivered, after "

@@ -33,6 +33,9 @@ internal static class WorkerPrograms
                 ["SCENARIO_SLOTS"] = $"{worker.Slots}",
                 ["SCENARIO_STOP_SECONDS"] = $"{worker.StopWithinSeconds}",
                 ["PYTHONPATH"] = Path.Combine(Tree, "Api", "Clients", "Python"),
+
+                // Otherwise .NET's first collection depends on the CPU's cache, and the garbage looks like a leak.
+                ["DOTNET_GCgen0size"] = "400000",
             },
         };
         foreach (var name in start.Environment.Keys.Where(IsAboutProxies).ToList())
