@@ -42,6 +42,7 @@ public sealed partial class NodeCore
         var routeWaits = new RouteWaits(_node);
         var limitedWrites = new LimitedWrites(_node);
         var leases = new Leases(_node, Fitness.Contacts);
+        LeaseSlots = leases.Slots;
         var post = new PullPost(_node);
         _releases = new Releases(_node);
         _polls = new Polls(_node, post, _releases);
@@ -129,6 +130,8 @@ public sealed partial class NodeCore
     public bool HasJobsInTransit => _polls.HasJobsInTransit || _releases.Count > 0;
 
     internal Fitness Fitness { get; }
+
+    internal LeaseSlots LeaseSlots { get; }
 
     /// <summary>Serves a call. The response carries <paramref name="token"/>. If it needs no log entry, it is added to
     /// <paramref name="output"/> at once.</summary>

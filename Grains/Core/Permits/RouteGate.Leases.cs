@@ -7,36 +7,16 @@ namespace TimeMachine.Core.Permits;
 /// </content>
 public sealed partial class RouteGate
 {
-    private readonly Queue<(RouteKey Route, MonoMs FreeAt)> _handedLeases = new();
-
-    /// <summary>The number of slots that the leases in this node's vnodes use, on all routes.</summary>
-    public int LeaseSlotCount { get; private set; }
-
     /// <summary>Takes a slot for a lease, even if the share has none.</summary>
     public void AddLease(RouteKey route, MonoMs now)
     {
         var use = UseOf(route);
         use.InUse++;
         use.LeaseCount++;
-        LeaseSlotCount++;
         HoldLeases(use, now);
     }
 
-    /// <summary>Frees the slot of a lease. A later <paramref name="freeAt"/> must not be before an earlier one.
-    /// </summary>
-    public void RemoveLease(RouteKey route, MonoMs freeAt, MonoMs now)
-    {
-        LeaseSlotCount--;
-        if (freeAt > now)
-        {
-            _handedLeases.Enqueue((route, freeAt));
-            return;
-        }
-
-        FreeLeaseSlot(route, now);
-    }
-
-    private void FreeLeaseSlot(RouteKey route, MonoMs now)
+    public void RemoveLease(RouteKey route, MonoMs now)
     {
         _uses[route].LeaseCount--;
         Unreserve(route, now, written: true);
@@ -45,11 +25,6 @@ public sealed partial class RouteGate
     /// <summary>A route may get its limit, or become known to this node, after its leases have begun.</summary>
     private void ReviewLeases(MonoMs now)
     {
-        while (_handedLeases.TryPeek(out var handed) && handed.FreeAt <= now)
-        {
-            FreeLeaseSlot(_handedLeases.Dequeue().Route, now);
-        }
-
         foreach (var use in _uses.Values)
         {
             HoldLeases(use, now);

@@ -42,7 +42,7 @@ internal static class WorkerMutants
             Rule = "lease-progress",
         },
         new("inherited-leases-take-no-slots", "Workers/Leases.cs",
-            "HoldSlot(Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now), now);",
+            "Slots.Take(Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now), now);",
             "Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now);")
         {
             Rule = "lease-concurrency",

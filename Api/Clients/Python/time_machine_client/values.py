@@ -34,6 +34,7 @@ class JobSearch(EventFilter, total=False):
     due_to: Time
     finished_from: Time
     finished_to: Time
+    reason: str
 
 
 def ms_of(value: timedelta | datetime) -> int:

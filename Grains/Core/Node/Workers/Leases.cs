@@ -20,6 +20,8 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     private readonly Awaited<(Lease? Lease, SettleLease Command, ulong? Call)> _settles = new();
     private SplitMix64 _draws = new(node.Gate.Session);
 
+    public LeaseSlots Slots { get; } = new(node.Gate);
+
     public override MonoMs NextDeadline(MonoMs now) =>
         _timers.TryPeek(out _, out var first) ? new MonoMs(first.At) : MonoMs.Never;
 
@@ -39,7 +41,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     {
         var lease = _leases[(claim.Group.Id, claim.Number)];
         lease.HandedTo = (front, now);
-        HoldSlot(lease, now);
+        Slots.Take(lease, now);
         if (lease.BeginsWithReceipt)
         {
             lease.Deadline = now + PullTiming.ReceiptMs;
@@ -108,6 +110,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
+        Slots.FreeHandedOver(now);
         while (_timers.TryPeek(out var lease, out var timer) && (lease.IsOver || timer.At <= now.Value))
         {
             _timers.Dequeue();
@@ -143,7 +146,8 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             else if (effect.Kind == JobEffectKind.Settled && _leases.Count > 0
                 && _leases.TryGetValue((applied.Replica.Group, effect.Claim), out var lease))
             {
-                Remove(lease, now, slotFreeAt: now);
+                Slots.Free(lease, now);
+                Remove(lease);
             }
         }
     }
@@ -161,7 +165,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             if (view.IsLease)
             {
                 var claim = jobs.VNode.Jobs.ClaimOf(view.Key)!;
-                HoldSlot(Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now), now);
+                Slots.Take(Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now), now);
             }
         }
     }
@@ -209,33 +213,21 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         return lease;
     }
 
-    /// <summary>Counts a lease against its route's concurrency. Until its job leaves, its claim has the slot.</summary>
-    private void HoldSlot(Lease lease, MonoMs now)
+    private void Remove(Lease lease)
     {
-        lease.HoldsSlot = true;
-        node.Gate.AddLease(lease.Id.Route, now);
-    }
-
-    private void Remove(Lease lease, MonoMs now, MonoMs slotFreeAt)
-    {
-        if (lease.HoldsSlot)
-        {
-            node.Gate.RemoveLease(lease.Id.Route, slotFreeAt, now);
-        }
-
         lease.IsOver = true;
         _leases.Remove((lease.Group, lease.Id.Claim));
         node.Trigger.Pull.AddLeases(lease.Group, lease.Id.Route, change: -1);
     }
 
-    /// <summary>The jobs run on, so their slots stay in use until the next leader has reported them.</summary>
     private void RemoveAll(GroupId group, MonoMs now)
     {
         foreach (var lease in _leases.Values)
         {
             if (lease.Group == group)
             {
-                Remove(lease, now, slotFreeAt: now + PermitTiming.LeaseHandoverMs);
+                Slots.HandOver(lease, now);
+                Remove(lease);
             }
         }
     }

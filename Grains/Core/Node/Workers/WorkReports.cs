@@ -57,7 +57,7 @@ internal sealed class WorkReports(NodeContext node, Leases leases)
     }
 
     /// <summary>The job has begun, so the mode at most once allows no other attempt.</summary>
-    private SettleLease Postponed(SettleLease command, EndLease end, Lease? lease)
+    private static SettleLease Postponed(SettleLease command, EndLease end, Lease? lease)
     {
         var mayRetry = lease?.Mode == DeliveryMode.AtLeastOnce;
         var delayMs = Math.Max(end.DelayMs ?? 0, ReturnMsMin);
