@@ -21,6 +21,7 @@ public sealed partial class NodeCore
     private readonly Quotas _quotas;
     private readonly Handovers _handovers;
     private readonly Polls _polls;
+    private readonly LeaseSlots _leaseSlots;
     private readonly Releases _releases;
     private readonly MemoryWaits _memoryWaits;
     private readonly VNodeCalls _vnodeCalls;
@@ -42,7 +43,7 @@ public sealed partial class NodeCore
         var routeWaits = new RouteWaits(_node);
         var limitedWrites = new LimitedWrites(_node);
         var leases = new Leases(_node, Fitness.Contacts);
-        LeaseSlots = leases.Slots;
+        _leaseSlots = leases.Slots;
         var post = new PullPost(_node);
         _releases = new Releases(_node);
         _polls = new Polls(_node, post, _releases);
@@ -81,6 +82,9 @@ public sealed partial class NodeCore
 
     /// <inheritdoc cref="NodeContext.Gate"/>
     public RouteGate Gate => _node.Gate;
+
+    /// <inheritdoc cref="LeaseSlots.Count"/>
+    public int LeaseSlotCount => _leaseSlots.Count;
 
     /// <inheritdoc cref="NodeContext.Trigger"/>
     public TriggerEngine Trigger => _node.Trigger;
@@ -130,8 +134,6 @@ public sealed partial class NodeCore
     public bool HasJobsInTransit => _polls.HasJobsInTransit || _releases.Count > 0;
 
     internal Fitness Fitness { get; }
-
-    internal LeaseSlots LeaseSlots { get; }
 
     /// <summary>Serves a call. The response carries <paramref name="token"/>. If it needs no log entry, it is added to
     /// <paramref name="output"/> at once.</summary>

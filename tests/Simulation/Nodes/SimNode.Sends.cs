@@ -95,9 +95,9 @@ public sealed partial class SimNode
             _run.World.Violate("slot-kept", $"node {Id} holds {held} slots for {_core.Trigger.ClaimCount} claims");
         }
 
-        if (_core.LeaseSlots.Count > _core.Trigger.LeaseCount)
+        if (_core.LeaseSlotCount > _core.Trigger.LeaseCount)
         {
-            _run.World.Violate("slot-kept", $"node {Id} holds {_core.LeaseSlots.Count} slots for fewer leases");
+            _run.World.Violate("slot-kept", $"node {Id} holds {_core.LeaseSlotCount} slots for fewer leases");
         }
     }
 
