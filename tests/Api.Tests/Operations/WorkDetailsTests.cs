@@ -125,10 +125,27 @@ public sealed class WorkDetailsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_abandoned_handler_that_still_finishes_delivers_its_job()
+    public async Task A_postponed_job_expires_on_time()
+    {
+        await SendAsync("PUT", Job, """{"route":"tasks","delay_ms":1000,"meta":7,"expire_after_ms":90000}""");
+        await SettleAsync(await NextAsync(), "postpone", ""","delay_ms":86400000""");
+
+        await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(40));
+
+        Assert.Equal("expired", (string?)(await SendAsync("GET", Job))["state"]);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task An_abandoned_handler_that_still_finishes_delivers_its_job(int declineCount)
     {
         var pulled = await NextAsync();
         await SettleAsync(pulled, "retry", ""","delay_ms":60000""");
+        for (var count = 0; count < declineCount; count++)
+        {
+            await SettleAsync(await NextAsync(), "decline");
+        }
 
         Assert.Equal("settled delivered", await SettleAsync(pulled, "done"));
         Assert.Equal("settled delivered", await SettleAsync(pulled, "done"));

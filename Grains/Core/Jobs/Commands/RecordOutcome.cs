@@ -185,7 +185,9 @@ public record RecordOutcome : VersionCommand
             FailedCount = failedCount,
             LastStatus = HttpStatus,
             LatenessMs = LatenessMs(row),
-            LastClaim = claim.Number,
+
+            // The previous attempt may still report that it is done.
+            LastClaim = Error == AttemptError.Declined ? row.LastClaim : claim.Number,
         };
         if (JobRow.IsLive(state))
         {

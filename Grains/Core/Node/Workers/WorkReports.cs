@@ -57,7 +57,7 @@ internal sealed class WorkReports(NodeContext node, Leases leases)
     }
 
     /// <summary>The job has begun, so the mode at most once allows no other attempt.</summary>
-    private static SettleLease Postponed(SettleLease command, EndLease end, Lease? lease)
+    private SettleLease Postponed(SettleLease command, EndLease end, Lease? lease)
     {
         var mayRetry = lease?.Mode == DeliveryMode.AtLeastOnce;
         var delayMs = Math.Max(end.DelayMs ?? 0, ReturnMsMin);
@@ -65,7 +65,7 @@ internal sealed class WorkReports(NodeContext node, Leases leases)
         {
             Outcome = mayRetry ? OutcomeKind.Postpone : OutcomeKind.Dead,
             Error = AttemptError.Postponed,
-            Due = mayRetry ? command.Time + delayMs : default,
+            Due = mayRetry ? leases.RetryTimeOf(lease!, command.Time, delayMs) : default,
         };
     }
 
@@ -77,7 +77,7 @@ internal sealed class WorkReports(NodeContext node, Leases leases)
             Outcome = OutcomeKind.Postpone,
             Error = AttemptError.Declined,
             WroteNothing = true,
-            Due = command.Time + delayMs,
+            Due = lease is null ? default : leases.RetryTimeOf(lease, command.Time, delayMs),
         };
     }
 

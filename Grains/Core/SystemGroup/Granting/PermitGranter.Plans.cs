@@ -132,6 +132,11 @@ public sealed partial class PermitGranter
         }
 
         SetTargets(permits, limit, now);
+        if (route is { IsPull: true })
+        {
+            permits.WithdrawSlotsAbove(limit.Slots, now);
+        }
+
         var free = Lower(permits, limit, now);
         if (route is { IsPull: true } && now - _electedAt < PermitTiming.RestMs)
         {

@@ -67,4 +67,20 @@ internal sealed class RoutePermits(RouteKey key)
 
         return next;
     }
+
+    /// <summary>Offers no slots while the holders could exceed the limit. That happens when a node inherits leases:
+    /// their earlier leader still has a share for them, and must not use it for other jobs.</summary>
+    public void WithdrawSlotsAbove(int limit, MonoMs now)
+    {
+        var count = 0L;
+        foreach (var share in Shares)
+        {
+            count += Math.Max(share.Most(now).Slots, Math.Min(share.Target.Slots, share.Applied.Slots));
+        }
+
+        if (count > limit)
+        {
+            Shares.ForEach(static share => share.Target = new PermitAmount(0, share.Target.Rate));
+        }
+    }
 }

@@ -45,6 +45,34 @@ public sealed class SharedWorkTests
         Assert.Empty(pull.Pull(pull.Third));
     }
 
+    [Fact]
+    public void A_leader_that_hands_running_jobs_over_does_not_reuse_their_slots()
+    {
+        const int Other = PullWorld.VNode + 1;
+        var (pull, running) = FullRoute();
+        MoveLeader(pull, pull.World.AddReplicated(Other), NodeWorld.VNode(Other), pull.First);
+        var waiting = Enumerable.Range(0, 5).Select(id => pull.World.Create(pull.First, Other, $"other-{id}", 0));
+        Assert.All(waiting.ToList(), token => Assert.True(pull.World.Answer(token).IsOk));
+
+        MoveLeader(pull, pull.First, PullWorld.Group, pull.Third);
+
+        Assert.Empty(pull.Pull(pull.Front, waitMs: 15_000));
+        Assert.True(pull.Finish(running[0]).IsOk);
+        Assert.Single(pull.Pull(pull.Front));
+        Assert.Empty(pull.Pull(pull.Front));
+    }
+
+    private static void MoveLeader(PullWorld pull, TestNode from, GroupId group, TestNode to)
+    {
+        if (from != to)
+        {
+            from.Core.Engine.TransferLeadership(group, NodeWorld.VoterOn(to.Id.Value).Replica, pull.World.Now);
+        }
+
+        pull.World.RunUntil(() => to.Leads(group));
+        pull.World.Run(100);
+    }
+
     private static (PullWorld Pull, List<PulledJob> Running) FullRoute()
     {
         var pull = new PullWorld(concurrency: 3);

@@ -66,12 +66,19 @@ public sealed record SettleLease : RecordOutcome
 
     /// <summary>Returns whether the job's last attempt has ended without a report of its worker.</summary>
     private static bool HasLapsed(JobRow row) =>
-        row.Attempts is [.., { Error: AttemptError.LeaseExpired or AttemptError.LeaderLost }];
+        BegunAttemptsOf(row) is [.., { Error: AttemptError.LeaseExpired or AttemptError.LeaderLost }];
+
+    /// <summary>Declined tries share one record, which is the last one.</summary>
+    private static AttemptRecord[] BegunAttemptsOf(JobRow row)
+    {
+        AttemptRecord[] attempts = [.. row.Attempts];
+        return attempts is [.., { Error: AttemptError.Declined }] ? attempts[..^1] : attempts;
+    }
 
     /// <summary>A worker reports a failure for a handler that does not stop, and the handler may still finish. Only
     /// commands with details do this, because older versions apply the others.</summary>
     private bool CorrectsFailure(JobRow row) =>
-        Details is not null && row.Attempts is [.., { Error: not (AttemptError.None or AttemptError.Declined) }];
+        Details is not null && BegunAttemptsOf(row) is [.., { Error: not AttemptError.None }];
 
     /// <summary>The work is done, and no other worker has begun it. So it need not be repeated.</summary>
     private JobAnswer CompleteLate(ApplyContext vnode, JobRow row)
@@ -82,7 +89,7 @@ public sealed record SettleLease : RecordOutcome
         }
 
         // A kept attempt must no longer count as lapsed, or a repeated report would finish the job again.
-        AttemptRecord[] attempts = [.. row.Attempts];
+        var attempts = BegunAttemptsOf(row);
         attempts[^1] = attempts[^1] with { Error = AttemptError.None };
         vnode.Finish(Key, row, row with { Attempts = attempts }, JobState.Delivered, IsForReplay);
         return vnode.Changed(row, JobState.Delivered);
