@@ -66,7 +66,7 @@ public sealed class SharedWorkTests
     {
         if (from != to)
         {
-            from.Core.Engine.TransferLeadership(group, NodeWorld.VoterOn(to.Id.Value).Replica, pull.World.Now);
+            from.Core.Engine.TransferLeadership(group, to.Core.Engine.Find(group)!.Self, pull.World.Now);
         }
 
         pull.World.RunUntil(() => to.Leads(group));
