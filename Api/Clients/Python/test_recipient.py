@@ -14,6 +14,11 @@ SIGNATURE = base64.b64encode(hmac.digest(KEY, b"id.1893456000." + BODY, "sha256"
 HEADERS = {"webhook-id": "id", "webhook-timestamp": "1893456000", "webhook-signature": "v1," + SIGNATURE}
 
 
+class Unprintable(Exception):
+    def __str__(self) -> str:
+        raise ValueError
+
+
 class RecipientTests(unittest.TestCase):
     def setUp(self) -> None:
         self.enterContext(mock.patch("time_machine_client.webhooks.time", mock.Mock(time=lambda: 1893456000)))
@@ -30,6 +35,10 @@ class RecipientTests(unittest.TestCase):
         for body, error, expected in [
             (b"{}", ValueError("private"), (401, "", None)),
             (BODY, ValueError("No."), (500, "ValueError: No.", None)),
+            (BODY, ValueError(), (500, "ValueError", None)),
+            (BODY, Unprintable(), (500, "Unprintable", None)),
+            (BODY, ExceptionGroup("All.", [OSError("No.")]),
+             (500, "ExceptionGroup: All. (1 sub-exception); caused by OSError: No.", None)),
             (BODY, GiveUp("€" * 400), (410, "GiveUp: " + "€" * 338, None)),
             (BODY, RetryLater(timedelta(seconds=1.5), "Busy."), (409, "RetryLater: Busy.", "2")),
         ]:

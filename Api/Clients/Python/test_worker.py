@@ -1,6 +1,7 @@
 """Run with: python3 -m unittest. These tests have only what the scenarios in tests/Workers.Tests lack."""
 import asyncio
 import io
+import json
 import logging
 import os
 import subprocess
@@ -109,6 +110,44 @@ class ResponseTests(NodeTests):
         self.work(succeed, job_of("a"))
         self.assertEqual((self.node.report_of("a")["outcome"], len(broken.requests)), ("done", 1))
 
+    def test_a_report_that_a_proxy_rejects_is_sent_alone_and_then_without_its_texts(self):
+        self.patch("run.SENDERS", 1)
+        usual = self.node.responses["settle"]
+
+        def filtered(body):
+            if all(len(earlier["jobs"]) == 1 for earlier in self.node.bodies("settle")):
+                return 503, b""  # The outage lasts until both reports share a request.
+            return (403, b"<html>") if "DROP" in str(body) else usual(body)
+
+        def handler(job, _cancelled):
+            report_progress(job["id"].upper())
+            raise ValueError(job["id"].upper())
+
+        self.node.responses["settle"] = filtered
+        self.work(handler, job_of("drop"), job_of("good"))
+        bare = {"lease": "drop", "outcome": "retry", "error": "A proxy has refused the error text."}
+        wait_for(lambda: bare in self.node.reports())
+        last_requests = [[one["error"] for one in body["jobs"]] for body in self.node.bodies("settle")[-3:]]
+        self.assertCountEqual(last_requests, [["DROP"], ["GOOD"], [bare["error"]]])
+
+    def test_a_worker_is_unhealthy_while_its_reports_fail(self):
+        self.patch("logs.UNHEALTHY_AFTER", 0)
+        usual = self.node.responses["settle"]
+        self.node.responses["settle"] = lambda _: (403, b"<html>")
+        self.work(succeed, job_of("a"))
+        wait_for(lambda: "could not be settled" in str(worker_health().problems))
+        self.node.responses["settle"] = usual
+        wait_for(lambda: worker_health().is_healthy)
+
+    def test_the_fallback_for_an_older_node_is_logged(self):
+        usual = self.node.responses["settle"]
+        refusal = (400, {"error": "Unknown field.", "code": "E001"})
+        self.node.responses["settle"] = lambda body: refusal if "worker" in body else usual(body)
+        with self.assertLogs("time_machine_client") as logs:
+            self.work(succeed, job_of("a"))
+            wait_for(lambda: len(self.node.reports()) == 2)
+        self.assertRegex(str(logs.output), "repeated without.*Unknown field")
+
     def test_a_refusal_ends_all_standalone_workers_of_the_process_with_its_error(self):
         first = self.work(succeed, stop=None, name="first")
         wait_for(lambda: self.node.bodies("pull"))
@@ -132,6 +171,27 @@ class ProgressTests(NodeTests):
         self.assertEqual(self.node.report_of("a"), {"lease": "a", "outcome": "done"})
         sent = [one for body in self.node.bodies("extend") for one in body.get("progress", [])]
         self.assertEqual(sent, [{"lease": "a", "sequence": 1, "value": [1]}])
+
+    def test_a_progress_waits_until_a_plain_extend_has_had_a_result(self):
+        self.patch("jobs.PROGRESS_EVERY", 0)
+        usual = self.node.responses["extend"]
+        unavailable = (200, {"results": [{"status": "unavailable"}]})
+        self.node.responses["extend"] = lambda body: unavailable if "progress" in body else usual(body)
+
+        def last_three():
+            return ["progress" in body for body in self.node.bodies("extend")[-3:]]
+
+        def handler(_job, _cancelled):
+            report_progress(1)
+            wait_for(lambda: last_three() == [True, False, True])
+
+        self.work(handler, job_of("a"))
+        self.assertEqual(self.node.report_of("a")["outcome"], "done")
+
+    def test_a_progress_may_have_64_levels(self):
+        self.work(lambda job, _: report_progress(json.loads("[" * job["meta"] + "]" * job["meta"])),
+                  job_of("a", meta=64), job_of("b", meta=65))
+        self.assertEqual([self.node.report_of(name)["outcome"] for name in "ab"], ["done", "retry"])
 
     def test_a_progress_that_a_node_would_refuse_is_an_error_of_the_handler(self):
         values = {"none": None, "large": "€" * 341, "nan": float("nan"), "half": "\ud800", "largest": "x" * 1022}
@@ -226,6 +286,24 @@ class AsyncTests(NodeTests):
 
         self.work(lambda *_: asyncio.to_thread(meet), *(job_of(str(index)) for index in range(40)), slots=40)
         self.assertEqual({self.node.report_of(str(index))["error"] for index in range(40)}, {"True"})
+
+    def test_an_attempt_whose_call_hangs_on_a_thread_is_abandoned(self):
+        self.patch("attempts.ABANDON_AFTER", 0.5)
+        began, may_end = threading.Event(), threading.Event()
+        self.addCleanup(may_end.set)
+
+        async def handler(_job, _cancelled):
+            await asyncio.to_thread(lambda: began.set() or may_end.wait())
+
+        self.work(handler, job_of("a"))
+        began.wait(PATIENCE)
+        self.node.responses["extend"] = lambda _: (200, {"results": [{"status": "timed_out"}]})
+        self.assertIn("has not ended", self.node.report_of("a")["error"])
+        self.node.jobs += [job_of("again", webhook_id="w-a")]
+        self.assertEqual(self.node.report_of("again")["outcome"], "decline")
+        self.assertFalse(worker_health().is_healthy)
+        may_end.set()
+        wait_for(lambda: worker_health().is_healthy)
 
     def test_a_job_that_a_blocked_loop_keeps_from_beginning_is_released(self):
         began, may_end = [], threading.Event()

@@ -6,9 +6,8 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from .errors import GiveUp, RetryLater, WebhookError
+from .failures import delay_of, typed_text_of
 from .webhooks import Headers, Webhook, verify_webhook
-
-REASON_BYTES_MAX = 1024
 
 log = logging.getLogger("time_machine_client")
 
@@ -64,12 +63,12 @@ def _admit(secrets: str | Sequence[str], headers: Headers, body: bytes | str) ->
 
 
 def _report(webhook: Webhook, error: Exception) -> WebhookReply:
-    log.warning("The job %s/%s has failed.", webhook.collection, webhook.job_id, exc_info=error)
-    reason = f"{type(error).__name__}: {error}".encode(errors="replace")
-    body = reason[:REASON_BYTES_MAX].decode(errors="ignore").encode()
+    details = (type(error), error, error.__traceback__)
+    log.warning("The job %s/%s has failed.", webhook.collection, webhook.job_id, exc_info=details)
+    body = typed_text_of(error).encode()
     headers = {"Content-Type": "text/plain; charset=utf-8"}
-    if isinstance(error, RetryLater):
+    if isinstance(error, RetryLater) and (delay_ms := delay_of(error)) is not None:
         # The usual statuses for a retry, 429 and 503, would hold all jobs of the route.
-        return WebhookReply(body, HTTPStatus.CONFLICT, headers | {"Retry-After": str(math.ceil(error.delay_ms / 1000))})
+        return WebhookReply(body, HTTPStatus.CONFLICT, headers | {"Retry-After": str(math.ceil(delay_ms / 1000))})
     status = HTTPStatus.GONE if isinstance(error, GiveUp) else HTTPStatus.INTERNAL_SERVER_ERROR
     return WebhookReply(body, status, headers)

@@ -1,4 +1,5 @@
 import random
+import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -41,6 +42,11 @@ def is_refusal(error: TimeMachineError) -> bool:
     return error.code in REFUSALS
 
 
+def is_rejection(error: TimeMachineError) -> bool:
+    """Whether a proxy has responded instead of a node, and has not reported an outage."""
+    return not error.is_transient and not re.fullmatch(r"E\d{3}", error.code or "")
+
+
 class RouteCalls:
     """The requests of a worker. They carry no trace, and stay with one node until that fails. It is thread-safe."""
 
@@ -52,6 +58,8 @@ class RouteCalls:
         self._node = random.randrange(len(self._urls))
         self.on_failure: Callable[[str], None] = lambda _: None
         """Gets the name of each request that has failed."""
+        self.on_fallback: Callable[[str], None] = lambda _: None
+        """Gets a warning when a request is repeated without the additions of protocol 2."""
 
     def pull(self, count: int, offers_receipts: bool) -> PulledJobs:
         """Tries one node. After a failure, the next request goes to another one."""
@@ -100,6 +108,8 @@ class RouteCalls:
         except TimeMachineError as error:
             if error.code != "E001" or body is plain:
                 raise
+            self.on_fallback("A node has refused a request, so it is repeated without progress and details of errors, "
+                             f"and with retry for decline and postpone. {error}")
         return self._on_any_node(request, partial(call, plain))
 
     def _on_any_node(self, request: str, call: Callable[[Api], T]) -> T:

@@ -28,8 +28,8 @@ def report_progress(value: object) -> None:
     """Notes how far the running job has come, and returns at once. The newest value is sent once a second. Operators
     see it, and the job's next attempt gets it as `job["progress"]`.
 
-    :param value: Anything that a meta may be, except None, with up to 1,024 bytes as JSON.
-    :raises ValueError: The value is None or too large.
+    :param value: Anything that a meta may be, except None, with up to 1,024 bytes and 64 levels as JSON.
+    :raises ValueError: The value is None, too large or too deep, or has half a surrogate pair.
     :raises RuntimeError: No job is running in this context.
     """
     running = running_job.get()

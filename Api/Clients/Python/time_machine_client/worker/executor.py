@@ -1,7 +1,10 @@
+import asyncio
 import threading
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
+from contextvars import ContextVar
 from functools import partial
 from typing import Any, TypeVar
 
@@ -9,6 +12,8 @@ T = TypeVar("T")
 
 THREADS_MAX = 256
 """Further calls wait for a thread."""
+
+_open_calls: ContextVar[set[Future[Any]] | None] = ContextVar("time_machine_client.calls", default=None)
 
 
 class DaemonExecutor(ThreadPoolExecutor):
@@ -28,6 +33,9 @@ class DaemonExecutor(ThreadPoolExecutor):
                 threading.Thread(target=self._run_all, daemon=True).start()
                 self._running_count += 1
             self._calls.append((result, partial(fn, *args, **kwargs)))
+        if (calls := _open_calls.get()) is not None:
+            calls.add(result)
+            result.add_done_callback(calls.discard)
         return result
 
     def _run_all(self) -> None:
@@ -39,6 +47,20 @@ class DaemonExecutor(ThreadPoolExecutor):
                 result, call = self._calls.popleft()
             if result.set_running_or_notify_cancel():
                 _run_into(result, call)
+
+
+async def with_its_calls(work: Awaitable[None]) -> None:
+    """Awaits work, and then the calls that it has left in a DaemonExecutor, because a cancel does not end a thread."""
+    calls: set[Future[Any]] = set()
+    _open_calls.set(calls)
+    try:
+        await work
+    finally:
+        if left := calls.copy():
+            ended = asyncio.gather(*map(asyncio.wrap_future, left), return_exceptions=True)
+            while not ended.done():
+                with suppress(asyncio.CancelledError):  # The worker abandons an attempt that does not end.
+                    await asyncio.wait([ended])
 
 
 def _run_into(result: Future[T], call: Callable[[], T]) -> None:

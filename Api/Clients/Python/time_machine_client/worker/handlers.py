@@ -5,6 +5,7 @@ from contextlib import AbstractAsyncContextManager, AbstractContextManager, Asyn
 from functools import partial
 
 from .event_loop import EventLoop
+from .executor import with_its_calls
 from .jobs import HeldJob
 from .options import Handler, Middleware
 
@@ -35,6 +36,9 @@ class WrappedHandler:
                 _require_finished(result)
 
     async def call_async(self, held: HeldJob) -> None:
+        await with_its_calls(self._call_async(held))
+
+    async def _call_async(self, held: HeldJob) -> None:
         job = held.job.copy()
         self._cancel_task_with(held)
         async with AsyncExitStack() as stack:
@@ -51,7 +55,7 @@ class WrappedHandler:
         async def error_of() -> BaseException | None:
             self._cancel_task_with(held)
             try:
-                await _finish(result)
+                await with_its_calls(_finish(result))
             except BaseException as error:  # The job's thread raises it again.
                 return error
             return None

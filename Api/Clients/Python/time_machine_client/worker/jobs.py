@@ -10,6 +10,8 @@ from ..api import Progress, PulledJob
 from ..values import json_of
 
 PROGRESS_BYTES_MAX = 1024
+PROGRESS_DEPTH_MAX = 64
+"""A node refuses a whole request with deeper JSON, and so the reports of the other jobs."""
 PROGRESS_EVERY = 1
 """A lease sends at most one progress in so many seconds."""
 SUSPECT_LAPSES_MIN = 2
@@ -30,22 +32,34 @@ class JobProgress:
 
     newest: _Numbered = _Numbered(0, None)
     stored_sequence: int = 0
+    is_paused: bool = False
+    """Whether the last extend had no result. A node that cannot write may still accept a plain one."""
     _sent_at: float = -math.inf
 
     def set(self, value: object) -> None:
         text = json.dumps(value, allow_nan=False, ensure_ascii=False, separators=(",", ":"), default=json_of)
         if text == "null" or len(text.encode()) > PROGRESS_BYTES_MAX:
             raise ValueError("A progress must not be None, and may have up to 1,024 bytes as JSON.")
-        # It is a copy, because the handler may change its value later.
-        self.newest = _Numbered(self.newest.sequence + 1, json.loads(text))
+        copy = json.loads(text)  # The handler may change its value later.
+        if _is_deeper(copy, PROGRESS_DEPTH_MAX):
+            raise ValueError("A progress may have up to 64 levels.")
+        self.newest = _Numbered(self.newest.sequence + 1, copy)
 
     def is_due(self, now: float) -> bool:
-        return self.newest.sequence > self.stored_sequence and now >= self._sent_at + PROGRESS_EVERY
+        is_new = self.newest.sequence > self.stored_sequence
+        return is_new and not self.is_paused and now >= self._sent_at + PROGRESS_EVERY
 
     def take(self, lease: str, now: float) -> Progress:
         newest = self.newest
         self._sent_at = now
         return {"lease": lease, "sequence": newest.sequence, "value": newest.value}
+
+
+def _is_deeper(value: object, depth_max: int) -> bool:
+    if not isinstance(value, dict | list):
+        return False
+    members = value.values() if isinstance(value, dict) else value
+    return depth_max == 0 or any(_is_deeper(member, depth_max - 1) for member in members)
 
 
 @dataclass(eq=False)

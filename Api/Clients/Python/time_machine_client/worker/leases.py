@@ -89,6 +89,7 @@ class LeaseKeeper:
             results = [{"status": "unavailable"} for _ in jobs]
         renewed: dict[str, float] = {}
         for held, result in zip(jobs, results, strict=True):
+            held.progress.is_paused = result["status"] == "unavailable"
             if held in progress and result["status"] in ("held", "cancelled"):
                 held.progress.stored_sequence = progress[held]["sequence"]
             if lease_ms := result.get("lease_ms"):

@@ -9,6 +9,8 @@ from ..api import PulledJob
 
 REPEAT_EVERY = 30
 """A failure that continues is logged again after so many seconds."""
+UNHEALTHY_AFTER = 10
+"""A worker is unhealthy when its pulls or its reports have failed for so many seconds."""
 
 log = logging.getLogger("time_machine_client")
 
@@ -44,6 +46,10 @@ class Trouble:
         self.since = math.inf
         """When the failures began, by `time.monotonic`. Infinite if all is well."""
         self.text = ""
+
+    @property
+    def is_lasting(self) -> bool:
+        return time.monotonic() >= self.since + UNHEALTHY_AFTER
 
     def note(self, text: str) -> None:
         now = time.monotonic()

@@ -117,7 +117,8 @@ workers = _Workers()
 
 def worker_health() -> WorkerHealth:
     """Returns the health of the process's workers, without a request. A worker is unhealthy while a node refuses its
-    pulls, when its pulls have failed for 30 s, and while it has an abandoned handler. So is a process without one."""
+    pulls, when its pulls or reports have failed for 10 s, and while it has an abandoned handler. So is a process
+    without one."""
     members = list(workers.members)
     problems = [problem for member in members for problem in member.problems()]
     return WorkerHealth(tuple(problems) if members else ("No worker is running.",))

@@ -20,8 +20,6 @@ PROMPT_PULL_MAX = PULL_WAIT + 0.5
 """The leases of a slower pull may have lapsed, so they are extended before their jobs begin."""
 FIRST_PAUSE = 0.1
 PAUSE_MAX = 2
-UNHEALTHY_AFTER = 30
-"""A worker is unhealthy when its pulls have failed for so many seconds."""
 ABANDONED_MAX = 100
 SINGLE_PULLS_FOR = 10
 """After a job could not begin, pulls ask for one job for so many seconds, so that other workers get the rest."""
@@ -47,8 +45,7 @@ class Pulls:
 
     @property
     def problem(self) -> str | None:
-        is_lasting = time.monotonic() >= self._failures.since + UNHEALTHY_AFTER
-        return self._failures.text if self._is_refused or is_lasting else None
+        return self._failures.text if self._is_refused or self._failures.is_lasting else None
 
     def run(self) -> None:
         """Returns when the worker stops. Raises the error that ends a standalone worker."""

@@ -40,6 +40,7 @@ class WorkerRun:
         self._reports = Reports(calls, self._keeper.drop, self._log)
         telemetry = Telemetry(calls.source)
         calls.on_failure = telemetry.count_failure
+        calls.on_fallback = Trouble(self._log.warn).note
         self._attempts = Attempts(
             WrappedHandler(handler, options.middleware, self._loop), self._loop, self._reports.add,
             self._lease_process.begin, self._is_stopping, telemetry, self._log)
@@ -171,7 +172,7 @@ class WorkerRun:
 
     def _problems(self) -> list[str]:
         count = self._attempts.abandoned_count
-        problems = [self._pulls.problem, f"{count} handlers are abandoned." if count else None]
+        problems = [self._pulls.problem, self._reports.problem, f"{count} handlers are abandoned." if count else None]
         return [f"Worker of the route {self._log.route}: {problem}" for problem in problems if problem]
 
     @staticmethod
