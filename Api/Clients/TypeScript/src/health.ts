@@ -1,4 +1,7 @@
-/** A worker is degraded while its pulls fail. It is unhealthy if a node refuses it, or if a handler is abandoned. */
+/**
+ * A worker is degraded while its pulls or reports fail, and unhealthy after 10 s of that. It is also unhealthy if a
+ * node refuses it, or if a handler is abandoned.
+ */
 export type HealthStatus = 'healthy' | 'degraded' | 'unhealthy';
 
 /** The health of one worker. */

@@ -30,7 +30,6 @@ export function fetchOf({ fetch: own, proxy }: Options): typeof fetch | undefine
   let loaded: Promise<{ send(url: URL, init: RequestInit): Promise<Response> }> | undefined;
   return async (address, init = {}) => {
     const url = new URL(address as string);
-    if (isLoopback(url)) return fetch(address, init);
     loaded ??= import('./proxy.js').then(({ HttpProxy }) => new HttpProxy(new URL(proxy)));
     return (await loaded).send(url, init);
   };
@@ -38,9 +37,4 @@ export function fetchOf({ fetch: own, proxy }: Options): typeof fetch | undefine
 
 function isAddress(text: string): boolean {
   return /^https?:\/\/[^?#]+$/.test(text) && URL.canParse(text);
-}
-
-/** URL has normalized the host, so 127.1 is 127.0.0.1, and ::ffff:127.0.0.1 is ::ffff:7f00:1. */
-function isLoopback({ hostname }: URL): boolean {
-  return /^((.+\.)?localhost\.?|127(\.\d+){3}|\[::1]|\[::ffff:7f\w\w:\w+])$/.test(hostname);
 }

@@ -26,7 +26,7 @@ export interface Options {
   gather?: boolean;
   /** Replaces the global fetch. It must not repeat requests. */
   fetch?: typeof fetch;
-  /** The address of an HTTP proxy, perhaps with user and password. Loopback addresses bypass it. Needs Node. */
+  /** The address of an HTTP proxy for all requests, perhaps with user and password. Needs Node. */
   proxy?: string;
 }
 

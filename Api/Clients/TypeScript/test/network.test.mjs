@@ -57,12 +57,12 @@ test('a client and its worker use the proxy, reuse a connection, and send their 
   }
 });
 
-test('a request for loopback bypasses the proxy', async () => {
+test('an explicit proxy also gets the requests for loopback', async () => {
   const [proxy, node] = [await record(created), await record(created)];
   for (const host of ['127.0.0.1', 'localhost', '127.1']) {
     await new TimeMachine({ urls: node.url.replace('127.0.0.1', host), proxy: proxy.url }).schedule('c', job);
   }
-  assert.deepEqual([proxy.requests.length, node.requests.length], [0, 3]);
+  assert.deepEqual([proxy.requests.length, node.requests.length], [3, 0]);
 });
 
 test('HTTPS goes through one tunnel, which hides the key and checks the certificate', async (t) => {

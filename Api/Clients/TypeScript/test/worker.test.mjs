@@ -81,6 +81,54 @@ test('large reports are split into requests that a node accepts', async (t) => {
   assert.ok(Math.max(...sizes) < 512 * 1024);
 });
 
+test('a report is repeated after an error that only looks like a refusal, and a fallback is logged', async (t) => {
+  const node = new FakeNode();
+  node.script.settle.push(refusal(403, 'firewall'), refusal(404, 'E010'), refusal(400, 'E001'));
+  node.give(jobOf('a'));
+  const worker = node.start(t, () => undefined);
+  await worker.logged(/settles jobs again/);
+  assert.equal(node.reports.length, 4);
+  assert.ok(worker.lines.some((line) => /repeated without/.test(line)));
+});
+
+test('a report that a proxy rejects is sent alone, and then without its texts', async (t) => {
+  const node = new FakeNode();
+  const fetch = (url, init) => (init.body.includes('no address') ? Promise.resolve(page(403)) : node.fetch(url, init));
+  let begunCount = 0;
+  const all = until(() => begunCount === 3);
+  node.give(jobOf('done'), jobOf('fails'), jobOf('never'));
+  node.start(t, (job) => (begunCount++, all.then(() => throwById(job))), {}, { urls: 'http://a', fetch });
+  assert.deepEqual(await node.reportOf('fails'), { lease: 'fails', outcome: 'retry', error: 'A proxy has refused the error text.' });
+  assert.equal((await node.reportOf('done')).outcome, 'done');
+  assert.equal((await node.reportOf('never')).error, 'gone');
+});
+
+for (const action of ['pull', 'settle']) {
+  test(`a worker is unhealthy when each ${action} has failed for 10 s`, async (t) => {
+    const node = new FakeNode();
+    let isDown = true;
+    const fetch = (url, init) => (isDown && url.endsWith(action) ? Promise.resolve(page(502)) : node.fetch(url, init));
+    node.give(jobOf('a'));
+    const worker = node.start(t, () => undefined, {}, { urls: 'http://a', fetch });
+    await until(() => worker.health().status === 'degraded');
+    advance(10_000);
+    const { status } = worker.health();
+    isDown = false;
+    assert.equal(status, 'unhealthy');
+    await until(() => worker.health().status === 'healthy');
+  });
+}
+
+test('an abandoned job whose workers have died leaves its turn to another', async (t) => {
+  const node = new FakeNode();
+  node.give(jobOf('a', { timeout_ms: 2_000, lapses: 2 }), jobOf('b', { lapses: 2 }));
+  node.start(t, (job, signal) => job.id === 'a' && new Promise(() => {
+    signal.addEventListener('abort', () => advance(5_000));
+    advance(2_000);
+  }), { slots: 1 });
+  assert.equal((await node.reportOf('b')).outcome, 'done');
+});
+
 test('a worker whose key is refused rejects, and stays unhealthy', async (t) => {
   const node = new FakeNode();
   node.script.pull.push(refusal(401, 'E024'));
@@ -197,9 +245,8 @@ test('only the newest progress is sent, once a second, until it is stored', asyn
   }, { stopWithinMs: 0 });
 
   await worker.logged(/could not be extended/);
-  advance(200);
+  advance(1_000);
   await worker.logged(/extends leases again/);
-  advance(800);
   await until(() => sent().length === 3);
   await until(() => advance(100) && sent().length === 4);
 

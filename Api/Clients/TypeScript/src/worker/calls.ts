@@ -33,7 +33,12 @@ export class Calls {
   readonly #path: string;
   #node: number;
 
-  constructor(private readonly holder: Holder, private readonly closed: AbortSignal) {
+  /** @param onFallback Gets a warning when a request is repeated without the additions of protocol 2. */
+  constructor(
+    private readonly holder: Holder,
+    private readonly closed: AbortSignal,
+    private readonly onFallback?: (text: string) => void,
+  ) {
     this.#urls = urlsOf(holder.options);
     this.#fetch = fetchOf(holder.options);
     this.#path = `/route/${[holder.options.database ?? 'default', holder.route].map(encodeURIComponent).join('/')}`;
@@ -54,14 +59,14 @@ export class Calls {
   extend(leases: string[], leaseMs: number, progress: Progress): Promise<LeaseResult[]> {
     const plain = { leases, lease_ms: leaseMs, worker: this.holder.name };
     const send = (body: object) => this.#postForResults('extend', body, leases.length, { timeoutMs: tryMsMax });
-    return progress.length > 0 ? withFallback(send, { ...plain, progress }, plain) : send(plain);
+    return progress.length > 0 ? this.#withFallback(send, { ...plain, progress }, plain) : send(plain);
   }
 
   /** @param extended The same reports with the additions of protocol 2, if one of them allows these. */
   settle(plain: Settlement[], extended?: Settlement[]): Promise<LeaseResult[]> {
     const send = (body: object) => this.#postForResults('settle', body, plain.length, { timeoutMs: settleMsMax });
     if (!extended) return send({ jobs: plain });
-    return withFallback(send, { jobs: extended, worker: this.holder.name }, { jobs: plain });
+    return this.#withFallback(send, { jobs: extended, worker: this.holder.name }, { jobs: plain });
   }
 
   /** Returns whether any node responds to a request that changes nothing. Its refusal counts too. */
@@ -70,6 +75,19 @@ export class Calls {
       this.#postForResults('extend', { leases: [] }, 0, { timeoutMs: tryMsMax, nodeOffset }));
     const results = await Promise.allSettled(tries);
     return results.some((result) => result.status === 'fulfilled' || failureOf(result.reason).code !== undefined);
+  }
+
+  /** An older node refuses the additions of protocol 2. */
+  async #withFallback<T>(send: (body: object) => Promise<T>, extended: object, plain: object): Promise<T> {
+    try {
+      return await send(extended);
+    } catch (error) {
+      const { code, message } = failureOf(error);
+      if (code !== 'E001') throw error;
+      const losses = 'without progress and details of errors, and with retry for decline and postpone';
+      this.onFallback?.(`A node has refused a request, so it is repeated ${losses}. ${message}`);
+      return send(plain);
+    }
   }
 
   async #postForResults(action: string, body: object, count: number, sending: Sending): Promise<LeaseResult[]> {
@@ -126,14 +144,4 @@ export function takePart<T>(items: T[], bytesOf: (item: T) => number = () => 0):
 export function failureOf(error: unknown): RequestFailure {
   if (!(error instanceof TimeMachineError)) return { message: describe(error).message, details: {} };
   return { message: error.message, status: error.status, code: error.code, details: error.details };
-}
-
-/** An older node refuses the additions of protocol 2. */
-async function withFallback<T>(send: (body: object) => Promise<T>, extended: object, plain: object): Promise<T> {
-  try {
-    return await send(extended);
-  } catch (error) {
-    if (failureOf(error).code !== 'E001') throw error;
-    return send(plain);
-  }
 }

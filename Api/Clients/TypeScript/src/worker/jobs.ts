@@ -76,6 +76,7 @@ export class Jobs<Meta> {
     if (!attempt) return;
     this.#running.delete(lease);
     this.#abandoned.add(attempt);
+    if (suspect === attempt) suspect = undefined;
     const remedy = 'Pass the signal to each call that can wait.';
     this.#log(attempt, `is abandoned in attempt ${attempt.job.attempt}. ${ending.failure?.message} ${remedy}`);
     attempt.observation.end(ending);

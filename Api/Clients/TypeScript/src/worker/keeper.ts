@@ -21,7 +21,7 @@ export class Keeper {
 
   constructor(holder: Holder, private readonly tell: (news: News) => void) {
     setMaxListeners(0, this.#closed.signal, this.#stopping.signal); // Each open request listens.
-    this.#calls = new Calls(holder, this.#closed.signal);
+    this.#calls = new Calls(holder, this.#closed.signal, (text) => tell({ kind: 'failed', subject: 'fallback', text }));
     this.#settler = new Settler(this.#calls, tell, (leases) => this.#leases.free(leases), this.#closed.signal);
     this.#leases = new Leases(this.#calls, this.#settler, new Turns(holder.begun), tell);
     const { signal } = this.#stopping;

@@ -22,6 +22,8 @@ interface Held extends ArrivedJob {
   progress?: { json: string; sequence: number };
   storedSequence: number;
   progressAt: number;
+  /** The last extend had no result. A node that cannot write may still accept a plain one. */
+  isProgressPaused?: boolean;
 }
 
 const tickMs = 100;
@@ -147,6 +149,7 @@ export class Leases {
     jobs.forEach((held, index) => {
       const result = results[index] ?? { status: 'unavailable' };
       const sent = progress[index];
+      held.isProgressPaused = !result.lease_ms;
       if (sent) held.progressAt = now() + progressEveryMs;
       if (sent && result.lease_ms) held.storedSequence = sent.sequence;
       this.#apply(held, result, sentAt);
@@ -179,5 +182,6 @@ export class Leases {
 }
 
 function hasProgressToSend(held: Held, time: number): boolean {
-  return !held.isReported && (held.progress?.sequence ?? 0) > held.storedSequence && time >= held.progressAt;
+  const isNew = (held.progress?.sequence ?? 0) > held.storedSequence;
+  return isNew && !held.isReported && !held.isProgressPaused && time >= held.progressAt;
 }

@@ -75,7 +75,10 @@ export type News =
   | { kind: 'probed'; isReached: boolean }
   | { kind: 'drained' };
 
-export type Subject = 'pull' | 'extend' | 'settle' | 'receipt' | 'block' | 'decline' | 'limit';
+export type Subject = 'pull' | 'extend' | 'settle' | 'receipt' | 'block' | 'decline' | 'limit' | 'fallback';
+
+/** Whether a node itself has refused a request for good. Any other error may pass. */
+export const isRefusal = ({ code }: { code?: string }): boolean => ['E001', 'E024', 'E025'].includes(code ?? '');
 
 /** How long a handler may take to end after it was told to stop. */
 export const graceMs = 5_000;

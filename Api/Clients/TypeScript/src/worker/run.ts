@@ -8,13 +8,13 @@ import { wrap } from './attempt.js';
 import { Jobs } from './jobs.js';
 import { Link } from './link.js';
 import { Log } from './log.js';
-import { graceMs, pullWaitMs, type Holder, type News, type RequestFailure } from './messages.js';
+import { graceMs, isRefusal, pullWaitMs, type Holder, type News, type RequestFailure } from './messages.js';
 import { stopOnSignal } from './signals.js';
 import { loadTelemetry, Telemetry } from './telemetry.js';
 import { sharedCells, Turns } from './turns.js';
 
-/** A node's refusal of a pull with one of these codes is final. */
-const finalCodes = ['E001', 'E024', 'E025'];
+/** A shorter series of failed pulls or reports, as during a restart of a node, only degrades the worker. */
+const failingMsMax = 10_000;
 /** With so many abandoned handlers, a worker pulls no more jobs. */
 const abandonedMax = 100;
 const jobsOfPullMax = 1_000;
@@ -34,6 +34,9 @@ export class WorkerRun<Meta> {
   readonly #link: Link;
   readonly #telemetry: Telemetry;
   readonly #jobs: Jobs<Meta>;
+  /** When the pulls and the reports began to fail. */
+  readonly #failingSince = new Map<string, number>();
+  #reportProblem?: string;
   #isPulling = false;
   #isDrained = false;
   /** The error of the last pull, and the final refusal since the last pull that has succeeded. */
@@ -78,9 +81,11 @@ export class WorkerRun<Meta> {
     const abandoned = this.#jobs.abandonedNames;
     const error = this.#fatal ?? this.#refusal ?? this.#pullError;
     const problems = abandoned.map((name) => `The handler of the job ${name} is abandoned, and still runs.`);
+    if (this.#reportProblem) problems.unshift(this.#reportProblem);
     if (error) problems.unshift(error.message);
-    let status: HealthStatus = error ? 'degraded' : 'healthy';
-    if (this.#fatal || this.#refusal || abandoned.length > 0) status = 'unhealthy';
+    const isLasting = [...this.#failingSince.values()].some((since) => performance.now() - since >= failingMsMax);
+    let status: HealthStatus = problems.length > 0 ? 'degraded' : 'healthy';
+    if (this.#fatal || this.#refusal || isLasting || abandoned.length > 0) status = 'unhealthy';
     const { runningCount } = this.#jobs;
     return { route: this.route, status, problems, runningCount, abandonedCount: abandoned.length };
   }
@@ -183,9 +188,11 @@ export class WorkerRun<Meta> {
       case 'freed':
         return this.#jobs.free(news.leases);
       case 'failed':
+        if (news.subject === 'settle') this.#noteReports(isRefusal(news.failure ?? {}) ? undefined : news.text);
         if (news.failure) this.#telemetry.countFailure(news.subject);
         return this.#log.failed(news.subject, news.text, news.failure && errorOf(news.failure));
       case 'recovered':
+        if (news.subject === 'settle') this.#noteReports(undefined);
         return this.#log.recovered(news.subject);
       case 'warning':
         return this.#log.write(news.text);
@@ -197,7 +204,19 @@ export class WorkerRun<Meta> {
     }
   }
 
+  /** @param problem Why reports are repeated; undefined if none is. */
+  #noteReports(problem?: string): void {
+    this.#reportProblem = problem;
+    this.#noteFailing('settle', problem !== undefined);
+  }
+
+  #noteFailing(subject: 'pull' | 'settle', isFailing: boolean): void {
+    if (!isFailing) this.#failingSince.delete(subject);
+    else if (!this.#failingSince.has(subject)) this.#failingSince.set(subject, performance.now());
+  }
+
   #onPulled(): void {
+    this.#noteFailing('pull', false);
     this.#isPulling = false;
     this.#pullError = undefined;
     this.#refusal = undefined;
@@ -206,9 +225,10 @@ export class WorkerRun<Meta> {
   }
 
   #onPullFailed(error: TimeMachineError): void {
-    const isFinal = finalCodes.includes(error.code ?? '');
+    const isFinal = isRefusal(error);
     this.#isPulling = false;
     this.#pullError = error;
+    this.#noteFailing('pull', true);
     if (isFinal) this.#refusal = error;
     this.#telemetry.countFailure('pull');
     if (isFinal && !this.work.embedded) {

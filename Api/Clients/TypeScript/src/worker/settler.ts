@@ -2,24 +2,30 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { TimeMachineError } from '../errors.js';
 import { parseExact } from '../json.js';
 import { failureOf, takePart, type Calls, type Settlement } from './calls.js';
-import type { Ending, News, Ticket } from './messages.js';
+import { isRefusal, type Ending, type News, type Ticket } from './messages.js';
 
 interface Report {
   ticket: Ticket;
   ending: Ending;
   progressJson?: string;
+  /** How often a proxy has rejected it. */
+  rejectionCount: number;
 }
 
 /** A vnode without a leader delays its request for seconds. The others continue. */
 const requestsMax = 4;
 const pauseMs = 250;
 const postponementMs = 1_000;
+/** After so many rejections by a proxy, a report is sent alone. After one more, it loses its texts. */
+const sharedRejectionsMax = 2;
 
 /** Repeats each report until the cluster has it, or a node refuses it. */
 export class Settler {
   /** The newest report of each lease. An abandoned job gets a second one if its handler still finishes. */
   readonly #newest = new Map<string, Report>();
   readonly #waiting: Report[] = [];
+  /** The leases of the reports that a proxy has rejected. The success of other reports is no recovery for them. */
+  readonly #rejected = new Set<string>();
   #requestCount = 0;
   #isScheduled = false;
   #isDraining = false;
@@ -32,7 +38,7 @@ export class Settler {
   ) {}
 
   add(ticket: Ticket, ending: Ending, progressJson?: string): void {
-    const report = { ticket, ending, progressJson };
+    const report = { ticket, ending, progressJson, rejectionCount: 0 };
     this.#newest.set(ticket.lease, report);
     this.#waiting.push(report);
     if (this.#isScheduled) return;
@@ -51,11 +57,20 @@ export class Settler {
   async #settleAll(): Promise<void> {
     this.#requestCount++;
     while (this.#waiting.length > 0 && !this.closed.aborted) {
-      const again = await this.#settle(takePart(this.#waiting, bytesOf));
+      const again = await this.#settle(this.#take());
       if (again.length > 0) await sleep(pauseMs);
       this.#waiting.push(...again.filter((report) => this.#isNewest(report)));
     }
     this.#requestCount--;
+  }
+
+  #take(): Report[] {
+    const aloneIndex = this.#waiting.findIndex(isAlone);
+    if (aloneIndex < 0) return takePart(this.#waiting, bytesOf);
+    const before = this.#waiting.splice(0, Math.max(aloneIndex, 1));
+    const part = takePart(before, bytesOf);
+    this.#waiting.unshift(...before);
+    return part;
   }
 
   /** Returns the reports that must be repeated. */
@@ -79,11 +94,14 @@ export class Settler {
     const extended = reports.some(({ ticket }) => ticket.hasProtocol2) ? reports.map(extendedOf) : undefined;
     try {
       const results = await this.calls.settle(reports.map(plainOf), extended);
-      this.tell({ kind: 'recovered', subject: 'settle' });
+      for (const { ticket } of reports) this.#rejected.delete(ticket.lease);
+      if (this.#rejected.size === 0) this.tell({ kind: 'recovered', subject: 'settle' });
       return results.map((result) => result.status);
     } catch (error) {
       const failure = failureOf(error);
-      const isRefused = isRefusal(error);
+      const isRefused = isRefusal(failure);
+      if (isRefused) for (const { ticket } of reports) this.#rejected.delete(ticket.lease);
+      if (isRejection(error)) for (const report of reports) this.#reject(report);
       const next = isRefused ? 'Their leases will lapse.' : 'The worker tries again.';
       const text = `${reports.length} jobs could not be settled. ${next} ${failure.message}`;
       this.tell({ kind: 'failed', subject: 'settle', text, failure });
@@ -91,14 +109,29 @@ export class Settler {
     }
   }
 
+  #reject(report: Report): void {
+    if (!this.#isNewest(report)) return;
+    if (isAlone(report)) {
+      const failure = report.ending.failure && { message: 'A proxy has refused the error text.' };
+      report.ending = { ...report.ending, failure };
+      report.progressJson = undefined;
+    }
+    report.rejectionCount++;
+    this.#rejected.add(report.ticket.lease);
+  }
+
   #isNewest(report: Report): boolean {
     return this.#newest.get(report.ticket.lease) === report;
   }
 }
 
-/** An error without a code is the page of a proxy. */
-function isRefusal(error: unknown): boolean {
-  return error instanceof TimeMachineError && error.code !== undefined && !error.isTransient && error.status! < 500;
+/** Whether a proxy has responded instead of a node, and has not reported an outage. */
+function isRejection(error: unknown): boolean {
+  return error instanceof TimeMachineError && !error.isTransient && !/^E\d{3}$/.test(error.code ?? '');
+}
+
+function isAlone(report: Report): boolean {
+  return report.rejectionCount >= sharedRejectionsMax;
 }
 
 /** Returns a report in the form that every node accepts. */
