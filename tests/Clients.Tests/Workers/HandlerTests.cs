@@ -79,6 +79,8 @@ public sealed class HandlerTests
     [InlineData("", 1)]
     [InlineData("1 2", 1)]
     [InlineData("1", 1_025)]
+    [InlineData("\"\\ud83d\"", 1)]
+    [InlineData("{\"\\udc00\":1}", 1)]
     public void An_invalid_progress_is_refused_in_the_handler(string part, int count)
     {
         var context = new WebhookContext("w", "a", 1, default, 1);

@@ -91,11 +91,12 @@ public sealed class HostedWorkerTests : IAsyncDisposable
 
     [Theory]
     [InlineData("throw", "postpone", 1_000)]
-    [InlineData("never", "postpone", 1_000)]
-    [InlineData("retry", "postpone", 1_000)]
+    [InlineData("never", "dead", null)]
+    [InlineData("retry", "retry", 60_000)]
     [InlineData("postpone", "postpone", 60_000)]
     [InlineData("done", "done", null)]
-    public async Task The_hosts_timeout_cuts_jobs_off_without_a_failure(string end, string outcome, int? delayMs)
+    public async Task The_hosts_timeout_postpones_a_job_unless_its_handler_decides(
+        string end, string outcome, int? delayMs)
     {
         await StartAsync(async (_, token) =>
         {
@@ -144,6 +145,60 @@ public sealed class HostedWorkerTests : IAsyncDisposable
         await SettleAsync("lost");
 
         Assert.Contains("its lease was lost", await WaitForLogAsync("c/a is done"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_report_that_a_proxy_keeps_rejecting_loses_its_texts()
+    {
+        await StartAsync((_, _) => throw new IOException("DROP TABLE"));
+        await GiveJobAsync();
+
+        for (var count = 0; count < 3; count++)
+        {
+            var settle = await _nodes.NextAsync("settle");
+            Assert.Equal("DROP TABLE", (string?)settle.Body["jobs"]![0]!["error"]);
+            settle.Fail(count == 0 ? 200 : 403, "<html>");
+        }
+
+        Assert.NotEqual(HealthStatus.Healthy, (await CheckAsync()).Status);
+        Assert.Equal(
+            """{"lease":"a","outcome":"retry","error":"A proxy has refused the error text."}""",
+            (await SettleAsync()).ToJsonString());
+        await WaitForLogAsync("settled again");
+    }
+
+    [Fact]
+    public async Task The_fallback_for_an_older_node_is_logged()
+    {
+        await StartAsync((_, _) => Task.FromResult(JobResult.Decline));
+        await GiveJobAsync();
+
+        (await _nodes.NextAsync("settle")).Fail(400, """{"error":"Unknown field.","code":"E001"}""");
+
+        Assert.Equal("retry", (string?)(await SettleAsync())["outcome"]);
+        Assert.Contains("Unknown field.", await WaitForLogAsync("repeated without"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_progress_waits_until_a_plain_extend_has_had_a_result()
+    {
+        var end = new TaskCompletionSource<JobResult>();
+        await StartAsync((_, _) => end.Task);
+        await GiveJobAsync();
+        var haveProgress = new List<bool>();
+
+        (await _begun.Task).ReportProgress("1");
+        foreach (var status in (string[])["unavailable", "unavailable", "held", "held"])
+        {
+            var extend = await _nodes.NextAsync("extend");
+            haveProgress.Add(extend.Body["progress"] is not null);
+            _nodes.Time.Skip(TimeSpan.FromSeconds(1));
+            extend.Respond(new { results = new[] { new { status, lease_ms = 30_000 } } });
+        }
+
+        end.SetResult(JobResult.Done);
+        await SettleAsync();
+        Assert.Equal([true, false, false, true], haveProgress);
     }
 
     [Fact]

@@ -99,6 +99,23 @@ public sealed class TelemetryTests : IDisposable
         Assert.Equal("Job numbers/a, attempt 1, route work", $"{Assert.Single(scopes)}");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_listener_that_throws_does_not_change_the_outcome(bool throwsAtStart)
+    {
+        await using var app = await StartAsync(() => { });
+        _listener.ActivityStarted = span => Assert.False(_isOurs.Value && throwsAtStart && IsOfJob(span));
+        _listener.ActivityStopped = span => Assert.False(_isOurs.Value && IsOfJob(span));
+        _isOurs.Value = true;
+
+        await app.Cluster.AdvanceAsync(TimeSpan.Zero);
+
+        Assert.Equal(JobState.Delivered, (await app.Jobs.GetAsync<int>("a"))!.Details.State);
+
+        static bool IsOfJob(Activity span) => span.Kind == ActivityKind.Consumer;
+    }
+
     /// <summary>Decides as OpenTelemetry does by default.</summary>
     private static bool IsSampled(ActivityContext parent) =>
         parent == default || parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded);

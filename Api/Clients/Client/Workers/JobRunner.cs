@@ -96,12 +96,6 @@ internal sealed class JobRunner(WorkerParts worker)
 
     private Settlement ReportOf(HeldJob held, JobResult result)
     {
-        var report = Settlement.Of(held, result);
-        if (report.IsFailure && held.StopReason == JobStopReason.WorkerStopping)
-        {
-            return CutOff(held, error: null);
-        }
-
         if (result.IsNever)
         {
             worker.Log.Warn($"The job {held.Name} is given up. {result.Reason}".Trim());
@@ -111,7 +105,7 @@ internal sealed class JobRunner(WorkerParts worker)
             worker.Log.Warn($"The job {held.Name} is declined. {result.Reason}".Trim());
         }
 
-        return report;
+        return Settlement.Of(held, result);
     }
 
     private Settlement ReportOf(HeldJob held, Exception error)

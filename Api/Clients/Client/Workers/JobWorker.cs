@@ -19,12 +19,15 @@ public sealed class JobWorker : IHealthCheck
 
     private readonly WorkerParts _parts;
     private readonly JobRunner _runner;
+    private readonly RepeatedFailure _fallbacks;
 
     internal JobWorker(string route, WorkerOptions options, WorkerCalls calls, TimeProvider time)
     {
         options.Check();
-        _parts = new WorkerParts(route, options, calls, time);
+        _parts = new WorkerParts(route, options, calls, time, new WorkerLog(route, options));
         _runner = new JobRunner(_parts);
+        _fallbacks = new RepeatedFailure(time);
+        calls.OnFallback = NoteFallback;
     }
 
     internal WorkerLog Log => _parts.Log;
@@ -75,5 +78,15 @@ public sealed class JobWorker : IHealthCheck
         var body = SettleBody.Of([(held, report)], _parts.Options.Name);
         await _parts.Calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);
         return true;
+    }
+
+    private void NoteFallback(RequestError error)
+    {
+        var text = "A node has refused a request, so it is repeated without progress and details of errors, and with "
+            + $"retry for decline and postpone. {error}";
+        if (_fallbacks.Note(text))
+        {
+            Log.Warn(text);
+        }
     }
 }

@@ -166,6 +166,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
     {
         var job = extension.Held;
         var isRenewed = result?.Status is LeaseResult.Held or LeaseResult.Cancelled;
+        job.ProgressPace.IsPaused = !isRenewed;
         if (extension.Progress is not null)
         {
             job.ProgressPace.OnResponse(isStored: isRenewed, worker.Now);

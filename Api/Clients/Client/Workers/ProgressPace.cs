@@ -8,8 +8,11 @@ internal sealed class ProgressPace
     private string? _stored;
     private TimeSpan _notBefore;
 
+    /// <summary>Whether the last extend had no result. A node that cannot write may still accept a plain one.</summary>
+    public bool IsPaused { get; set; }
+
     public bool IsDue(string? value, TimeSpan now) =>
-        value is not null && now >= _notBefore && value != _stored;
+        value is not null && !IsPaused && now >= _notBefore && value != _stored;
 
     /// <summary>Returns the entry to send. A value that is repeated keeps its number.</summary>
     public ProgressEntry Take(string lease, string value) =>

@@ -7,6 +7,8 @@ namespace TimeMachine.Client;
 internal static class ProgressText
 {
     private const int BytesMax = 1_024;
+    private const int DepthMax = 64;
+    private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
 
     /// <returns>The value without the white space around it.</returns>
     public static string Check(string json)
@@ -20,12 +22,25 @@ internal static class ProgressText
 
         try
         {
-            JsonDocument.Parse(value).Dispose();
+            ReadAll(value);
             return value;
         }
-        catch (JsonException error)
+        catch (Exception error) when (error is JsonException or InvalidOperationException or EncoderFallbackException)
         {
             throw new ArgumentException($"A progress must be JSON. {error.Message}", nameof(json), error);
+        }
+    }
+
+    private static void ReadAll(string json)
+    {
+        var reader = new Utf8JsonReader(StrictUtf8.GetBytes(json), new JsonReaderOptions { MaxDepth = DepthMax });
+        while (reader.Read())
+        {
+            if (reader.ValueIsEscaped)
+            {
+                // Only this call finds half a surrogate pair.
+                _ = reader.GetString();
+            }
         }
     }
 }

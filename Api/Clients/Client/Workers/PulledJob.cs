@@ -77,7 +77,8 @@ public sealed record PulledJob
     /// <summary>Stores how far the work has come. Operators see it, and the next attempt gets it as
     /// <see cref="Progress"/>. The call does not wait: the worker sends the latest value about once a second, and with
     /// every result except <c>Done</c>. After a crash, the next attempt may therefore get an earlier value.</summary>
-    /// <param name="json">Any JSON value except <c>null</c>, of up to 1,024 bytes in UTF-8.</param>
+    /// <param name="json">Any JSON value except <c>null</c>, of up to 1,024 bytes in UTF-8 and 64 levels, without half
+    /// a surrogate pair.</param>
     /// <exception cref="ArgumentException">The value is invalid.</exception>
     public void ReportProgress(string json)
     {

@@ -13,9 +13,17 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
     /// </summary>
     private const int RequestCharsMax = 128 * 1_024;
 
+    /// <summary>After so many rejections by a proxy, a report is sent alone. After one more, it loses its texts.
+    /// </summary>
+    private const int SharedRejectionsMax = 2;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private readonly Channel<Report> _reports = Channel.CreateUnbounded<Report>();
     private readonly RepeatedFailure _refusal = new(worker.Time);
+    private readonly Lock _taking = new();
+
+    /// <summary>The open reports that a proxy has rejected. Other reports' success is no recovery for them.</summary>
+    private int _rejectedCount;
 
     /// <summary>Completes when the cluster has the report, or has refused it for good.</summary>
     public Task SettleAsync(HeldJob held, Settlement settlement)
@@ -27,6 +35,9 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
 
     public Task RunAsync(CancellationToken ended) =>
         Task.WhenAll(Enumerable.Range(0, RequestsMax).Select(_ => SendAllAsync(ended)));
+
+    private static bool MayJoin(Report next, List<Report> others) =>
+        others is not [var first, ..] || !(first.IsAlone || next.IsAlone);
 
     private async Task SendAllAsync(CancellationToken ended)
     {
@@ -54,11 +65,15 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
     {
         var reports = new List<Report>();
         var charCount = 0;
-        while (reports.Count < WorkerCalls.LeasesMax && charCount < RequestCharsMax
-            && _reports.Reader.TryRead(out var report))
+        lock (_taking)
         {
-            reports.Add(report);
-            charCount += report.Settlement.CharCount;
+            while (reports.Count < WorkerCalls.LeasesMax && charCount < RequestCharsMax
+                && _reports.Reader.TryPeek(out var next) && MayJoin(next, reports)
+                && _reports.Reader.TryRead(out var report))
+            {
+                reports.Add(report);
+                charCount += report.Settlement.CharCount;
+            }
         }
 
         return reports;
@@ -72,26 +87,49 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
             pace.OnSent();
             var body = SettleBody.Of(reports.ConvertAll(static one => (one.Held, one.Settlement)), worker.Options.Name);
             var results = await worker.Calls.SettleAsync(body, ended).ConfigureAwait(false);
-            if (worker.Health.Reports.End() | _refusal.End())
+            var again = reports.Where((report, index) => !TryEnd(report, results.ElementAtOrDefault(index))).ToList();
+            if (Volatile.Read(ref _rejectedCount) == 0 && (worker.Health.Reports.End() | _refusal.End()))
             {
                 worker.Log.Inform("Jobs are settled again.");
             }
 
-            return [.. reports.Where((report, index) => !TryEnd(report, results.ElementAtOrDefault(index)))];
+            return again;
         }
         catch (TimeMachineException error) when (error.Error.RefusesWorker)
         {
             worker.Health.Reports.End();
             NoteFailure(_refusal, $"{reports.Count} jobs could not be settled. Their leases will lapse.", error);
-            reports.ForEach(static report => report.Ended.SetResult());
+            reports.ForEach(End);
             return [];
         }
         catch (TimeMachineException error)
         {
             var text = $"{reports.Count} jobs could not be settled. The worker tries again.";
             NoteFailure(worker.Health.Reports, text, error);
-            return reports;
+            var isRejected = error.Error is { IsTransient: false, Code: not ['E', _, _, _] };
+            return isRejected ? reports.ConvertAll(Reject) : reports;
         }
+    }
+
+    private Report Reject(Report report)
+    {
+        if (report.RejectionCount == 0)
+        {
+            Interlocked.Increment(ref _rejectedCount);
+        }
+
+        var settlement = report.IsAlone ? report.Settlement.WithoutTexts() : report.Settlement;
+        return report with { Settlement = settlement, RejectionCount = report.RejectionCount + 1 };
+    }
+
+    private void End(Report report)
+    {
+        if (report.RejectionCount > 0)
+        {
+            Interlocked.Decrement(ref _rejectedCount);
+        }
+
+        report.Ended.SetResult();
     }
 
     private void NoteFailure(RepeatedFailure failure, string text, TimeMachineException error)
@@ -116,9 +154,14 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
             worker.Log.Warn($"The job {report.Held.Name} is done, but its lease was lost. It may run again.");
         }
 
-        report.Ended.SetResult();
+        End(report);
         return true;
     }
 
-    private sealed record Report(HeldJob Held, Settlement Settlement, TaskCompletionSource Ended);
+    private sealed record Report(HeldJob Held, Settlement Settlement, TaskCompletionSource Ended)
+    {
+        public int RejectionCount { get; init; }
+
+        public bool IsAlone => RejectionCount >= SharedRejectionsMax;
+    }
 }

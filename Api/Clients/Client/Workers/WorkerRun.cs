@@ -118,6 +118,19 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     /// <summary>A job keeps its slot and its lease until the cluster has its report.</summary>
     private async Task RunJobAsync(ArrivedJob job)
     {
+        try
+        {
+            await RunAndSettleAsync(job).ConfigureAwait(false);
+        }
+        finally
+        {
+            _keeper.Drop(job.Held);
+            _free.Release();
+        }
+    }
+
+    private async Task RunAndSettleAsync(ArrivedJob job)
+    {
         var held = job.Held;
 
         // The job waits for its thread here, so that it is checked after that wait.
@@ -135,9 +148,6 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
                 : new Settlement(held.Job.Lease, Settlement.Release);
             await Settler.SettleAsync(held, settlement).ConfigureAwait(false);
         }
-
-        _keeper.Drop(held);
-        _free.Release();
     }
 
     private bool MayBegin(HeldJob held)

@@ -10,13 +10,13 @@ internal sealed class JobSpan : IDisposable
     private static readonly ActivitySource Traces = new(JobWorker.TelemetryName);
     private readonly WorkerParts _worker;
     private readonly TimeSpan _begunAt;
-    private readonly Activity? _activity;
+    private Activity? _activity;
 
     public JobSpan(WorkerParts worker, PulledJob job)
     {
         _worker = worker;
         _begunAt = worker.Now;
-        _activity = Traces.HasListeners() ? Start(worker, job) : null;
+        worker.Log.Observe(() => _activity = Traces.HasListeners() ? Start(worker, job) : null);
         worker.Meter.OnBegun();
     }
 
@@ -31,14 +31,14 @@ internal sealed class JobSpan : IDisposable
             _activity.SetStatus(ActivityStatusCode.Error, report.Error);
             if (ErrorText.IfPrintable(error) is { } printable)
             {
-                _activity.AddException(printable);
+                _worker.Log.Observe(() => _activity.AddException(printable));
             }
         }
 
         return report;
     }
 
-    public void Dispose() => _activity?.Dispose();
+    public void Dispose() => _worker.Log.Observe(() => _activity?.Dispose());
 
     private static Activity? Start(WorkerParts worker, PulledJob job)
     {

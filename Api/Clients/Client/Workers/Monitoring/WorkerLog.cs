@@ -10,9 +10,29 @@ internal sealed partial class WorkerLog(string route, WorkerOptions options)
         .DefineScope<string, string, int, string>("Job {Collection}/{JobId}, attempt {Attempt}, route {Route}");
 
     private bool _hasNotedProgress;
+    private bool _hasNotedListener;
 
-    public IDisposable? BeginScope(PulledJob job) =>
-        options.Logger is { } logger ? JobScope(logger, job.Collection, job.Id, job.Attempt, route) : null;
+    public IDisposable? BeginScope(PulledJob job) => options.Logger is { } logger
+        ? Open(() => JobScope(logger, job.Collection, job.Id, job.Attempt, route))
+        : null;
+
+    /// <summary>Runs a step that calls the application's logger, or its listeners of spans and metrics.</summary>
+    public void Observe(Action step)
+    {
+        try
+        {
+            step();
+        }
+#pragma warning disable CA1031 // A broken listener must not change the outcome of a job.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            if (!Interlocked.Exchange(ref _hasNotedListener, true))
+            {
+                Warn("A log scope, or a listener of spans or metrics, has failed. The jobs continue.", error);
+            }
+        }
+    }
 
     public void Inform(string text, Exception? error = null) => Write(LogLevel.Information, text, error);
 
@@ -30,6 +50,13 @@ internal sealed partial class WorkerLog(string route, WorkerOptions options)
 
     [LoggerMessage(EventName = "WorkerFailed", Message = "Worker of the route {Route}: {Text}")]
     private static partial void Write(ILogger log, LogLevel level, Exception? error, string route, string text);
+
+    private ObservedScope Open(Func<IDisposable?> begin)
+    {
+        IDisposable? scope = null;
+        Observe(() => scope = begin());
+        return new ObservedScope(this, scope);
+    }
 
     private void Write(LogLevel level, string text, Exception? error)
     {
@@ -49,5 +76,10 @@ internal sealed partial class WorkerLog(string route, WorkerOptions options)
         {
             Trace.WriteLine(ErrorText.Of($"The worker could not log this: {text}", failure));
         }
+    }
+
+    private sealed class ObservedScope(WorkerLog log, IDisposable? scope) : IDisposable
+    {
+        public void Dispose() => log.Observe(() => scope?.Dispose());
     }
 }

@@ -20,9 +20,11 @@ internal sealed class WorkerMeter
     private readonly UpDownCounter<long> _abandoned;
     private readonly Counter<long> _failedRequests;
     private readonly KeyValuePair<string, object?> _route;
+    private readonly WorkerLog _log;
 
-    public WorkerMeter(string route, IMeterFactory? meters)
+    public WorkerMeter(string route, IMeterFactory? meters, WorkerLog log)
     {
+        _log = log;
         var meter = meters?.Create(JobWorker.TelemetryName) ?? Shared;
         _consumed = meter.CreateCounter<long>(
             "messaging.client.consumed.messages", "{message}", "Jobs that were passed to a handler.");
@@ -40,13 +42,13 @@ internal sealed class WorkerMeter
     /// <summary>The attributes of OpenTelemetry's conventions that the spans and metrics of jobs share.</summary>
     public KeyValuePair<string, object?>[] Tags { get; }
 
-    public void OnBegun()
+    public void OnBegun() => _log.Observe(() =>
     {
         _consumed.Add(1, Tags);
         _running.Add(1, _route);
-    }
+    });
 
-    public void OnEnded(TimeSpan duration, string outcome, string? errorType)
+    public void OnEnded(TimeSpan duration, string outcome, string? errorType) => _log.Observe(() =>
     {
         _running.Add(-1, _route);
         var tags = new TagList(Tags) { { JobSpan.OutcomeTag, outcome } };
@@ -56,10 +58,10 @@ internal sealed class WorkerMeter
         }
 
         _duration.Record(duration.TotalSeconds, tags);
-    }
+    });
 
-    public void AddAbandoned(int count) => _abandoned.Add(count, _route);
+    public void AddAbandoned(int count) => _log.Observe(() => _abandoned.Add(count, _route));
 
     public void CountFailedRequest(string operation) =>
-        _failedRequests.Add(1, _route, new("messaging.operation.name", operation));
+        _log.Observe(() => _failedRequests.Add(1, _route, new("messaging.operation.name", operation)));
 }

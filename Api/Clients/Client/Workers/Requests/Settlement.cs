@@ -64,6 +64,10 @@ internal sealed record Settlement(string Lease, string Outcome)
     public Settlement WithoutAdditions() =>
         new(Lease, Outcome is Decline or Postpone ? Retry : Outcome) { Delay = Delay, Error = Error };
 
+    /// <summary>Returns the report without the application's texts, which a filtering proxy may refuse.</summary>
+    public Settlement WithoutTexts() =>
+        new(Lease, Outcome) { Delay = Delay, Error = Error is null ? null : "A proxy has refused the error text." };
+
     /// <summary>The serializer replaces half a surrogate pair, so the text may be cut anywhere.</summary>
     private static string? Cut(string? text, int charsMax) => text?[..Math.Min(text.Length, charsMax)];
 }

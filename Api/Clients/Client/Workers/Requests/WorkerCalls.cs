@@ -20,6 +20,9 @@ internal sealed class WorkerCalls(RestConnection connection, string path)
 
     private readonly NodeAddresses _home = connection.Nodes.Staying();
 
+    /// <summary>Gets the refusal after which a request is repeated without the additions of protocol 2.</summary>
+    public Action<RequestError>? OnFallback { get; set; }
+
     /// <param name="body">The request.</param>
     /// <param name="offersReceipts">Whether the worker will send a receipt.</param>
     /// <param name="stop">Lets the open try end, but begins no further one.</param>
@@ -57,6 +60,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path)
         }
         catch (TimeMachineException error) when (error.Code == RequestError.InvalidRequest && body.Progress is not null)
         {
+            OnFallback?.Invoke(error.Error);
             return await ExtendAsync(body with { Progress = null }, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -72,6 +76,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path)
         }
         catch (TimeMachineException error) when (error.Code == RequestError.InvalidRequest && body.HasAdditions)
         {
+            OnFallback?.Invoke(error.Error);
             return await SettleAsync(body.WithoutAdditions(), cancellationToken).ConfigureAwait(false);
         }
     }
