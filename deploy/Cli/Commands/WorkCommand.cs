@@ -40,6 +40,12 @@ internal sealed class WorkCommand(Session session)
     private readonly Option<TimeSpan?> _stopWithin =
         Duration("--stop-within", "How long running commands may continue after Ctrl+C or SIGTERM. Default: 20s");
 
+    private readonly Option<bool> _trustStatus = new("--trust-status")
+    {
+        Description = "Accepts the exit status of a command that ends just after a stop. Use it if only tm gets "
+            + "signals, as with KillMode=mixed in systemd",
+    };
+
     private readonly Option<int?> _postponeOn =
         Number("--postpone-on", "status", "This exit status continues the job later, without a failure", 1, 255);
 
@@ -70,15 +76,15 @@ internal sealed class WorkCommand(Session session)
         "work",
         Description,
         [
-            _database, _route, _program, _slots, _name, _stopWithin, _postponeOn, _postponeFor, _declineOn, _probePort,
-            _probeAddress, _verbose,
+            _database, _route, _program, _slots, _name, _stopWithin, _trustStatus, _postponeOn, _postponeFor,
+            _declineOn, _probePort, _probeAddress, _verbose,
         ],
         RunAsync);
 
     private async Task<int> RunAsync()
     {
         var log = new WorkLog(session.Terminal.Error, session.Get(_verbose));
-        using var signals = new StopSignals(session.Token, session.Terminal.Aborted);
+        using var signals = new StopSignals(session.Get(_trustStatus), session.Token, session.Terminal.Aborted);
         var program = new JobProgram(session.Get(_program), ReadMeanings(), signals, log);
         var usual = new WorkerOptions();
         var options = usual with

@@ -70,7 +70,7 @@ internal sealed class JobProgram
         await errors.WaitForEndAsync(ReasonMax, cancellationToken);
         if (isCutOff)
         {
-            _log.Write($"{CutOff.Reason} The job is postponed. Send signals only to tm: in systemd, KillMode=mixed.");
+            _log.Write($"{CutOff.Reason} The job is postponed. {_signals.Remedy}");
             return CutOff;
         }
 

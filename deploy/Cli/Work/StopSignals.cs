@@ -4,9 +4,11 @@ namespace TimeMachine.Cli.Work;
 
 /// <summary>Finds out whether the signal that stops <c>tm</c> has also reached a command. A command may catch it and
 /// end with status 0, although its work is not done. No system reports that, so a doubt counts as a signal.</summary>
+/// <param name="trustsStatus">Whether the user has said that only <c>tm</c> gets signals. Then only evidence counts.
+/// </param>
 /// <param name="stop">Canceled by the signal to <c>tm</c>.</param>
 /// <param name="aborted">Canceled when a signal ends <c>tm</c> at once.</param>
-internal sealed class StopSignals(CancellationToken stop, CancellationToken aborted) : IDisposable
+internal sealed class StopSignals(bool trustsStatus, CancellationToken stop, CancellationToken aborted) : IDisposable
 {
     /// <summary>A command that ends this soon after the signal to <c>tm</c> may have ended because of it.</summary>
     private static readonly TimeSpan ReactionMax = TimeSpan.FromSeconds(1);
@@ -19,6 +21,11 @@ internal sealed class StopSignals(CancellationToken stop, CancellationToken abor
     private SignalWitness? _witness;
 
     public CancellationToken Aborted => aborted;
+
+    /// <summary>How the user can prevent a postponement.</summary>
+    public string Remedy => trustsStatus
+        ? "Send signals only to tm: in systemd, KillMode=mixed."
+        : "If only tm gets signals, as with KillMode=mixed in systemd, pass --trust-status.";
 
     /// <summary>Returns the witness for a command that is about to start; null if the system has none.</summary>
     public SignalWitness? Witness()
@@ -51,7 +58,8 @@ internal sealed class StopSignals(CancellationToken stop, CancellationToken abor
 
         var isKilled = (command.ExitCode - Signals.StatusBase)
             is Signals.Hangup or Signals.Interrupt or Signals.Terminate;
-        return stop.IsCancellationRequested && (isKilled || (mayCatch && (isSoon || witness is null)));
+        var isDoubtful = !trustsStatus && mayCatch && (isSoon || witness is null);
+        return stop.IsCancellationRequested && (isKilled || isDoubtful);
     }
 
     public void Dispose() => _witness?.Dispose();

@@ -27,10 +27,12 @@ public sealed class WorkSignalTests : IClassFixture<TutorialNode>, IDisposable
         _tm.Dispose();
     }
 
-    [Fact]
-    public async Task A_command_that_cleans_up_slowly_after_a_signal_to_all_processes_is_not_done()
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --trust-status")]
+    public async Task A_command_that_cleans_up_slowly_after_a_signal_to_all_processes_is_not_done(string options)
     {
-        using var worker = await StartAsync($"trap 'sleep 2; exit 0' TERM; echo began; {UntilGate}");
+        using var worker = await StartAsync($"trap 'sleep 2; exit 0' TERM; echo began; {UntilGate}", options);
 
         await ShellAsync($"kill -TERM {worker.Id} $(cat /proc/{worker.Id}/task/*/children)");
 
@@ -44,6 +46,15 @@ public sealed class WorkSignalTests : IClassFixture<TutorialNode>, IDisposable
     {
         // The command outlives the signal by long enough for tm to see that it has no handler.
         using var worker = await StartAsync("echo began; kill -TERM $PPID; sleep 2");
+
+        Assert.Equal(0, await worker.StatusAsync());
+        Assert.Matches("\"state\": ?\"delivered\"", await _tm.OutputAsync($"job get {_db} c a -o json"));
+    }
+
+    [Fact]
+    public async Task A_trusted_command_with_a_handler_is_done_if_it_ends_just_after_a_signal_to_tm()
+    {
+        using var worker = await StartAsync("trap : TERM; echo began; kill -TERM $PPID; sleep 0.3", " --trust-status");
 
         Assert.Equal(0, await worker.StatusAsync());
         Assert.Matches("\"state\": ?\"delivered\"", await _tm.OutputAsync($"job get {_db} c a -o json"));
@@ -81,12 +92,12 @@ public sealed class WorkSignalTests : IClassFixture<TutorialNode>, IDisposable
         Assert.True(await shell.StatusAsync() == 0, shell.Output);
     }
 
-    private async Task<ChildProcess> StartAsync(string script)
+    private async Task<ChildProcess> StartAsync(string script, string options = "")
     {
         await File.WriteAllTextAsync(Path.Combine(_tm.Directory, "job.sh"), $"cd {_tm.Directory}\n{script}");
         await _tm.OutputAsync($"route set {_db} work --pull --lease 5m");
         await _tm.OutputAsync($"job create {_db} c --id a --in 0s --route work");
-        var worker = _tm.Start($"work {_db} work --stop-within 1h -- sh ~/job.sh");
+        var worker = _tm.Start($"work {_db} work --stop-within 1h{options} -- sh ~/job.sh");
         await worker.WaitForOutputAsync("began");
         return worker;
     }
