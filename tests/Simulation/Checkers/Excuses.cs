@@ -26,6 +26,7 @@ internal static class Excuses
     public static readonly Counter UncountedLeases = Excused("lease-concurrency", "uncounted-leases");
 
     public static readonly Counter LeaseLateJudged = Judged("lease-late");
+    public static readonly Counter PermitTurn = Excused("lease-late", "permit-turn");
     public static readonly Counter LossyLinks = Excused("lease-late", "lossy-links");
 
     public static readonly Counter CatchUpJudged = Judged("not-caught-up");

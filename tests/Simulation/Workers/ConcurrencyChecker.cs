@@ -17,6 +17,8 @@ public sealed class ConcurrencyChecker(ViolationLog violations, Action<Counter> 
     /// <summary>The limit of the first of <see cref="WorkPlan.Routes"/>; 0 for none.</summary>
     public int Limit { get; set; }
 
+    public bool Covers(RouteKey route) => Limit > 0 && route == WorkPlan.Routes[0].Key;
+
     /// <summary>Notes the groups that a node leads while it has contact with the system group.</summary>
     public void NoteLeader(NodeCore core, MonoMs now)
     {
@@ -38,7 +40,7 @@ public sealed class ConcurrencyChecker(ViolationLog violations, Action<Counter> 
     /// <summary>A worker may begin a job whose claim is still open.</summary>
     public void Begun(PulledJob job, long claimedUs)
     {
-        if (Limit == 0 || job.Lease.Route != WorkPlan.Routes[0].Key)
+        if (!Covers(job.Lease.Route))
         {
             return;
         }

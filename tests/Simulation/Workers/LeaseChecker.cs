@@ -15,6 +15,10 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     /// <summary>Well below the interval at which a node repeats its watch.</summary>
     private const long PunctualUs = 400_000;
 
+    /// <summary>A slot of a limited route moves to another node after its holder's turn, and with the next regular
+    /// requests of both.</summary>
+    private const long PermitTurnUs = 750_000;
+
     /// <summary>The step back of the clocks that docs/workers.md allows between a job's response and its receipt.
     /// </summary>
     private const long EarlyReceiptMsMax = 500;
@@ -242,8 +246,10 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             // A create that needed a second try may be stored after its job's time.
             var offsetUs = options.CommonClock?.RangeUs(NowUs).LeastUs ?? 0;
             var leastUs = Math.Min(LateUsOf(job) + offsetUs, NowUs - job.StoredUs);
-            Count(Excuses.LeaseLateJudged);
-            Require(leastUs <= PunctualUs, "lease-late", $"{lease} reaches an idle worker after {leastUs / 1_000} ms");
+            var isLimited = Concurrency.Covers(job.Create.Content.Route);
+            var mostUs = PunctualUs + (isLimited ? PermitTurnUs : 0);
+            Count(isLimited && leastUs > PunctualUs ? Excuses.PermitTurn : Excuses.LeaseLateJudged);
+            Require(leastUs <= mostUs, "lease-late", $"{lease} reaches an idle worker after {leastUs / 1_000} ms");
         }
     }
 
