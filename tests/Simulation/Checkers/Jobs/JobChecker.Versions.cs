@@ -121,7 +121,9 @@ public sealed partial class JobChecker
             Key = fact.Key,
             TriggerMs = triggerMs,
             Route = isKept ? old?.Route ?? "" : fact.Route,
-            RouteRevision = fact.RouteRevision,
+
+            // A leader with an older route table does not take a moved job back to an earlier life of its route.
+            RouteRevision = isKept && old?.RouteRevision > fact.RouteRevision ? old.RouteRevision : fact.RouteRevision,
             IsOfAnyLife = isKept && old is { IsOfAnyLife: true },
             IsNotification = isKept && old is { IsNotification: true },
             ExpiresAtMs = !isKept && fact.ExpireAfterMs > 0 ? triggerMs + fact.ExpireAfterMs : 0,
