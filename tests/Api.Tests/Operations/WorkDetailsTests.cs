@@ -53,8 +53,10 @@ public sealed class WorkDetailsTests : IAsyncLifetime
 
         await SendAsync("POST", Job + "/redrive", "{}");
         var redriven = await SendAsync("GET", Job);
-        await SendAsync("POST", Job + "/move", """{"delay_ms":1000}""");
+        var condition = ("If-Match", $"\"{redriven["version"]}\"");
+        var moved = await _host.SendAsync("POST", Job + "/move", """{"delay_ms":1000}""", condition);
 
+        Assert.Equal(200, moved.Status);
         Assert.Equal("[1]", redriven["progress"]!.ToJsonString());
         Assert.Null((await NextAsync())["progress"]);
     }

@@ -46,8 +46,8 @@ internal static class SearchMutants
         new("step-changes-an-unreported-job", Advance, "        covered = covered.GetRange(",
             "_ = covered.Count > operation.QuotaLeft && Find(vnode, covered[^1]) is { } extra "
             + "&& Change(vnode, operation.Spec, covered[^1], extra); covered = covered.GetRange(") { Rule = Cover },
-        new("move-drops-tags", "RescheduleJob.cs", "row.IsUnfinished ? row.Content :",
-            "KnownRow is not null ? row.Content with { Tags = default } : row.IsUnfinished ? row.Content :")
+        new("move-drops-tags", "RescheduleJob.cs", "Content = row.IsUnfinished ?",
+            "Content = KnownRow is not null ? row.Content with { Tags = default } : row.IsUnfinished ?")
         {
             Rule = Cover,
         },

@@ -51,7 +51,7 @@ internal static class WorkerMutants
             " || !grant!.Seen.Add(supply.LeftCount))", " || grant is null)") { Rule = "lease-twice" },
         new("due-jobs-not-announced", "RouteQueues.cs", "Supplied.Add(queue.Key);", "") { Rule = "lease-late" },
         new("poll-gets-more-than-its-slots", "Workers/Polls.cs",
-            "jobs.Count < poll.JobsMax && bytes", "bytes") { Rule = "lease-slots" },
+            "jobs.Count < jobsMax && bytes", "bytes") { Rule = "lease-slots" },
         new("settle-ignores-the-salt", "SettleLease.cs", " || row.Salt != Salt", "") { Rule = Forged },
         new("settle-ignores-the-route", "SettleLease.cs", " || row.Route != Route", "") { Rule = Forged },
         new("extend-ignores-the-salt", "Workers/Leases.cs", " && lease.Id == id ?", " ?") { Rule = Forged },
@@ -61,7 +61,7 @@ internal static class WorkerMutants
             "claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held", "LeaseStatus.Held") { Rule = "lease-cancel" },
         new("lease-renewed-after-the-timeout", "LeaseCalls.cs",
             "if (time >= lease.TimeoutAt)", "if (time >= lease.TimeoutAt + 60_000)") { Rule = "lease-timeout" },
-        new("receipt-not-stored", "ExtendClaim.cs", ", AwaitsReceipt = false }", " }")
+        new("receipt-not-stored", "ExtendClaim.cs", "AwaitsReceipt = false,", "")
         {
             Also = ("LeaseCalls.cs", "if (leases.ClaimOf(lease!).AwaitsReceipt)", "if (lease!.IsOver)"),
         },
