@@ -67,8 +67,14 @@ public sealed partial class JobStateMachine
             return null;
         }
 
-        // A cancel during an attempt is recorded only in the claim, which a backup does not contain.
-        var isStopped = Jobs.ClaimOf(key) is { IsStopped: true };
+        // A cancel and a progress during an attempt are recorded only in the claim, which a backup does not contain.
+        var claim = Jobs.ClaimOf(key);
+        var isStopped = claim is { IsStopped: true };
+        if (claim?.Note?.Progress is { } progress)
+        {
+            row = row with { Content = row.Content.WithProgress(progress) };
+        }
+
         var writer = new ByteWriter(256 + row.Content.Meta.Length);
         (isStopped ? row.EndedAs(JobState.Cancelled) : row).Write(writer);
         var state = isStopped ? JobState.Cancelled : Jobs.StateOf(key, row);

@@ -84,12 +84,13 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
         await _tm.OutputAsync("route set shop once --pull --attempts-max 1");
         await _tm.OutputAsync("job create shop c --id broken --in 0s --route once");
 
-        using var worker = Start("once --verbose", "seq 20 >&2; echo 'no address' >&2; exit 3");
+        using var worker = Start(
+            "once --verbose", @"printf '\033[1;31m' >&2; seq 20 >&2; echo 'no address' >&2; exit 3");
         await WaitForAsync("broken", "dead");
 
         var attempt = JsonNode.Parse(await _tm.OutputAsync("job get shop c broken -o json"))!["attempts"]![0]!;
         Assert.StartsWith("Exit status 3. no address\n\n1\n2\n", (string?)attempt["message"], StringComparison.Ordinal);
-        Assert.EndsWith(".ExitStatusException", (string?)attempt["error_type"], StringComparison.Ordinal);
+        Assert.Equal("ExitStatus", (string?)attempt["error_type"]);
         Assert.Equal(string.Join('\n', Enumerable.Range(12, 9)) + "\nno address", (string?)attempt["error_stack"]);
         await worker.WaitForOutputAsync("[Job c/broken, attempt 1, route once] no address\n");
         await worker.WaitForOutputAsync("attempt 1, route once] The job c/broken has failed: Exit status 3. no");

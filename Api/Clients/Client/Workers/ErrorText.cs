@@ -8,7 +8,9 @@ internal static class ErrorText
     private const int CausesMax = 10;
     private const int FramesMax = 10;
 
-    public static string TypeOf(Exception error) => error.GetType().ToString();
+    /// <summary>An exception can name its own type in its data, under the key <c>error.type</c>.</summary>
+    public static string TypeOf(Exception error) =>
+        TryRead(() => error.Data["error.type"] as string) ?? error.GetType().ToString();
 
     /// <summary>Returns the message, or else the type, and then the inner exceptions.</summary>
     public static string Of(Exception error) =>

@@ -40,6 +40,20 @@ public sealed class LostJobTests
     }
 
     [Fact]
+    public void A_backup_has_the_progress_of_a_running_job()
+    {
+        var pull = new PullWorld();
+        pull.CreateDue();
+        var job = Assert.Single(pull.Pull(pull.Front));
+
+        Assert.True(pull.Extend(job, new WorkNote("one", "38", Sequence: 1)).IsOk);
+
+        var replica = pull.Leader.Core.Replicas.Single(static one => one.Group == PullWorld.Group);
+        var saved = ((JobStateMachine)replica.Machine).GetForBackup(job.Key)!;
+        Assert.Equal("38", JobRow.Decode(saved.Row)!.Content.Progress);
+    }
+
+    [Fact]
     public void A_timely_receipt_may_take_long_to_commit()
     {
         var pull = new PullWorld();

@@ -62,7 +62,8 @@ internal sealed class PullWorld
     public IReadOnlyList<PulledJob> Pull(TestNode node, bool sendsReceipts = false, int waitMs = 2_000) =>
         Assert.IsType<PulledJobs>(World.Answer(BeginPull(node, sendsReceipts, waitMs)).Body).Jobs;
 
-    public JobAnswer Extend(PulledJob job) => Call(new ExtendLease { Key = job.Key, Lease = job.Lease });
+    public JobAnswer Extend(PulledJob job, WorkNote? note = null) =>
+        Call(new ExtendLease { Key = job.Key, Lease = job.Lease, Note = note });
 
     public JobAnswer Finish(PulledJob job) =>
         Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Done });
