@@ -132,18 +132,13 @@ public sealed partial class PermitGranter
         }
 
         SetTargets(permits, limit, now);
-        if (route is { IsPull: true })
+        var isPull = route is { IsPull: true };
+        if (isPull)
         {
             permits.WithdrawSlotsAbove(limit.Slots, now);
         }
 
-        var free = Lower(permits, limit, now);
-        if (route is { IsPull: true } && now - _electedAt < PermitTiming.RestMs)
-        {
-            // The records lack the leases that nodes have inherited, so a new leader waits for their reports.
-            free = new PermitAmount(0, free.Rate);
-        }
-
+        var free = Lower(permits, limit, isPull, now);
         foreach (var share in permits.Shares)
         {
             Raise(share, ref free, now);
@@ -194,7 +189,7 @@ public sealed partial class PermitGranter
     }
 
     /// <summary>Lowers the records to what their holders may still have, and returns the free amount.</summary>
-    private PermitAmount Lower(RoutePermits permits, PermitAmount limit, MonoMs now)
+    private PermitAmount Lower(RoutePermits permits, PermitAmount limit, bool isPull, MonoMs now)
     {
         var free = limit;
         foreach (var share in permits.Shares)
@@ -208,10 +203,11 @@ public sealed partial class PermitGranter
             }
         }
 
-        // A new leader does not know which parts of the rate are cooling down, so it treats none as free.
+        // A new leader does not know which parts of the rate are cooling down, so it treats none as free. Nor
+        // does it know the leases that nodes have inherited.
         var isUnknown = now - _electedAt < PermitTiming.RestMs;
         var rate = isUnknown ? 0 : free.Rate - permits.RestingRate(now);
-        return new PermitAmount(free.Slots, rate).AtLeast(default);
+        return new PermitAmount(isUnknown && isPull ? 0 : free.Slots, rate).AtLeast(default);
     }
 
     /// <summary>Raises a share towards its target, as far as the free amount allows.</summary>
