@@ -8,6 +8,8 @@ namespace TimeMachine.Simulation.Nodes;
 /// <summary>Checks the keeper's orders against the true state of the nodes, which the keeper never sees.</summary>
 internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, CommittedMembers committed)
 {
+    private readonly Dictionary<RaftCore, Term> _firstStopTerms = [];
+
     /// <summary>How long the keeper of a calm cluster may take to clean up after a change.</summary>
     private const long CleanUpUsMax = 30_000_000;
 
@@ -88,9 +90,15 @@ internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, C
     }
 
     /// <summary>Checks that a stopping leader has chosen a responsive voter. A voter with more entries may be passed
-    /// over only if its node leads far fewer groups than another's.</summary>
+    /// over only if its node leads far fewer groups than another's. A group that has come back may stay.</summary>
     public void CheckTaker(SimNode node, RaftCore raft)
     {
+        _firstStopTerms.TryAdd(raft, raft.Term);
+        if (raft.TransferTarget == ReplicaId.None && raft.Term > _firstStopTerms[raft])
+        {
+            return;
+        }
+
         var fit = VotersOf(raft).Where(voter => voter.Replica != raft.Self && raft.IsHeard(voter.Replica, node.Now)
             && node.Core!.Clock.MayLead(voter.Node, node.Now)).Select(static voter => voter.Replica).ToList();
         var isBest = fit.Contains(raft.TransferTarget) && !IsCold(raft.TransferTarget)

@@ -12,6 +12,14 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
 {
     private const int FitnessCheckMs = 200;
     private const int TakerLagEntriesMax = 64;
+
+    /// <summary>A stopping node keeps a group for this long once it has come back twice. Its taker probably stops too,
+    /// or is full, and the two would exchange the group many times a second.</summary>
+    private const int ReturnedKeptMs = 1_000;
+
+    /// <summary>The groups that this node has gained since it began to stop.</summary>
+    private readonly Dictionary<GroupId, MonoMs> _keptUntil = [];
+
     private MonoMs _nextFitnessCheck;
     private bool _wasFit = true;
 
@@ -24,12 +32,14 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
 
     /// <summary>Starts a handover of a group that this node leads. It is aborted if it does not complete within the
     /// longest election timeout.</summary>
-    /// <returns>False if this node does not lead, or the target is not another voter or has a bad clock.</returns>
+    /// <returns>False if this node does not lead, or the target is not another voter or has a bad clock, or the
+    /// group has just come back.</returns>
     public bool Begin(GroupId group, ReplicaId target, MonoMs now)
     {
         if (node.Engine.Find(group) is not { Role: RaftRole.Leader } core || target == core.Self
             || !core.Configuration.TryGet(target, out var member) || member.Kind != MemberKind.Voter
-            || !node.Clock.Due.MayLead(member.Node, now))
+            || !node.Clock.Due.MayLead(member.Node, now)
+            || (_keptUntil.TryGetValue(group, out var keptUntil) && now < keptUntil))
         {
             return false;
         }
@@ -45,12 +55,30 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
 
     public override void OnEngineAdvanced(EngineOutput output, MonoMs now)
     {
+        NoteReturnedGroups(output, now);
         if (now >= _nextFitnessCheck)
         {
             _nextFitnessCheck = now + FitnessCheckMs;
             node.Clock.ForgetPeersIfAlone();
             LeadOnlyWhenFit(now);
             YieldToBetterNodes(now);
+        }
+    }
+
+    private void NoteReturnedGroups(EngineOutput output, MonoMs now)
+    {
+        if (!node.IsLeaving)
+        {
+            _keptUntil.Clear();
+            return;
+        }
+
+        foreach (var change in output.RoleChanges)
+        {
+            if (change.Role == RaftRole.Leader && !_keptUntil.TryAdd(change.Group, now))
+            {
+                _keptUntil[change.Group] = now + ReturnedKeptMs;
+            }
         }
     }
 
