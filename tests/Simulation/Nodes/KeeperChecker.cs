@@ -8,14 +8,13 @@ namespace TimeMachine.Simulation.Nodes;
 /// <summary>Checks the keeper's orders against the true state of the nodes, which the keeper never sees.</summary>
 internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, CommittedMembers committed)
 {
-    private readonly Dictionary<RaftCore, Term> _firstStopTerms = [];
-
     /// <summary>How long the keeper of a calm cluster may take to clean up after a change.</summary>
     private const long CleanUpUsMax = 30_000_000;
 
     /// <summary>Routes stay confirmed for some time after a node's last request, and clocks drift.</summary>
     private const long SilenceErrorUs = 4_000_000;
 
+    private readonly Dictionary<RaftCore, Term> _firstStopTerms = [];
     private readonly Dictionary<NodeId, long> _confirmedUs = [];
     private readonly HashSet<NodeId> _onceAway = [];
 
