@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace TimeMachine.Workers.Tests;
 
-/// <summary>Rule 13, and the surroundings of the commands of <c>tm work</c>.</summary>
+/// <summary>Checks rule 13, and the input and signals that <c>tm work</c> gives a command.</summary>
 public sealed class CommandTests(SharedNode node)
 {
     [Theory, On(Tm)]

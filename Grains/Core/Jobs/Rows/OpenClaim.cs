@@ -46,7 +46,7 @@ internal sealed record OpenClaim
     /// <summary>Whether it is certain that no worker has begun the job. Any leader may then release it.</summary>
     public bool AwaitsReceipt { get; init; }
 
-    /// <summary>What the worker has said about the attempt so far; null for nothing.</summary>
+    /// <summary>The worker's name and latest progress; null if it has reported neither.</summary>
     public WorkNote? Note { get; init; }
 
     /// <summary>The route in the job's row. It is not encoded.</summary>
