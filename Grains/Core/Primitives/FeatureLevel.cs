@@ -120,6 +120,22 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A pull route can limit its running jobs. Below this level that is refused.</summary>
     public static readonly FeatureLevel PullConcurrency = new(4);
 
+    /// <summary>Jobs can have lanes, and can be given up. Below this level both are refused.</summary>
+    public static readonly FeatureLevel Lanes = new(4);
+
+    /// <summary>A job can be replaced during its attempt. Below this level that is refused.</summary>
+    public static readonly FeatureLevel Debounce = new(4);
+
+    /// <summary>Routes can have opening hours. Below this level they are refused.</summary>
+    public static readonly FeatureLevel OpeningHours = new(4);
+
+    /// <summary>Schedules can send an alert, and record their last success. Below this level an alert is refused.
+    /// </summary>
+    public static readonly FeatureLevel Alerts = new(4);
+
+    /// <summary>Vnodes count the coming jobs of their schedules. Below this level a forecast is refused.</summary>
+    public static readonly FeatureLevel Forecasts = new(4);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(4);
 
