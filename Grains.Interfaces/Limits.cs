@@ -197,4 +197,17 @@ public static partial class Limits
 
     /// <summary>The longest drain of a node, in ms: one day.</summary>
     public const long DrainMsMax = 86_400_000;
+
+    /// <summary>The most jobs of a lane that may run at once; the minimum is 1.</summary>
+    public const int LaneConcurrencyMax = 64;
+
+    /// <summary>The longest gap between two jobs of a lane, in ms: 30 days.</summary>
+    public const long LaneGapMsMax = 2_592_000_000;
+
+    /// <summary>The longest key of a lane for a job without an id. The braces and a generated id must also fit.
+    /// </summary>
+    public const int LaneKeyCodePointsMax = 222;
+
+    /// <summary>The most lanes in a list; the minimum is 1.</summary>
+    public const int LanesListedMax = 100;
 }

@@ -6,6 +6,7 @@ using TimeMachine.Api.Endpoints.Databases;
 using TimeMachine.Api.Endpoints.Health;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Endpoints.Recovery;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
@@ -54,6 +55,7 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(KeyResponse))]
 [JsonSerializable(typeof(KeySpecRequest))]
 [JsonSerializable(typeof(KeysResponse))]
+[JsonSerializable(typeof(LanesResponse))]
 [JsonSerializable(typeof(LeaseResultsResponse))]
 [JsonSerializable(typeof(NodesResponse))]
 [JsonSerializable(typeof(ServersResponse))]

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
 using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Jobs;
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
@@ -114,6 +115,7 @@ internal static class StrictJson
             var own = (error as FieldException)?.Describe(name);
             return names.Count(other => other == name) > 1 ? Refusals.Repeated(name)
                 : failed.PropertyType == typeof(FilterSpecRequest) ? ExplainObject(json, name, failed.PropertyType)
+                : failed.PropertyType == typeof(LaneSpecRequest) ? ExplainPart(json, name, failed.PropertyType)
                 : own is not null && (path.Length == 2 || own.Details["reason"] == TextConverter.HalfPair) ? own
                 : InvalidField.Because(name, ExpectedOf(failed.PropertyType));
         }
@@ -127,6 +129,15 @@ internal static class StrictJson
             [var unknown, ..] =>
                 Refusals.UnknownName(unknown, $"is not a field of {SubjectOf(type)}", documented),
         };
+    }
+
+    /// <summary>Like <see cref="ExplainObject"/>, but names the inner field by its path.</summary>
+    private static ErrorReply ExplainPart(ReadOnlySpan<byte> json, string name, Type type)
+    {
+        var refusal = ExplainObject(json, name, type);
+        var inner = refusal.Details["field"];
+        var limit = refusal.Details.GetValueOrDefault("limit");
+        return inner == name ? refusal : InvalidField.Because($"{name}.{inner}", refusal.Details["reason"], limit);
     }
 
     /// <summary>Explains why a field that holds an object was refused.</summary>

@@ -28,6 +28,16 @@ public interface IJobsGrain : IGrainWithStringKey
     [Alias("put")]
     public Task<JobReply> PutAsync(JobSpec job, RequestOptions? options = null);
 
+    /// <summary>Creates or replaces a job in any state. An attempt with this content or a newer one follows, and never
+    /// during another attempt of the id. It needs feature level 4.</summary>
+    /// <param name="job">The job. During an attempt, it must have the route of the running job.</param>
+    /// <param name="waitMaxMs">The job is due at most this long after the first request that is still unsent; null for
+    /// no limit. If it equals the delay, the id is throttled.</param>
+    /// <param name="options">A debounced job remembers its newest 56 idempotency keys, and never has too many.</param>
+    [ResponseTimeout("00:00:10")]
+    [Alias("debounce")]
+    public Task<JobReply> DebounceAsync(JobSpec job, long? waitMaxMs = null, RequestOptions? options = null);
+
     /// <summary>Reads a job, as of the newest acknowledged change.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("get")]
@@ -64,6 +74,12 @@ public interface IJobsGrain : IGrainWithStringKey
     [ResponseTimeout("00:00:10")]
     [Alias("replay")]
     public Task<JobReply> ReplayAsync(string id, RequestOptions? options = null);
+
+    /// <summary>Makes a job dead that waits for another attempt, which frees its place in a lane. It can be redriven.
+    /// It needs feature level 4.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("give-up")]
+    public Task<JobReply> GiveUpAsync(string id, RequestOptions? options = null);
 
     /// <summary>Reads jobs in a stable order, page by page.</summary>
     [ResponseTimeout("00:00:30")]

@@ -104,4 +104,22 @@ public sealed record Job
     /// other states. See <see cref="JobSelector.Reason"/>.</summary>
     [Id(23)]
     public string? Reason { get; init; }
+
+    /// <summary>The job's lane, with the limits that this job has set; null for none.</summary>
+    [Id(24)]
+    public LaneSpec? Lane { get; init; }
+
+    /// <summary>Whether the job waits for a place in its lane. It may then be sent later than <see cref="DueMs"/>.
+    /// </summary>
+    [Id(25)]
+    public bool WaitsInLane { get; init; }
+
+    /// <summary>For a job that waits in its lane: the id of the job that has held its place longest. Null in lists and
+    /// searches.</summary>
+    [Id(26)]
+    public string? BlockedBy { get; init; }
+
+    /// <summary>The debounced version that follows the present attempt; null for none.</summary>
+    [Id(27)]
+    public JobSuccessor? Successor { get; init; }
 }

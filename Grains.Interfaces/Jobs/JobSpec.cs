@@ -39,4 +39,8 @@ public sealed record JobSpec
     /// digits or <c>_ - . : /</c>. A value has 1 to 128 code points, and no comma or control character.</summary>
     [Id(7)]
     public IReadOnlyDictionary<string, string>? Tags { get; init; }
+
+    /// <summary>The job's lane; null for none.</summary>
+    [Id(8)]
+    public LaneSpec? Lane { get; init; }
 }

@@ -36,7 +36,8 @@ public static partial class JobRules
             ?? MetaRules.CheckLength(job.Meta.Length)
             ?? CheckMode(job.Mode)
             ?? CheckExpiry(job.ExpireAfterMs)
-            ?? TagRules.Check(job.Tags);
+            ?? TagRules.Check(job.Tags)
+            ?? FlowRules.Check(job.Lane, job.Id);
     }
 
     /// <summary>Returns the error if a new trigger time is invalid; otherwise null.</summary>

@@ -3,6 +3,7 @@ using System.Globalization;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Interfaces.Validation;
 using Attempt = TimeMachine.Grains.Interfaces.Attempt;
 
 namespace TimeMachine.Grains.Forms;
@@ -131,6 +132,10 @@ internal static class Replies
         Progress = view.Content.Progress,
         Worker = view.Worker,
         Reason = FailureReason.Of(view.State, view.Attempts),
+        Lane = view.Content.Lane.IsSet ? LaneForms.SpecOf(FlowRules.LaneKeyOf(view.Key.Id), view.Content.Lane) : null,
+        WaitsInLane = view.IsParked,
+        BlockedBy = view.Blocker.IsEmpty ? null : view.Blocker.Id,
+        Successor = view.Successor is var (version, time) ? new JobSuccessor(version.Value, time.Value) : null,
     };
 
     private static Attempt AttemptOf(AttemptRecord attempt) => new(

@@ -107,7 +107,9 @@ internal sealed class BackupGrain(
         var code = BackupPage.TryRead(page.Data, out var content);
         return code switch
         {
-            ErrorCode.None when content!.Kind == BackupKind.Jobs =>
+            ErrorCode.None when content!.HasLanes && vnodes.Level < FeatureLevel.Lanes =>
+                new RestoreReply { Error = Replies.NeedsLevel("Jobs with lanes can be restored", FeatureLevel.Lanes) },
+            ErrorCode.None when content.Kind == BackupKind.Jobs =>
                 await WriteJobsAsync(restore.RequestsFor(content), content.CountJobs(page.Database)),
             ErrorCode.None when content.Kind == BackupKind.Schedules =>
                 await WriteSchedulesAsync(restore.RequestsForSchedules(content)),

@@ -20,6 +20,17 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     public Task<JobReply> PutAsync(JobSpec job, RequestOptions? options) =>
         WriteAsync(options is { IfWaiting: true } ? JobRequestKind.Edit : JobRequestKind.Upsert, job, options);
 
+    /// <inheritdoc cref="IJobsGrain.DebounceAsync"/>
+    public async Task<JobReply> DebounceAsync(JobSpec job, long? waitMaxMs, RequestOptions? options)
+    {
+        if ((RefusalOf(job, options)?.Error ?? FlowRules.CheckWaitMax(waitMaxMs)) is { } error)
+        {
+            return new JobReply { Error = error, Id = job?.Id ?? "" };
+        }
+
+        return await AskAsync(RequestOf(JobRequestKind.Debounce, job, options, 0) with { WaitMaxMs = waitMaxMs });
+    }
+
     /// <inheritdoc cref="IJobsGrain.GetAsync"/>
     public Task<JobReply> GetAsync(string id) => (CollectionErrorOf() ?? NameRules.Check("id", id)) is { } error
         ? Task.FromResult(new JobReply { Error = error, Id = id ?? "" })
@@ -51,6 +62,10 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     /// <inheritdoc cref="IJobsGrain.ReplayAsync"/>
     public Task<JobReply> ReplayAsync(string id, RequestOptions? options) =>
         ActAsync(JobRequestKind.Replay, id, options);
+
+    /// <inheritdoc cref="IJobsGrain.GiveUpAsync"/>
+    public Task<JobReply> GiveUpAsync(string id, RequestOptions? options) =>
+        ActAsync(JobRequestKind.GiveUp, id, options);
 
     /// <inheritdoc cref="IJobsGrain.CreateManyAsync"/>
     public async Task<BatchReply> CreateManyAsync(ImmutableArray<JobSpec> jobs, RequestOptions? options)
@@ -172,12 +187,17 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             error = Replies.ErrorOf(ErrorCode.Unavailable);
         }
 
+        if (error is null && job!.Lane is not null && vnodes.Count > 0 && vnodes.Level < FeatureLevel.Lanes)
+        {
+            error = Replies.NeedsLevel("A job can have a lane", FeatureLevel.Lanes);
+        }
+
         return error is null ? null : new JobReply { Error = error, Id = job?.Id ?? "" };
     }
 
     private JobRequest RequestOf(JobRequestKind kind, JobSpec job, RequestOptions? options, int item)
     {
-        var id = job.Id ?? IdOf(options, item);
+        var id = job.Id ?? (job.Lane is { Key: var key } ? $"{{{key}}}" : "") + IdOf(options, item);
         var request = new JobRequest
         {
             Kind = kind,
@@ -200,6 +220,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         TraceState = trace.IsNone ? "" : TraceStates.Of(options?.TraceState),
         ExpireAfterMs = job.ExpireAfterMs ?? 0,
         Tags = SearchForms.TagsOf(job.Tags),
+        Lane = LaneForms.TermsOf(job.Lane),
     };
 
     private async Task<JobReply> ActAsync(
@@ -254,6 +275,10 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
                 Explained("The job is not delivered, so it cannot be replayed. A dead or unknown job needs a redrive."),
             (ErrorCode.MetaDeleted, JobRequest { Kind: JobRequestKind.Replay }) => Explained(
                 "The job was delivered without keep_delivered on its route or database, so its meta was deleted."),
+            (ErrorCode.InvalidRequest, JobRequest { Kind: JobRequestKind.GiveUp }) =>
+                Explained("The job has had no attempt, so it cannot be given up. Cancel it or move it."),
+            (ErrorCode.TooLate, JobRequest { Kind: JobRequestKind.Debounce }) =>
+                Explained("The job is being sent to another route. Change the route after that attempt."),
             _ => reply,
         };
 

@@ -17,6 +17,9 @@ internal sealed class JobsGrain(NodeJobs node) : Grain, IJobsGrain
 
     public Task<JobReply> PutAsync(JobSpec job, RequestOptions? options = null) => Jobs.PutAsync(job, options);
 
+    public Task<JobReply> DebounceAsync(JobSpec job, long? waitMaxMs = null, RequestOptions? options = null) =>
+        Jobs.DebounceAsync(job, waitMaxMs, options);
+
     public Task<JobReply> GetAsync(string id) => Jobs.GetAsync(id);
 
     public Task<JobReply> DeleteAsync(string id, RequestOptions? options = null) => Jobs.DeleteAsync(id, options);
@@ -29,6 +32,8 @@ internal sealed class JobsGrain(NodeJobs node) : Grain, IJobsGrain
     public Task<JobReply> RedriveAsync(string id, RequestOptions? options = null) => Jobs.RedriveAsync(id, options);
 
     public Task<JobReply> ReplayAsync(string id, RequestOptions? options = null) => Jobs.ReplayAsync(id, options);
+
+    public Task<JobReply> GiveUpAsync(string id, RequestOptions? options = null) => Jobs.GiveUpAsync(id, options);
 
     public Task<BatchReply> CreateManyAsync(ImmutableArray<JobSpec> jobs, RequestOptions? options = null) =>
         Jobs.CreateManyAsync(jobs, options);

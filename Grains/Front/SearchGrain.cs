@@ -58,6 +58,13 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
             };
         });
 
+    public Task<LanesReply> ListLanesAsync(int limit) =>
+        searches.RunAsync(Database, FlowRules.CheckLimit(limit) ?? searches.CheckLanesLevel(), async search =>
+        {
+            var lanes = await search.ListLanesAsync(Database, limit);
+            return new LanesReply { Lanes = [.. lanes.Select(LaneForms.SummaryOf)] };
+        });
+
     public Task<JobGroupPage> CountByCollectionAsync(PageQuery query) =>
         searches.CountGroupsAsync(Database, QueryKind.Collections, query);
 

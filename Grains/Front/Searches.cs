@@ -80,6 +80,11 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
         ? Replies.NeedsLevel("Jobs can be counted and selected by reason", FeatureLevel.Reasons)
         : null;
 
+    /// <summary>Returns the refusal of a list of lanes while some nodes cannot read it; otherwise null.</summary>
+    public ErrorReply? CheckLanesLevel() => vnodes.Count > 0 && vnodes.Level < FeatureLevel.Lanes
+        ? Replies.NeedsLevel("Lanes can be listed", FeatureLevel.Lanes)
+        : null;
+
     /// <summary>Returns the refusal of a selector that some nodes cannot read; otherwise null.</summary>
     public ErrorReply? CheckLevel(JobSelector selector) => selector.Reason is null ? null : CheckReasonsLevel();
 

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Search;
 
@@ -31,6 +32,14 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
     /// <summary>Starts or stops an operation on each vnode. The rows are in the order of the vnodes.</summary>
     public Task<OperationRow[]> AskAllAsync(ChangeOperation change) =>
         AskEachAsync<ChangeOperation, OperationRow>(Enumerable.Range(0, vnodes.Count), _ => change);
+
+    /// <summary>Returns the longest lanes of a database.</summary>
+    public async Task<List<LaneView>> ListLanesAsync(string database, int limit)
+    {
+        var call = new ListLanes(database, limit);
+        var pages = await AskEachAsync<ListLanes, ListPage<LaneView>>(Enumerable.Range(0, vnodes.Count), _ => call);
+        return ListLanes.Longest([.. pages.SelectMany(static page => page.Items)], limit);
+    }
 
     private Task<QueryResult[]> AskAsync(IEnumerable<int> asked, Func<int, VNodeQuery> queryOf) =>
         AskEachAsync<SearchVNode, QueryResult>(asked, vnode => new SearchVNode(queryOf(vnode)));

@@ -28,6 +28,7 @@ internal sealed class JobEndpoints(
         api.MapPost(Job + "/run", RunAsync).WithName("runJob").RequireScope(ApiScope.Write);
         api.MapPost(Job + "/redrive", RedriveAsync).WithName("redriveJob").RequireScope(ApiScope.Write);
         api.MapPost(Job + "/replay", ReplayAsync).WithName("replayJob").RequireScope(ApiScope.Write);
+        api.MapPost(Job + "/give-up", GiveUpAsync).WithName("giveUpJob").RequireScope(ApiScope.Write);
     }
 
     public static JobDeletionResponse DeletionOf(JobReply reply)
@@ -174,6 +175,9 @@ internal sealed class JobEndpoints(
     ///
     /// A job that waits for another attempt is replaced only with <c>If-Match</c>. Its recipient may have received it
     /// already: <c>earlier_attempts</c> counts these requests.
+    ///
+    /// With <c>debounce</c>, the job is replaced in any state. An attempt with this content or a newer one follows, and
+    /// never during another attempt of the id.
     /// </remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already, and was replaced.</response>
@@ -186,12 +190,22 @@ internal sealed class JobEndpoints(
         string db,
         string collection,
         string id,
-        [FromQuery(Name = "if_waiting"), Description("True to refuse a missing or finished job.")] bool? ifWaiting,
+        [AsParameters] PutJobQuery query,
         JobSpecRequest body,
         ApiCall call)
     {
-        var options = ifWaiting == true ? (call.Options ?? new()) with { IfWaiting = true } : call.Options;
-        return body.Check(id, NowMs, out var job) ?? Changed(await calls.PutAsync(new(db, collection), job, options));
+        if ((body.Check(id, NowMs, out var job) ?? query.Check()) is { } invalid)
+        {
+            return invalid;
+        }
+
+        if (query.Debounce == true)
+        {
+            return Changed(await grains.Jobs(db, collection).DebounceAsync(job, query.WaitMaxMs, call.Options));
+        }
+
+        var options = query.IfWaiting == true ? (call.Options ?? new()) with { IfWaiting = true } : call.Options;
+        return Changed(await calls.PutAsync(new(db, collection), job, options));
     }
 
     /// <summary>Cancel a job</summary>
@@ -257,6 +271,16 @@ internal sealed class JobEndpoints(
     private async Task<ApiResult<JobChangeResponse>> ReplayAsync(
         string db, string collection, string id, ApiCall call) =>
         Changed(await grains.Jobs(db, collection).ReplayAsync(id, call.Options));
+
+    /// <summary>Stop retrying a job</summary>
+    /// <remarks>Makes a job dead that waits for another attempt. That frees its place in a lane. The job keeps its
+    /// <c>meta</c>, so you can redrive it later. No <c>on_dead</c> notification is sent.</remarks>
+    [TakesVersion]
+    [Errors(ErrorCodes.JobNotFound, ErrorCodes.TooLate, ErrorCodes.Finished, ErrorCodes.TooManyRequests)]
+    [Errors(ErrorCodes.VersionMismatch)]
+    private async Task<ApiResult<JobChangeResponse>> GiveUpAsync(
+        string db, string collection, string id, ApiCall call) =>
+        Changed(await grains.Jobs(db, collection).GiveUpAsync(id, call.Options));
 
     private static ApiResult<JobChangeResponse> Changed(JobReply reply) =>
         new(new JobChangeResponse(reply), reply.Error, reply.IsNew);

@@ -1,3 +1,4 @@
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
@@ -87,6 +88,22 @@ internal readonly struct JobResponse(Job job) : IVersioned
 
     /// <summary>The worker that runs the job. Absent if there is none, or it has given no name.</summary>
     public string? Worker => job.Worker;
+
+    /// <summary>The lane of the job. Absent if it has none.</summary>
+    public LaneResponse? Lane => job.Lane is { } lane ? new(lane) : null;
+
+    /// <summary>True if the job waits for a place in its lane. It may then be sent after <c>next_attempt_at</c>.
+    /// </summary>
+    public bool? WaitsInLane => job.WaitsInLane ? true : null;
+
+    /// <summary>For a job that waits in its lane: the id of the job that has held its place longest. Absent in lists
+    /// and searches.</summary>
+    public string? BlockedBy => job.BlockedBy;
+
+    /// <summary>The debounced version that follows the present attempt. Absent if there is none.</summary>
+    public SuccessorResponse? Successor => job.Successor is { } next ? new(next.Version, next.TriggerTimeMs) : null;
+
+    long IVersioned.Version => job.Successor?.Version ?? job.Version;
 
     private bool IsCompact => job.State is JobStatus.Delivered or JobStatus.Cancelled or JobStatus.Expired;
 

@@ -1,3 +1,4 @@
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Http;
 using TimeMachine.Api.Json;
 
@@ -47,6 +48,9 @@ internal sealed record JobSpecRequest : IJsonBody<JobSpecRequest>, IHasMeta
     [JsonConverter(typeof(TagsConverter))]
     public IReadOnlyDictionary<string, string>? Tags { get; set; }
 
+    /// <summary>Runs the jobs with the same key one at a time, or a few at a time. Default: no lane.</summary>
+    public LaneSpecRequest? Lane { get; set; }
+
     /// <summary>Holds the state if the client sends a GET response back as its request.</summary>
     [Browsable(false), JobStates]
     public string? State { get; set; }
@@ -70,6 +74,7 @@ internal sealed record JobSpecRequest : IJsonBody<JobSpecRequest>, IHasMeta
             Mode = ModesAttribute.Parse(Mode) ?? Delivery.RouteDefault,
             ExpireAfterMs = ExpireAfterMs,
             Tags = Tags,
+            Lane = Lane?.ToSpec(),
         };
 
         // A list that is sent back must not deliver its finished jobs again. A PUT names one job on purpose.

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Endpoints.Jobs;
+using TimeMachine.Api.Endpoints.Lanes;
 
 namespace TimeMachine.Api.Endpoints.Search;
 
@@ -7,6 +8,7 @@ namespace TimeMachine.Api.Endpoints.Search;
 internal sealed class SearchEndpoints(IGrainFactory grains)
 {
     private const string Step = "The width of a step, in milliseconds. At most 1,440 steps.";
+    private const int UsualLanes = 20;
 
     public void Map(RouteGroupBuilder api)
     {
@@ -16,6 +18,7 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
         api.MapGet("/count/{db}/reasons", ReasonsAsync).WithName("countByReason").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/collections", CollectionsAsync).WithName("listCollections").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/routes", RoutesAsync).WithName("countByRoute").RequireScope(ApiScope.Read);
+        api.MapGet("/count/{db}/lanes", LanesAsync).WithName("listLanes").RequireScope(ApiScope.Read);
     }
 
     /// <summary>Search the jobs of a database</summary>
@@ -112,6 +115,18 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
         [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
         [FromQuery, Description(Paging.Cursor)] string? cursor) =>
         GroupsAsync(Paging.QueryOf(limit, cursor), query => grains.Search(db).CountByRouteAsync(query));
+
+    /// <summary>List the longest lanes</summary>
+    /// <remarks>Shows the lanes in which the most jobs wait, each with the job that blocks it. Give that job up or
+    /// cancel it to free the lane. Among many lanes, one may be left out for another of at least half its length.
+    /// </remarks>
+    private async Task<ApiResult<LanesResponse>> LanesAsync(
+        string db,
+        [FromQuery, Range(1, Limits.LanesListedMax), Description("The number of lanes. Default: 20.")] int? limit)
+    {
+        var reply = await grains.Search(db).ListLanesAsync(limit ?? UsualLanes);
+        return new(new LanesResponse(reply.Lanes.Select(static lane => new LaneSummaryResponse(lane))), reply.Error);
+    }
 
     private static async Task<ApiResult<GroupPageResponse>> GroupsAsync(
         PageQuery query, Func<PageQuery, Task<JobGroupPage>> read)

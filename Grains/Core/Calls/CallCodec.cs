@@ -1,5 +1,6 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Jobs.Search;
@@ -30,6 +31,7 @@ public static class CallCodec
         Kind(SystemCall.Read),
         Kind(static (_, ref reader) => ExtendLease.Read(ref reader)),
         Kind(static (_, ref reader) => EndLease.Read(ref reader)),
+        Kind<ListLanes>(ListLanes.Read),
     ];
 
     private static readonly (Type Type, PartReader<object> Read)[] Bodies =
@@ -42,6 +44,7 @@ public static class CallCodec
         Kind(QueryResult.Read),
         Kind(static (_, ref reader) => OperationRow.Read(ref reader)),
         Kind(static (_, ref reader) => LeaseView.Read(ref reader)),
+        Kind(static (bytes, ref reader) => ListPage<LaneView>.Read(bytes, ref reader, LaneView.Read)),
     ];
 
     public static void Write(ByteWriter writer, GroupCall call)

@@ -23,6 +23,10 @@ public enum JobRequestKind : byte
     Replay = 8,
 
     Edit = 9,
+
+    GiveUp = 10,
+
+    Debounce = 11,
 }
 
 /// <summary>Changes a job. The result has no body.</summary>
@@ -42,12 +46,17 @@ public sealed record JobRequest : KeyedCall
     /// <inheritdoc cref="ClientCommand.IfMatch"/>
     public CommandNumber? IfMatch { get; init; }
 
+    /// <inheritdoc cref="DebounceJob.WaitMaxMs"/>
+    public long? WaitMaxMs { get; init; }
+
     public override FeatureLevel LevelNeeded => Content.LevelNeeded > KindLevel ? Content.LevelNeeded : KindLevel;
 
-    /// <summary>The level that the request needs whatever its content is.</summary>
-    public FeatureLevel KindLevel => Kind == JobRequestKind.Replay ? FeatureLevel.History
-        : Kind == JobRequestKind.Edit ? FeatureLevel.Edits
-        : FeatureLevel.First;
+    /// <summary>The level that the request needs even without the optional parts of its content.</summary>
+    public FeatureLevel KindLevel => FeatureLevel.First
+        .With(FeatureLevel.History, Kind == JobRequestKind.Replay)
+        .With(FeatureLevel.Edits, Kind == JobRequestKind.Edit)
+        .With(FeatureLevel.Debounce, Kind == JobRequestKind.Debounce)
+        .With(FeatureLevel.Lanes, Kind == JobRequestKind.GiveUp || Content.Lane.IsSet);
 
     public override int PayloadBytes => Content.Meta.Length + Content.TraceState.Length;
 
@@ -78,6 +87,8 @@ public sealed record JobRequest : KeyedCall
             JobRequestKind.Redrive => new RedriveJob { Head = head, Key = Key, IfMatch = IfMatch },
             JobRequestKind.Move => ToReschedule<MoveJob>(head, salt, routeRevision),
             JobRequestKind.Replay => ToReschedule<ReplayJob>(head, salt, routeRevision),
+            JobRequestKind.GiveUp => new GiveUpJob { Head = head, Key = Key, IfMatch = IfMatch },
+            JobRequestKind.Debounce => ToWrite<DebounceJob>(head, salt, routeRevision) with { WaitMaxMs = WaitMaxMs },
             _ => throw new InvariantViolationException($"{Kind} has no command."),
         };
     }
@@ -101,6 +112,7 @@ public sealed record JobRequest : KeyedCall
             DelayMs = isTriggerTime ? 0 : time,
             Content = JobContent.Read(bytes, ref reader, out _),
             IfMatch = reader.OptionalNumber(),
+            WaitMaxMs = kind == JobRequestKind.Debounce ? DebounceJob.ReadWaitMax(ref reader) : null,
         };
     }
 
@@ -112,6 +124,10 @@ public sealed record JobRequest : KeyedCall
         WriteTime(writer);
         Content.Write(writer, routeRevision: default);
         writer.Optional(IfMatch);
+        if (Kind == JobRequestKind.Debounce)
+        {
+            DebounceJob.WriteWaitMax(writer, WaitMaxMs);
+        }
     }
 
     private void WriteTime(ByteWriter writer)

@@ -17,7 +17,8 @@ public abstract record KeyedCall : GroupCall
 
     /// <summary>Whether the call stores new data. It waits while memory is short.</summary>
     public bool IsNewWork => this is RestoreJobBlock or ChangeSchedule { PayloadBytes: > 0 }
-        or JobRequest { Kind: JobRequestKind.Create or JobRequestKind.Upsert or JobRequestKind.Edit };
+        or JobRequest { Kind: JobRequestKind.Create or JobRequestKind.Upsert or JobRequestKind.Edit }
+        or JobRequest { Kind: JobRequestKind.Debounce };
 
     public override bool IsRead => false;
 

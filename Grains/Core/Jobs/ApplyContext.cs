@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Replication;
@@ -20,6 +21,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public ScheduleTable Schedules => field ??= new ScheduleTable(store, Jobs);
 
     public JobProbe Probe => field ??= new JobProbe(Jobs);
+
+    public LanePlaces Places => field ??= new LanePlaces(this);
 
     public RouteFences Fences { get; } = new();
 
@@ -54,7 +57,17 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         (Clock, _terms) = (Clock.After(Time), command.Terms);
         Jobs.Changes = Output.Changes;
         Jobs.Changes.BeginCommand(Time);
-        return command.Apply(this);
+        Jobs.LaneMembers.Time = Time;
+        var answer = command.Apply(this);
+
+        // These steps write other versions and jobs, so they wait until the command has finished its own.
+        Debouncing.PromoteSuccessors(this);
+        if (Jobs.Lanes.Opened.Count > 0)
+        {
+            Places.Settle();
+        }
+
+        return answer;
     }
 
     public void RaiseNumbers(LogIndex from)
@@ -74,10 +87,24 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         return isRefused && Rules >= FeatureLevel.GrowthLimits ? new JobAnswer(_terms.Refusal) : null;
     }
 
-    /// <summary>Writes a job that waits for an attempt into the due index.</summary>
+    /// <summary>Writes a job that waits for an attempt. It is parked if its lane has no place for it.</summary>
     public void Wait(JobKey key, JobRow? old, JobRow next)
     {
-        next = next.InBacklog ? next with { InBacklog = false } : next;
+        next = next.InBacklog || next.IsParked ? next with { InBacklog = false, IsParked = false } : next;
+        next = next.IsInLane ? Places.Place(key, old, next) : next;
+        if (next.IsParked)
+        {
+            Jobs.Put(key, old, next);
+        }
+        else
+        {
+            Arm(key, old, next);
+        }
+    }
+
+    /// <summary>Writes a job into the due index.</summary>
+    public void Arm(JobKey key, JobRow? old, JobRow next)
+    {
         NoteDue(next.Due);
         Jobs.Put(key, old, next);
         EmitArmed(key, next);
@@ -137,5 +164,5 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     public JobAnswer Refused(ErrorCode code, JobKey key, JobRow? row) => row is null
         ? new JobAnswer(code)
-        : new JobAnswer(code, row.Version, Jobs.StateOf(key, row)) { AttemptCount = Jobs.AttemptsOf(key, row) };
+        : new JobAnswer(code, row.NewestVersion, Jobs.StateOf(key, row)) { AttemptCount = Jobs.AttemptsOf(key, row) };
 }

@@ -35,6 +35,8 @@ internal static class Growth
     /// </summary>
     public static DatabaseUse Of(KeyedCommand command, ApplyContext vnode) => command switch
     {
+        DebounceJob write when vnode.Jobs.Find(write.Key) is { } old && Debouncing.IsUnderWay(vnode, write.Key, old) =>
+            Larger(BytesOf(write.Key, write.Content)),
         WriteJob write and not CreateJob when vnode.Jobs.Find(write.Key) is { IsUnfinished: true } old =>
             Larger(BytesOf(write.Key, write.Content) - BytesOf(write.Key, old.Content)),
         PutSchedule put when FindSchedule(vnode, put.Key) is { } old =>

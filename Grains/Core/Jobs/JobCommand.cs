@@ -39,6 +39,9 @@ public enum JobCommandKind : byte
     Replay = 31,
     Edit = 32,
     ExtendNotedClaim = 33,
+    AdvanceLane = 34,
+    GiveUp = 35,
+    Debounce = 36,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -117,6 +120,9 @@ public abstract record JobCommand
             JobCommandKind.SettleLease => SettleLease.Read(head, ref reader),
             JobCommandKind.Replay => RescheduleJob.Read<ReplayJob>(head, ref reader),
             JobCommandKind.Edit => WriteJob.Read<EditJob>(head, payload, ref reader),
+            JobCommandKind.AdvanceLane => AdvanceLane.Read(head, ref reader),
+            JobCommandKind.GiveUp => GiveUpJob.Read(head, ref reader),
+            JobCommandKind.Debounce => DebounceJob.Read(head, payload, ref reader),
             _ => null,
         };
         return reader.Failed ? null : command;

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Lanes;
 
 namespace TimeMachine.Core.Jobs;
 
@@ -19,6 +20,10 @@ public sealed record JobContent
     private const int OriginFlag = 0x08;
     private const int ProgressFlag = 0x04;
     private const int ModeBits = 0x03;
+
+    /// <summary>In the second byte of flags. That byte follows if all mode bits are set, and then has the mode.
+    /// </summary>
+    private const int LaneFlag = 0x04;
 
     /// <summary>The content of requests that write no job.</summary>
     public static JobContent None { get; } = new();
@@ -53,6 +58,9 @@ public sealed record JobContent
     /// fingerprint.</summary>
     public string? Progress { get; init; }
 
+    /// <summary>The limits of the job's lane, which is that of its collection and clustering key.</summary>
+    public LaneTerms Lane { get; init; }
+
     /// <summary>The lowest feature level at which other nodes can read this content.</summary>
     public FeatureLevel LevelNeeded => FeatureLevel.First
         .With(FeatureLevel.Traces, !Trace.IsNone)
@@ -60,9 +68,11 @@ public sealed record JobContent
         .With(FeatureLevel.Search, !Tags.IsEmpty)
         .With(FeatureLevel.TraceStates, TraceState.Length > 0)
         .With(FeatureLevel.Origins, OriginVNode is not null)
-        .With(FeatureLevel.WorkDetails, Progress is not null);
+        .With(FeatureLevel.WorkDetails, Progress is not null)
+        .With(FeatureLevel.Lanes, Lane.IsSet);
 
-    /// <summary>Returns the content without the fields that a cluster at this level cannot read.</summary>
+    /// <summary>Returns the content without the fields that a cluster at this level cannot read. A lane stays, so the
+    /// caller must refuse the job.</summary>
     public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded ? this : this with
     {
         Trace = level >= FeatureLevel.Traces ? Trace : default,
@@ -90,6 +100,13 @@ public sealed record JobContent
             // JSON has no zero byte, so this separates the tags from the meta.
             writer.U8(0);
             writer.Raw(Tags.Bytes);
+        }
+
+        if (Lane.IsSet)
+        {
+            // UTF-8 has no such byte.
+            writer.U8(byte.MaxValue);
+            Lane.Write(writer);
         }
     }
 
@@ -120,7 +137,14 @@ public sealed record JobContent
         var flags = (Trace.IsNone ? 0 : TraceFlag) | (Nominal == default ? 0 : NominalFlag)
             | (TraceState.Length == 0 ? 0 : TraceStateFlag) | (OriginVNode is null ? 0 : OriginFlag)
             | (Progress is null ? 0 : ProgressFlag);
-        writer.U8((byte)((byte)Mode | flags | (Tags.IsEmpty ? 0 : TagsFlag)));
+        flags |= Lane.IsSet ? ModeBits : (byte)Mode;
+        writer.U8((byte)(flags | (Tags.IsEmpty ? 0 : TagsFlag)));
+        if (Lane.IsSet)
+        {
+            writer.U8((byte)((byte)Mode | LaneFlag));
+            Lane.Write(writer);
+        }
+
         if (!Trace.IsNone)
         {
             Trace.Write(writer);
@@ -156,9 +180,11 @@ public sealed record JobContent
     {
         var flags = reader.U8();
         var mode = (DeliveryMode)(flags & ModeBits);
-        if (mode > DeliveryMode.AtMostOnce)
+        var lane = default(LaneTerms);
+        if ((flags & ModeBits) == ModeBits)
         {
-            reader.Fail();
+            mode = (DeliveryMode)(reader.Closed(LaneFlag, LaneFlag | (byte)DeliveryMode.AtMostOnce) & ModeBits);
+            lane = LaneTerms.Read(ref reader);
         }
 
         var trace = (flags & TraceFlag) == 0 ? default : TraceContext.Read(ref reader);
@@ -177,7 +203,12 @@ public sealed record JobContent
             reader.Fail();
         }
 
-        return new Options(mode, trace, nominal, tags, traceState) { OriginVNode = origin, Progress = progress };
+        return new Options(mode, trace, nominal, tags, traceState)
+        {
+            OriginVNode = origin,
+            Progress = progress,
+            Lane = lane,
+        };
     }
 
     internal static JobContent Of(RouteKey route, in Options options, ReadOnlyMemory<byte> meta, long expireAfterMs) =>
@@ -191,6 +222,7 @@ public sealed record JobContent
             Tags = options.Tags,
             OriginVNode = options.OriginVNode,
             Progress = options.Progress,
+            Lane = options.Lane,
             Meta = meta,
             ExpireAfterMs = expireAfterMs,
         };
@@ -201,5 +233,7 @@ public sealed record JobContent
         public ushort? OriginVNode { get; init; }
 
         public string? Progress { get; init; }
+
+        public LaneTerms Lane { get; init; }
     }
 }

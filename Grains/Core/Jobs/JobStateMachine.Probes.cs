@@ -1,4 +1,5 @@
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
@@ -17,6 +18,7 @@ public sealed partial class JobStateMachine
         probe.Begin();
         probe.Has(RowKeys.Meta);
         probe.Has(JobIndex.StateKey);
+        probe.Has(LaneTable.TotalsKey);
         return probe.End();
     }
 

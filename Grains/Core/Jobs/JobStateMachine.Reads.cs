@@ -44,9 +44,11 @@ public sealed partial class JobStateMachine
     /// <summary>Reads a job; null if there is none, or its retention is over.</summary>
     public JobView? Get(JobKey key) => Jobs.Find(key) is { } row ? Jobs.ViewOf(key, row) : null;
 
-    /// <summary>Like <see cref="Get"/>, but the view includes <see cref="JobView.Salt"/>.</summary>
-    internal JobView? GetWithSalt(JobKey key) =>
-        Jobs.Find(key) is { } row ? Jobs.ViewOf(key, row) with { Salt = row.Salt } : null;
+    /// <summary>Like <see cref="Get"/>, but the view includes <see cref="JobView.Salt"/> and
+    /// <see cref="JobView.Blocker"/>.</summary>
+    internal JobView? GetWithSalt(JobKey key) => Jobs.Find(key) is { } row
+        ? Jobs.ViewOf(key, row) with { Salt = row.Salt, Blocker = row.IsParked ? BlockerOf(key) : default }
+        : null;
 
     /// <summary>Returns the keys of the next rows of a <see cref="RowSpace"/>, deleted ones included. An empty name
     /// stands for all.</summary>
@@ -67,6 +69,12 @@ public sealed partial class JobStateMachine
             return null;
         }
 
+        // A successor stands for its job: its attempt makes up for all earlier ones.
+        if (row.Successor is { } successor)
+        {
+            return BackupRowOf(key, successor with { Requests = row.Requests }, JobState.Scheduled);
+        }
+
         // A cancel and a progress during an attempt are recorded only in the claim, which a backup does not contain.
         var claim = Jobs.ClaimOf(key);
         var isStopped = claim is { IsStopped: true };
@@ -75,9 +83,14 @@ public sealed partial class JobStateMachine
             row = row with { Content = row.Content.WithProgress(progress) };
         }
 
-        var writer = new ByteWriter(256 + row.Content.Meta.Length);
-        (isStopped ? row.EndedAs(JobState.Cancelled) : row).Write(writer);
         var state = isStopped ? JobState.Cancelled : Jobs.StateOf(key, row);
+        return BackupRowOf(key, isStopped ? row.EndedAs(JobState.Cancelled) : row, state);
+    }
+
+    private static BackupRow BackupRowOf(JobKey key, JobRow row, JobState state)
+    {
+        var writer = new ByteWriter(256 + row.Content.Meta.Length);
+        (row with { IsParked = false, Debounce = null }).Write(writer);
         return new BackupRow(key, state, row.Due, writer.WrittenMemory);
     }
 

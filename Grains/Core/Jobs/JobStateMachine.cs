@@ -20,7 +20,7 @@ public sealed partial class JobStateMachine : IStateMachine
 
     public LogIndex Applied => _vnode.Applied;
 
-    public UInt128 ContentHash => Jobs.Hash + Schedules.Hash + Operations.Hash + HashOfFloors();
+    public UInt128 ContentHash => Jobs.Hash + Schedules.Hash + Operations.Hash + Jobs.Lanes.Hash + HashOfFloors();
 
     /// <summary>The offset that is added to an entry's log index to form its command numbers. It is 0 unless jobs
     /// were restored from a backup, or the vnode was restarted.</summary>
@@ -64,6 +64,7 @@ public sealed partial class JobStateMachine : IStateMachine
             machine.Schedules.Load();
             machine.Jobs.Index.Load();
             machine.Operations.Load();
+            machine.Jobs.Lanes.Load();
         }
 
         return machine;
@@ -130,12 +131,14 @@ public sealed partial class JobStateMachine : IStateMachine
         _store.Put(RowKeys.Meta, writer.Written);
         Schedules.WriteCheckpoint();
         Jobs.Index.WriteCheckpoint();
+        Jobs.Lanes.WriteCheckpoint();
     }
 
     /// <summary>Computes <see cref="ContentHash"/> from all rows, and checks that ids and due rows agree.</summary>
     public UInt128 RecomputeContentHash()
     {
         var (sum, waitingCount) = (HashOfFloors() + RecomputeScheduleHash() + Operations.Hash, 0L);
+        var laneMemberCount = 0L;
         foreach (var stored in AllRows(RowSpace.Jobs))
         {
             var key = KeyOf(stored);
@@ -144,6 +147,7 @@ public sealed partial class JobStateMachine : IStateMachine
             var row = JobTable.Decode(value);
             Invariant.Require(!isWaiting || (row.IsUnfinished && JobPlace.Of(row) == place));
             waitingCount += isWaiting ? 1 : 0;
+            laneMemberCount += row.IsInLane ? 1 : 0;
             sum += Jobs.IsGone(row) ? 0 : JobTable.HashOf(key, value.Span);
         }
 
@@ -151,7 +155,7 @@ public sealed partial class JobStateMachine : IStateMachine
         Invariant.Require(CountRows(RowSpace.Due) + CountRows(RowSpace.Backlog) == waitingCount);
         var writer = new ByteWriter();
         Jobs.SortedClaims().ForEach(claim => sum += claim.Hash(writer));
-        return sum;
+        return sum + RecomputeLaneHash(laneMemberCount);
     }
 
     private static IReadOnlyList<JobCommand> Decode(ReadOnlyMemory<byte> payload)

@@ -55,6 +55,7 @@ public sealed partial class NodeCore
         // The duties get each event in this order.
         _duties.Start(
             new Schedules(_node),
+            new LaneRounds(_node),
             _triggers,
             leases,
             new JobOffers(_node, _triggers, leases, post),

@@ -2,6 +2,7 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Jobs.Search;
@@ -24,7 +25,7 @@ public sealed partial class LevelGateTests
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
           BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
-          Replay=3 Edit=3 ExtendNotedClaim=4
+          Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4
         JobCommand: Time RequestId Terms
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -41,6 +42,12 @@ public sealed partial class LevelGateTests
         RecordOutcome: Claim Outcome At HttpStatus Error DurationMs Due WroteNothing KeepsDelivered=3 Message=3
           TraceId=3 Details=4 Progress=4
         RefileJob: ToBacklog
+        AdvanceLane: Step Found End
+        LanePosition: TriggerTime Version Job
+        LaneTerms: Concurrency GapMs
+        DebounceJob: WaitMaxMs
+        ListLanes: Database Limit
+        LaneView: Key Terms ParkedCount HolderCount Blocker BlockerState BlockerAttempts BlockerDue
         AdvanceDueFloor: Floor AsOf
         AdvanceFinishedFloor: Floor DeadFloor
         FenceRoute: Route RouteRevision IsForced RouteFloor
@@ -71,11 +78,12 @@ public sealed partial class LevelGateTests
         VNodeQuery: Kind Filter After AfterName Limit StepMs
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
         JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1 OriginVNode=4 Progress=4
+          Lane=4
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         KeyedCall: Key RequestId
-        JobRequestKind: Create Upsert Cancel RunNow Redrive Move Replay=3 Edit=3
-        JobRequest: Kind TriggerTime DelayMs Content IfMatch
+        JobRequestKind: Create Upsert Cancel RunNow Redrive Move Replay=3 Edit=3 GiveUp=4 Debounce=4
+        JobRequest: Kind TriggerTime DelayMs Content IfMatch WaitMaxMs
         RestoreJobBlock: Block ChecksLimits=2
         ChangeSchedule: Command ChecksLimits=2
         ListCall`1: Range
@@ -97,10 +105,10 @@ public sealed partial class LevelGateTests
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
           HasSameContent UnfinishedCount RestoredCount Body IsDeletePending HasChanged FilledCount FilledThrough
         JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
-          Attempts LastStatus LatenessMs IsStopped EndedAt Salt Worker
+          Attempts LastStatus LatenessMs IsStopped EndedAt Salt Worker IsParked Blocker Successor
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
-          Attempts Requests RetentionShiftMs
+          Attempts Requests RetentionShiftMs IsParked Debounce
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
           Place IsStopped Route RowState RowCopy OnDead LeaseMs AwaitsReceipt Note
         JobState: Scheduled Claimed Retrying Delivered Dead Unknown Cancelled Expired
@@ -174,7 +182,7 @@ public sealed partial class LevelGateTests
         .. typeof(JobCommand).Assembly.GetTypes().Where(static type => type.IsAssignableTo(typeof(JobCommand))),
         .. typeof(JobCommand).Assembly.GetTypes().Where(static type => type.IsAssignableTo(typeof(SystemCommand))),
         .. typeof(GroupCall).Assembly.GetTypes().Where(static type => type.IsAssignableTo(typeof(GroupCall))),
-        typeof(BackupRow), typeof(ListPage<>),
+        typeof(BackupRow), typeof(ListPage<>), typeof(LanePosition), typeof(LaneTerms), typeof(LaneView),
         typeof(JobCommandKind), typeof(JobContent), typeof(TraceContext), typeof(DatabaseTerms),
         typeof(JobRequestKind), typeof(ListRange), typeof(ScheduleView), typeof(JobAnswer), typeof(JobView),
         typeof(JobRow), typeof(OpenClaim), typeof(JobState), typeof(DeliveryMode), typeof(OutcomeKind),

@@ -150,7 +150,7 @@ public sealed record AdvanceOperation : JobCommand
         var filter = operation.Spec.Filter;
         var present = row.IsUnfinished ? StateSet.Unfinished : StateSet.Of(row.State);
         var isFollowed = row.Version == item.MovedVersion && filter.Due.Contains(row.TriggerTime);
-        return (row.Version < operation.Start || isFollowed) && !filter.PossibleStates.Intersect(present).IsEmpty
+        return (row.NewestVersion < operation.Start || isFollowed) && !filter.PossibleStates.Intersect(present).IsEmpty
             && filter.MatchesReason(row);
     }
 
@@ -163,18 +163,23 @@ public sealed record AdvanceOperation : JobCommand
 
         // A retrying job may have reached its recipient, so it is moved only if the filter names that state.
         BulkAction.Move => item.MayWake && spec.Filter.States.Contains(row.State)
-            && row.Due + spec.ByMs <= Time + HorizonMs
-            && Run(vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = row.Due + spec.ByMs }, row),
+            && MovedTimeOf(row, spec) is var moved && moved <= Time + HorizonMs
+            && Run(vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = moved }, row),
         BulkAction.Delete => Delete(vnode, item.Key, row),
         _ => throw new InvariantViolationException($"Unknown bulk action: {spec.Action}."),
     };
+
+    /// <summary>The trigger times give the order of a lane, and its first job may be due later than the others.
+    /// </summary>
+    private static UnixMs MovedTimeOf(JobRow row, OperationSpec spec) =>
+        (row.IsInLane ? row.TriggerTime : row.Due) + spec.ByMs;
 
     private T Reschedule<T>(JobKey key)
         where T : RescheduleJob, new() =>
         new() { Key = key, Salt = XxHash3.HashToUInt64(key.Bytes, (long)Salt), RouteRevision = RouteRevision };
 
     private bool Run(ApplyContext vnode, ClientCommand command, JobRow row) =>
-        (command with { Time = Time, IfMatch = row.Version, KnownRow = row }).Apply(vnode).IsOk;
+        (command with { Time = Time, IfMatch = row.NewestVersion, KnownRow = row }).Apply(vnode).IsOk;
 
     private bool Delete(ApplyContext vnode, JobKey key, JobRow row)
     {

@@ -43,7 +43,7 @@ public sealed record CancelJob : ClientCommand
             vnode.EmitDisarmed(Key, row);
         }
 
-        vnode.Finish(Key, row, row with { Requests = Remember(vnode, row, answer) }, JobState.Cancelled);
+        vnode.Finish(Key, row, WithoutSuccessor(vnode, row, answer), JobState.Cancelled);
         return answer;
     }
 
@@ -56,8 +56,11 @@ public sealed record CancelJob : ClientCommand
             AttemptCount = claim.Attempt,
         };
         vnode.Jobs.PutClaim(claim with { IsStopped = true }, row);
-        vnode.Jobs.Put(Key, row, row with { Requests = Remember(vnode, row, answer) });
+        vnode.Jobs.Put(Key, row, WithoutSuccessor(vnode, row, answer));
         vnode.Emit(new JobEffect(JobEffectKind.Stopped, Key, row.Version, row.Route) { Claim = claim.Number });
         return answer;
     }
+
+    private JobRow WithoutSuccessor(ApplyContext vnode, JobRow row, in JobAnswer answer) =>
+        row with { Debounce = null, Requests = Remember(vnode, row, answer) };
 }

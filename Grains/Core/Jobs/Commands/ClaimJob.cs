@@ -140,7 +140,7 @@ public sealed record ClaimJob : VersionCommand
 
     private ErrorCode Check(ApplyContext vnode, JobRow? row)
     {
-        if (row is null || !row.IsUnfinished || row.Version != Version)
+        if (row is null || !row.IsUnfinished || row.IsParked || row.Version != Version)
         {
             return ErrorCode.VersionMismatch;
         }
@@ -208,6 +208,10 @@ public sealed record ClaimJob : VersionCommand
         {
             // This effect precedes the refusal, so that the proposer can queue the job again without a scan.
             vnode.EmitArmed(Key, row);
+        }
+        else
+        {
+            Debouncing.PinIfDue(vnode, Key, row);
         }
 
         vnode.Emit(new JobEffect(JobEffectKind.ClaimRefused, Key, Version, Route)

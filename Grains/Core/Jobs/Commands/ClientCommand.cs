@@ -50,7 +50,7 @@ public abstract record ClientCommand : KeyedCommand
         {
             null => true,
             { Value: < 0 } => row is null,
-            { } wanted => row is not null && row.Version == wanted,
+            { } wanted => row is not null && row.NewestVersion == wanted,
         };
         return isExpected ? null : vnode.Refused(ErrorCode.VersionMismatch, Key, row);
     }
@@ -59,13 +59,18 @@ public abstract record ClientCommand : KeyedCommand
     /// so the client must name the one that it replaces.</summary>
     private protected JobAnswer? CheckReplace(ApplyContext vnode, JobRow row)
     {
-        if (vnode.Jobs.IsClaimed(Key) || (row.State == JobState.Retrying && IfMatch is null))
+        if (IsBusy(vnode, row) || (row.State == JobState.Retrying && IfMatch is null))
         {
             return vnode.Refused(ErrorCode.TooLate, Key, row);
         }
 
         return CheckMemory(vnode, row);
     }
+
+    /// <summary>A job with a successor is about to be claimed, and its version must stay below the successor's.
+    /// </summary>
+    private protected bool IsBusy(ApplyContext vnode, JobRow row) =>
+        vnode.Jobs.IsClaimed(Key) || row.Successor is not null;
 
     /// <summary>Checks that the job can remember one more request.</summary>
     private protected JobAnswer? CheckMemory(ApplyContext vnode, JobRow row, int reserve = 0) =>

@@ -58,6 +58,7 @@ public abstract record RescheduleJob : ClientCommand
             LatenessMs = 0,
             FinishedAt = default,
             RetentionShiftMs = 0,
+            Debounce = null,
 
             // Many replayed jobs may queue up at once. If one expired there, it would lose its meta unsent.
             Content = row.IsUnfinished ? row.Content.WithProgress(null) : row.Content with { ExpireAfterMs = 0 },

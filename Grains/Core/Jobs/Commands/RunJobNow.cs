@@ -20,7 +20,7 @@ public sealed record RunJobNow : RescheduleJob
             return vnode.Refused(code, Key, row);
         }
 
-        if (vnode.Jobs.IsClaimed(Key))
+        if (IsBusy(vnode, row))
         {
             return vnode.Refused(ErrorCode.TooLate, Key, row);
         }

@@ -8,9 +8,9 @@ public abstract record VersionCommand : KeyedCommand
     /// <summary>The version that the leader saw.</summary>
     public CommandNumber Version { get; init; }
 
-    /// <summary>Returns whether the row is this version, and is neither finished nor claimed.</summary>
+    /// <summary>Returns whether the row is this version, and is not finished, parked or claimed.</summary>
     private protected bool IsWaiting(ApplyContext vnode, [NotNullWhen(true)] JobRow? row) =>
-        row is { IsUnfinished: true } && row.Version == Version && !vnode.Jobs.IsClaimed(Key);
+        row is { IsUnfinished: true, IsParked: false } && row.Version == Version && !vnode.Jobs.IsClaimed(Key);
 
     private protected void EmitSettled(ApplyContext vnode, CommandNumber claim, JobRow? row, JobState state) =>
         vnode.Emit(new JobEffect(JobEffectKind.Settled, Key, Version, row?.Route ?? default)

@@ -68,23 +68,25 @@ public abstract record WriteJob : ClientCommand
         }
 
         var answer = NewVersion(vnode, old, TriggerTime);
-        vnode.Wait(Key, old, new JobRow
-        {
-            State = JobState.Scheduled,
-            Version = vnode.Number,
-            Salt = Salt,
-            TriggerTime = TriggerTime,
-            Due = TriggerTime,
-            CreatedAt = Time,
-            Content = Content,
-            RouteRevision = RouteRevision,
-            Fingerprint = Fingerprint,
-            Requests = Remember(vnode, old, answer),
-        });
+        vnode.Wait(Key, old, RowOf(vnode, TriggerTime, Remember(vnode, old, answer)));
         return answer;
     }
 
-    private JobAnswer? CheckLimits(ApplyContext vnode, JobRow? old)
+    private protected JobRow RowOf(ApplyContext vnode, UnixMs triggerTime, RequestMemory requests = default) => new()
+    {
+        State = JobState.Scheduled,
+        Version = vnode.Number,
+        Salt = Salt,
+        TriggerTime = triggerTime,
+        Due = triggerTime,
+        CreatedAt = Time,
+        Content = Content,
+        RouteRevision = RouteRevision,
+        Fingerprint = Fingerprint,
+        Requests = requests,
+    };
+
+    private protected JobAnswer? CheckLimits(ApplyContext vnode, JobRow? old)
     {
         if (!JobRow.IsTriggerTime(TriggerTime) || Content.ExpireAfterMs is < 0 or > JobRow.TimeMsMax)
         {

@@ -19,6 +19,8 @@ internal sealed class JobProbe(JobTable jobs)
     /// <summary>How many jobs a list or a search fetches at a time.</summary>
     public int AheadCount => (int)Math.Clamp(AheadBytes / (1 + jobs.UsualRowBytes), 2, 32);
 
+    public LaneProbe Lanes => field ??= new LaneProbe(jobs, this);
+
     private RowProbe Rows => jobs.Probe;
 
     /// <summary>Returns whether <see cref="JobTable.Find"/> needs no disk.</summary>
@@ -70,14 +72,20 @@ internal sealed class JobProbe(JobTable jobs)
             case ClaimJob claim:
                 HasDue(claim.Key, claim.Due, claim.Route);
                 jobs.Operations.ProbeMarks(claim.Key);
+                if (claim.Supersedes != CommandNumber.None)
+                {
+                    Lanes.Visit(claim.Key);
+                }
+
                 break;
             case ScheduleCommand or AdvanceSchedule:
                 VisitSchedule(((KeyedCommand)command).Key);
                 break;
             case RestoreJobs restore when RestoreBlock.TryRead(restore.Block, out var block):
-                foreach (var (key, _) in block.Jobs)
+                foreach (var (key, row) in block.Jobs)
                 {
                     HasJob(key);
+                    Lanes.Visit(key, row.Content.Lane);
                 }
 
                 break;
@@ -86,15 +94,20 @@ internal sealed class JobProbe(JobTable jobs)
                 {
                     HasDue(item.Key, item.Due);
                     VisitDependents(item.Key);
+                    Lanes.Visit(item.Key);
                 }
 
                 break;
             case BuildIndex:
                 jobs.Index.PeekUnbuilt(BuildIndex.RowsMax).ForEach(key => HasJob(key));
                 break;
+            case AdvanceLane refill:
+                Lanes.Visit(refill);
+                break;
             case KeyedCommand keyed:
                 HasJob(keyed.Key);
                 VisitDependents(keyed.Key);
+                Lanes.Visit(keyed.Key, keyed is WriteJob write ? write.Content.Lane : default);
                 break;
         }
     }

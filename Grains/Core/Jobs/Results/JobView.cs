@@ -9,6 +9,8 @@ public sealed record JobView : IListItem
     private const byte EndedFlag = 2;
     private const byte SaltFlag = 4;
     private const byte WorkerFlag = 8;
+    private const byte ParkedFlag = 16;
+    private const byte SuccessorFlag = 32;
 
     public required JobKey Key { get; init; }
 
@@ -56,6 +58,16 @@ public sealed record JobView : IListItem
     /// <summary>The worker that runs the job; null if there is none, or it has given no name.</summary>
     public string? Worker { get; init; }
 
+    /// <summary>Whether the job waits for a place in its lane.</summary>
+    public bool IsParked { get; init; }
+
+    /// <summary>For a parked job: the job that has held its place longest. Only the read of a single job has it.
+    /// </summary>
+    public JobKey Blocker { get; init; }
+
+    /// <summary>The debounced version that replaces the job after its attempt; null if there is none.</summary>
+    public (CommandNumber Version, UnixMs TriggerTime)? Successor { get; init; }
+
     public int PayloadBytes => Content.Meta.Length + AttemptRecord.MessageBytesOf(Attempts);
 
     /// <summary>Returns the view of a row, and of its open claim if it has one.</summary>
@@ -80,6 +92,8 @@ public sealed record JobView : IListItem
             LatenessMs = row.LatenessMs,
             IsStopped = claim is { IsStopped: true },
             Worker = claim?.Note?.Worker,
+            IsParked = row.IsParked,
+            Successor = row.Successor is { } successor ? (successor.Version, successor.TriggerTime) : null,
         };
     }
 
@@ -100,6 +114,8 @@ public sealed record JobView : IListItem
         writer.VarI64(LatenessMs);
         var flags = (IsStopped ? StoppedFlag : 0) | (EndedAt == default ? 0 : EndedFlag);
         flags |= Worker is null ? 0 : WorkerFlag;
+        flags |= IsParked ? ParkedFlag : 0;
+        flags |= Successor is null ? 0 : SuccessorFlag;
         writer.U8((byte)(flags | (Salt is null ? 0 : SaltFlag)));
         if (EndedAt != default)
         {
@@ -114,6 +130,17 @@ public sealed record JobView : IListItem
         if (Worker is not null)
         {
             writer.Text(Worker, AttemptDetails.NameBytesMax);
+        }
+
+        if (IsParked)
+        {
+            writer.Bytes(Blocker.Bytes);
+        }
+
+        if (Successor is var (version, triggerTime))
+        {
+            writer.VarI64(version.Value);
+            writer.VarI64(triggerTime.Value);
         }
 
         writer.Attempts(Attempts);
@@ -135,10 +162,13 @@ public sealed record JobView : IListItem
         AttemptCount = reader.VarInt(),
         LastStatus = reader.U16(),
         LatenessMs = reader.VarI64(),
-        IsStopped = reader.Closed(0, (2 * WorkerFlag) - 1) is var flags && (flags & StoppedFlag) != 0,
+        IsStopped = reader.Closed(0, (2 * SuccessorFlag) - 1) is var flags && (flags & StoppedFlag) != 0,
         EndedAt = (flags & EndedFlag) == 0 ? default : reader.Time(),
         Salt = (flags & SaltFlag) == 0 ? null : reader.U64(),
         Worker = (flags & WorkerFlag) == 0 ? null : reader.Text(AttemptDetails.NameBytesMax),
+        IsParked = (flags & ParkedFlag) != 0,
+        Blocker = (flags & ParkedFlag) == 0 ? default : reader.Key(mayBeEmpty: true),
+        Successor = (flags & SuccessorFlag) == 0 ? null : (reader.Number(), reader.Time()),
         Attempts = reader.Attempts(),
     };
 }

@@ -14,6 +14,9 @@ internal sealed record JobRow
     /// <summary>More attempts than a job can have, and far from an overflow.</summary>
     private const int AttemptCountMax = 1 << 30;
 
+    private const byte BacklogFlag = 1;
+    private const byte ParkedFlag = 2;
+
     public JobState State { get; init; }
 
     public CommandNumber Version { get; init; }
@@ -47,6 +50,20 @@ internal sealed record JobRow
     public int FailedCount { get; init; }
 
     public bool InBacklog { get; init; }
+
+    /// <summary>Whether the job waits for a place in its lane. Its row is then not in the due index.</summary>
+    public bool IsParked { get; init; }
+
+    /// <summary>Null unless the job is unfinished and debounced.</summary>
+    public DebounceState? Debounce { get; init; }
+
+    /// <inheritdoc cref="DebounceState.Successor"/>
+    public JobRow? Successor => Debounce?.Successor;
+
+    /// <summary>The version that a client has written last.</summary>
+    public CommandNumber NewestVersion => Successor?.Version ?? Version;
+
+    public bool IsInLane => Content.Lane.IsSet && IsUnfinished;
 
     /// <summary>The time from which the retention counts. It differs from <see cref="EndedAt"/> if the database has
     /// its own retention.</summary>
@@ -88,6 +105,7 @@ internal sealed record JobRow
         && Content.ExpireAfterMs is >= 0 and <= TimeMsMax && (!IsUnfinished || FinishedAt == default)
         && RetentionShiftMs is >= -TimeMsMax and <= TimeMsMax && IsTime(EndedAt)
         && (FinishedAt != default || RetentionShiftMs == 0)
+        && !IsParked && Debounce is null
         && !Route.IsEmpty && AttemptCount <= AttemptCountMax && FailedCount <= AttemptCountMax;
 
     /// <summary>Counts the latest attempts in a row whose leases have lapsed. Declined tries do not end the row.
@@ -134,6 +152,8 @@ internal sealed record JobRow
             FinishedAt = retainedFrom,
             RetentionShiftMs = retainedFrom - endedAt,
             InBacklog = false,
+            IsParked = false,
+            Debounce = Successor is null ? null : Debounce,
             Content = IsKept(state) ? Content : ContentOfFinished(isForReplay),
             Attempts = IsKept(state) || isForReplay ? Attempts : [],
         };
@@ -163,21 +183,25 @@ internal sealed record JobRow
         writer.Bytes(Content.Meta.Span);
         writer.VarInt(AttemptCount);
         writer.VarInt(FailedCount);
-        writer.Bool(InBacklog);
+        writer.U8((byte)((InBacklog ? BacklogFlag : 0) | (IsParked ? ParkedFlag : 0)));
         writer.U16(LastStatus);
         writer.VarI64(LatenessMs);
         writer.VarI64(LastClaim.Value);
         writer.Attempts(Attempts);
         Requests.Write(writer);
-        if (RetentionShiftMs != 0)
+        if (RetentionShiftMs != 0 || Debounce is not null)
         {
             writer.VarI64(RetentionShiftMs);
+            Debounce?.Write(writer);
         }
     }
 
     /// <summary>Decodes a row, or returns null if it is malformed or has a newer version. The meta and the requests
     /// are slices of the value.</summary>
-    public static JobRow? Decode(ReadOnlyMemory<byte> value)
+    public static JobRow? Decode(ReadOnlyMemory<byte> value) => Decode(value, isSuccessor: false);
+
+    /// <summary>A successor cannot have a successor itself.</summary>
+    public static JobRow? Decode(ReadOnlyMemory<byte> value, bool isSuccessor)
     {
         var reader = new ByteReader(value.Span);
         if (reader.U8() != FormatVersion)
@@ -200,7 +224,8 @@ internal sealed record JobRow
             Fingerprint = fingerprint,
             AttemptCount = reader.VarInt(),
             FailedCount = reader.VarInt(),
-            InBacklog = reader.Bool(),
+            InBacklog = reader.Closed(0, ParkedFlag) is var place && place == BacklogFlag,
+            IsParked = place == ParkedFlag,
             LastStatus = reader.U16(),
             LatenessMs = reader.VarI64(),
             LastClaim = reader.Number(),
@@ -213,7 +238,9 @@ internal sealed record JobRow
         }
 
         var shiftMs = reader.VarI64();
-        return reader.AtEnd && shiftMs != 0 ? row with { RetentionShiftMs = shiftMs } : null;
+        var debounce = reader.Remaining > 0 ? DebounceState.Read(value, ref reader, isSuccessor) : null;
+        var isValid = reader.AtEnd && (shiftMs != 0 || debounce is not null);
+        return isValid ? row with { RetentionShiftMs = shiftMs, Debounce = debounce } : null;
     }
 
     /// <summary>Reads only the fields that decide whether the row's retention is over.</summary>

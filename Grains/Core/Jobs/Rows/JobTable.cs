@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs.Changes;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Replication;
@@ -10,9 +11,8 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>The rows and open claims of a vnode's jobs. Each change also updates the counts, the index, the
 /// marks of bulk operations and the content hash.</summary>
 /// <remarks>Format: docs/formats/keyspace.md.</remarks>
-internal sealed class JobTable(IRowStore store, JobOptions options)
+internal sealed partial class JobTable(IRowStore store, JobOptions options)
 {
-    private const int CountMax = 10_000_000;
     private const int CopyBytesMax = 512;
     private const int FoundBytesMax = 8 * 1024;
     private readonly Dictionary<JobKey, OpenClaim> _claims = [];
@@ -37,6 +37,13 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     public JobIndex Index => field ??= new(store, Probe);
 
     public OperationTable Operations => field ??= new OperationTable(store, Probe);
+
+    public LaneTable Lanes => field ??= new(store, Probe);
+
+    public LaneMembers LaneMembers => field ??= new(store, Lanes);
+
+    /// <summary>The jobs whose successors the present command may have to promote.</summary>
+    public List<JobKey> Succeeded { get; } = [];
 
     /// <summary>The open claims, in no particular order.</summary>
     public Dictionary<JobKey, OpenClaim>.ValueCollection Claims => _claims.Values;
@@ -160,8 +167,8 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
 
         OnChange(key, old, next);
         Changes?.OnPut(key, old, next);
-        JobPlace? from = old is { IsUnfinished: true } ? JobPlace.Of(old) : null;
-        JobPlace? to = next.IsUnfinished ? JobPlace.Of(next) : null;
+        JobPlace? from = old is { IsUnfinished: true, IsParked: false } ? JobPlace.Of(old) : null;
+        JobPlace? to = next is { IsUnfinished: true, IsParked: false } ? JobPlace.Of(next) : null;
         if (old is not null)
         {
             Count(key, old, Encode(old), sign: -1);
@@ -196,7 +203,7 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         OnChange(key, row, null);
         Changes?.OnRemoved(key, row);
         Count(key, row, Encode(row), sign: -1);
-        if (row.IsUnfinished)
+        if (row is { IsUnfinished: true, IsParked: false })
         {
             store.Delete(JobPlace.Of(row).WriteKey(_keyWriter, key));
         }
@@ -235,6 +242,8 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
             Operations.OnChange(key, (row, true), (row, false));
             Changes?.OnClaimEnded(key, row);
             _claimsHash -= claim.Hash(_claimWriter);
+            LaneMembers.OnClaimEnded(key, row);
+            NoteSuccessor(key, row);
         }
     }
 
@@ -244,71 +253,6 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
         _done.DropBelow(floors.FinishedFloor);
         _kept.DropBelow(floors.DeadFloor);
         Databases.DropBelow(floors.FinishedFloor, floors.DeadFloor);
-    }
-
-    /// <summary>Writes the floors and totals into the meta row.</summary>
-    public void WriteTotals(ByteWriter writer)
-    {
-        writer.I64(Floors.FinishedFloor.Value);
-        writer.I64(Floors.DeadFloor.Value);
-        writer.I64(LiveCount);
-        writer.I64(_liveBytes);
-        writer.U128(_liveHash);
-        _done.Write(writer);
-        _kept.Write(writer);
-    }
-
-    public void ReadTotals(ref ByteReader reader)
-    {
-        Floors = new PurgeFilter(new UnixMs(reader.I64()), new UnixMs(reader.I64()));
-        (LiveCount, _liveBytes, _liveHash) = (reader.I64(), reader.I64(), reader.U128());
-        _done.Read(ref reader);
-        _kept.Read(ref reader);
-    }
-
-    public void WriteRoutes(ByteWriter writer)
-    {
-        writer.VarInt(_routes.Count);
-        foreach (var route in new SortedSet<RouteKey>(_routes.Keys))
-        {
-            writer.Bytes(route.Bytes);
-            writer.VarI64(_routes[route].Unfinished);
-            writer.VarI64(_routes[route].InBacklog);
-        }
-    }
-
-    public void ReadRoutes(ref ByteReader reader)
-    {
-        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
-        {
-            _routes[reader.Route()] = (reader.VarI64(), reader.VarI64());
-        }
-    }
-
-    public void WriteClaims(ByteWriter writer)
-    {
-        writer.VarInt(ClaimCount);
-        SortedClaims().ForEach(claim => claim.Write(writer));
-    }
-
-    public void ReadClaims(ref ByteReader reader)
-    {
-        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
-        {
-            var claim = OpenClaim.Read(ref reader);
-            var row = Decode(ValueAt(claim.Place, claim.Key));
-            PutClaim(claim with { Route = row.Route, RowState = row.State }, row);
-        }
-    }
-
-    /// <summary>Probes the rows that <see cref="ReadClaims"/> reads.</summary>
-    public void ProbeClaims(ref ByteReader reader)
-    {
-        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
-        {
-            var claim = OpenClaim.Read(ref reader);
-            Probe.Has(claim.Place.WriteKey(_keyWriter, claim.Key));
-        }
     }
 
     private JobRow? FindAt(JobPlace place, JobKey key) =>
@@ -325,9 +269,19 @@ internal sealed class JobTable(IRowStore store, JobOptions options)
     private void OnChange(JobKey key, JobRow? old, JobRow? next)
     {
         Index.OnChange(key, old, next);
+        LaneMembers.OnChange(key, old, next);
+        NoteSuccessor(key, next is { IsUnfinished: false } ? next : null);
         if (Operations.RunningCount > 0)
         {
             Operations.OnChange(key, (old, IsClaimed(key)), (next, IsClaimed(key)));
+        }
+    }
+
+    private void NoteSuccessor(JobKey key, JobRow? row)
+    {
+        if (row?.Successor is not null)
+        {
+            Succeeded.Add(key);
         }
     }
 

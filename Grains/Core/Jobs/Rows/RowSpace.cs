@@ -7,7 +7,7 @@ public static class RowSpace
     /// <summary>Rows that exist once for each vnode.</summary>
     public const byte Meta = 0x00;
 
-    /// <summary>One row for each id: a finished job, or a pointer to an unfinished one.</summary>
+    /// <summary>One row for each id: a finished or parked job, or a pointer to another one.</summary>
     public const byte Jobs = 0x01;
 
     /// <summary>Unfinished jobs, by due time.</summary>
@@ -30,4 +30,13 @@ public static class RowSpace
 
     /// <summary>Jobs that have changed during a bulk operation.</summary>
     public const byte Marks = 0x08;
+
+    /// <summary>Lanes, by key.</summary>
+    public const byte Lanes = 0x09;
+
+    /// <summary>The ids of parked jobs that the rows of their lanes do not list, by lane and position.</summary>
+    public const byte Parked = 0x0A;
+
+    /// <summary>The keys of lanes that need the leader, and of all lanes by length.</summary>
+    public const byte LaneIndex = 0x0B;
 }

@@ -135,7 +135,7 @@ internal sealed class JobIndex(IRowStore store, RowProbe probe)
     private void Change(JobKey key, JobRow row, int sign)
     {
         Counters.Add(key, row, sign);
-        if (row.State != JobState.Scheduled || row.InBacklog)
+        if (row.State != JobState.Scheduled || row.InBacklog || row.IsParked)
         {
             ChangeEntry(key, row, [], sign);
         }

@@ -32,6 +32,10 @@ public sealed record BackupPage
     /// <summary>Encoded rows. Empty unless the kind is <see cref="BackupKind.Schedules"/>.</summary>
     public IReadOnlyList<(JobKey Key, ReadOnlyMemory<byte> Row)> Schedules { get; init; } = [];
 
+    /// <summary>Whether a job has a lane. A restore must not drop that, so it needs <see cref="FeatureLevel.Lanes"/>.
+    /// </summary>
+    public bool HasLanes => new List<StoredJob>(Jobs).Exists(static job => job.Row.Content.Lane.IsSet);
+
     /// <summary>Counts the jobs of a database, or all jobs if it is null.</summary>
     public int CountJobs(string? database)
     {

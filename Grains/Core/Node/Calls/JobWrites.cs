@@ -37,7 +37,7 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
             return;
         }
 
-        var wakes = !isNewWork && request.Kind != JobRequestKind.Cancel;
+        var wakes = !isNewWork && request.Kind is not (JobRequestKind.Cancel or JobRequestKind.GiveUp);
         if (wakes && !MayWake(token, group, request, now, output))
         {
             return;

@@ -46,6 +46,7 @@ internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
         else
         {
             jobs.VNode.Probe.HasJob(call.Key);
+            jobs.VNode.Probe.Lanes.PeekLaneOf(call.Key);
         }
 
         return jobs.Probe.End();

@@ -176,14 +176,20 @@ internal sealed class Admission(
             return true;
         }
 
-        if (reason == LateReason.RouteUnknown && context.Now - job.QueuedAt >= Options.RouteGoneMs)
+        if (reason == LateReason.RouteUnknown && IsRouteGone(queue, job))
         {
+            queue.EndedAt[job.Group.Id] = context.Now;
             return ContinueIf(TryEnd(id, JobCommandKind.RouteGone), queue);
         }
 
         Block(queue, reason);
         return false;
     }
+
+    /// <summary>The jobs of a lane become due one after another, and must not each wait for the route again.</summary>
+    private bool IsRouteGone(RouteQueue queue, in PendingJob job) =>
+        context.Now - job.QueuedAt >= Options.RouteGoneMs
+        || (queue.EndedAt.TryGetValue(job.Group.Id, out var endedAt) && job.QueuedAt - endedAt < Options.RouteGoneMs);
 
     /// <summary>Returns why a route cannot make another claim. Its permits are not checked here.</summary>
     private LateReason FindObstacle(RouteQueue queue, out Route route)

@@ -58,6 +58,9 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// </summary>
     public HashSet<GroupId> FullVNodes { get; } = [];
 
+    /// <summary>When each vnode has last ended a job because the route is missing.</summary>
+    public Dictionary<GroupId, MonoMs> EndedAt => field ??= [];
+
     /// <summary>The number of the route's claims that hold a slot of the node.</summary>
     public int ClaimCount { get; set; }
 

@@ -36,9 +36,14 @@ public sealed record SettleLease : RecordOutcome
     internal override JobAnswer Apply(ApplyContext vnode)
     {
         var lost = new JobAnswer(ErrorCode.TooLate);
-        if (vnode.Jobs.Find(Key) is not { } row || row.Version != Version || row.Salt != Salt || row.Route != Route)
+        if (vnode.Jobs.Find(Key) is not { } row || row.Route != Route)
         {
             return lost;
+        }
+
+        if (row.Version != Version || row.Salt != Salt)
+        {
+            return RepeatAfterSuccessor(vnode, row) ?? lost;
         }
 
         if (vnode.Jobs.ClaimOf(Key) is { } open)
@@ -63,6 +68,18 @@ public sealed record SettleLease : RecordOutcome
 
     private protected override AttemptRecord RecordOf(JobRow row, int number) =>
         base.RecordOf(row, number) with { TraceId = row.Content.Trace.TraceId };
+
+    /// <summary>The first report has promoted a successor. Its repeat gets the same answer.</summary>
+    private JobAnswer? RepeatAfterSuccessor(ApplyContext vnode, JobRow row)
+    {
+        if (row.Debounce is not { EndedState: var state } debounce || debounce.EndedClaim != Claim)
+        {
+            return null;
+        }
+
+        var isRepeat = Claim != CommandNumber.None && Outcome == OutcomeKind.Complete == (state == JobState.Delivered);
+        return isRepeat ? vnode.Done() with { Version = Version, State = state } : null;
+    }
 
     /// <summary>Returns whether the job's last attempt has ended without a report of its worker.</summary>
     private static bool HasLapsed(JobRow row) =>

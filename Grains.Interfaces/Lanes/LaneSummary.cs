@@ -1,0 +1,42 @@
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>A lane in which jobs wait.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.lane-summary")]
+public sealed record LaneSummary
+{
+    /// <summary>The collection of the lane's jobs.</summary>
+    [Id(0)]
+    public required string Collection { get; init; }
+
+    /// <summary>The lane's key and the limits in force.</summary>
+    [Id(1)]
+    public required LaneSpec Lane { get; init; }
+
+    /// <summary>The number of jobs that wait for a place, whether or not they are due.</summary>
+    [Id(2)]
+    public long WaitingCount { get; init; }
+
+    /// <summary>The number of jobs that hold a place.</summary>
+    [Id(3)]
+    public int HolderCount { get; init; }
+
+    /// <summary>The job that has held its place longest; null for a moment between two jobs.</summary>
+    [Id(4)]
+    public LaneBlocker? Blocker { get; init; }
+}
+
+/// <summary>A job that holds a place in its lane.</summary>
+/// <param name="Id">The job's id.</param>
+/// <param name="State">Scheduled, claimed or retrying.</param>
+/// <param name="AttemptCount">The number of attempts, including one in progress.</param>
+/// <param name="DueMs">When the present or next attempt is due, in ms since 1970.</param>
+[GenerateSerializer]
+[Immutable]
+[Alias("timemachine.lane-blocker")]
+public sealed record LaneBlocker(
+    [property: Id(0)] string Id,
+    [property: Id(1)] JobStatus State,
+    [property: Id(2)] int AttemptCount,
+    [property: Id(3)] long DueMs);

@@ -1,0 +1,108 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Replication;
+
+namespace TimeMachine.Core.Calls;
+
+/// <summary>Lists a database's longest lanes in one vnode. The index orders lanes only to within a factor of two, so
+/// a lane may be left out for a somewhat shorter one.</summary>
+/// <param name="Database">The database's name.</param>
+/// <param name="Limit">The most lanes: 1 to <see cref="LimitMax"/>.</param>
+public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<ListPage<LaneView>>
+{
+    public const int LimitMax = 100;
+
+    private const int RowsPerTurn = 64;
+
+    /// <summary>The most index rows to read, including tombstones.</summary>
+    private const int RowsMax = 16_384;
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.Lanes;
+
+    internal override string Owner => Database;
+
+    public override IEnumerable<JobAnswer?> Read(JobStateMachine vnode)
+    {
+        var keys = new List<JobKey>();
+        var prefix = LaneKeys.SizesOf(Database);
+        var from = vnode.ParkedCount > 0 ? prefix : null;
+        for (var rowCount = 0; from is not null && keys.Count < 2 * Limit && rowCount < RowsMax;)
+        {
+            if (vnode.Probe.HasPage(from, RowKeys.After(prefix), RowsPerTurn))
+            {
+                from = ReadKeys(vnode, prefix, from, keys);
+                rowCount += RowsPerTurn;
+            }
+
+            yield return null;
+        }
+
+        var lanes = new List<LaneView>();
+        for (var first = 0; first < keys.Count;)
+        {
+            var chunk = keys[first..Math.Min(keys.Count, first + vnode.VNode.Probe.AheadCount)];
+            first += TryReadLanes(vnode, chunk, lanes) ? chunk.Count : 0;
+            yield return null;
+        }
+
+        yield return new JobAnswer(ErrorCode.None) { Body = new ListPage<LaneView>(Longest(lanes, Limit), default) };
+    }
+
+    /// <summary>Sorts lanes by their length, and cuts the list.</summary>
+    public static List<LaneView> Longest(List<LaneView> lanes, int limit)
+    {
+        lanes.Sort(static (a, b) => (b.ParkedCount, a.Key).CompareTo((a.ParkedCount, b.Key)));
+        return lanes[..Math.Min(limit, lanes.Count)];
+    }
+
+    internal static ListLanes? Read(ReadOnlyMemory<byte> _, ref ByteReader reader)
+    {
+        var database = System.Text.Encoding.UTF8.GetString(reader.Bytes(JobKey.PartBytesMax));
+        var limit = reader.VarInt(LimitMax);
+        return database.Length > 0 && limit > 0 ? new ListLanes(database, limit) : null;
+    }
+
+    internal override void WriteFields(ByteWriter writer)
+    {
+        writer.Bytes(System.Text.Encoding.UTF8.GetBytes(Database));
+        writer.VarInt(Limit);
+    }
+
+    /// <returns>Where to continue; null at the end.</returns>
+    private static byte[]? ReadKeys(JobStateMachine vnode, byte[] prefix, byte[] from, List<JobKey> keys)
+    {
+        var rows = new List<StoredRow>();
+        vnode.VNode.Store.Scan(from, RowKeys.After(prefix), RowsPerTurn, rows);
+        foreach (var row in rows.FindAll(static row => !row.IsDeleted))
+        {
+            // A lane that has shrunk since the last page comes again.
+            var key = RowKeys.JobOf(row.Key.Span[(prefix.Length + 1)..]);
+            if (!keys.Contains(key))
+            {
+                keys.Add(key);
+            }
+        }
+
+        return rows.Count == RowsPerTurn ? [.. rows[^1].Key.Span, 0] : null;
+    }
+
+    /// <returns>False if the probe has missed.</returns>
+    private static bool TryReadLanes(JobStateMachine vnode, List<JobKey> keys, List<LaneView> into)
+    {
+        var jobs = vnode.VNode.Jobs;
+        var lanes = keys.ConvertAll(jobs.Lanes.Peek).FindAll(static lane => lane is { ParkedCount: > 0 });
+        foreach (var lane in lanes.FindAll(static lane => lane!.Holders.Count > 0))
+        {
+            vnode.VNode.Probe.HasJob(lane!.Holders[0].Position.Job);
+        }
+
+        if (vnode.Probe.HasMissed)
+        {
+            return false;
+        }
+
+        into.AddRange(lanes.ConvertAll(lane => LaneView.Of(lane!, jobs)));
+        return true;
+    }
+}

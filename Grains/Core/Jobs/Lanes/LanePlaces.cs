@@ -1,0 +1,89 @@
+namespace TimeMachine.Core.Jobs.Lanes;
+
+/// <summary>Decides which jobs hold the places of a lane. Only those are in the due index, so triggering knows nothing
+/// of lanes.</summary>
+internal sealed class LanePlaces(ApplyContext vnode)
+{
+    private LaneTable Lanes => vnode.Jobs.Lanes;
+
+    /// <summary>Returns the row of a job that is about to wait: parked, or with a place.</summary>
+    public JobRow Place(JobKey job, JobRow? old, JobRow next)
+    {
+        if (old is { IsInLane: true } && old.Version == next.Version)
+        {
+            return next with { IsParked = old.IsParked };
+        }
+
+        var lane = Lanes.Open(LaneRow.KeyOf(job));
+        var terms = next.Version > lane.TermsVersion ? next.Content.Lane : lane.Terms;
+
+        // A new version can take over the place of an old one that was never sent.
+        var takenCount = lane.Holders.FindAll(holder => holder.HasBegun || holder.Position.Job != job).Count;
+        var hasPlace = takenCount < terms.Concurrency && lane.IsFirst(LanePosition.Of(job, next));
+        return hasPlace ? next with { Due = Later(next.Due, lane.GapEnd) } : next with { IsParked = true };
+    }
+
+    /// <summary>Ends a command: gives the places of the lanes that it has changed to their first jobs.</summary>
+    public void Settle()
+    {
+        foreach (var lane in Lanes.Opened)
+        {
+            while (TryPromote(lane) || TryDisplace(lane))
+            {
+                Invariant.Require(lane.Holders.Count <= LaneTerms.ConcurrencyMax);
+            }
+        }
+
+        Lanes.Close(vnode.Number, vnode.Time);
+    }
+
+    private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
+
+    private bool TryPromote(LaneRow lane)
+    {
+        if (lane.Holders.Count >= lane.Terms.Concurrency || lane.Listed.Count == 0)
+        {
+            return false;
+        }
+
+        var job = lane.Listed[0].Job;
+        var row = vnode.Jobs.Find(job);
+        Invariant.Require(row is { IsParked: true });
+
+        // The job joins the end of its route's queue, so the lanes of a route take turns.
+        var due = Later(Later(row.Due, vnode.Time), lane.GapEnd);
+        vnode.Arm(job, row, row with { IsParked = false, Due = due });
+        return true;
+    }
+
+    /// <summary>Parks a holder that has not begun, if an earlier job needs its place or the limit has fallen. So a job
+    /// for next year blocks nothing.</summary>
+    private bool TryDisplace(LaneRow lane)
+    {
+        var surplus = lane.Holders.Count - lane.Terms.Concurrency;
+        if (surplus < 0 || FindLastIdle(lane) is not { } idle || (surplus == 0 && lane.IsFirst(idle)))
+        {
+            return false;
+        }
+
+        var row = vnode.Jobs.Find(idle.Job);
+        Invariant.Require(row is { IsParked: false });
+        vnode.EmitDisarmed(idle.Job, row);
+        vnode.Jobs.Put(idle.Job, row, row with { IsParked = true, InBacklog = false });
+        return true;
+    }
+
+    private LanePosition? FindLastIdle(LaneRow lane)
+    {
+        LanePosition? last = null;
+        foreach (var (position, hasBegun) in lane.Holders)
+        {
+            if (!hasBegun && !vnode.Jobs.IsClaimed(position.Job) && last?.Precedes(position) != false)
+            {
+                last = position;
+            }
+        }
+
+        return last;
+    }
+}

@@ -1,0 +1,74 @@
+using TimeMachine.Core.Encoding;
+
+namespace TimeMachine.Core.Jobs;
+
+/// <content>Saves and loads the state that is kept in memory.</content>
+internal sealed partial class JobTable
+{
+    private const int CountMax = 10_000_000;
+
+    /// <summary>Writes the floors and totals into the meta row.</summary>
+    public void WriteTotals(ByteWriter writer)
+    {
+        writer.I64(Floors.FinishedFloor.Value);
+        writer.I64(Floors.DeadFloor.Value);
+        writer.I64(LiveCount);
+        writer.I64(_liveBytes);
+        writer.U128(_liveHash);
+        _done.Write(writer);
+        _kept.Write(writer);
+    }
+
+    public void ReadTotals(ref ByteReader reader)
+    {
+        Floors = new PurgeFilter(new UnixMs(reader.I64()), new UnixMs(reader.I64()));
+        (LiveCount, _liveBytes, _liveHash) = (reader.I64(), reader.I64(), reader.U128());
+        _done.Read(ref reader);
+        _kept.Read(ref reader);
+    }
+
+    public void WriteRoutes(ByteWriter writer)
+    {
+        writer.VarInt(_routes.Count);
+        foreach (var route in new SortedSet<RouteKey>(_routes.Keys))
+        {
+            writer.Bytes(route.Bytes);
+            writer.VarI64(_routes[route].Unfinished);
+            writer.VarI64(_routes[route].InBacklog);
+        }
+    }
+
+    public void ReadRoutes(ref ByteReader reader)
+    {
+        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
+        {
+            _routes[reader.Route()] = (reader.VarI64(), reader.VarI64());
+        }
+    }
+
+    public void WriteClaims(ByteWriter writer)
+    {
+        writer.VarInt(ClaimCount);
+        SortedClaims().ForEach(claim => claim.Write(writer));
+    }
+
+    public void ReadClaims(ref ByteReader reader)
+    {
+        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
+        {
+            var claim = OpenClaim.Read(ref reader);
+            var row = Decode(ValueAt(claim.Place, claim.Key));
+            PutClaim(claim with { Route = row.Route, RowState = row.State }, row);
+        }
+    }
+
+    /// <summary>Probes the rows that <see cref="ReadClaims"/> reads.</summary>
+    public void ProbeClaims(ref ByteReader reader)
+    {
+        for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
+        {
+            var claim = OpenClaim.Read(ref reader);
+            Probe.Has(claim.Place.WriteKey(_keyWriter, claim.Key));
+        }
+    }
+}

@@ -1,0 +1,25 @@
+using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Grains.Interfaces;
+
+namespace TimeMachine.Grains.Forms;
+
+/// <summary>Converts lanes between the contract and Core.</summary>
+internal static class LaneForms
+{
+    public static LaneTerms TermsOf(LaneSpec? lane) => lane is null ? default : new(lane.Concurrency, lane.GapMs);
+
+    public static LaneSpec SpecOf(string? key, LaneTerms terms) =>
+        new() { Key = key, Concurrency = terms.Concurrency, GapMs = terms.GapMs };
+
+    public static LaneSummary SummaryOf(LaneView lane) => new()
+    {
+        Collection = lane.Key.Collection,
+        Lane = SpecOf(lane.Key.Id, lane.Terms),
+        WaitingCount = lane.ParkedCount,
+        HolderCount = lane.HolderCount,
+        Blocker = lane.Blocker.IsEmpty ? null : BlockerOf(lane),
+    };
+
+    private static LaneBlocker BlockerOf(LaneView lane) =>
+        new(lane.Blocker.Id, (JobStatus)lane.BlockerState, lane.BlockerAttempts, lane.BlockerDue.Value);
+}

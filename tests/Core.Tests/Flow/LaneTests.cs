@@ -1,0 +1,169 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Tests.Jobs;
+
+namespace TimeMachine.Core.Tests.Flow;
+
+/// <summary>Which jobs of a lane are in the due index.</summary>
+public sealed class LaneTests
+{
+    private const string A = "{k}a";
+    private const string B = "{k}b";
+    private const string C = "{k}c";
+    private readonly AVnode _vnode = new();
+
+    [Fact]
+    public void Only_the_first_job_of_each_key_is_due_and_the_others_name_it()
+    {
+        _vnode.Enter(A);
+        _vnode.Enter(B);
+        _vnode.Enter("{other}a", delayMs: 1);
+        _vnode.Create("{k}plain", delayMs: 2);
+
+        Assert.Equal([A, "{other}a", "{k}plain"], _vnode.Due());
+        Assert.Equal(A, _vnode.Machine.GetWithSalt(AVnode.Key(B))!.Blocker.Id);
+    }
+
+    [Fact]
+    public void A_job_for_next_year_blocks_nothing()
+    {
+        _vnode.Enter(A, delayMs: 500_000_000);
+
+        _vnode.Enter(B);
+
+        Assert.Equal([B], _vnode.Due());
+    }
+
+    [Fact]
+    public void A_failing_job_keeps_its_place_even_against_an_earlier_job()
+    {
+        _vnode.Enter(A);
+        _vnode.Run(A, OutcomeKind.Retry);
+
+        _vnode.Enter(B, delayMs: -1_000);
+
+        Assert.Equal([A], _vnode.Due());
+    }
+
+    [Fact]
+    public void A_released_job_gives_way_to_an_earlier_one()
+    {
+        _vnode.Enter(A);
+        var claim = _vnode.Claim(A);
+        _vnode.Enter(B, delayMs: -1_000);
+
+        _vnode.Resolve(A, claim, OutcomeKind.Release);
+
+        Assert.Equal([B], _vnode.Due());
+    }
+
+    [Fact]
+    public void The_claim_of_a_displaced_job_is_refused_and_does_not_arm_it()
+    {
+        _vnode.Enter(A);
+        var claim = _vnode.ClaimOf(A);
+        _vnode.Enter(B, delayMs: -1_000);
+
+        Assert.Equal(ErrorCode.VersionMismatch, _vnode.Apply(claim).Code);
+        Assert.Equal(JobEffectKind.ClaimRefused, Assert.Single(_vnode.Effects).Kind);
+    }
+
+    [Fact]
+    public void The_next_job_joins_the_end_of_the_queue()
+    {
+        _vnode.Enter(A);
+        _vnode.Enter(B);
+        _vnode.Enter("{other}a", delayMs: 10);
+        _vnode.Now += 20;
+
+        _vnode.Run(A);
+
+        Assert.Equal(["{other}a", B], _vnode.Due());
+    }
+
+    [Fact]
+    public void A_job_that_is_given_up_frees_its_place_and_keeps_its_meta()
+    {
+        _vnode.Enter(A);
+        _vnode.Enter(B);
+        Assert.Equal(ErrorCode.InvalidRequest, _vnode.Ask(JobCommandKind.GiveUp, A).Code);
+        _vnode.Run(A, OutcomeKind.Retry);
+
+        _vnode.Ask(JobCommandKind.GiveUp, A);
+
+        Assert.Equal((JobState.Dead, "m"), (_vnode.StateOf(A), _vnode.MetaOf(A)));
+        Assert.Equal([B], _vnode.Due());
+    }
+
+    [Fact]
+    public void The_limit_of_the_newest_job_applies_to_the_lane()
+    {
+        _vnode.Enter(A);
+        _vnode.Enter(B);
+
+        _vnode.Enter(C, places: 3);
+        var wide = _vnode.Due();
+        _vnode.Enter("{k}d");
+
+        Assert.Equal([A, B, C], wide);
+        Assert.Equal([A], _vnode.Due());
+    }
+
+    [Fact]
+    public void A_gap_outlasts_the_last_job_and_its_row_is_deleted_afterwards()
+    {
+        _vnode.Enter(A, gapMs: 5_000);
+        _vnode.Run(A);
+        _vnode.AdvanceLanes();
+        _vnode.Restart();
+
+        _vnode.Enter(B, gapMs: 5_000);
+        var due = _vnode.Get(B)!.Due;
+        _vnode.Ask(JobCommandKind.Cancel, B);
+        _vnode.Now += 5_000;
+        _vnode.AdvanceLanes();
+
+        Assert.Equal(_vnode.Now, due);
+        Assert.Null(_vnode.Machine.VNode.Jobs.Lanes.Find(AVnode.Key("k")));
+    }
+
+    [Fact]
+    public void A_lane_passes_many_cancelled_jobs_with_few_commands()
+    {
+        var ids = Enumerable.Range(0, 300).Select(static i => $"{{k}}{i}").ToList();
+        _vnode.ApplyAll([.. ids.Select(id => _vnode.EntryOf(id))]);
+        _vnode.ApplyAll([.. ids.SkipLast(1).Select(id => _vnode.AskOf(JobCommandKind.Cancel, id))]);
+        var entryCount = _vnode.Log.Count;
+
+        _vnode.AdvanceLanes();
+
+        Assert.Equal([ids[^1]], _vnode.Due());
+        Assert.Equal(entryCount + 1, _vnode.Log.Count);
+    }
+
+    [Fact]
+    public void The_longest_lanes_are_listed_with_their_blockers()
+    {
+        foreach (var (key, count) in new[] { ("one", 1), ("short", 3), ("long", 40), ("middle", 4) })
+        {
+            _vnode.ApplyAll([.. Enumerable.Range(0, count).Select(i => _vnode.EntryOf($"{{{key}}}{i}"))]);
+        }
+
+        var call = new ListLanes("shop", Limit: 2);
+        var lanes = call.Read(_vnode.Machine).Last()!.Value.BodyOf(call)!.Items;
+
+        Assert.Equal([("{long}0", 39L), ("{middle}0", 3L)], lanes.Select(static l => (l.Blocker.Id, l.ParkedCount)));
+    }
+
+    [Fact]
+    public void A_lane_makes_two_creates_different()
+    {
+        var plain = new JobRequest { Kind = JobRequestKind.Create, Key = AVnode.Key(A) };
+        LaneTerms[] terms = [default, new(1), new(2), new(1, GapMs: 1)];
+
+        var prints = terms.Select(lane => (plain with { Content = new JobContent { Lane = lane } }).Fingerprint());
+
+        Assert.Equal(terms.Length, prints.Distinct().Count());
+    }
+}
