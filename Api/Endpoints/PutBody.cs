@@ -75,7 +75,8 @@ public sealed class PutBody
         }
 
         // The pause is left as it is, because a PUT without it keeps the stored one.
-        var shown = new RouteResponse(RouteDefaults.Apply(database: "", spec));
+        var applied = RouteDefaults.Apply(database: "", spec);
+        var shown = new RouteResponse(applied);
         route.Type = shown.Type;
         route.WebhookUrl = shown.WebhookUrl;
         route.Method = shown.Method;
@@ -89,6 +90,7 @@ public sealed class PutBody
         route.PreferNew = shown.PreferNew;
         route.KeepResponses = shown.KeepResponses;
         route.KeepDelivered = shown.KeepDelivered;
+        route.Hours = applied.Hours is { } hours ? HoursRequest.Of(hours) : null;
         route.Headers = null;
         route.Secrets = null;
         route.Authorities = null;

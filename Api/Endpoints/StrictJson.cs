@@ -116,6 +116,7 @@ internal static class StrictJson
             return names.Count(other => other == name) > 1 ? Refusals.Repeated(name)
                 : failed.PropertyType == typeof(FilterSpecRequest) ? ExplainObject(json, name, failed.PropertyType)
                 : failed.PropertyType == typeof(LaneSpecRequest) ? ExplainPart(json, name, failed.PropertyType)
+                : failed.PropertyType == typeof(HoursRequest) ? ExplainPart(json, name, failed.PropertyType)
                 : own is not null && (path.Length == 2 || own.Details["reason"] == TextConverter.HalfPair) ? own
                 : InvalidField.Because(name, ExpectedOf(failed.PropertyType));
         }
@@ -187,6 +188,7 @@ internal static class StrictJson
         : type == typeof(byte[]) ? "must be a string in base64"
         : type == typeof(List<string>) ? "must be an array of strings"
         : type == typeof(List<RouteHeaderRequest>) ? RouteHeaderRequest.Expected
+        : type == typeof(List<OpeningRangeRequest>) ? OpeningRangeRequest.Expected
         : type == typeof(List<SettlementRequest>) ? SettlementRequest.Expected
         : type == typeof(List<ProgressRequest>) ? ProgressRequest.Expected
         : "has a value of the wrong type";

@@ -76,6 +76,11 @@ public sealed record Job
     [Id(16)]
     public long DueMs { get; init; }
 
+    /// <summary>If a waiting job is due outside the hours of its route: the opening at which it will be sent, in ms
+    /// since 1970. Otherwise null.</summary>
+    [Id(28)]
+    public long? OpensAtMs { get; init; }
+
     /// <summary>For the job of a schedule: the time that it stands for, in ms since 1970. Otherwise null.</summary>
     [Id(17)]
     public long? NominalTimeMs { get; init; }

@@ -107,4 +107,22 @@ public sealed record Route
     /// <summary>Whether the route's delivered jobs keep their meta and attempts.</summary>
     [Id(24)]
     public bool KeepsDelivered { get; init; }
+
+    /// <summary>When attempts may begin; null for at any time.</summary>
+    [Id(25)]
+    public OpeningHours? Hours { get; init; }
+
+    /// <summary>Whether the route is outside its hours now. A pause does not change this.</summary>
+    [Id(26)]
+    public bool IsClosed { get; init; }
+
+    /// <summary>The next opening, in ms since 1970; null without hours, or if the route stays open for a year.
+    /// </summary>
+    [Id(27)]
+    public long? OpensAtMs { get; init; }
+
+    /// <summary>The next closing, in ms since 1970; null without hours, or if the route stays open for a year.
+    /// </summary>
+    [Id(28)]
+    public long? ClosesAtMs { get; init; }
 }

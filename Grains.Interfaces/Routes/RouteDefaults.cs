@@ -1,3 +1,5 @@
+using TimeMachine.Grains.Interfaces.Validation;
+
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The defaults of a route. The nodes write them, and <c>tm apply</c> predicts them.</summary>
@@ -35,6 +37,7 @@ public static class RouteDefaults
             OnDead = spec.OnDead,
             KeepsResponses = spec.KeepsResponses ?? false,
             KeepsDelivered = spec.KeepsDelivered ?? false,
+            Hours = spec.Hours is { } hours ? HoursRules.Tidy(hours) : null,
         };
     }
 }

@@ -71,4 +71,7 @@ public enum RouteFields
 
     /// <summary><see cref="RouteSpec.KeepsDelivered"/>.</summary>
     KeepsDelivered = 1 << 19,
+
+    /// <summary><see cref="RouteSpec.Hours"/>.</summary>
+    Hours = 1 << 20,
 }

@@ -108,6 +108,10 @@ public sealed record RouteSpec
     [Id(21)]
     public bool? KeepsDelivered { get; init; }
 
+    /// <summary>When attempts may begin. Default: at any time. It needs feature level 4.</summary>
+    [Id(22)]
+    public OpeningHours? Hours { get; init; }
+
     /// <summary>Returns a route whose jobs workers pull; see <see cref="IWorkersGrain"/>.</summary>
     public static RouteSpec ForWorkers(string id) => new() { Id = id, WebhookUrl = "", Type = RouteType.Pull };
 

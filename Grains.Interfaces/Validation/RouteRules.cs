@@ -26,7 +26,8 @@ public static partial class RouteRules
     public static ErrorReply? CheckPatch(RouteSpec? route, RouteFields fields)
     {
         const RouteFields backoffs = RouteFields.BackoffInitialMs | RouteFields.BackoffMaxMs;
-        const RouteFields later = RouteFields.LeaseMs | RouteFields.KeepsResponses | RouteFields.KeepsDelivered;
+        const RouteFields later =
+            RouteFields.LeaseMs | RouteFields.KeepsResponses | RouteFields.KeepsDelivered | RouteFields.Hours;
         if (route is null)
         {
             return InvalidField.Because("route", "is required");
@@ -73,6 +74,7 @@ public static partial class RouteRules
             ?? CheckRange("backoff_max_ms", route.BackoffMaxMs, Limits.BackoffMsMax)
             ?? CheckRange("concurrency", route.Concurrency, Limits.ConcurrencyMax)
             ?? CheckRange("rate_per_s", route.RatePerSecond, Limits.RatePerSecondMax)
+            ?? HoursRules.Check(route.Hours)
             ?? CheckOnDead(route);
 
     private static ErrorReply? CheckOnDead(RouteSpec route) =>

@@ -2,6 +2,7 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
+using TimeMachine.Grains.TimeZones;
 using CoreFields = TimeMachine.Core.Catalog.RouteFields;
 using CoreHeader = TimeMachine.Core.Catalog.RouteHeader;
 using CoreRoute = TimeMachine.Core.Catalog.Route;
@@ -21,7 +22,7 @@ internal static class RouteForms
         & ~(spec.Secrets is null ? CoreFields.Secrets : 0);
 
     /// <summary>Returns the new values for a <see cref="RouteEdit"/>, with defaults instead of nulls.</summary>
-    public static CoreRoute ValuesOf(RouteKey key, RouteSpec spec)
+    public static CoreRoute ValuesOf(RouteKey key, RouteSpec spec, TimeZoneData zones)
     {
         var route = RouteDefaults.Apply(key.Database, spec);
         return new CoreRoute
@@ -43,6 +44,7 @@ internal static class RouteForms
             PrefersNew = route.PrefersNew,
             KeepsResponses = route.KeepsResponses,
             KeepsDelivered = route.KeepsDelivered,
+            Hours = route.Hours is { } hours ? HoursForms.WeeklyOf(hours, zones) : null,
             OnDead = route.OnDead is null ? default : RouteKey.Of(key.Database, route.OnDead),
             Method = route.Method,
             Headers = [.. (spec.Headers ?? []).Select(header => new CoreHeader(header.Name, header.Value ?? ""))],
@@ -73,6 +75,7 @@ internal static class RouteForms
         PrefersNew = route.PrefersNew,
         KeepsResponses = route.KeepsResponses,
         KeepsDelivered = route.KeepsDelivered,
+        Hours = route.Hours is { } hours ? HoursForms.HoursOf(hours) : null,
         OnDead = route.OnDead.IsEmpty ? null : route.OnDead.Id,
         Method = route.Method,
         HeaderNames = [.. route.Headers.Select(header => header.Name)],

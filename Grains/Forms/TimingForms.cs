@@ -20,13 +20,19 @@ internal static class TimingForms
             return ErrorOf(text, timetable.Dialect);
         }
 
-        if (zones.Find(timetable.Zone) is not null)
+        return CheckZone("time_zone", timing.TimeZone, zones, now);
+    }
+
+    /// <summary>Returns the error for a field with a zone that the data lacks; otherwise null.</summary>
+    public static ErrorReply? CheckZone(string field, string zone, TimeZoneData zones, UnixMs now)
+    {
+        if (zones.Find(zones.Tidy(zone)) is not null)
         {
             return null;
         }
 
-        var unknown = InvalidField.Because("time_zone", "must be an IANA id, such as Europe/Berlin, or a Windows id");
-        return ZoneAdvice.Suggest(timing.TimeZone, zones) is { } id
+        var unknown = InvalidField.Because(field, "must be an IANA id, such as Europe/Berlin, or a Windows id");
+        return ZoneAdvice.Suggest(zone, zones) is { } id
             ? Suggesting(unknown, id, $" (now {ZoneAdvice.OffsetOf(zones.Find(id)!, now)})")
             : unknown;
     }

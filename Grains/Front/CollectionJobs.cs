@@ -164,8 +164,9 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             ToExclusive = new UnixMs(query.ToMs ?? long.MaxValue),
         };
         var page = await new JobLister(vnodes).ReadAsync(request, query.Limit, cursor.VNode);
+        var openings = new JobOpenings(vnodes.KnownRoutes, time);
         return page.Code == ErrorCode.None
-            ? new JobPage { Jobs = [.. page.Items.Select(Replies.JobOf)], Cursor = page.Next?.Encode() }
+            ? new JobPage { Jobs = [.. page.Items.Select(openings.JobOf)], Cursor = page.Next?.Encode() }
             : new JobPage { Error = Replies.ErrorOf(page.Code) };
     }
 
@@ -264,7 +265,8 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         {
             var group = GroupId.Of(ShardMap.VNodeOf(job.Key, vnodes.Count));
             var webhookId = WebhookIds.Of(cluster, group, job.Version, salt, job.Content);
-            return reply with { Job = reply.Job! with { WebhookId = webhookId } };
+            var opensAtMs = new JobOpenings(vnodes.KnownRoutes, time).OpeningOf(job);
+            return reply with { Job = reply.Job! with { WebhookId = webhookId, OpensAtMs = opensAtMs } };
         }
 
         return (answer.Code, call) switch

@@ -10,6 +10,7 @@ using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Routing;
 using TimeMachine.Grains.Sealing;
+using TimeMachine.Grains.TimeZones;
 using CoreFields = TimeMachine.Core.Catalog.RouteFields;
 using CoreRoute = TimeMachine.Core.Catalog.Route;
 
@@ -23,6 +24,7 @@ internal sealed class RoutesGrain(
     IRouteSender senders,
     RouteTests tests,
     RouteSeal seal,
+    TimeZoneData zones,
     TimeProvider time)
     : Grain, IRoutesGrain
 {
@@ -31,6 +33,8 @@ internal sealed class RoutesGrain(
 
     /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
+
+    private UnixMs Now => new(time.GetUtcNow().ToUnixTimeMilliseconds());
 
     public async Task<RouteReply> CreateAsync(RouteSpec route, RequestOptions? options = null)
     {
@@ -87,7 +91,7 @@ internal sealed class RoutesGrain(
         }
 
         return routes.TryGet(RouteKey.Of(Database, id), out var route)
-            ? new RouteReply { Id = id, Version = route.Revision.Value, Route = RouteForms.RouteOf(route) }
+            ? new RouteReply { Id = id, Version = route.Revision.Value, Route = Show(route, routes) }
             : new RouteReply { Error = Replies.NoRoute(Database, id), Id = id };
     }
 
@@ -113,7 +117,7 @@ internal sealed class RoutesGrain(
         var rest = routes.ListFrom(from, query.Limit + 2)
             .Where(route => route.Key != from && route.Key.Database == Database);
         var (page, cursor) = NameCursor.Cut(rest, query.Limit, static route => route.Key.Id);
-        return new RoutePage { Routes = [.. page.Select(RouteForms.RouteOf)], Cursor = cursor };
+        return new RoutePage { Routes = [.. page.Select(route => Show(route, routes))], Cursor = cursor };
     }
 
     public async Task<RouteReply> DeleteAsync(string id, bool force = false, RequestOptions? options = null)
@@ -157,6 +161,9 @@ internal sealed class RoutesGrain(
             ? await TestAsync(route, meta)
             : new RouteTestReply { Error = Replies.ErrorOf(ErrorCode.TooManyTests) };
     }
+
+    private Interfaces.Route Show(CoreRoute route, RouteTable routes) =>
+        HoursForms.WithTimes(RouteForms.RouteOf(route), routes.OpeningTimesOf(route), Now);
 
     private async Task<RouteTestReply> TestAsync(CoreRoute route, ReadOnlyMemory<byte> meta)
     {
@@ -212,6 +219,7 @@ internal sealed class RoutesGrain(
             ?? (kind == SystemCommandKind.PatchRoute
                 ? RouteRules.CheckPatch(spec, (Interfaces.RouteFields)fields)
                 : RouteRules.Check(spec, isNew: options is { IfAbsent: true }));
+        error ??= HoursForms.Check(spec!.Hours, zones, Now);
         var setsUrl = (fields & CoreFields.WebhookUrl) != 0 && spec?.Type != RouteType.Pull;
         var target = error is null && setsUrl
             ? await senders.CheckAsync(spec!.WebhookUrl, Database, CancellationToken.None)
@@ -222,13 +230,14 @@ internal sealed class RoutesGrain(
             return new RouteReply { Error = error, Id = spec?.Id ?? "" };
         }
 
-        var values = seal.Seal(RouteForms.ValuesOf(RouteKey.Of(Database, spec!.Id), spec));
+        var values = seal.Seal(RouteForms.ValuesOf(RouteKey.Of(Database, spec!.Id), spec, zones));
         EditRoute command = kind == SystemCommandKind.PatchRoute
             ? new PatchRoute { Route = values }
             : new PutRoute { Route = values };
 
         // A PUT always sets the newer fields. They are left out of its hash, which older nodes must compute alike.
-        var hashed = command is PutRoute ? fields & ~(CoreFields.LeaseMs | CoreFields.Keeps) : fields;
+        const CoreFields newer = CoreFields.LeaseMs | CoreFields.Keeps | CoreFields.Hours;
+        var hashed = command is PutRoute ? fields & ~newer : fields;
         command = command with
         {
             RequestId = RequestIdOf(kind.ToString(), spec.Id, options, HashOf(values, hashed)),
@@ -317,6 +326,11 @@ internal sealed class RoutesGrain(
     private static string FeatureOf(EditRoute command)
     {
         var patched = command is PatchRoute ? command.Fields : default;
+        if (command.Route.HasHours || (patched & CoreFields.Hours) != 0)
+        {
+            return "A route can have hours";
+        }
+
         if (command.Route is { IsPull: true, Concurrency: > 0 })
         {
             return "A pull route can have a concurrency";

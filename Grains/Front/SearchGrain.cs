@@ -24,7 +24,8 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
         return searches.RunAsync(Database, error ?? (after is null ? PageRules.BadCursor : null), async search =>
         {
             var (jobs, next) = await search.FindAsync(FilterOf(selector), after!.Value, query.Limit);
-            return new JobPage { Jobs = [.. jobs.Select(Replies.JobOf)], Cursor = SearchForms.CursorOf(next) };
+            var openings = searches.NewOpenings();
+            return new JobPage { Jobs = [.. jobs.Select(openings.JobOf)], Cursor = SearchForms.CursorOf(next) };
         });
     }
 

@@ -20,6 +20,9 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
     private readonly List<(string Database, bool IsUrgent)> _open = [];
     private readonly Lock _gate = new();
 
+    /// <summary>Returns the converter for the jobs of one response.</summary>
+    public JobOpenings NewOpenings() => new(vnodes.KnownRoutes, time);
+
     /// <summary>Runs a search, or returns a reply with the reason why it was refused.</summary>
     /// <param name="database">The name that the client has sent.</param>
     /// <param name="invalid">The error in the other arguments, if there is one.</param>

@@ -11,7 +11,7 @@ internal sealed class MeasuredSender(
     IAttemptSender sender, NodeMetrics metrics, RecentAttempts recent, TimeProvider time) : IAttemptSender
 {
     public void Send(in SendRequest attempt, IAttemptLink link) =>
-        sender.Send(attempt, new MeasuredLink(link, attempt.Route.Key, attempt.Key, attempt.Due, this));
+        sender.Send(attempt, new MeasuredLink(link, attempt.Route.Key, attempt.Key, attempt.LateFrom, this));
 
     public void Record(in WorkerAttempt attempt)
     {

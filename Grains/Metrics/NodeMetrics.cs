@@ -154,6 +154,7 @@ internal sealed class NodeMetrics
         LateReason.Log => "log",
         LateReason.NoWorker => "no_worker",
         LateReason.Herd => "herd",
+        LateReason.ZoneUnknown => "zone_unknown",
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "no name"),
     };
 

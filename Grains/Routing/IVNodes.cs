@@ -1,4 +1,5 @@
 using TimeMachine.Core.Calls;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Routing;
@@ -10,6 +11,10 @@ internal interface IVNodes
     public int Count { get; }
 
     public FeatureLevel Level { get; }
+
+    /// <summary>This node's copy of the routes, without a proof that it is current; null while the node is not open.
+    /// </summary>
+    public RouteTable? KnownRoutes => null;
 
     /// <inheritdoc cref="Core.Cluster.FirstStart.WaitOf"/>
     public string FirstStartWait => "";

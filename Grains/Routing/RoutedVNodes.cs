@@ -1,4 +1,5 @@
 using TimeMachine.Core.Calls;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Cluster;
 
@@ -10,6 +11,8 @@ internal sealed class RoutedVNodes(LocalNode local, LocalRouter router, NodeServ
     public int Count => router.Current?.VNodeCount ?? 0;
 
     public FeatureLevel Level => local.Level;
+
+    public RouteTable? KnownRoutes => local.Host?.Routes;
 
     public string FirstStartWait => PlanChange.FirstStartWaitOf(local.Plan, options.Node, local.Level);
 

@@ -23,7 +23,7 @@ internal static class CoreArrows
         ["Timetables"] = ["Primitives", "Encoding"],
         ["Replication"] = ["Primitives", "Encoding", "Raft", "Jobs"],
         ["Jobs"] = ["Primitives", "Encoding", "Raft", "Replication", "Timetables"],
-        ["Catalog"] = ["Primitives", "Encoding", "Jobs"],
+        ["Catalog"] = ["Primitives", "Encoding", "Jobs", "Timetables"],
         ["Permits"] = ["Primitives", "Encoding", "Jobs", "Catalog"],
         ["SystemGroup"] = ["Primitives", "Encoding", "Raft", "Replication", "Jobs", "Catalog", "Permits"],
         ["Triggering"] = ["Primitives", "Encoding", "Replication", "Jobs", "Catalog", "Permits"],

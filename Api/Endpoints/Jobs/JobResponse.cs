@@ -74,8 +74,13 @@ internal readonly struct JobResponse(Job job) : IVersioned
     /// <summary>How many milliseconds late the last attempt was sent.</summary>
     public long? LatenessMs => job.LatenessMs;
 
-    /// <summary>When the next attempt of a waiting job is due, in milliseconds since 1970.</summary>
-    public long? NextAttemptAt => job.State is JobStatus.Scheduled or JobStatus.Retrying ? job.DueMs : null;
+    /// <summary>When the next attempt of a waiting job is due, in milliseconds since 1970. If its route is closed
+    /// then, this is the next opening.</summary>
+    public long? NextAttemptAt =>
+        job.State is JobStatus.Scheduled or JobStatus.Retrying ? job.OpensAtMs ?? job.DueMs : null;
+
+    /// <summary>True if <c>next_attempt_at</c> is an opening of the route. Absent otherwise.</summary>
+    public bool? WaitsForOpening => job.OpensAtMs is null ? null : true;
 
     /// <summary>True if the job was deleted during an attempt.</summary>
     public bool? Stopped => job.IsStopped ? true : null;

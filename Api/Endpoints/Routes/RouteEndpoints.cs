@@ -113,8 +113,8 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
         Changed(await grains.Routes(db).DeleteAsync(id, force ?? false, call.Options), mayCreate: false);
 
     /// <summary>Send a test request</summary>
-    /// <remarks>Sends one request to the recipient immediately, signed like those of jobs. It ignores the limits and
-    /// the pause of the route, and affects no job. A route can be tested once a second.</remarks>
+    /// <remarks>Sends one request to the recipient immediately, signed like those of jobs. It ignores the limits,
+    /// hours and pause of the route, and affects no job. A route can be tested once a second.</remarks>
     /// <response code="200">The test ended. <c>status</c> and <c>error</c> show its result.</response>
     [Body("""{"meta":{"test":true}}""", IsOptional = true)]
     [Errors(ErrorCodes.RouteNotFound, ErrorCodes.TooManyTests)]

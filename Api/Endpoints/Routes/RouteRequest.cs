@@ -72,6 +72,9 @@ internal abstract class RouteRequest
     /// <summary>True to send nothing for now. Default: false.</summary>
     public bool? Paused { get; set => field = Note(value, RouteFields.IsPaused); }
 
+    /// <summary>The opening hours. No attempt begins outside them. Default: always open.</summary>
+    public HoursRequest? Hours { get; set => field = Note(value, RouteFields.Hours); }
+
     /// <summary>True to send jobs that have just become due before the backlog. Default: false.</summary>
     public bool? PreferNew { get; set => field = Note(value, RouteFields.PrefersNew); }
 
@@ -133,6 +136,7 @@ internal abstract class RouteRequest
             Concurrency = (int?)Concurrency,
             RatePerSecond = (int?)RatePerS,
             IsPaused = Paused,
+            Hours = Hours?.ToHours(),
             PrefersNew = PreferNew,
             OnDead = OnDead,
             KeepsResponses = KeepResponses,

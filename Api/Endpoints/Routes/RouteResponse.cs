@@ -52,6 +52,18 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersion
     /// <summary>True if nothing is sent for now.</summary>
     public bool Paused => route.IsPaused;
 
+    /// <summary>The opening hours. Absent if the route has none.</summary>
+    public HoursResponse? Hours => route.Hours is { } hours ? HoursResponse.Of(hours) : null;
+
+    /// <summary>Whether the route is within its hours now, even if it is paused. Absent without hours.</summary>
+    public bool? OpenNow => route.Hours is null ? null : !route.IsClosed;
+
+    /// <summary>The next opening, in milliseconds since 1970. Absent if the route stays open for a year.</summary>
+    public long? OpensAt => route.OpensAtMs;
+
+    /// <summary>The next closing, in milliseconds since 1970. Absent if the route stays open for a year.</summary>
+    public long? ClosesAt => route.ClosesAtMs;
+
     /// <summary>True while the route is being deleted.</summary>
     public bool? Deleting => route.IsDeleting ? true : null;
 

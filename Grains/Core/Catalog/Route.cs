@@ -56,6 +56,11 @@ public sealed record Route
     /// <summary>Whether the route is paused: none of its jobs is claimed.</summary>
     public bool IsPaused { get; init; }
 
+    /// <summary>When attempts may begin; null for at any time.</summary>
+    public WeeklyHours? Hours { get; init; }
+
+    public bool HasHours => Hours is not null;
+
     /// <summary>Whether a delete is in progress: new jobs are refused, existing jobs are still sent.</summary>
     public bool IsDeleting { get; init; }
 

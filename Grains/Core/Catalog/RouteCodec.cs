@@ -20,6 +20,9 @@ public static class RouteCodec
     /// the fields of version 3.</summary>
     private const byte KeepVersion = 4;
 
+    /// <summary>The version of a route with opening hours. They follow the fields of version 4.</summary>
+    private const byte HoursVersion = 5;
+
     public static void Write(ByteWriter writer, Route route)
     {
         var version = VersionOf(route);
@@ -62,6 +65,8 @@ public static class RouteCodec
             writer.Bool(route.KeepsResponses);
             writer.Bool(route.KeepsDelivered);
         }
+
+        route.Hours?.Write(writer);
     }
 
     /// <summary>Reads a route; fails the reader and returns null if a field is not within its limits.</summary>
@@ -81,7 +86,7 @@ public static class RouteCodec
     {
         var version = reader.U8();
         var isKey = RouteKey.TryDecode(reader.Bytes(RouteKey.BytesMax), out var key);
-        if (version is < FormatVersion or > KeepVersion || !isKey)
+        if (version is < FormatVersion or > HoursVersion || !isKey)
         {
             reader.Fail();
             return null;
@@ -114,6 +119,7 @@ public static class RouteCodec
             LeaseMs = version >= PullVersion ? reader.VarInt(RouteLimits.LeaseMsMax) : 0,
             KeepsResponses = version >= KeepVersion && reader.Bool(),
             KeepsDelivered = version >= KeepVersion && reader.Bool(),
+            Hours = version >= HoursVersion ? WeeklyHours.Read(ref reader) : null,
         };
         if (version != VersionOf(route))
         {
@@ -138,7 +144,7 @@ public static class RouteCodec
             bytes += secret.Length;
         }
 
-        return bytes;
+        return bytes + (route.Hours?.Bytes ?? 0);
     }
 
     /// <summary>Returns whether all fields are within <see cref="RouteLimits"/>.</summary>
@@ -160,6 +166,7 @@ public static class RouteCodec
         && AreHeadersValid(route.Headers)
         && IsIn(route.Secrets.Count, 0, RouteLimits.SecretsMax)
         && AreSecretsValid(route.Secrets)
+        && route.Hours is null or { IsValid: true }
         && BytesOf(route) <= RouteLimits.RouteBytesMax;
 
     private static bool IsValidPull(Route route) =>
@@ -167,10 +174,14 @@ public static class RouteCodec
         && route is { Authorities: "", ClientCertificate: "" }
         && IsIn(route.LeaseMs, RouteLimits.LeaseMsMin, RouteLimits.LeaseMsMax);
 
-    private static byte VersionOf(Route route) => route.KeepsResponses || route.KeepsDelivered ? KeepVersion
-        : route.IsPull ? PullVersion
-        : route.OnDead.IsEmpty ? FormatVersion
-        : OnDeadVersion;
+    private static byte VersionOf(Route route) => route switch
+    {
+        { HasHours: true } => HoursVersion,
+        { KeepsResponses: true } or { KeepsDelivered: true } => KeepVersion,
+        { IsPull: true } => PullVersion,
+        { OnDead.IsEmpty: false } => OnDeadVersion,
+        _ => FormatVersion,
+    };
 
     private static int TimeoutMsMaxOf(bool isPull) => isPull ? RouteLimits.PullTimeoutMsMax : RouteLimits.TimeoutMsMax;
 

@@ -60,6 +60,7 @@ public readonly record struct RouteEdit(Route Values, RouteFields Fields)
             LeaseMs = Has(RouteFields.LeaseMs) ? Values.LeaseMs : old.LeaseMs,
             KeepsResponses = Has(RouteFields.KeepsResponses) ? Values.KeepsResponses : old.KeepsResponses,
             KeepsDelivered = Has(RouteFields.KeepsDelivered) ? Values.KeepsDelivered : old.KeepsDelivered,
+            Hours = Has(RouteFields.Hours) ? Values.Hours : old.Hours,
         };
     }
 

@@ -25,6 +25,7 @@ public enum RouteFields
     LeaseMs = 1 << 17,
     KeepsResponses = 1 << 18,
     KeepsDelivered = 1 << 19,
+    Hours = 1 << 20,
     Keeps = KeepsResponses | KeepsDelivered,
-    All = (1 << 20) - 1,
+    All = (1 << 21) - 1,
 }

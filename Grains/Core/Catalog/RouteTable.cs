@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Catalog;
 
@@ -15,6 +16,9 @@ public sealed class RouteTable
     /// <summary>The databases: their records, and how many routes each has.</summary>
     public DatabaseTable Databases { get; init; } = new();
 
+    /// <summary>The node's time-zone data, by which opening hours are read.</summary>
+    public ITimeZones Zones { get; init; } = UtcOnly.Instance;
+
     public ApiKeyTable Keys { get; } = new();
 
     /// <summary>The number of the command that last changed a route, database or key; initially none.</summary>
@@ -27,6 +31,9 @@ public sealed class RouteTable
 
     /// <summary>Returns whether a route or its database asks to keep delivered jobs.</summary>
     public bool KeepsDelivered(Route route) => route.KeepsDelivered || Databases.KeepsDelivered(route.Key);
+
+    /// <summary>Returns a new calculator of a route's opening times; null if the route has no hours.</summary>
+    public OpeningTimes? OpeningTimesOf(Route route) => route.Hours is { } hours ? new(hours, Zones) : null;
 
     /// <summary>Finds a route, even one that is being deleted.</summary>
     public bool TryGet(RouteKey key, out Route route) => _copy.Routes.TryGetValue(key, out route!);

@@ -17,7 +17,11 @@ internal sealed class NodeContext
         Options = options;
         Engine = engine;
         Clock = new GroupClock(engine, new DueClock(engine.Self, options.Clock));
-        Routes = new RouteTable { Databases = new DatabaseTable { Defaults = options.Databases } };
+        Routes = new RouteTable
+        {
+            Databases = new DatabaseTable { Defaults = options.Databases },
+            Zones = options.TimeZones,
+        };
         Gate = new RouteGate(options.Gate, engine.Self, incarnation, draws.Next(), Routes);
         var trigger = options.Trigger with
         {

@@ -62,6 +62,9 @@ internal sealed class ClaimRecord
 
     public required UnixMs Due { get; init; }
 
+    /// <inheritdoc cref="RecordOutcome.OpenedAt"/>
+    public UnixMs OpenedAt { get; init; }
+
     /// <summary>The size of the job's meta.</summary>
     public int Bytes { get; init; }
 
@@ -135,6 +138,9 @@ internal sealed class ClaimRecord
     /// <summary>When the job's previous attempt ended.</summary>
     public UnixMs TriedAt { get; set; }
 
+    /// <inheritdoc cref="JobRow.TriedSince"/>
+    public UnixMs TriedSince { get; set; }
+
     /// <summary>The request must be written before this time, which is counted from the proposal.</summary>
     public MonoMs SendDeadline { get; init; }
 
@@ -169,7 +175,10 @@ internal sealed class ClaimRecord
     public int ListIndex { get; set; }
 
     public SendRequest ToRequest() =>
-        new(Group.Id, Number, Key, Version, Attempt, Mode, Route!, TriggerTime, Due, Content, Salt);
+        new(Group.Id, Number, Key, Version, Attempt, Mode, Route!, TriggerTime, Due, Content, Salt)
+        {
+            OpenedAt = OpenedAt,
+        };
 
     public RecordOutcome OutcomeOf(OutcomeKind kind) => new()
     {

@@ -53,12 +53,12 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
         if (queue.Jobs.Count > 0)
         {
             var lateMs = Math.Max(LateMsOf(queue.Jobs.Min.Id), LateMsOf(queue.Jobs.Max.Id));
-            late.Add(queue.Key, reason, queue.Jobs.Count, lateMs);
+            Add(late, queue, reason, queue.Jobs.Count, lateMs);
         }
 
         foreach (var overflow in queue.Overflows.Values)
         {
-            late.Add(queue.Key, reason, overflow.DueCount, overflow.LateMs);
+            Add(late, queue, reason, overflow.DueCount, overflow.LateMs);
         }
 
         foreach (var backlog in queue.Backlogs)
@@ -70,8 +70,21 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
                 var lateMs = backlog.Group.Clock.Now - (due == default ? unreadDue : due);
                 var isFull = reason == LateReason.NoWorker && queue.FullVNodes.Contains(backlog.Group.Id);
                 var cause = isFull ? LateReason.DatabaseShare : reason;
-                late.Add(queue.Key, cause, Math.Max(1, backlog.FiledCount), lateMs);
+                Add(late, queue, cause, Math.Max(1, backlog.FiledCount), lateMs);
             }
+        }
+    }
+
+    /// <summary>The jobs of a closed route are not late. After an opening, lateness counts from there.</summary>
+    private void Add(LateJobs late, RouteQueue queue, LateReason reason, long count, long lateMs)
+    {
+        if (queue.Hours is not { IsZoneKnown: true } hours)
+        {
+            late.Add(queue.Key, reason, count, lateMs);
+        }
+        else if (hours.At(context.DueNow) is { IsOpen: true } open)
+        {
+            late.Add(queue.Key, reason, count, Math.Min(lateMs, context.DueNow - open.Start));
         }
     }
 
@@ -112,7 +125,7 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
         {
             if (!waiting[id].IsQueued)
             {
-                late.Add(waiting[id].Queue.Key, reason, 1, now - waiting[id].Due);
+                Add(late, waiting[id].Queue, reason, 1, now - waiting[id].Due);
             }
         }
     }

@@ -10,7 +10,7 @@ public sealed class LateJobs
     internal const int LateAfterMs = 1_000;
 
     private const int HeldMax = 1_000;
-    private readonly Figure[] _figures = new Figure[(int)LateReason.Herd + 1];
+    private readonly Figure[] _figures = new Figure[(int)LateReason.ZoneUnknown + 1];
     private readonly List<HeldRoute> _held = [];
     private readonly Dictionary<RouteKey, RouteLag> _byRoute = [];
 

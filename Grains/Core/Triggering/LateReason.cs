@@ -6,7 +6,7 @@ public enum LateReason : byte
     /// <summary>Nothing blocks the job. It only waits for its turn.</summary>
     None = 0,
 
-    /// <summary>Its route is paused.</summary>
+    /// <summary>Its route is paused or closed. The jobs of a closed route do not count as late.</summary>
     Paused = 1,
 
     /// <summary>Its route is held: the recipient accepts nothing, or cannot be reached.</summary>
@@ -38,4 +38,7 @@ public enum LateReason : byte
 
     /// <summary>Its route is behind, and leaves room in the log for other routes.</summary>
     Herd = 11,
+
+    /// <summary>The node's time-zone data lacks the zone of its route's hours.</summary>
+    ZoneUnknown = 12,
 }

@@ -45,6 +45,15 @@ internal sealed class LedGroups(TriggerContext context)
             view.IsValid = context.Clock.TryNow(view.Voters, context.Now, out var time);
             (view.Now, view.ReadAt) = view.IsValid ? (time, context.Now) : (view.Now, view.ReadAt);
         }
+
+        if (TryGetLatestTime(out var latest))
+        {
+            context.DueNow = latest;
+        }
+        else if (_clocks is [var first, ..])
+        {
+            context.DueNow = first.Now + (context.Now - first.ReadAt);
+        }
     }
 
     /// <summary>Gets the time of the most advanced due clock.</summary>

@@ -18,4 +18,11 @@ public readonly record struct SendRequest(
     UnixMs TriggerTime,
     UnixMs Due,
     JobContent Content,
-    ulong Salt);
+    ulong Salt)
+{
+    /// <summary>When the route has opened, if the job was due before that; otherwise 0.</summary>
+    public UnixMs OpenedAt { get; init; }
+
+    /// <summary>The time from which the attempt's lateness counts.</summary>
+    public UnixMs LateFrom => OpenedAt > Due ? OpenedAt : Due;
+}

@@ -24,6 +24,10 @@ internal sealed class TriggerContext(
 
     public MonoMs Now { get; set; }
 
+    /// <summary>The most advanced due clock of the groups that the node leads. If none is valid, an estimate.
+    /// </summary>
+    public UnixMs DueNow { get; set; }
+
     /// <summary>The number of groups that the node leads.</summary>
     public int LedCount { get; set; }
 

@@ -45,6 +45,7 @@ public sealed class TriggerEngine
         _claims = new OpenClaims(_context, _buffer, _queues, _due);
         _admission = new Admission(_context, _buffer, _queues, _due, _claims);
         Pull = new PullRoutes(_context, _queues, _due.Waiting, _claims);
+        Hours = new RouteHours(_context, _queues);
     }
 
     /// <summary>Totals since the start.</summary>
@@ -84,6 +85,8 @@ public sealed class TriggerEngine
 
     /// <summary>When <see cref="Advance"/> must be called again, unless an input arrives earlier.</summary>
     public MonoMs NextDeadline => _context.HasNews ? _context.Now : _nextDeadline;
+
+    public RouteHours Hours { get; }
 
     /// <summary>The jobs of pull routes leave through this part instead of the sender.</summary>
     internal PullRoutes Pull { get; }

@@ -15,6 +15,8 @@ internal sealed class FaultyVNodes(IVNodes real, FaultyVNodes.Switches switches)
 
     public FeatureLevel Level => real.Level;
 
+    public Core.Catalog.RouteTable? KnownRoutes => real.KnownRoutes;
+
     public Task<JobAnswer> AskAsync(KeyedCall request) => real.AskAsync(request);
 
     public bool MayBegin(string database, int count, long bytes, out int retryAfterMs) =>

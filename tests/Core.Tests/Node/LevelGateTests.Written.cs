@@ -40,7 +40,7 @@ public sealed partial class LevelGateTests
         SettleLease: Route Salt
         OnDeadTerms: Route VNodeCount
         RecordOutcome: Claim Outcome At HttpStatus Error DurationMs Due WroteNothing KeepsDelivered=3 Message=3
-          TraceId=3 Details=4 Progress=4
+          TraceId=3 Details=4 Progress=4 OpenedAt=4 ClosedMs=4
         RefileJob: ToBacklog
         AdvanceLane: Step Found End
         LanePosition: TriggerTime Version Job
@@ -140,10 +140,12 @@ public sealed partial class LevelGateTests
         PermitChange: Route Node Session Slots Rate
         Route: Key Revision Created WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs
           BackoffMaxMs Concurrency RatePerSecond IsPaused IsDeleting IsDeleteForced PrefersNew Method Headers
-          Authorities ClientCertificate Secrets OnDead=1 LeaseMs=3 KeepsResponses=3 KeepsDelivered=3
+          Authorities ClientCertificate Secrets OnDead=1 LeaseMs=3 KeepsResponses=3 KeepsDelivered=3 Hours=4
+        WeeklyHours: Zone Ranges ClosedDays
+        WeeklyRange: Days FromMinute ToMinute
         RouteFields: None WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs BackoffMaxMs
           Concurrency RatePerSecond IsPaused PrefersNew Method Headers Authorities ClientCertificate Secrets
-          OnDead=1 All LeaseMs=3 KeepsResponses=3 KeepsDelivered=3 Keeps=3
+          OnDead=1 All LeaseMs=3 KeepsResponses=3 KeepsDelivered=3 Keeps=3 Hours=4
         Database: Name Revision RoutesMax JobsMax JobBytesMax ClaimsMax RequestBytesMax AllowNetworks
           FinishedRetentionMs DeadRetentionMs KeepsDelivered=3
         ApiKey: Id Name Revision Sha256 Scopes CreatedAt ExpiresAt
@@ -183,6 +185,7 @@ public sealed partial class LevelGateTests
         .. typeof(JobCommand).Assembly.GetTypes().Where(static type => type.IsAssignableTo(typeof(SystemCommand))),
         .. typeof(GroupCall).Assembly.GetTypes().Where(static type => type.IsAssignableTo(typeof(GroupCall))),
         typeof(BackupRow), typeof(ListPage<>), typeof(LanePosition), typeof(LaneTerms), typeof(LaneView),
+        typeof(WeeklyHours), typeof(WeeklyRange),
         typeof(JobCommandKind), typeof(JobContent), typeof(TraceContext), typeof(DatabaseTerms),
         typeof(JobRequestKind), typeof(ListRange), typeof(ScheduleView), typeof(JobAnswer), typeof(JobView),
         typeof(JobRow), typeof(OpenClaim), typeof(JobState), typeof(DeliveryMode), typeof(OutcomeKind),

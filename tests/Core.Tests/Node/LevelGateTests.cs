@@ -106,6 +106,12 @@ public sealed partial class LevelGateTests
         ["Database.KeepsDelivered"] =
             new PutDatabase { Database = new() { Name = "d", KeepsDelivered = true } }.LevelNeeded,
         ["RecordOutcome.KeepsDelivered"] = new RecordOutcome { KeepsDelivered = true }.LevelNeeded,
+        ["RecordOutcome.OpenedAt"] = new RecordOutcome { OpenedAt = new UnixMs(1) }.LevelNeeded,
+        ["RecordOutcome.ClosedMs"] = new RecordOutcome { ClosedMs = 1 }.LevelNeeded,
+        ["Route.Hours"] =
+            new RestoreRoute { Route = NodeWorld.ARoute() with { Hours = new() { Ranges = [] } } }.LevelNeeded,
+        ["RouteFields.Hours"] =
+            new PatchRoute { Route = NodeWorld.ARoute(), Fields = Catalog.RouteFields.Hours }.LevelNeeded,
         ["RecordOutcome.Message"] = new RecordOutcome { Message = "a" }.LevelNeeded,
         ["RecordOutcome.TraceId"] = new RecordOutcome { TraceId = 1 }.LevelNeeded,
         ["Route.KeepsResponses"] =

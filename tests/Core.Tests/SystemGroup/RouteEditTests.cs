@@ -49,6 +49,7 @@ public sealed class RouteEditTests
             KeepsDelivered = true,
             OnDead = RouteKey.Of(Key.Database, "alerts"),
             Method = "PUT",
+            Hours = new WeeklyHours { Ranges = [new WeeklyRange(Days: 1, FromMinute: 0, ToMinute: 1)] },
         };
         var fields = Enum.GetValues<RouteFields>()
             .Where(field => field is not (RouteFields.None or RouteFields.All or RouteFields.LeaseMs));
@@ -62,7 +63,7 @@ public sealed class RouteEditTests
             Assert.True(Present().HasSameContent(before), $"{field} changed more than itself");
         }
 
-        Assert.Equal(20, fields.Count());
+        Assert.Equal(21, fields.Count());
     }
 
     [Fact]

@@ -73,6 +73,19 @@ public sealed class SystemCodecTests
     }
 
     [Fact]
+    public void A_route_with_hours_has_version_5_and_ends_with_them()
+    {
+        var hours = new WeeklyHours { Ranges = [new WeeklyRange(Days: 0x1F, 540, 1_020)], ClosedDays = [21_177] };
+        var put = APut with { Route = ARoute() with { Hours = hours } };
+        var golden = GoldenPut.Replace("F96201", "F96205", StringComparison.Ordinal)
+            .Replace("FFFF03", "00000000" + "03555443" + "011F9C04FC07" + "01B9A501FFFF03", StringComparison.Ordinal);
+
+        Assert.Equal(golden, Convert.ToHexString(SystemCommandCodec.Encode(put)));
+        Assert.Equal(ErrorCode.None, SystemCommandCodec.TryDecode(Convert.FromHexString(golden), out var read));
+        Assert.True(Assert.IsType<PutRoute>(read[0]).Route.HasSameContent(put.Route));
+    }
+
+    [Fact]
     public void What_was_written_is_read_again()
     {
         Assert.Equal(Enum.GetValues<SystemCommandKind>(), AllKinds.Select(command => command.Kind).Distinct().Order());

@@ -47,6 +47,8 @@ internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup
     /// <summary>The highest level that the node has known.</summary>
     public FeatureLevel Level => _level = _home.Core?.Engine.Level > _level ? _home.Core.Engine.Level : _level;
 
+    public RouteTable? KnownRoutes => _home.Core?.Routes;
+
     public Task<JobAnswer> AskAsync(KeyedCall call) => Open(call, token => _router.Submit(_host, call, token));
 
     public Task<JobAnswer> AskAsync(VNodeId vnode, GroupCall call) => AskAsync(GroupId.Of(vnode), call);

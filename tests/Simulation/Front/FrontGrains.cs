@@ -44,7 +44,10 @@ internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode 
     public BulkGrain Bulk(string database) => new(_searches, door, Time) { Database = database };
 
     public RoutesGrain Routes(string database) =>
-        new(door, this, new RouteTests(Time), new RouteSeal([new byte[32]]), Time) { Database = database };
+        new(door, this, new RouteTests(Time), new RouteSeal([new byte[32]]), TimeZoneData.BuiltIn, Time)
+        {
+            Database = database,
+        };
 
     StoredKeys? INode.ReadKeys() => KeysOf(home, Time);
 

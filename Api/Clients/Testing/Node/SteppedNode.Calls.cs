@@ -17,6 +17,8 @@ internal sealed partial class SteppedNode : IVNodes, ISystemGroup
 
     FeatureLevel IVNodes.Level => FeatureLevel.Newest;
 
+    RouteTable? IVNodes.KnownRoutes => _loop.Core.Routes;
+
     FeatureLevel ISystemGroup.Level => FeatureLevel.Newest;
 
     bool IVNodes.MayBegin(string database, int count, long bytes, out int retryAfterMs)

@@ -32,7 +32,8 @@ internal sealed partial class SteppedNode
         var (now, wall) = _clock.Sample();
         var isKnown = _nextDue > wall && _occurrenceCount == loop.Core.Tally.OccurrenceCount;
         (_nextDue, _occurrenceCount) = (isKnown ? _nextDue : NextDue(loop, wall), loop.Core.Tally.OccurrenceCount);
-        var due = now + (_nextDue - wall);
+        var opening = loop.Core.Trigger.Hours.FindNextOpening() ?? _nextDue;
+        var due = now + Math.Min(_nextDue - wall, Math.Max(1, opening - wall));
         if (due - now <= LeadMs)
         {
             _lastActivity = due;
@@ -64,11 +65,11 @@ internal sealed partial class SteppedNode
     }
 
     /// <summary>Whether a job is due that the passing of time can release. Time ends neither a pause nor the wait for
-    /// a worker.</summary>
+    /// a worker. The clock jumps to the opening of a closed route.</summary>
     private bool IsBusy(NodeLoop loop)
     {
         var trigger = loop.Core.Trigger;
-        if (trigger.ClaimCount > 0 || trigger.QueuedCount == 0)
+        if (trigger.ClaimCount > 0 || !trigger.Hours.HasDueJobsWhileOpen)
         {
             return trigger.ClaimCount > 0;
         }

@@ -109,7 +109,7 @@ internal sealed partial class SteppedNode : ILoopOutlets, IBackground, IDisposab
         lock (_gate)
         {
             var request = attempt.Request;
-            _recent.Add(request.Route.Key, request.Key, result, _clock.Sample().Wall - request.Due);
+            _recent.Add(request.Route.Key, request.Key, result, _clock.Sample().Wall - request.LateFrom);
             _loop.Core.Trigger.OnAttemptEnded(attempt.Group, attempt.Claim, result, _loop.Now);
             _loop.Core.Trigger.HastenOutcomes();
             _routes.NoteHolds(_loop.Core.Trigger.ListHeld());

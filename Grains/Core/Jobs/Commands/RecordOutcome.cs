@@ -11,6 +11,7 @@ public record RecordOutcome : VersionCommand
     private const byte TraceFlag = 8;
     private const byte DetailsFlag = 16;
     private const byte ProgressFlag = 32;
+    private const byte HoursFlag = 64;
 
     public override JobCommandKind Kind => JobCommandKind.Outcome;
 
@@ -51,16 +52,27 @@ public record RecordOutcome : VersionCommand
     /// <summary>The worker's last progress; null to keep the stored one.</summary>
     public string? Progress { get; init; }
 
+    /// <summary>When the route has opened, if the job was due before that; otherwise 0. Lateness counts from there.
+    /// </summary>
+    public UnixMs OpenedAt { get; init; }
+
+    /// <summary>How long the route was closed since the job's first attempt, in ms. It extends the time for retries.
+    /// </summary>
+    public long ClosedMs { get; init; }
+
     public override FeatureLevel LevelNeeded => FeatureLevel.First
         .With(FeatureLevel.Pull, Error >= AttemptError.LeaseExpired)
         .With(FeatureLevel.History, Flags > NothingFlag)
+        .With(FeatureLevel.OpeningHours, HasHours)
         .With(FeatureLevel.WorkDetails, Flags >= DetailsFlag || Error >= AttemptError.Postponed);
 
     private protected bool IsForReplay => KeepsDelivered && Outcome == OutcomeKind.Complete;
 
+    private bool HasHours => OpenedAt != default || ClosedMs != 0;
+
     private int Flags => (WroteNothing ? NothingFlag : 0) | (KeepsDelivered ? KeepFlag : 0)
         | (string.IsNullOrEmpty(Message) ? 0 : MessageFlag) | (TraceId == 0 ? 0 : TraceFlag)
-        | (Details is null ? 0 : DetailsFlag) | (Progress is null ? 0 : ProgressFlag);
+        | (Details is null ? 0 : DetailsFlag) | (Progress is null ? 0 : ProgressFlag) | (HasHours ? HoursFlag : 0);
 
     internal static T Read<T>(in CommandHead head, ref ByteReader reader)
         where T : RecordOutcome, new()
@@ -77,12 +89,14 @@ public record RecordOutcome : VersionCommand
             Error = (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
             DurationMs = reader.VarInt(),
             Due = reader.Time(),
-            WroteNothing = reader.Closed(0, (2 * ProgressFlag) - 1) is var flags && (flags & NothingFlag) != 0,
+            WroteNothing = reader.Closed(0, (2 * HoursFlag) - 1) is var flags && (flags & NothingFlag) != 0,
             KeepsDelivered = (flags & KeepFlag) != 0,
             Message = (flags & MessageFlag) == 0 ? null : reader.Message(),
             TraceId = (flags & TraceFlag) == 0 ? 0 : reader.U128(),
             Details = (flags & DetailsFlag) == 0 ? null : AttemptDetails.Read(ref reader),
             Progress = (flags & ProgressFlag) == 0 ? null : reader.Progress(),
+            OpenedAt = (flags & HoursFlag) == 0 ? default : reader.Time(),
+            ClosedMs = (flags & HoursFlag) == 0 ? 0 : reader.VarI64(),
         };
         if (outcome.Flags != flags)
         {
@@ -122,6 +136,12 @@ public record RecordOutcome : VersionCommand
         if (Progress is not null)
         {
             writer.Progress(Progress);
+        }
+
+        if (HasHours)
+        {
+            writer.VarI64(OpenedAt.Value);
+            writer.VarI64(ClosedMs);
         }
     }
 
@@ -213,7 +233,7 @@ public record RecordOutcome : VersionCommand
         OutcomeKind.Dead => JobState.Dead,
         _ when claim.Mode == DeliveryMode.AtMostOnce && !WroteNothing => JobState.Unknown,
         _ when Error == AttemptError.Postponed => JobState.Retrying,
-        _ when failedCount >= claim.AttemptsMax || Time >= claim.GiveUpAt => JobState.Dead,
+        _ when failedCount >= claim.AttemptsMax || Time >= claim.GiveUpAt + ClosedMs => JobState.Dead,
         _ => JobState.Retrying,
     };
 
@@ -270,5 +290,6 @@ public record RecordOutcome : VersionCommand
     private protected virtual AttemptRecord RecordOf(JobRow row, int number) =>
         new(number, At, HttpStatus, Error, DurationMs) { Message = Message, TraceId = TraceId };
 
-    private long LatenessMs(JobRow row) => Math.Max(0, At - (row.Due > row.CreatedAt ? row.Due : row.CreatedAt));
+    private long LatenessMs(JobRow row) =>
+        Math.Max(0, At.Value - Math.Max(OpenedAt.Value, Math.Max(row.Due.Value, row.CreatedAt.Value)));
 }

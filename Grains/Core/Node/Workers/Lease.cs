@@ -18,6 +18,12 @@ internal sealed class Lease
 
     public required UnixMs Due { get; init; }
 
+    /// <summary>When the route has opened, if the job was due before that; otherwise 0.</summary>
+    public UnixMs OpenedAt { get; init; }
+
+    /// <summary>The time from which the attempt's lateness counts.</summary>
+    public UnixMs LateFrom => OpenedAt > Due ? OpenedAt : Due;
+
     /// <summary>When the job expires; 0 for never.</summary>
     public required UnixMs ExpiresAt { get; init; }
 

@@ -112,6 +112,12 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
             return null;
         }
 
+        if (claim.AwaitsReceipt && node.Trigger.Hours.IsClosed(claim.Route, time))
+        {
+            // The route has closed since the job left. It will be released, and waits for the next opening.
+            return null;
+        }
+
         if (time >= lease.TimeoutAt)
         {
             // A job that has not begun will be released, and must not pay for the wait.

@@ -57,7 +57,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     {
         lease.BeginsWithReceipt = false;
         lease.SentAt = at;
-        output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, at - lease.Due));
+        output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, at - lease.LateFrom));
     }
 
     /// <summary>Returns the command that ends a lease. The caller sets its outcome.</summary>
@@ -70,6 +70,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         Route = id.Route,
         Salt = id.Salt,
         At = lease?.SentAt ?? time,
+        OpenedAt = lease?.OpenedAt ?? default,
         DurationMs = (int)Math.Clamp(time - (lease?.SentAt ?? time), 0, int.MaxValue),
     };
 
@@ -84,8 +85,15 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         : 0;
 
     /// <summary>Proposes the end of a lease. The result goes to the open call, if there is one.</summary>
-    public void Settle(GroupId group, Lease? lease, SettleLease command, ulong? call, MonoMs now, NodeOutput output) =>
+    public void Settle(GroupId group, Lease? lease, SettleLease command, ulong? call, MonoMs now, NodeOutput output)
+    {
+        if (lease is not null && command.Outcome is OutcomeKind.Retry or OutcomeKind.Postpone)
+        {
+            command = command with { ClosedMs = ClosedMsOf(lease, command.Time) };
+        }
+
         node.Proposer.Add(node.Replicas[group], command, new(this, _settles.Add((lease, command, call))), now, output);
+    }
 
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
@@ -173,6 +181,19 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) =>
         RemoveAll(replica.Group, now);
 
+    /// <summary>The closed time matters only once the job is as old as its route's time for retries.</summary>
+    private long ClosedMsOf(Lease lease, UnixMs time)
+    {
+        var key = lease.Id.Route;
+        if (node.Trigger.Hours.Of(key) is not { } hours || !node.Routes.TryGet(key, out var route))
+        {
+            return 0;
+        }
+
+        var giveUpAt = ClaimOf(lease).GiveUpAt;
+        return time < giveUpAt ? 0 : hours.ClosedMsBetween(giveUpAt - route.RetryForMs, time);
+    }
+
     private void Record(Lease lease, SettleLease command, NodeOutput output)
     {
         var isDone = command.Outcome == OutcomeKind.Complete;
@@ -180,7 +201,8 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             : command.Error is AttemptError.Worker or AttemptError.Postponed ? AttemptVerdict.Retry
             : AttemptVerdict.Unknown;
         var result = new AttemptResult(verdict, command.Error, command.DurationMs) { Message = command.Message };
-        output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, lease.SentAt - lease.Due, result));
+        var latenessMs = lease.SentAt - lease.LateFrom;
+        output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, latenessMs, result));
         if (isDone)
         {
             node.Trigger.Pull.NoteDone(lease.Id.Route, lease.SentAt);
@@ -200,6 +222,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             Id = new LeaseId(claim.Route, claim.Version, claim.Number, job.Salt),
             Mode = claim.Mode,
             Due = job.Due,
+            OpenedAt = node.Trigger.Hours.Of(claim.Route)?.OpeningAfter(job.Due, claim.At) ?? default,
             ExpiresAt = job.Expiry,
             FailedCount = job.FailedCount,
             SentAt = sentAt,

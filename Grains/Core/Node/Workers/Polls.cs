@@ -185,6 +185,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
     private void HandOver(RoutePolls route, MonoMs now, NodeOutput output)
     {
         var mayHandOver = node.Gate.IsConfirmed(now) && node.Routes.TryGet(route.Key, out var known) && !known.IsPaused;
+        mayHandOver &= route.Jobs.Count > 0 && !HasClosed(route, now);
         while (mayHandOver && route.Jobs.Count > 0 && route.Polls.First?.Value is { } poll)
         {
             if (route.IsGathering(poll, now))
@@ -204,6 +205,13 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
             _waiting.Answer(poll.Token, jobs, output);
         }
     }
+
+    /// <summary>Returns whether a route has closed while its jobs were on their way. If this node does not know the
+    /// clock of their vnode, the leader's check stands.</summary>
+    private bool HasClosed(RoutePolls route, MonoMs now) =>
+        node.Trigger.Hours.Of(route.Key) is { IsZoneKnown: true } hours
+        && node.Clock.TryNow(route.Jobs.Peek().Job.Group, now, out var time)
+        && !hours.At(time).IsOpen;
 
     private void Grant(RoutePolls route, MonoMs now, NodeOutput output)
     {

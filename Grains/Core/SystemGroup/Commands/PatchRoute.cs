@@ -12,6 +12,7 @@ public sealed record PatchRoute : EditRoute
     public override FeatureLevel LevelNeeded => base.LevelNeeded
         .With(FeatureLevel.OnDead, (Fields & RouteFields.OnDead) != 0)
         .With(FeatureLevel.Pull, (Fields & RouteFields.LeaseMs) != 0)
+        .With(FeatureLevel.OpeningHours, (Fields & RouteFields.Hours) != 0)
         .With(FeatureLevel.History, (Fields & RouteFields.Keeps) != 0);
 
     internal static PatchRoute Read(ref ByteReader reader) => new()

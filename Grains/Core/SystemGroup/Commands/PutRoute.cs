@@ -8,7 +8,8 @@ namespace TimeMachine.Core.SystemGroup;
 public sealed record PutRoute : EditRoute
 {
     /// <summary>A put always sets these fields. Their bits are not written, because older nodes refuse them.</summary>
-    private const RouteFields Implied = RouteFields.OnDead | RouteFields.LeaseMs | RouteFields.Keeps;
+    private const RouteFields Implied =
+        RouteFields.OnDead | RouteFields.LeaseMs | RouteFields.Keeps | RouteFields.Hours;
 
     public override SystemCommandKind Kind => SystemCommandKind.PutRoute;
 

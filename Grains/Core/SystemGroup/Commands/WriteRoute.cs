@@ -14,6 +14,7 @@ public abstract record WriteRoute : SystemCommand
         .With(FeatureLevel.OnDead, !Route.OnDead.IsEmpty)
         .With(FeatureLevel.Pull, Route.IsPull)
         .With(FeatureLevel.History, Route.KeepsResponses || Route.KeepsDelivered)
+        .With(FeatureLevel.OpeningHours, Route.HasHours)
         .With(FeatureLevel.PullConcurrency, Route is { IsPull: true, Concurrency: > 0 });
 
     public override SystemCommand WithRoutesMax(int routesMax) => this with { RoutesMax = routesMax };

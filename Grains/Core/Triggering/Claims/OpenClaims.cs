@@ -52,6 +52,7 @@ internal sealed class OpenClaims
             Attempt = job.AttemptCount + 1,
             Mode = job.Mode == DeliveryMode.RouteDefault ? route.Mode : job.Mode,
             Due = job.Due,
+            OpenedAt = job.Queue.Hours?.OpeningAfter(job.Due, group.Clock.Now) ?? default,
             ExpiresAt = job.ExpiresAt,
             Bytes = job.Bytes,
             Route = route,
@@ -306,6 +307,7 @@ internal sealed class OpenClaims
         claim.FailedCount = effect.FailedCount;
         claim.LapseCount = effect.LapseCount;
         claim.TriedAt = effect.TriedAt;
+        claim.TriedSince = effect.TriedSince;
         claim.Content = effect.Content!;
         claim.Group.ClaimsByNumber.Add(claim.Number, claim);
         _table.SetTimer(claim, _context.Now + Options.ConnectWithinMs);

@@ -44,6 +44,8 @@ internal sealed class Outcomes(
             Message = hasHistory ? result.Message : null,
             TraceId = hasHistory ? result.TraceId : 0,
             Due = Backoff.CutAtExpiry(due, dueNow, claim.ExpiresAt, Options),
+            OpenedAt = claim.OpenedAt,
+            ClosedMs = kind == OutcomeKind.Complete ? 0 : ClosedMsOf(claim),
         };
         Resolve(claim, outcome);
     }
@@ -107,6 +109,14 @@ internal sealed class Outcomes(
         }
 
         return isOfJob ? OutcomeKind.Retry : OutcomeKind.Postpone;
+    }
+
+    /// <summary>The closed time matters only once the job is as old as its route's time for retries.</summary>
+    private static long ClosedMsOf(ClaimRecord claim)
+    {
+        var time = claim.Group.Clock.Now;
+        var isOld = claim.TriedSince != default && time - claim.TriedSince >= claim.Route!.RetryForMs;
+        return isOld && claim.Queue!.Hours is { } hours ? hours.ClosedMsBetween(claim.TriedSince, time) : 0;
     }
 
     /// <summary>A failed job waits for its backoff. A job of a held route waits until the route's next probe.</summary>

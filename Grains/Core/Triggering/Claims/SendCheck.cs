@@ -2,8 +2,8 @@ namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>The last check before a request is written to its socket.</summary>
 /// <remarks>A committed claim is not enough. Connecting can take seconds, and the process may pause at any time.
-/// Meanwhile a client may cancel the job or change the route, a clock may be set back, or another node may become
-/// the leader. So the sender connects first and runs this check afterwards.</remarks>
+/// Meanwhile a client may cancel the job or change the route, the route may close, a clock may be set back, or
+/// another node may become the leader. So the sender connects first and runs this check afterwards.</remarks>
 internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcomes outcomes)
 {
     private const int WriteRetryMs = 4;
@@ -29,6 +29,12 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
         if (!IsDueReached(claim, out var time, out var waitMs))
         {
             return AskAgain(waitMs);
+        }
+
+        if (!claim.Queue!.IsOpenAt(time))
+        {
+            outcomes.Release(claim);
+            return SendAnswer.No;
         }
 
         if (!context.Gate.TryTakeWriteSlot(claim.Route!, context.Now))

@@ -151,7 +151,7 @@ internal sealed class Admission(
             return ContinueIf(TryEnd(id, JobCommandKind.Expire), queue);
         }
 
-        var reason = FindObstacle(queue, out var route);
+        var reason = FindObstacle(queue, job.Group.Clock.Now, out var route);
         var needsLease = reason == LateReason.None && route.IsPull && job.Supersedes == CommandNumber.None;
         if (needsLease && !queues.VNodeLeases.TryEnter(job.Group.Id, queue))
         {
@@ -192,17 +192,22 @@ internal sealed class Admission(
         || (queue.EndedAt.TryGetValue(job.Group.Id, out var endedAt) && job.QueuedAt - endedAt < Options.RouteGoneMs);
 
     /// <summary>Returns why a route cannot make another claim. Its permits are not checked here.</summary>
-    private LateReason FindObstacle(RouteQueue queue, out Route route)
+    private LateReason FindObstacle(RouteQueue queue, UnixMs time, out Route route)
     {
         if (!context.Routes.TryGet(queue.Key, out route))
         {
             return LateReason.RouteUnknown;
         }
 
-        queue.Adopt(route);
+        queue.Adopt(route, context.Routes);
         if (route.IsPaused)
         {
             return LateReason.Paused;
+        }
+
+        if (!CheckHours(queue, time))
+        {
+            return queue.Hours!.IsZoneKnown ? LateReason.Paused : LateReason.ZoneUnknown;
         }
 
         if (route.IsPull && queue.Grants.Count == 0)
@@ -218,6 +223,24 @@ internal sealed class Admission(
         return queues.Shares.HasRoom(queue) ? LateReason.None : LateReason.DatabaseShare;
     }
 
+    /// <summary>Returns whether a route is open. At an opening, its workers are told about the waiting jobs.</summary>
+    private bool CheckHours(RouteQueue queue, UnixMs time)
+    {
+        if (queue.Hours?.At(time) is { IsOpen: false } closed)
+        {
+            queue.OpensAt = context.Now + (closed.End - time);
+            return false;
+        }
+
+        if (queue is { OpensAt: not null, IsPull: true })
+        {
+            queues.Supplied.Add(queue.Key);
+        }
+
+        queue.OpensAt = null;
+        return true;
+    }
+
     /// <summary>Blocks a route until one of its claims ends, the route changes, or a timer expires.
     /// <see cref="LateReason.None"/> means that the route waits for a permit.</summary>
     private void Block(RouteQueue queue, LateReason reason)
@@ -228,6 +251,8 @@ internal sealed class Admission(
         var retryMs = reason switch
         {
             LateReason.None => context.Gate.RetryAfterMs(queue.Key, context.Now),
+            LateReason.Paused when queue.OpensAt is { } opensAt && opensAt > context.Now =>
+                Math.Min(opensAt - context.Now, Options.BlockedRetryMs),
             LateReason.Herd => RecentCommands.CountedMs,
             LateReason.Held when queue.Window.HeldForMs(context.Now) is var heldMs and > 0 =>
                 Math.Min(heldMs, Options.BlockedRetryMs),
@@ -250,7 +275,7 @@ internal sealed class Admission(
 
     private void ReadBacklogs(RouteQueue queue)
     {
-        var reason = FindObstacle(queue, out var route);
+        var reason = FindObstacle(queue, context.DueNow, out var route);
         if (reason is not (LateReason.None or LateReason.RouteUnknown) || IsAwaitingPermit(route))
         {
             Block(queue, reason);

@@ -51,6 +51,15 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public bool IsPull { get; private set; }
 
+    /// <summary>Null if the route has no opening hours.</summary>
+    public Catalog.OpeningTimes? Hours { get; private set; }
+
+    /// <summary>When the route will open, if the last check found it closed; otherwise null.</summary>
+    public MonoMs? OpensAt { get; set; }
+
+    /// <summary>Whether a due job waits in the queue, or in a backlog that can be read.</summary>
+    public bool HasDueJobs => Jobs.Count > 0 || OldestUnread() is not null;
+
     /// <summary>The grants that have unspent slots, oldest first.</summary>
     public List<Grant> Grants { get; } = [];
 
@@ -109,7 +118,9 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public void LeaveTurns() => Turn.List?.Remove(Turn);
 
-    public void Adopt(Catalog.Route route)
+    public bool IsOpenAt(UnixMs time) => Hours is null || Hours.At(time).IsOpen;
+
+    public void Adopt(Catalog.Route route, Catalog.RouteTable routes)
     {
         if (route.Revision == Revision)
         {
@@ -119,6 +130,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         Window = Revision == CommandNumber.None ? Window : new SendWindow(options);
         Standing.Restart(ClaimCount);
         Revision = route.Revision;
+        Hours = routes.OpeningTimesOf(route);
         (PrefersNew, IsPull) = (route.PrefersNew, route.IsPull);
     }
 

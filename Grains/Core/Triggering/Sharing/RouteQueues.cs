@@ -53,7 +53,7 @@ internal sealed class RouteQueues(TriggerContext context)
         queue = new RouteQueue(route, database, Options);
         if (context.Routes.TryGet(route, out var settings))
         {
-            queue.Adopt(settings);
+            queue.Adopt(settings, context.Routes);
         }
 
         _queues.Add(route, queue);
@@ -139,7 +139,7 @@ internal sealed class RouteQueues(TriggerContext context)
         {
             if (context.Routes.TryGet(route, out var settings))
             {
-                queue.Adopt(settings);
+                queue.Adopt(settings, context.Routes);
             }
 
             Activate(queue);

@@ -21,7 +21,7 @@ internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, Wai
     public Supply SupplyOf(RouteKey route)
     {
         if (queues.Find(route) is not { } queue || !context.Routes.TryGet(route, out var settings)
-            || settings is not { IsPull: true, IsPaused: false })
+            || settings is not { IsPull: true, IsPaused: false } || !queue.IsOpenAt(context.DueNow))
         {
             return default;
         }

@@ -1,0 +1,39 @@
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Tests.Node;
+
+/// <summary>The world's clock starts at 01:46:40 UTC. The route is closed from 01:47 to 01:48.</summary>
+public sealed class PullHoursTests
+{
+    private const int ClosingMs = 20_000;
+    private const int OpeningMs = 80_000;
+    private readonly PullWorld _pull = new(DeliveryMode.AtMostOnce);
+
+    public PullHoursTests()
+    {
+        Assert.True(_pull.Leader.Core.Routes.TryGet(NodeWorld.Mail, out var route));
+        route = route with { Hours = new WeeklyHours { Ranges = [new(Days: 0x7F, FromMinute: 108, ToMinute: 107)] } };
+        var put = NodeWorld.Put(2) with { Route = route };
+        Assert.True(_pull.World.Answer(_pull.World.Ask(_pull.World.Leader!, put)).IsOk);
+    }
+
+    [Fact]
+    public void A_receipt_after_the_closing_is_refused_and_a_waiting_pull_gets_the_job_at_the_opening()
+    {
+        RunTo(ClosingMs - 500);
+        _pull.CreateDue();
+        var job = Assert.Single(_pull.Pull(_pull.Front, sendsReceipts: true));
+
+        RunTo(ClosingMs + 10);
+        Assert.Equal(ErrorCode.TooLate, _pull.Extend(job).Code);
+        Assert.Empty(_pull.Pull(_pull.Front, waitMs: 3_000));
+
+        RunTo(OpeningMs - 1_300);
+        var again = Assert.Single(_pull.Pull(_pull.Front, waitMs: 3_000));
+        Assert.Equal(1, again.Attempt);
+        Assert.InRange(_pull.World.Now.Value, OpeningMs, OpeningMs + 200);
+    }
+
+    private void RunTo(long ms) => _pull.World.Run((int)(ms - _pull.World.Now.Value));
+}
