@@ -64,6 +64,10 @@ public sealed class OpenApiTests : IAsyncLifetime
             {
                 await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1), HttpStatusCode.OK);
             }
+            else if (form.Id == "giveUpJob")
+            {
+                await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1), HttpStatusCode.InternalServerError);
+            }
 
             // The key and the operation that earlier forms have made.
             var path = form.Path.Replace("settings%3Afirst", keyId, StringComparison.Ordinal)

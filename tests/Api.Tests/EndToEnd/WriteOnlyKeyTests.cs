@@ -35,6 +35,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         ["runJob"] = JobChange,
         ["redriveJob"] = JobChange,
         ["replayJob"] = JobChange,
+        ["giveUpJob"] = JobChange,
         ["pullJobs"] = "route",
         ["deleteJob"] = "outcome attempts",
         ["startOperation"] = "action",

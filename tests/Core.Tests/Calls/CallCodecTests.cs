@@ -2,6 +2,7 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Tests.Node;
 using TimeMachine.Core.Tests.Search;
@@ -54,6 +55,8 @@ public sealed class CallCodecTests
             DelayMs = 4,
             Message = "no",
         },
+        new ListLanes("d", Limit: 5),
+        new JobRequest { Kind = JobRequestKind.Debounce, Key = Key, Content = Content, WaitMaxMs = 9 },
     ];
 
     private static readonly JobView Job = new()
@@ -64,6 +67,14 @@ public sealed class CallCodecTests
         TriggerTime = new UnixMs(6),
         Content = Content,
         Attempts = [new AttemptRecord(1, new UnixMs(7), 500, AttemptError.Status, 8)],
+    };
+
+    private static readonly LaneView Lane = new(Key, new LaneTerms(1, GapMs: 2), ParkedCount: 3, HolderCount: 1)
+    {
+        Blocker = Key,
+        BlockerState = JobState.Retrying,
+        BlockerAttempts = 4,
+        BlockerDue = new UnixMs(5),
     };
 
     private static CallReply[] Replies
@@ -83,6 +94,8 @@ public sealed class CallCodecTests
                 SearchCodecTests.Result,
                 SearchCodecTests.Result.Operations[0],
                 new LeaseView(LeaseStatus.Cancelled, LeaseMs: 5),
+                new ListPage<LaneView>([Lane], default),
+                Job with { IsParked = true, Blocker = Key, Successor = (new CommandNumber(8), new UnixMs(9)) },
             ];
             var refusal = new JobAnswer(ErrorCode.TooLate, new CommandNumber(5), JobState.Retrying)
             {
@@ -107,6 +120,7 @@ public sealed class CallCodecTests
 
         var sampled = Replies.Select(reply => reply.Answer.Body)
             .Concat(Replies.Select(reply => (reply.Answer.Body as ListPage<BackupRow>)?.Items[0]))
+            .Append(Lane)
             .Concat<object?>(Calls).OfType<object>().Select(sample => sample.GetType().Name);
 
         var sent = kinds.Where(

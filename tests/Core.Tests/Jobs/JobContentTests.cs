@@ -17,6 +17,7 @@ public sealed class JobContentTests
         Tags = JobTags.Of([new("customer", "7")]),
         OriginVNode = 3,
         Progress = "[1]",
+        Lane = new(Concurrency: 1),
     };
 
     [Fact]
@@ -28,11 +29,12 @@ public sealed class JobContentTests
     }
 
     [Fact]
-    public void Content_can_be_reduced_to_every_older_level()
+    public void Content_can_be_reduced_to_every_older_level_but_never_loses_its_lane()
     {
         var levels = Enumerable.Range(0, FeatureLevel.Newest.Value + 1).Select(n => new FeatureLevel((ushort)n));
 
-        Assert.All(levels, level => Assert.True(Full.AtLevel(level).LevelNeeded <= level));
+        Assert.All(levels, level => Assert.True((Full with { Lane = default }).AtLevel(level).LevelNeeded <= level));
+        Assert.All(levels, level => Assert.Equal(Full.Lane, Full.AtLevel(level).Lane));
         Assert.Same(Full, Full.AtLevel(FeatureLevel.Newest));
     }
 }
