@@ -75,6 +75,7 @@ internal sealed class OperationFilter : IOperationFilter
             {
                 ("db", _) => ("The database.", rules.IsOfCluster ? "swagger" : "demo"),
                 ("collection", _) => ("The collection.", "orders"),
+                ("id", "Jobs") when rules.Id == "giveUpJob" => ("The job. It must have failed.", "swagger-failed"),
                 ("id", "Jobs") => ("The job.", id),
                 ("id", "Schedules") => ("The schedule. Its id has no braces, and at most 200 code points.", id),
                 ("id", "Routes") => ("The route.", rules.IsChange ? id : "hook"),

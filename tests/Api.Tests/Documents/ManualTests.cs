@@ -14,7 +14,7 @@ public sealed partial class ManualTests
     public async Task Every_command_of_the_manual_is_answered_as_it_says()
     {
         await using var host = await ApiHost.StartEmptyAsync();
-        var manual = await ReadAsync("jobs.md", "routes.md", "databases.md", "rest.md");
+        var manual = await ReadAsync("jobs.md", "routes.md", "databases.md", "rest.md", "flow.md");
         var examples = Example().Matches(manual);
         var values = new ExampleValues();
 

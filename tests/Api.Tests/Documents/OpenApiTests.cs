@@ -66,6 +66,7 @@ public sealed class OpenApiTests : IAsyncLifetime
             }
             else if (form.Id == "giveUpJob")
             {
+                await _host.SendAsync("PUT", "/job/demo/orders/swagger-failed", """{"delay_ms":0,"route":"hook"}""");
                 await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1), HttpStatusCode.InternalServerError);
             }
 

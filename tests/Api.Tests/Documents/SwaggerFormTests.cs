@@ -17,7 +17,7 @@ public sealed partial class SwaggerFormTests(RealCluster cluster) : IClassFixtur
     {
         ["redriveJob"] = (409, "E008"),
         ["replayJob"] = (409, "E008"),
-        ["giveUpJob"] = (400, "E001"),
+        ["giveUpJob"] = (404, "E002"),
         ["pullJobs"] = (404, "E010"),
         ["getOperation"] = (404, "E080"),
         ["stopOperation"] = (404, "E080"),

@@ -107,7 +107,7 @@ public sealed class FlowTests : IAsyncLifetime
         var answer = await _host.SendAsync("POST", Jobs, body);
 
         Assert.Equal((400, field), (answer.Status, answer.Field));
-        Assert.Equal(0, (int?)(await SendAsync("GET", "/count/shop"))["count"]);
+        Assert.Equal(0, (int?)(await SendAsync("GET", "/count/shop"))["total"]);
     }
 
     [Theory]
@@ -170,13 +170,14 @@ public sealed class FlowTests : IAsyncLifetime
     private async Task<JsonArray> PullAsync()
     {
         await _host.Cluster.AdvanceAsync(TimeSpan.FromMilliseconds(100));
-        return (await SendAsync("POST", Route + "/pull", """{"jobs_max":10}"""))["jobs"]!.AsArray();
+        return (await SendAsync("POST", Route + "/pull", """{"max":10}"""))["jobs"]!.AsArray();
     }
 
     private async Task SettleAsync(JsonNode job, string outcome)
     {
         var body = $$"""{"jobs":[{"lease":"{{job["lease"]}}","outcome":"{{outcome}}"}]}""";
-        Assert.Equal("ok", (string?)(await SendAsync("POST", Route + "/settle", body))["results"]![0]!["status"]);
+        var settled = await SendAsync("POST", Route + "/settle", body);
+        Assert.Equal("settled", (string?)settled["results"]![0]!["status"]);
     }
 
     private async Task<JsonNode> SendAsync(string method, string path, string? body = null)
