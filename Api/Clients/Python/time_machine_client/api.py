@@ -598,6 +598,15 @@ class Job(TypedDict):
     """The value that a worker has last reported as its progress. Absent if there is none."""
     worker: NotRequired['str | None']
     """The worker that runs the job. Absent if there is none, or it has given no name."""
+    lane: NotRequired['Lane | None']
+    """The lane of the job. Absent if it has none."""
+    waits_in_lane: NotRequired['bool | None']
+    """True if the job waits for a place in its lane. It may then be sent after `next_attempt_at`."""
+    blocked_by: NotRequired['str | None']
+    """For a job that waits in its lane: the id of the job that has held its place longest. Absent in lists and
+    searches."""
+    successor: NotRequired['Successor | None']
+    """The debounced version that follows the present attempt. Absent if there is none."""
 
 
 class JobChange(TypedDict):
@@ -700,6 +709,8 @@ class JobSpec(TypedDict):
     tags: NotRequired['dict[str, Any] | None']
     """Up to 8 tags by which searches and bulk operations find the job, such as `{'customer':'7'}`. A name has 1 to
     64 ASCII letters, digits or `_ - . : /`. A value has 1 to 128 code points, and no comma or control character."""
+    lane: NotRequired['LaneSpec | None']
+    """Runs the jobs with the same key one at a time, or a few at a time. Default: no lane."""
 
 
 class JoiningNode(TypedDict):
@@ -752,6 +763,66 @@ class Keys(TypedDict):
     """All keys."""
     keys: 'list[Key]'
     """The stored keys ordered by name, then those in the settings."""
+
+
+class Lane(TypedDict):
+    """The lane of a job."""
+    key: 'str'
+    """The text between the braces of the job's id."""
+    concurrency: 'int'
+    """How many jobs of the lane may run at once."""
+    gap_ms: 'int'
+    """The least time from the end of a job to the start of the next, in milliseconds."""
+
+
+class LaneBlocker(TypedDict):
+    """A job that holds a place in its lane."""
+    id: 'str'
+    """The id of the job."""
+    state: 'JobState'
+    """The state of the job."""
+    attempt_count: 'int'
+    """The number of attempts, including one under way."""
+    next_attempt_at: NotRequired['int | None']
+    """When the next attempt is due, in milliseconds since 1970. Absent during an attempt."""
+
+
+class LaneSpec(TypedDict):
+    """A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger
+    times. A job keeps its place until it is finished, also between attempts. The limits of the job that was written
+    last apply to the whole lane."""
+    key: NotRequired['str | None']
+    """The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no
+    id. The chosen id then begins with the key in braces."""
+    concurrency: NotRequired['int | None']
+    """How many jobs of the lane may run at once. With more than one, there is no order. Default: 1."""
+    gap_ms: NotRequired['int | None']
+    """The least time from the end of a job to the start of the next, in milliseconds. At most 30 days. It needs a
+    concurrency of 1. Default: 0."""
+
+
+class LaneSummary(TypedDict):
+    """A lane in which jobs wait."""
+    collection: 'str'
+    """The collection of the lane's jobs."""
+    key: 'str'
+    """The key of the lane."""
+    concurrency: 'int'
+    """How many jobs of the lane may run at once."""
+    gap_ms: 'int'
+    """The least time from the end of a job to the start of the next, in milliseconds."""
+    waiting_count: 'int'
+    """The number of jobs that wait for a place, whether or not they are due."""
+    holder_count: 'int'
+    """The number of jobs that hold a place."""
+    blocker: NotRequired['LaneBlocker | None']
+    """The job that has held its place longest. Absent for a moment between two jobs."""
+
+
+class Lanes(TypedDict):
+    """The longest lanes of a database."""
+    lanes: 'list[LaneSummary]'
+    """The lanes in which jobs wait, with the longest first."""
 
 
 class Lateness(TypedDict):
@@ -1874,6 +1945,14 @@ class StopCheck(TypedDict):
     disk of a removed node is no longer needed."""
 
 
+class Successor(TypedDict):
+    """A debounced version that replaces its job when the present attempt has ended."""
+    version: 'int'
+    """Its version. It is the job's ETag, and `If-Match` must name it."""
+    trigger_time: 'int'
+    """Its trigger time, in milliseconds since 1970."""
+
+
 class Usage(TypedDict):
     """The present usage."""
     routes: 'int'
@@ -2090,6 +2169,8 @@ class Api:
         body: JobSpec,
         *,
         if_waiting: bool | None = None,
+        debounce: bool | None = None,
+        wait_max_ms: int | None = None,
         if_match: str | None = None,
         if_none_match: str | None = None,
         idempotency_key: str | None = None,
@@ -2098,7 +2179,7 @@ class Api:
         return cast("JobChange", self._send(
             "PUT", "/job/{db}/{collection}/{id}",
             {"db": db, "collection": collection, "id": id},
-            {"if_waiting": if_waiting},
+            {"if_waiting": if_waiting, "debounce": debounce, "wait_max_ms": wait_max_ms},
             {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
             body))
 
@@ -2188,6 +2269,24 @@ class Api:
         """Send a delivered job again"""
         return cast("JobChange", self._send(
             "POST", "/job/{db}/{collection}/{id}/replay",
+            {"db": db, "collection": collection, "id": id},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
+    def give_up_job(
+        self,
+        db: str,
+        collection: str,
+        id: str,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> JobChange:
+        """Stop retrying a job"""
+        return cast("JobChange", self._send(
+            "POST", "/job/{db}/{collection}/{id}/give-up",
             {"db": db, "collection": collection, "id": id},
             {},
             {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
@@ -2315,6 +2414,20 @@ class Api:
             "GET", "/count/{db}/routes",
             {"db": db},
             {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
+    def list_lanes(
+        self,
+        db: str,
+        *,
+        limit: int | None = None,
+    ) -> Lanes:
+        """List the longest lanes"""
+        return cast("Lanes", self._send(
+            "GET", "/count/{db}/lanes",
+            {"db": db},
+            {"limit": limit},
             {},
             None))
 
@@ -3114,19 +3227,21 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
     "POST /job/{db}/{collection}/gather": ["results"],
-    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "collection", "created_at", "db", "expire_after_ms", "finished_at", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "tags", "trigger_time", "version", "webhook_id", "worker"],
+    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_in_lane", "webhook_id", "worker"],
     "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],
     "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "POST /job/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "POST /job/{db}/{collection}/{id}/redrive": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "POST /job/{db}/{collection}/{id}/replay": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
+    "POST /job/{db}/{collection}/{id}/give-up": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "GET /job/{db}": ["cursor", "jobs"],
     "GET /count/{db}": ["exact", "states", "total"],
     "GET /count/{db}/due": ["counts", "exact", "from", "step_ms"],
     "GET /count/{db}/reasons": ["exact", "other", "reasons"],
     "GET /count/{db}/collections": ["cursor", "groups"],
     "GET /count/{db}/routes": ["cursor", "groups"],
+    "GET /count/{db}/lanes": ["lanes"],
     "POST /operation/{db}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "state"],
     "GET /operation/{db}": ["operations"],
     "GET /operation/{db}/{id}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "state"],

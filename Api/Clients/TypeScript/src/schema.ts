@@ -91,6 +91,8 @@ export interface paths {
          * @description Replaces a job that was never sent or is finished. `If-Match` replaces only that version, and `If-None-Match: *` only creates.
          *
          *     A job that waits for another attempt is replaced only with `If-Match`. Its recipient may have received it already: `earlier_attempts` counts these requests.
+         *
+         *     With `debounce`, the job is replaced in any state. An attempt with this content or a newer one follows, and never during another attempt of the id.
          */
         put: operations["putJob"];
         post?: never;
@@ -182,6 +184,26 @@ export interface paths {
          * @description The job must have been delivered with `keep_delivered` on its route or database. It gets a new version that is due now, so the recipient gets a new `webhook-id`. A job in any other state is refused.
          */
         post: operations["replayJob"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/job/{db}/{collection}/{id}/give-up": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stop retrying a job
+         * @description Makes a job dead that waits for another attempt. That frees its place in a lane. The job keeps its `meta`, so you can redrive it later. No `on_dead` notification is sent.
+         */
+        post: operations["giveUpJob"];
         delete?: never;
         options?: never;
         head?: never;
@@ -302,6 +324,26 @@ export interface paths {
          * @description Returns the routes that have jobs, ordered by id, with their numbers of jobs. Deleted routes are included.
          */
         get: operations["countByRoute"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/count/{db}/lanes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the longest lanes
+         * @description Shows the lanes in which the most jobs wait, each with the job that blocks it. Give that job up or cancel it to free the lane. Among many lanes, one may be left out for another of at least half its length.
+         */
+        get: operations["listLanes"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2203,6 +2245,14 @@ export interface components {
             progress?: unknown;
             /** @description The worker that runs the job. Absent if there is none, or it has given no name. */
             worker?: string | null;
+            /** @description The lane of the job. Absent if it has none. */
+            lane?: components["schemas"]["Lane"] | null;
+            /** @description True if the job waits for a place in its lane. It may then be sent after `next_attempt_at`. */
+            waits_in_lane?: boolean | null;
+            /** @description For a job that waits in its lane: the id of the job that has held its place longest. Absent in lists and searches. */
+            blocked_by?: string | null;
+            /** @description The debounced version that follows the present attempt. Absent if there is none. */
+            successor?: components["schemas"]["Successor"] | null;
         };
         /** @description The jobs to create. */
         JobBatch: components["schemas"]["JobSpec"][];
@@ -2381,6 +2431,8 @@ export interface components {
             tags?: {
                 [key: string]: string;
             } | null;
+            /** @description Runs the jobs with the same key one at a time, or a few at a time. Default: no lane. */
+            lane?: components["schemas"]["LaneSpec"] | null;
         };
         /**
          * @description The state of the job.
@@ -2470,6 +2522,102 @@ export interface components {
         Keys: {
             /** @description The stored keys ordered by name, then those in the settings. */
             keys: components["schemas"]["Key"][];
+        };
+        /** @description The lane of a job. */
+        Lane: {
+            /**
+             * @description The text between the braces of the job's id.
+             * @example customer-7
+             */
+            key: string;
+            /**
+             * Format: int64
+             * @description How many jobs of the lane may run at once.
+             */
+            concurrency: number;
+            /**
+             * Format: int64
+             * @description The least time from the end of a job to the start of the next, in milliseconds.
+             */
+            gap_ms: number;
+        };
+        /** @description A job that holds a place in its lane. */
+        LaneBlocker: {
+            /**
+             * @description The id of the job.
+             * @example {customer-7}invoice-3
+             */
+            id: string;
+            /** @description The state of the job. */
+            state: components["schemas"]["JobState"];
+            /**
+             * Format: int64
+             * @description The number of attempts, including one under way.
+             */
+            attempt_count: number;
+            /**
+             * Format: int64
+             * @description When the next attempt is due, in milliseconds since 1970. Absent during an attempt.
+             */
+            next_attempt_at?: number | null;
+        };
+        /** @description A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A job keeps its place until it is finished, also between attempts. The limits of the job that was written last apply to the whole lane. */
+        LaneSpec: {
+            /**
+             * @description The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no id. The chosen id then begins with the key in braces.
+             * @example customer-7
+             */
+            key?: string | null;
+            /**
+             * Format: int64
+             * @description How many jobs of the lane may run at once. With more than one, there is no order. Default: 1.
+             */
+            concurrency?: number | null;
+            /**
+             * Format: int64
+             * @description The least time from the end of a job to the start of the next, in milliseconds. At most 30 days. It needs a concurrency of 1. Default: 0.
+             */
+            gap_ms?: number | null;
+        };
+        /** @description A lane in which jobs wait. */
+        LaneSummary: {
+            /**
+             * @description The collection of the lane's jobs.
+             * @example orders
+             */
+            collection: string;
+            /**
+             * @description The key of the lane.
+             * @example customer-7
+             */
+            key: string;
+            /**
+             * Format: int64
+             * @description How many jobs of the lane may run at once.
+             */
+            concurrency: number;
+            /**
+             * Format: int64
+             * @description The least time from the end of a job to the start of the next, in milliseconds.
+             */
+            gap_ms: number;
+            /**
+             * Format: int64
+             * @description The number of jobs that wait for a place, whether or not they are due.
+             */
+            waiting_count: number;
+            /**
+             * Format: int64
+             * @description The number of jobs that hold a place.
+             */
+            holder_count: number;
+            /** @description The job that has held its place longest. Absent for a moment between two jobs. */
+            blocker?: components["schemas"]["LaneBlocker"] | null;
+        };
+        /** @description The longest lanes of a database. */
+        Lanes: {
+            /** @description The lanes in which jobs wait, with the longest first. */
+            lanes: components["schemas"]["LaneSummary"][];
         };
         /** @description How late requests were sent. Percentiles are rounded up by at most a quarter. */
         Lateness: {
@@ -4307,6 +4455,19 @@ export interface components {
              */
             memberships: number;
         };
+        /** @description A debounced version that replaces its job when the present attempt has ended. */
+        Successor: {
+            /**
+             * Format: int64
+             * @description Its version. It is the job's ETag, and `If-Match` must name it.
+             */
+            version: number;
+            /**
+             * Format: int64
+             * @description Its trigger time, in milliseconds since 1970.
+             */
+            trigger_time: number;
+        };
         /** @description The present usage. */
         Usage: {
             /**
@@ -4904,6 +5065,10 @@ export interface operations {
             query?: {
                 /** @description True to refuse a missing or finished job. */
                 if_waiting?: boolean;
+                /** @description True to replace the job in any state, even during an attempt. */
+                debounce?: boolean;
+                /** @description With `debounce`: the job is due at most this long after the first request that is still unsent. */
+                wait_max_ms?: number;
             };
             header?: {
                 /** @description The version that the change requires: the `ETag` in quotes, a list, or `*` for any. */
@@ -5503,6 +5668,96 @@ export interface operations {
             };
         };
     };
+    giveUpJob: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The version that the change requires: the `ETag` in quotes, a list, or `*` for any. */
+                "If-Match"?: string;
+                /** @description `*`: the change is made only if nothing of this name exists. */
+                "If-None-Match"?: string;
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The job. It must have failed. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-failed
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JobChange"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E002 Job not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E005 Too late, E006 Finished */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E004 Version mismatch */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     searchJobs: {
         parameters: {
             query?: {
@@ -5859,6 +6114,54 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["GroupPage"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listLanes: {
+        parameters: {
+            query?: {
+                /** @description The number of lanes. Default: 20. */
+                limit?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Lanes"];
                 };
             };
             /** @description E001 Invalid request */
