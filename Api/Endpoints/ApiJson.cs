@@ -42,6 +42,7 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(GroupPageResponse))]
 [JsonSerializable(typeof(EventPageResponse))]
 [JsonSerializable(typeof(ExtendRequest))]
+[JsonSerializable(typeof(ForecastResponse))]
 [JsonSerializable(typeof(HealthResponse))]
 [JsonSerializable(typeof(HistogramResponse))]
 [JsonSerializable(typeof(JobChangeResponse))]

@@ -36,6 +36,12 @@ public interface ISearchGrain : IGrainWithStringKey
     [Alias("lanes")]
     public Task<LanesReply> ListLanesAsync(int limit);
 
+    /// <summary>Counts the stored jobs and the coming jobs of schedules by due time, and estimates how long each
+    /// route's rate and hours will delay them. It needs feature level 4.</summary>
+    [ResponseTimeout("00:00:30")]
+    [Alias("forecast")]
+    public Task<ForecastReply> ForecastAsync(ForecastSpec spec);
+
     /// <summary>Reads a page of the collections that have jobs.</summary>
     [ResponseTimeout("00:00:30")]
     [Alias("collections")]

@@ -66,6 +66,8 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
             return new LanesReply { Lanes = [.. lanes.Select(LaneForms.SummaryOf)] };
         });
 
+    public Task<ForecastReply> ForecastAsync(ForecastSpec spec) => searches.ForecastAsync(Database, spec);
+
     public Task<JobGroupPage> CountByCollectionAsync(PageQuery query) =>
         searches.CountGroupsAsync(Database, QueryKind.Collections, query);
 

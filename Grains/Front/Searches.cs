@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Grains.Forecasts;
 using TimeMachine.Grains.Forms;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
@@ -75,6 +76,20 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
                 Groups = [.. groups.Select(SearchForms.GroupOf)],
                 Cursor = next is null ? null : NameCursor.Of(next),
             };
+        });
+    }
+
+    /// <inheritdoc cref="ISearchGrain.ForecastAsync"/>
+    public Task<ForecastReply> ForecastAsync(string database, ForecastSpec spec)
+    {
+        var tooNew = vnodes.Count > 0 && vnodes.Level < FeatureLevel.Forecasts
+            ? Replies.NeedsLevel("A forecast is possible", FeatureLevel.Forecasts)
+            : null;
+        return RunAsync(database, ForecastRules.Check(spec) ?? tooNew, search =>
+        {
+            var routes = vnodes.KnownRoutes ?? throw new QueryRefusedException(ErrorCode.Unavailable);
+            var now = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds());
+            return new Forecaster(database, routes, vnodes.Count, now).RunAsync(spec, search);
         });
     }
 

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Forecasts;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Search;
@@ -39,6 +40,27 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
         var call = new ListLanes(database, limit);
         var pages = await AskEachAsync<ListLanes, ListPage<LaneView>>(Enumerable.Range(0, vnodes.Count), _ => call);
         return ListLanes.Longest([.. pages.SelectMany(static page => page.Items)], limit);
+    }
+
+    /// <summary>Adds up the due times of all vnodes.</summary>
+    /// <returns>False if a vnode has extrapolated from a sample.</returns>
+    public async Task<bool> ForecastAsync(ForecastQuery query, RouteSlots stored, RouteSlots coming)
+    {
+        var call = new ForecastVNode(query);
+        var isExact = true;
+
+        // Without waves, the memory of a forecast would grow with the number of vnodes.
+        foreach (var wave in Enumerable.Range(0, vnodes.Count).Chunk(ParallelMax))
+        {
+            foreach (var part in await AskEachAsync<ForecastVNode, VNodeForecast>(wave, _ => call))
+            {
+                stored.Add(part.Stored);
+                coming.Add(part.Coming);
+                isExact &= part.IsExact;
+            }
+        }
+
+        return isExact;
     }
 
     private Task<QueryResult[]> AskAsync(IEnumerable<int> asked, Func<int, VNodeQuery> queryOf) =>

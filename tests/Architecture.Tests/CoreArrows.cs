@@ -27,7 +27,7 @@ internal static class CoreArrows
         ["Permits"] = ["Primitives", "Encoding", "Jobs", "Catalog"],
         ["SystemGroup"] = ["Primitives", "Encoding", "Raft", "Replication", "Jobs", "Catalog", "Permits"],
         ["Triggering"] = ["Primitives", "Encoding", "Replication", "Jobs", "Catalog", "Permits"],
-        ["Calls"] = ["Primitives", "Encoding", "Jobs", "SystemGroup"],
+        ["Calls"] = ["Primitives", "Encoding", "Jobs", "SystemGroup", "Timetables"],
         ["Routing"] = ["Primitives", "Encoding", "Jobs", "Calls"],
         ["Cluster"] = ["Primitives", "Encoding", "Routing"],
     };

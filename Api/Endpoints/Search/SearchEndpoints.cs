@@ -8,6 +8,7 @@ namespace TimeMachine.Api.Endpoints.Search;
 internal sealed class SearchEndpoints(IGrainFactory grains)
 {
     private const string Step = "The width of a step, in milliseconds. At most 1,440 steps.";
+    private const string Window = "The length of the window, in milliseconds. Default: 24 hours.";
     private const int UsualLanes = 20;
 
     public void Map(RouteGroupBuilder api)
@@ -19,6 +20,7 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
         api.MapGet("/count/{db}/collections", CollectionsAsync).WithName("listCollections").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/routes", RoutesAsync).WithName("countByRoute").RequireScope(ApiScope.Read);
         api.MapGet("/count/{db}/lanes", LanesAsync).WithName("listLanes").RequireScope(ApiScope.Read);
+        api.MapGet("/count/{db}/forecast", ForecastAsync).WithName("getForecast").RequireScope(ApiScope.Read);
     }
 
     /// <summary>Search the jobs of a database</summary>
@@ -126,6 +128,29 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
     {
         var reply = await grains.Search(db).ListLanesAsync(limit ?? UsualLanes);
         return new(new LanesResponse(reply.Lanes.Select(static lane => new LaneSummaryResponse(lane))), reply.Error);
+    }
+
+    /// <summary>Forecast due jobs and their delay</summary>
+    /// <remarks>Counts the stored jobs and the coming jobs of schedules from now on, by default in 96 steps. For each
+    /// route, it estimates the delay that its rate and hours cause. With very many jobs or schedules, the counts come
+    /// from a sample: <c>exact</c> is then false. It needs feature level 4.</remarks>
+    [Errors(ErrorCodes.RouteNotFound, ErrorCodes.IndexBuilding)]
+    private async Task<ApiResult<ForecastResponse>> ForecastAsync(
+        string db,
+        [FromQuery(Name = "window_ms"), Range(ForecastRules.WindowMsMin, ForecastRules.WindowMsMax)]
+        [Description(Window)]
+        long? window,
+        [FromQuery(Name = "step_ms"), Range(1, ForecastRules.WindowMsMax), Description(Step)] long? step,
+        [FromQuery, Description("Only the jobs of this route.")] string? route)
+    {
+        var spec = new ForecastSpec { WindowMs = window, StepMs = step, Route = route };
+        if (ForecastRules.Check(spec) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var reply = await grains.Search(db).ForecastAsync(spec);
+        return new(new ForecastResponse(reply), reply.Error);
     }
 
     private static async Task<ApiResult<GroupPageResponse>> GroupsAsync(

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Forecasts;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
@@ -32,6 +33,7 @@ public static class CallCodec
         Kind(static (_, ref reader) => ExtendLease.Read(ref reader)),
         Kind(static (_, ref reader) => EndLease.Read(ref reader)),
         Kind<ListLanes>(ListLanes.Read),
+        Kind(static (_, ref reader) => new ForecastVNode(ForecastQuery.Read(ref reader))),
     ];
 
     private static readonly (Type Type, PartReader<object> Read)[] Bodies =
@@ -45,6 +47,7 @@ public static class CallCodec
         Kind(static (_, ref reader) => OperationRow.Read(ref reader)),
         Kind(static (_, ref reader) => LeaseView.Read(ref reader)),
         Kind(static (bytes, ref reader) => ListPage<LaneView>.Read(bytes, ref reader, LaneView.Read)),
+        Kind(static (_, ref reader) => VNodeForecast.Read(ref reader)),
     ];
 
     public static void Write(ByteWriter writer, GroupCall call)

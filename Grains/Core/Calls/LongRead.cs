@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Calls;
 
@@ -22,4 +23,7 @@ public abstract record LongRead : GroupCall
     /// <summary>Each item but the last is null, and stands for a limited amount of work. Entries may be applied between
     /// two items.</summary>
     public abstract IEnumerable<JobAnswer?> Read(JobStateMachine vnode);
+
+    /// <summary>Like <see cref="Read(JobStateMachine)"/>, with the node's time-zone data.</summary>
+    public virtual IEnumerable<JobAnswer?> Read(JobStateMachine vnode, ITimeZones zones) => Read(vnode);
 }

@@ -2,6 +2,7 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Forecasts;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
@@ -93,6 +94,10 @@ public sealed partial class LevelGateTests
         BackupRow: Key State Due Row
         ScheduleView: Key Row
         SearchVNode: Query
+        ForecastVNode: Query=4
+        ForecastQuery: Database From WindowMs StepMs Routes JobsMax SchedulesMax
+        VNodeForecast: Stored Coming IsExact
+        DueRun: First Last Count
         ChangeOperation: Spec IsStop SeenStart=2
         LeaseCall: Lease
         LeaseId: Route Version Claim Salt
@@ -186,6 +191,7 @@ public sealed partial class LevelGateTests
         .. typeof(GroupCall).Assembly.GetTypes().Where(static type => type.IsAssignableTo(typeof(GroupCall))),
         typeof(BackupRow), typeof(ListPage<>), typeof(LanePosition), typeof(LaneTerms), typeof(LaneView),
         typeof(WeeklyHours), typeof(WeeklyRange),
+        typeof(ForecastQuery), typeof(VNodeForecast), typeof(DueRun),
         typeof(JobCommandKind), typeof(JobContent), typeof(TraceContext), typeof(DatabaseTerms),
         typeof(JobRequestKind), typeof(ListRange), typeof(ScheduleView), typeof(JobAnswer), typeof(JobView),
         typeof(JobRow), typeof(OpenClaim), typeof(JobState), typeof(DeliveryMode), typeof(OutcomeKind),

@@ -112,6 +112,7 @@ public sealed partial class LevelGateTests
             new RestoreRoute { Route = NodeWorld.ARoute() with { Hours = new() { Ranges = [] } } }.LevelNeeded,
         ["RouteFields.Hours"] =
             new PatchRoute { Route = NodeWorld.ARoute(), Fields = Catalog.RouteFields.Hours }.LevelNeeded,
+        ["ForecastVNode.Query"] = new ForecastVNode(null!).LevelNeeded,
         ["RecordOutcome.Message"] = new RecordOutcome { Message = "a" }.LevelNeeded,
         ["RecordOutcome.TraceId"] = new RecordOutcome { TraceId = 1 }.LevelNeeded,
         ["Route.KeepsResponses"] =

@@ -12,6 +12,10 @@ public sealed record BackupPage
 
     public const int RecordsMax = 4_096;
 
+    /// <summary>The version of a page in which a route has hours. An older node then names the right cause when it
+    /// refuses the page.</summary>
+    private const byte HoursVersion = 2;
+
     private const int ChecksumBytes = sizeof(uint);
 
     /// <summary>The longest job row that fits into a log entry and into a message between nodes. The API allows a meta
@@ -90,7 +94,7 @@ public sealed record BackupPage
         }
 
         var reader = new ByteReader(content.Span);
-        if (reader.U8() != FormatVersion)
+        if (reader.U8() is not (FormatVersion or HoursVersion))
         {
             return ErrorCode.UnsupportedFormat;
         }
@@ -118,7 +122,8 @@ public sealed record BackupPage
     {
         Invariant.Require(records.Count <= RecordsMax);
         var writer = new ByteWriter(64 * 1024);
-        writer.U8(FormatVersion);
+        var hasHours = new List<T>(records).Exists(static record => record is Route { HasHours: true });
+        writer.U8(hasHours ? HoursVersion : FormatVersion);
         writer.U8((byte)kind);
         writer.VarInt(records.Count);
         foreach (var record in records)

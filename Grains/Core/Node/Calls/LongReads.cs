@@ -100,7 +100,7 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
 
         try
         {
-            list.Pieces ??= list.Read.Call.Read(machine).GetEnumerator();
+            list.Pieces ??= list.Read.Call.Read(machine, node.Options.TimeZones).GetEnumerator();
             list.Rows.Begin(machine.Probe);
             var hasPiece = list.Pieces.MoveNext();
             Invariant.Require(hasPiece);

@@ -1,0 +1,26 @@
+namespace TimeMachine.Api.Endpoints.Search;
+
+/// <summary>Estimates the delay that a route's rate and hours cause, if each job needs one attempt. Times are in
+/// milliseconds since 1970.</summary>
+internal readonly struct DelayEstimateResponse(DelayEstimate estimate)
+{
+    /// <summary>From when jobs wait over a second for the rate. Absent if they never do.</summary>
+    public long? OverRateFrom => estimate.OverRateFromMs;
+
+    /// <summary>The number of jobs that are due while the route is closed.</summary>
+    public long OutsideHours => estimate.OutsideHoursCount;
+
+    /// <summary>When the first of these jobs is due. Absent if there is none.</summary>
+    public long? OutsideHoursFrom => estimate.OutsideHoursFromMs;
+
+    /// <summary>The highest <c>lateness_ms</c>, which counts from the opening. Absent if the route is paused, or needs
+    /// more than a year for its jobs.</summary>
+    public long? LatenessMaxMs => estimate.LatenessMaxMs;
+
+    /// <summary>The longest wait after a due time, with closed hours. Absent in the same cases.</summary>
+    public long? WaitMaxMs => estimate.WaitMaxMs;
+
+    /// <summary>When the last job that waits over a second is sent. Absent in the same cases, and if no job waits.
+    /// </summary>
+    public long? BacklogEndsAt => estimate.BacklogEndMs;
+}
