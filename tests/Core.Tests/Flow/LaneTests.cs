@@ -143,6 +143,31 @@ public sealed class LaneTests
     }
 
     [Fact]
+    public void The_last_job_of_a_refill_keeps_its_place_before_the_next_refill()
+    {
+        var ids = Enumerable.Range(0, 30).Select(static i => $"{{k}}{i}").ToList();
+        ids.ForEach(id => _vnode.Enter(id));
+        ids[..9].ForEach(id => _vnode.Run(id));
+        _vnode.Apply(Assert.Single(_vnode.PlanLanes()));
+
+        ids[9..16].ForEach(id => _vnode.Run(id));
+
+        Assert.Equal([ids[16]], _vnode.Due());
+    }
+
+    [Fact]
+    public void A_redriven_job_that_is_run_now_still_waits_for_the_gap()
+    {
+        _vnode.Enter(A, gapMs: 5_000);
+        _vnode.Run(A, OutcomeKind.Dead);
+        _vnode.Ask(JobCommandKind.Redrive, A);
+
+        Assert.Equal(ErrorCode.None, _vnode.Ask(JobCommandKind.RunNow, A).Code);
+
+        Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
+    }
+
+    [Fact]
     public void The_longest_lanes_are_listed_with_their_blockers()
     {
         foreach (var (key, count) in new[] { ("one", 1), ("short", 3), ("long", 40), ("middle", 4) })

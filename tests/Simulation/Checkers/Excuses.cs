@@ -29,6 +29,9 @@ internal static class Excuses
     public static readonly Counter PermitTurn = Excused("lease-late", "permit-turn");
     public static readonly Counter LossyLinks = Excused("lease-late", "lossy-links");
 
+    public static readonly Counter LaneLateJudged = Judged("lane-late");
+    public static readonly Counter LossyLanes = Excused("lane-late", "lossy-links");
+
     public static readonly Counter CatchUpJudged = Judged("not-caught-up");
     public static readonly Counter ForgottenDisk = Excused("not-caught-up", "forgotten-disk");
 

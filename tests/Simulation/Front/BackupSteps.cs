@@ -28,7 +28,7 @@ internal sealed class BackupSteps(Tenant tenant)
         await DeleteAsync(schedules);
         Require((await ListJobsAsync()).Count == 0, "jobs are left after the delete");
         await RestoreAsync(pages);
-        Require((await ListJobsAsync()).SequenceEqual(jobs), "the restored jobs have other ids or versions");
+        Require((await ListJobsAsync()).SequenceEqual(jobs), "the restored jobs have other ids, versions or lanes");
         await new SearchSteps(tenant).ListAsync();
         if (await ListSchedulesAsync() is { } restored)
         {
@@ -75,10 +75,10 @@ internal sealed class BackupSteps(Tenant tenant)
         }
     }
 
-    private async Task<List<(string Id, long Version)>> ListJobsAsync()
+    private async Task<List<(string Id, long Version, bool HasLane)>> ListJobsAsync()
     {
         var jobs = await new SearchSteps(tenant).ReadAllAsync(tenant.Orders, JobStatus.Scheduled);
-        return jobs.ConvertAll(static job => (job.Id, job.Version));
+        return jobs.ConvertAll(static job => (job.Id, job.Version, job.Lane is not null));
     }
 
     /// <returns>Null if a page was refused.</returns>

@@ -61,7 +61,7 @@ internal sealed class JobSteps(Tenant tenant)
     {
         foreach (var door in tenant.Cluster.Doors)
         {
-            var job = tenant.DrawJob() with { Tags = null };
+            var job = tenant.DrawJob() with { Tags = null, Lane = null };
             var options = tenant.NewOptions();
             var reply = await door.Grains.Jobs(tenant.Orders).CreateAsync(job, options);
             tenant.Require(reply.Error?.Code != ErrorCodes.Overloaded, "refused-in-calm", $"{job.Id} is refused");

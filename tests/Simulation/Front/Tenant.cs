@@ -31,6 +31,10 @@ internal sealed class Tenant(FrontCluster cluster, string database)
     /// <summary>The grains of any node.</summary>
     public FrontGrains AnyNode => Draws.Pick(cluster.Doors).Grains;
 
+    /// <summary>In every other run, most jobs with a key are parked in its lane.</summary>
+    private bool HasLanes => cluster.World.Seed % 2 == 1
+        && cluster.Nodes.Exists(static node => node.Core?.Engine.Level >= FeatureLevel.Lanes);
+
     /// <summary>Returns whether a repeat of the request may have another result.</summary>
     public static bool IsPassing(Reply reply) => reply.Error?.Code is ErrorCodes.Overloaded or ErrorCodes.Unavailable
         or ErrorCodes.OutcomeUnknown or ErrorCodes.IndexBuilding or ErrorCodes.TooManyRequests;
@@ -45,15 +49,20 @@ internal sealed class Tenant(FrontCluster cluster, string database)
 
     public long DrawTimeMs() => SimClock.EpochMs + DayMs + (1_000 * Draws.Below(100));
 
-    public JobSpec DrawJob(string? id = null) => new()
+    public JobSpec DrawJob(string? id = null)
     {
         // The jobs with the same text in braces share a vnode, which then needs more rounds than the others.
-        Id = id ?? NewName(Draws.Chance(1, 2) ? "{many}" : "job"),
-        Route = Route,
-        TriggerTimeMs = DrawTimeMs(),
-        Meta = Encoding.UTF8.GetBytes($"{Draws.Below(1_000_000)}"),
-        Tags = Draws.Chance(3, 4) ? new Dictionary<string, string> { [TagName] = Draws.Pick(Tags) } : null,
-    };
+        id ??= NewName(Draws.Chance(1, 2) ? "{many}" : "job");
+        return new JobSpec
+        {
+            Id = id,
+            Route = Route,
+            TriggerTimeMs = DrawTimeMs(),
+            Meta = Encoding.UTF8.GetBytes($"{Draws.Below(1_000_000)}"),
+            Tags = Draws.Chance(3, 4) ? new Dictionary<string, string> { [TagName] = Draws.Pick(Tags) } : null,
+            Lane = id.StartsWith('{') && HasLanes ? new LaneSpec() : null,
+        };
+    }
 
     /// <summary>Draws a selector for the waiting jobs of one tag, and lists their ids.</summary>
     public (JobSelector Selector, List<string> Ids) DrawSelection()

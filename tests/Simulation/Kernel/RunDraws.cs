@@ -39,4 +39,7 @@ public sealed class RunDraws(ulong seed)
 
     /// <summary>The jobs of pull routes, and their workers.</summary>
     public Draws Workers { get; } = new(seed, 42);
+
+    /// <summary>Lanes, debounced jobs, and their workers.</summary>
+    public Draws Flow { get; } = new(seed, 68);
 }

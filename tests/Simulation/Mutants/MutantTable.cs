@@ -26,6 +26,7 @@ public static class MutantTable
         .. NotificationMutants.All,
         .. SearchMutants.All,
         .. WorkerMutants.All,
+        .. FlowMutants.All,
         .. LatenessMutants.All,
         .. FrontMutants.All,
     ];

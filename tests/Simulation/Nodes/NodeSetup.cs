@@ -103,6 +103,7 @@ public sealed class NodeSetup(
         observer.Jobs.Schedules.HasMixedZones = SimZones.AreMixed(world.Seed);
         observer.Jobs.Searches.Count = counter => world.Count(counter);
         AddWorkers(run, plan, observer.Jobs.Leases, versions);
+        Flow.FlowSetup.Add(run, plan, observer);
         var driver = new ClusterDriver(run, plan, nodes);
         var health = new GroupHealth(run, nodes);
         clients.ForEach(client => client.Health = health);
@@ -153,7 +154,7 @@ public sealed class NodeSetup(
         producer.Host = run.AddOutsider(Producer, producer);
         for (var number = 1; number <= WorkerCount; number++)
         {
-            var worker = new SimWorker(run, plan, checker, WorkPlan.Routes[(number + 1) % 2].Key)
+            var worker = new SimWorker(run, plan, checker, WorkPlan.Routes[(number + 1) % 2].Key, run.World.Draws.Workers)
             {
                 SendsReceipts = number > WorkerCount / 2,
             };

@@ -92,6 +92,7 @@ public sealed class RunJudge : IChecker
             new UnixMs((_observer.Violations.NowUs + world.CommonClock.OffsetUs) / 1_000));
         _observer.Jobs.Operations.CheckEnd();
         _observer.Jobs.Leases.CheckEnd();
+        _observer.Jobs.Flow.CheckEnd();
         world.Count(NodeCounters.Jobs, figures.Jobs);
         CountDuplicates(world);
         _observer.Reach.PublishTo(world.Counters);

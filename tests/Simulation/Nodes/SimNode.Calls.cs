@@ -137,8 +137,20 @@ public sealed partial class SimNode
         }
         else if (_polls.Remove(answer.Token, out var poll))
         {
-            _observer.Jobs.Leases.HandedOut(poll.Request, answer.Answer.Body as PulledJobs ?? new([]));
+            CheckHandedOut(poll.Request, answer.Answer.Body as PulledJobs ?? new([]));
             _run.Network.Send(Host, poll.Client, CallLane, [], new PollAnswer(poll, answer.Answer));
+        }
+    }
+
+    private void CheckHandedOut(PollRequest poll, PulledJobs response)
+    {
+        if (poll.Route == Flow.FlowPlan.Pull.Key)
+        {
+            _observer.Jobs.Flow.HandedOut(response);
+        }
+        else
+        {
+            _observer.Jobs.Leases.HandedOut(poll, response);
         }
     }
 

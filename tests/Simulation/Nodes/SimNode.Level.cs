@@ -160,7 +160,7 @@ public sealed partial class SimNode
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
                 && ((LevelMax.Value < 2 && entry.Payload.Span[0] != CommandBatch.FirstVersion)
-                    || commands.Any(IsUnknown)))
+                    || commands.Any(IsUnknown) || commands.Any(IsOfFlow)))
             {
                 _run.World.Violate("unknown-kind", $"node {Id} cannot read entry {entry.Index} of group {raft.Group}");
             }
@@ -176,6 +176,9 @@ public sealed partial class SimNode
         2 => command.Kind > JobCommandKind.BackfillRun || HasFieldOfLevel3(command),
         _ => command is ClaimJob { AwaitsReceipt: true },
     };
+
+    private static bool IsOfFlow(JobCommand command) =>
+        command is AdvanceLane or GiveUpJob or DebounceJob or WriteJob { Content.Lane.IsSet: true };
 
     private static bool HasFieldOfLevel3(JobCommand command) => command is AdvanceSchedule { CutsDelay: true }
         or PutSchedule { Switch: not null }

@@ -8,14 +8,16 @@ using TimeMachine.Simulation.Runner;
 namespace TimeMachine.Simulation.Workers;
 
 /// <summary>A worker of one pull route. While the faults last, it crashes, stalls, ignores responses, repeats its
-/// reports and presents forged leases.</summary>
-public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker, RouteKey route) : ISimProcess
+/// reports and presents forged leases. It has no checker if the <see cref="LeaseChecker"/> does not follow its route.
+/// </summary>
+public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker? checker, RouteKey route, Draws draws)
+    : ISimProcess
 {
     private const int SlotCount = 4;
     private const int WaitMs = 4_000;
     private const long AgainUs = 500_000;
-    private readonly Draws _draws = run.World.Draws.Workers;
-    private readonly SimRouter _router = new(run, plan, run.World.Draws.Workers.Next());
+    private readonly Draws _draws = draws;
+    private readonly SimRouter _router = new(run, plan, draws.Next());
     private readonly List<RunningJob> _running = [];
     private readonly Dictionary<ulong, (RunningJob Job, LeaseCall Call, long SentUs)> _open = [];
     private ulong _sequence;
@@ -136,7 +138,7 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
         }
 
         running.Result ??= DrawResult(running);
-        checker.Reported(job, running.Result.Value);
+        checker?.Reported(job, running.Result.Value);
         Submit(running, new EndLease
         {
             Key = job.Key,
@@ -169,7 +171,7 @@ public sealed class SimWorker(SimRun run, ClusterPlan plan, LeaseChecker checker
     {
         _open.Remove(token, out var open);
         var (running, call, sentUs) = open;
-        checker.Answered(running.Job, call, NowUs - sentUs, answer);
+        checker?.Answered(running.Job, call, NowUs - sentUs, answer);
         if (call.Lease != running.Job.Lease)
         {
             return;

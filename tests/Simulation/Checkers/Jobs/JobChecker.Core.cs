@@ -1,6 +1,7 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Flow;
 using TimeMachine.Simulation.Workers;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
@@ -10,6 +11,9 @@ public sealed partial class JobChecker
 {
     /// <summary>The checker of the jobs of pull routes, which this checker does not follow.</summary>
     public LeaseChecker Leases => field ??= new LeaseChecker(_options, _violations, _reach);
+
+    /// <summary>The checker of lanes and debounced jobs, which this checker does not follow either.</summary>
+    internal FlowChecker Flow => field ??= new FlowChecker(_options, _violations);
 
     /// <summary>
     /// A vnode's entry of commands was applied: call it only when <c>RaftChecker.Applied</c> says that its index is
@@ -52,6 +56,13 @@ public sealed partial class JobChecker
             {
                 AgeOf(group, pulled.Time.Value);
                 Leases.Committed(CommandNumber.At(index, i), pulled, output.Answers[i].Answer);
+                continue;
+            }
+
+            if (commands[i] is KeyedCommand flowing && FlowPlan.Has(flowing.Key))
+            {
+                AgeOf(group, flowing.Time.Value);
+                Flow.Committed(group, term, CommandNumber.At(index, i), flowing, output.Answers[i].Answer);
                 continue;
             }
 

@@ -1,3 +1,4 @@
+using TimeMachine.Simulation.Flow;
 using TimeMachine.Simulation.Recipients;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
@@ -21,6 +22,12 @@ public sealed partial class JobChecker : ISendObserver
         _limits.Begin(send, _routes, _options, _violations);
         _holds.Begin(send, _violations);
         CheckRevision(info, send.StartUs);
+        if (info.Key.StartsWith(FlowPlan.Database + "/", StringComparison.Ordinal))
+        {
+            Flow.SendBegan(send);
+            return;
+        }
+
         if (!_versions.TryGetValue((info.Key, info.Version), out var version))
         {
             _violations.Add("send-without-claim", $"{info.Key}: version {info.Version} was never committed");

@@ -4,6 +4,7 @@ using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Checkers.Jobs;
+using TimeMachine.Simulation.Flow;
 using TimeMachine.Simulation.Rows;
 using TimeMachine.Simulation.Workers;
 using TimeMachine.Simulation.Workload;
@@ -110,7 +111,7 @@ public sealed class VNodeRows
 
     private void Read(JobKey key)
     {
-        if (key.IsEmpty || WorkPlan.Has(key) || !_read.Add(key))
+        if (key.IsEmpty || WorkPlan.Has(key) || FlowPlan.Has(key) || !_read.Add(key))
         {
             return;
         }

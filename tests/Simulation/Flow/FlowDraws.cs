@@ -1,0 +1,184 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Workers;
+
+namespace TimeMachine.Simulation.Flow;
+
+/// <summary>Draws stories: series of requests about one lane or one debounced id, each with its delay.</summary>
+internal sealed class FlowDraws(Draws draws)
+{
+    private const long YearMs = 31_536_000_000;
+
+    private static readonly JobRequestKind[] Changes =
+    [
+        JobRequestKind.Cancel, JobRequestKind.Move, JobRequestKind.RunNow, JobRequestKind.GiveUp,
+        JobRequestKind.Redrive, JobRequestKind.Upsert,
+    ];
+
+    private readonly List<(long AfterMs, JobRequest Request)> _story = [];
+    private int _idCount;
+
+    /// <summary>The next call reuses the list.</summary>
+    /// <param name="nowMs">The time of the good clocks.</param>
+    public List<(long AfterMs, JobRequest Request)> Next(long nowMs)
+    {
+        _story.Clear();
+        switch (draws.Below(12))
+        {
+            case < 2:
+                AddLaneJobs(nowMs, count: draws.Between(12, 28));
+                break;
+            case 2:
+                AddChurn(nowMs);
+                break;
+            case < 6:
+                AddLaneJobs(nowMs, count: draws.Between(1, 4));
+                break;
+            case 6:
+                AddBusyId();
+                break;
+            default:
+                AddDebouncedId();
+                break;
+        }
+
+        return _story;
+    }
+
+    /// <summary>Returns more jobs than the row of a lane lists, all due at once.</summary>
+    public IEnumerable<JobRequest> CalmJobs() => Enumerable.Range(0, 14).Select(_ => new JobRequest
+    {
+        Kind = JobRequestKind.Create,
+        Key = NewKey(FlowPlan.CalmLane, "job"),
+        Content = ContentOf(FlowPlan.Hooks.Key, new LaneTerms(1)),
+    });
+
+    private void AddLaneJobs(long nowMs, long count)
+    {
+        var (lane, terms) = draws.Pick(FlowPlan.Lanes);
+        var route = DrawRoute();
+        var spreadMs = draws.Chance(1, 2) ? 20 : 1_500;
+        for (var i = 0; i < count; i++)
+        {
+            var own = lane == FlowPlan.ChangingLane ? new LaneTerms(1 + draws.Index(terms.Concurrency)) : terms;
+            var create = new JobRequest
+            {
+                Kind = JobRequestKind.Create,
+                Key = NewKey(lane, "job"),
+                TriggerTime = DrawTime(nowMs),
+                Content = ContentOf(draws.Chance(1, 8) ? DrawRoute() : route, own),
+            };
+            var afterMs = draws.Between(0, spreadMs);
+            _story.Add((afterMs, create));
+            for (var left = draws.Chance(1, 3) ? draws.Between(1, 2) : 0; left > 0; left--)
+            {
+                _story.Add((afterMs + draws.Between(1, 4_000), DrawChange(create, nowMs)));
+            }
+        }
+    }
+
+    /// <summary>Cancels the first jobs of a long lane faster than its leader can refill it, and adds others in between.
+    /// So refills meet a lane that has changed since their scan.</summary>
+    private void AddChurn(long nowMs)
+    {
+        const int JobCount = 28;
+        const int CancelCount = 20;
+        var lane = $"churn-{++_idCount}";
+        var everyMs = draws.Between(0, 4);
+        for (var i = 0; i < JobCount; i++)
+        {
+            var create = CreateAt(i);
+            var cancelMs = 500 + (i * everyMs);
+            _story.Add((0, create));
+            if (i < CancelCount)
+            {
+                _story.Add((cancelMs, new() { Kind = JobRequestKind.Cancel, Key = create.Key }));
+            }
+
+            if (draws.Chance(1, 3))
+            {
+                _story.Add((cancelMs, CreateAt(i + draws.Index(8))));
+            }
+        }
+
+        JobRequest CreateAt(int position) => new()
+        {
+            Kind = JobRequestKind.Create,
+            Key = NewKey(lane, "job"),
+            TriggerTime = new UnixMs(nowMs + 1_000 + position),
+            Content = ContentOf(FlowPlan.Hooks.Key, new LaneTerms(1)),
+        };
+    }
+
+    private JobRequest DrawChange(JobRequest create, long nowMs) => draws.Pick(Changes) switch
+    {
+        JobRequestKind.Upsert => create with { Kind = JobRequestKind.Upsert, TriggerTime = DrawTime(nowMs) },
+        JobRequestKind.Move => new() { Kind = JobRequestKind.Move, Key = create.Key, TriggerTime = DrawTime(nowMs) },
+        var kind => new() { Kind = kind, Key = create.Key },
+    };
+
+    /// <summary>The pauses are about as long as an attempt, so that requests meet each state of the job.</summary>
+    private void AddDebouncedId()
+    {
+        var request = NewDebounced();
+        var (delayMs, pauseMsMax) = draws.Chance(1, 3) ? (draws.Between(300, 1_500), 600) : (0, 250);
+        request = request with { DelayMs = delayMs, WaitMaxMs = draws.Chance(1, 2) ? draws.Between(0, 1_500) : null };
+        var afterMs = 0L;
+        for (var left = draws.Between(2, 7); left > 0; left--)
+        {
+            _story.Add((afterMs, request));
+            afterMs += draws.Between(1, pauseMsMax);
+            if (draws.Chance(1, 6))
+            {
+                var kind = draws.Chance(2, 3) ? JobRequestKind.Cancel : JobRequestKind.GiveUp;
+                _story.Add((afterMs - draws.Below(pauseMsMax / 2), new() { Kind = kind, Key = request.Key }));
+            }
+        }
+    }
+
+    /// <summary>Requests come faster than a commit, so each claim is overtaken unless its job is pinned.</summary>
+    private void AddBusyId()
+    {
+        var request = NewDebounced();
+        var everyMs = draws.Between(1, 4);
+        for (var i = 0; i < 40; i++)
+        {
+            _story.Add((i * everyMs, request));
+        }
+    }
+
+    private JobRequest NewDebounced()
+    {
+        var (lane, terms) = draws.Chance(1, 4) ? FlowPlan.Lanes[draws.Index(2)] : default;
+        return new JobRequest
+        {
+            Kind = JobRequestKind.Debounce,
+            Key = NewKey(lane, "debounced"),
+            Content = ContentOf(DrawRoute(), terms),
+        };
+    }
+
+    private JobKey NewKey(string? lane, string kind) =>
+        FlowPlan.KeyOf(lane is null ? $"{kind}-{++_idCount}" : $"{{{lane}}}{kind}-{++_idCount}");
+
+    /// <summary>Some times are equal, and some are earlier than those of the jobs that already wait.</summary>
+    private UnixMs DrawTime(long nowMs) =>
+        new(nowMs + (draws.Chance(1, 25) ? YearMs : 200 * draws.Between(-10, 8)));
+
+    private RouteKey DrawRoute() => draws.Below(8) switch
+    {
+        < 2 => FlowPlan.Pull.Key,
+        2 => FlowPlan.Once.Key,
+        _ => FlowPlan.Hooks.Key,
+    };
+
+    private JobContent ContentOf(RouteKey route, LaneTerms terms) => new()
+    {
+        Route = route,
+        Lane = terms,
+        Meta = new[] { (byte)(draws.Chance(1, 30) ? Work.Lasting : Work.Quick) },
+        ExpireAfterMs = draws.Chance(1, 12) ? draws.Between(2_000, 6_000) : 0,
+    };
+}

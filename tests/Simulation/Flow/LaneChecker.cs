@@ -1,0 +1,205 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Simulation.Checkers;
+using TimeMachine.Simulation.Kernel;
+
+namespace TimeMachine.Simulation.Flow;
+
+/// <summary>Judges each first claim of a lane's job: the limit, the order, the gap, and how soon it comes.</summary>
+internal sealed class LaneChecker(FlowChecker flow)
+{
+    /// <summary>The next job needs a few commits. A lost timer of the leader would cost a second or more.</summary>
+    private const long PunctualUs = 800_000;
+
+    private static readonly Counter OrderJudged = Counter.Reach("judged: lane-order");
+    private static readonly Counter GapJudged = Counter.Reach("judged: lane-gap");
+    private static readonly Counter ListJudged = Counter.Reach("judged: lane-list");
+    private readonly Dictionary<string, LaneModel> _lanes = [];
+
+    /// <summary>The last version of each job, also after it has left its lane.</summary>
+    private readonly Dictionary<JobKey, LaneJob> _jobs = [];
+
+    public int MostPlacesOf(string lane) => _lanes[lane].MostPlaces;
+
+    public void Committed(FlowStep step)
+    {
+        if (FlowPlan.LaneOf(step.Key.Id) is not { } name || !step.Answer.IsOk)
+        {
+            return;
+        }
+
+        _lanes.TryAdd(name, new LaneModel(name, step.Group));
+        var lane = _lanes[name];
+        if (FlowPlan.IsDebounced(step.Key.Id))
+        {
+            ApplyDebounced(lane, step);
+        }
+        else
+        {
+            Apply(lane, step);
+        }
+
+        NoteTime(lane, step.TimeMs, step.LatestMs);
+    }
+
+    /// <summary>In calm, a refill does not count as progress, or an endless series of them would pass.</summary>
+    public void Advanced(string name, UnixMs time) =>
+        NoteTime(_lanes[name], time.Value, flow.IsCalm() ? 0 : time.Value);
+
+    /// <summary>Compares a list with the lanes that have not changed since it was requested.</summary>
+    public void CheckList(GroupId group, long askedUs, IReadOnlyList<LaneView> views)
+    {
+        var counts = views.Select(static view => view.ParkedCount).ToList();
+        flow.Require(counts.SequenceEqual(counts.OrderDescending()), "lane-list", "a shorter lane comes first");
+        foreach (var lane in _lanes.Values.Where(lane => lane.Group == group && lane.ChangedUs < askedUs))
+        {
+            var view = views.FirstOrDefault(view => view.Key.Id == lane.Name);
+            var shownCount = view?.ParkedCount + view?.HolderCount;
+            var isRight = view is null
+                ? lane.Jobs.Count <= lane.MostPlaces
+                : shownCount == lane.Jobs.Count || (lane.HasDebounced && shownCount > lane.Jobs.Count);
+            flow.Require(isRight, "lane-list", $"{lane.Name} has {lane.Jobs.Count} jobs, the list shows {shownCount}");
+            flow.Count(ListJudged);
+        }
+    }
+
+    public void CheckEnd(long overdueMs)
+    {
+        foreach (var lane in _lanes.Values.Where(lane => lane.LatestMs < overdueMs))
+        {
+            var stuck = lane.Jobs.Values.FirstOrDefault(job => job.TriggerMs < overdueMs);
+            flow.Require(stuck is null, "lane-stuck", $"{stuck} still waits in a lane of {lane.Jobs.Count} jobs");
+        }
+    }
+
+    /// <summary>Returns the latest time that a lane has set for a job; 0 for none.</summary>
+    public long LatestMsOf(string? lane) => lane is null ? 0 : _lanes[lane].LatestMs;
+
+    private static void NoteTime(LaneModel lane, long timeMs, long latestMs)
+    {
+        // An empty lane forgets its gap then, even if the clocks step back afterwards.
+        lane.GapEndMs = timeMs >= lane.GapEndMs ? 0 : lane.GapEndMs;
+        lane.LatestMs = Math.Max(lane.LatestMs, latestMs + lane.Terms.GapMs);
+    }
+
+    private void Apply(LaneModel lane, FlowStep step)
+    {
+        var job = lane.Jobs.GetValueOrDefault(step.Key);
+        if (step.WritesVersion)
+        {
+            var terms = step.Command is WriteJob write ? write.Content.Lane : _jobs[step.Key].Terms;
+            Leave(lane, job, step);
+            Enter(lane, new LaneJob(step.Key, step.Number, step.Answer.TriggerTime.Value, terms));
+        }
+        else if (step.Command is RedriveJob)
+        {
+            Enter(lane, _jobs[step.Key]);
+        }
+        else if (job is null)
+        {
+            flow.Require(!step.OpensClaim, "lane-limit", $"{step.Key} is claimed after it has left its lane");
+        }
+        else
+        {
+            if (step.OpensClaim && job is { IsClaimed: false, HasBegun: false })
+            {
+                CheckStart(lane, job, step);
+            }
+
+            job.IsClaimed = step.OpensClaim || (job.IsClaimed && !step.EndsClaim);
+            job.HasBegun |= step.CountsAttempt;
+            Leave(lane, step.Finishes ? job : null, step);
+        }
+    }
+
+    private void ApplyDebounced(LaneModel lane, FlowStep step)
+    {
+        lane.HasDebounced = true;
+        if (step.Command is WriteJob write)
+        {
+            lane.SetTerms(write.Content.Lane, step.Number);
+        }
+        else if (step.OpensClaim && !step.WasClaimed)
+        {
+            CheckLimit(lane, step.Key);
+            lane.DebouncedClaims.Add(step.Key);
+        }
+        else if (step.EndsClaim)
+        {
+            lane.DebouncedClaims.Remove(step.Key);
+        }
+    }
+
+    private void Enter(LaneModel lane, LaneJob job)
+    {
+        lane.SetTerms(job.Terms, job.Version);
+        job.HasBegun = false;
+        job.EnteredUs = flow.NowUs;
+        lane.Jobs.Add(job.Key, job);
+        lane.ChangedUs = flow.NowUs;
+        _jobs[job.Key] = job;
+    }
+
+    private void Leave(LaneModel lane, LaneJob? job, FlowStep step)
+    {
+        if (job is null)
+        {
+            return;
+        }
+
+        lane.Jobs.Remove(job.Key);
+        lane.ChangedUs = flow.NowUs;
+        lane.FreedMs = step.TimeMs;
+        if (job.HasBegun && lane.Terms.GapMs > 0)
+        {
+            lane.GapEndMs = step.TimeMs + lane.Terms.GapMs;
+        }
+    }
+
+    private void CheckStart(LaneModel lane, LaneJob job, FlowStep step)
+    {
+        CheckLimit(lane, job.Key);
+        if (lane.Terms.Concurrency == 1)
+        {
+            var earlier = lane.Jobs.Values.FirstOrDefault(other => other.Precedes(job));
+            flow.Require(earlier is null, "lane-order", $"{job} begins before {earlier}");
+            flow.Count(OrderJudged);
+        }
+
+        if (lane.Terms.GapMs > 0)
+        {
+            var earlyMs = lane.GapEndMs - step.TimeMs;
+            flow.Require(earlyMs <= flow.Options.ClaimLeadMsMax, "lane-gap", $"{job} begins {earlyMs} ms early");
+            flow.Count(GapJudged);
+        }
+
+        if (lane.Name == FlowPlan.CalmLane && lane.FreedMs > 0 && job.EnteredUs < lane.ChangedUs)
+        {
+            CheckTurn(lane, job, (ClaimJob)step.Command);
+        }
+    }
+
+    private void CheckLimit(LaneModel lane, JobKey key)
+    {
+        var limit = lane.Terms.Concurrency;
+        var claimCount = lane.Jobs.Values.Count(static job => job.IsClaimed) + lane.DebouncedClaims.Count;
+        var retryCount = lane.Jobs.Values.Count(static job => job is { HasBegun: true, IsClaimed: false });
+        flow.Require(claimCount < limit, "lane-limit", $"{key} begins beside {claimCount} claims, limit {limit}");
+        flow.Require(
+            claimCount >= limit || claimCount + retryCount < limit,
+            "lane-place",
+            $"{key} takes the place of a job that waits for its retry");
+    }
+
+    /// <summary>A job that gets its place begins at once, but behind the jobs of other lanes that are due.</summary>
+    private void CheckTurn(LaneModel lane, LaneJob job, ClaimJob claim)
+    {
+        var aheadMs = lane.FreedMs - claim.Due.Value;
+        var isBehind = 1_000 * aheadMs <= flow.Options.ClockErrorUs;
+        flow.Require(isBehind, "lane-turn", $"{job} is due {aheadMs} ms before it gets its place");
+        var lateUs = flow.NowUs - lane.ChangedUs;
+        flow.Count(flow.IsPunctual ? Excuses.LaneLateJudged : Excuses.LossyLanes);
+        flow.Require(!flow.IsPunctual || lateUs <= PunctualUs, "lane-late", $"{job} waits {lateUs / 1_000} ms");
+    }
+}

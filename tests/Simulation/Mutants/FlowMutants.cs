@@ -1,0 +1,51 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Deliberate bugs in lanes and debounce.</summary>
+internal static class FlowMutants
+{
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("lane-refill-ignores-new-jobs", "LaneMembers.cs", "end = LanePosition.Min(end, lane.Lowest);", "",
+            "A job that came after the leader's scan stays behind the frontier."),
+        new("lane-refill-of-any-step", "AdvanceLane.cs", " || lane.Step != Step", ""),
+        new("lane-parks-the-job-at-its-frontier", "LaneRow.cs",
+            "!Frontier.Precedes(position)", "position.Precedes(Frontier)", "Each refill then lists only that job."),
+        new("lane-never-refilled", "LaneRounds.cs", "if (applied.IsArmed)", "if (now == MonoMs.Never)"),
+        new("lane-without-displacement", "LanePlaces.cs", " || TryDisplace(lane))", ")"),
+        new("lane-retry-loses-its-place", "LanePlaces.cs", "if (!hasBegun && !vnode", "if (!vnode")
+        {
+            Rule = "lane-place",
+        },
+        new("lane-has-one-more-place", "LanePlaces.cs",
+            "lane.Holders.Count >= lane.Terms.Concurrency ||", "lane.Holders.Count > lane.Terms.Concurrency ||")
+        {
+            Also = ("LanePlaces.cs", "Count - lane.Terms.Concurrency;", "Count - lane.Terms.Concurrency - 1;"),
+        },
+        new("lane-parked-job-claimed", "ClaimJob.cs", " || row.IsParked", ""),
+        new("lane-without-gap", "LaneMembers.cs", "lane.GapEnd = Time + lane.Terms.GapMs;", "lane.GapEnd = Time;")
+        {
+            Rule = "lane-gap",
+        },
+        new("lane-keeps-its-first-terms", "LaneMembers.cs", "row.Version > lane.TermsVersion", "!lane.Terms.IsSet"),
+        new("lane-jumps-the-queue", "LanePlaces.cs", "Later(Later(row.Due, vnode.Time), ", "Later(row.Due, ")
+        {
+            Rule = "lane-turn",
+        },
+        new("debounce-successor-dropped-on-failure", "RecordOutcome.cs",
+            "FailedCount = failedCount,", "FailedCount = failedCount, Debounce = isFailure ? null : row.Debounce,"),
+        new("debounce-successor-dropped-on-delivery", "JobRow.cs",
+            "Debounce = Successor is null ? null : Debounce,", "Debounce = null,") { Rule = "debounce-lost" },
+        new("debounce-cancel-keeps-the-successor", "CancelJob.cs", "Debounce = null, ", "")
+        {
+            Rule = "debounce-cancel",
+        },
+        new("debounce-without-pin", "ClaimJob.cs", "Debouncing.PinIfDue(vnode, Key, row);", "")
+        {
+            Rule = "debounce-starved",
+        },
+        new("debounce-waits-from-the-last-request", "DebounceJob.cs", "? earlier.UnsentSince : Time;", "? Time : Time;")
+        {
+            Rule = "debounce-wait",
+        },
+    ];
+}
