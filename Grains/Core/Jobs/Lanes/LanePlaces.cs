@@ -9,12 +9,12 @@ internal sealed class LanePlaces(ApplyContext vnode)
     /// <summary>Returns the row of a job that is about to wait: parked, or with a place.</summary>
     public JobRow Place(JobKey job, JobRow? old, JobRow next)
     {
+        var lane = Lanes.Open(LaneRow.KeyOf(job));
         if (old is { IsInLane: true } && old.Version == next.Version)
         {
-            return next with { IsParked = old.IsParked };
+            return next with { IsParked = old.IsParked, Due = Later(next.Due, lane.GapEnd) };
         }
 
-        var lane = Lanes.Open(LaneRow.KeyOf(job));
         var terms = next.Version > lane.TermsVersion ? next.Content.Lane : lane.Terms;
 
         // A new version can take over the place of an old one that was never sent.

@@ -61,7 +61,8 @@ internal sealed class LaneRow(JobKey key)
     public bool IsFirst(in LanePosition position) =>
         Listed.Count > 0 ? position.Precedes(Listed[0]) : PrecedesUnlisted(position);
 
-    public bool PrecedesUnlisted(in LanePosition position) => UnlistedCount == 0 || position.Precedes(Frontier);
+    /// <summary>The frontier itself counts: a refill leaves it at the last job that it has listed.</summary>
+    public bool PrecedesUnlisted(in LanePosition position) => UnlistedCount == 0 || !Frontier.Precedes(position);
 
     /// <returns>-1 if the job holds no place.</returns>
     public int IndexOfHolder(JobKey job) => Holders.FindIndex(holder => holder.Position.Job == job);
