@@ -32,7 +32,7 @@ internal static class SearchMutants
         new("search-ignores-the-order", "QueryRun.cs", "jobs.Add(vnode", "jobs.Insert(0, vnode") { Rule = Search },
         new("operation-without-marks", Table, "isMisleading && !TryFindMark", "false && !TryFindMark") { Rule = Cover },
         new("every-mark-is-owed", Table, "[was ? (byte)1 : (byte)0]", "[1]") { Rule = Cover },
-        new("operation-changes-a-replaced-job", Advance, "(row.Version < operation.Start || isFollowed)",
+        new("operation-changes-a-replaced-job", Advance, "(row.NewestVersion < operation.Start || isFollowed)",
             "(row.Version.Value > 0 || isFollowed)") { Rule = Cover },
         new("cancel-skips-a-moved-job", Table, "operation.Spec.IsRemoval && ", "old == next && ") { Rule = Cover },
         new("cursor-moved-after-the-changes", Advance, MoveCursor, "")
