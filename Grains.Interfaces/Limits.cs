@@ -45,6 +45,9 @@ public static partial class Limits
     /// <summary>The maximum jitter of a schedule, in ms: a day.</summary>
     public const long JitterMsMax = 86_400_000;
 
+    /// <summary>The shortest time after which a schedule sends an alert, in ms.</summary>
+    public const long AlertAfterMsMin = 1_000;
+
     /// <summary>The default window for a schedule's missed times, in ms: a day.</summary>
     public const long MissedWindowMsDefault = 86_400_000;
 

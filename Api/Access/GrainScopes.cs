@@ -44,6 +44,7 @@ internal static class GrainScopes
     public static KeyScope[] NeededFor(Type grain, string method, string grainKey, object? firstArgument)
     {
         var isRead = method is "GetAsync" or "ListAsync" or nameof(ISchedulesGrain.ListAllAsync)
+            or nameof(ISchedulesGrain.ListOverdueAsync)
             or nameof(ISchedulesGrain.PreviewAsync) or nameof(IClusterGrain.DescribeAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync);
         return grain.Name switch

@@ -6,6 +6,7 @@ using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Endpoints.Routes;
+using TimeMachine.Api.Endpoints.Schedules;
 using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
 using TimeMachine.Api.Json;
@@ -115,8 +116,7 @@ internal static class StrictJson
             var own = (error as FieldException)?.Describe(name);
             return names.Count(other => other == name) > 1 ? Refusals.Repeated(name)
                 : failed.PropertyType == typeof(FilterSpecRequest) ? ExplainObject(json, name, failed.PropertyType)
-                : failed.PropertyType == typeof(LaneSpecRequest) ? ExplainPart(json, name, failed.PropertyType)
-                : failed.PropertyType == typeof(HoursRequest) ? ExplainPart(json, name, failed.PropertyType)
+                : IsPart(failed.PropertyType) ? ExplainPart(json, name, failed.PropertyType)
                 : own is not null && (path.Length == 2 || own.Details["reason"] == TextConverter.HalfPair) ? own
                 : InvalidField.Because(name, ExpectedOf(failed.PropertyType));
         }
@@ -131,6 +131,9 @@ internal static class StrictJson
                 Refusals.UnknownName(unknown, $"is not a field of {SubjectOf(type)}", documented),
         };
     }
+
+    private static bool IsPart(Type type) =>
+        type == typeof(LaneSpecRequest) || type == typeof(HoursRequest) || type == typeof(AlertSpecRequest);
 
     /// <summary>Like <see cref="ExplainObject"/>, but names the inner field by its path.</summary>
     private static ErrorReply ExplainPart(ReadOnlySpan<byte> json, string name, Type type)

@@ -40,6 +40,12 @@ public interface ISchedulesGrain : IGrainWithStringKey
     [Alias("list-all")]
     public Task<SchedulePage> ListAllAsync(PageQuery query);
 
+    /// <summary>Like <see cref="ListAllAsync"/>, but reads only the overdue schedules. Its cost does not depend on the
+    /// number of other schedules.</summary>
+    [ResponseTimeout("00:00:30")]
+    [Alias("list-overdue")]
+    public Task<SchedulePage> ListOverdueAsync(PageQuery query);
+
     /// <summary>Deletes a schedule. Its jobs that are already due go on.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("delete")]

@@ -72,4 +72,14 @@ public sealed record Schedule
     /// <summary>Why an active schedule creates no jobs now: clock, route or job. Otherwise null.</summary>
     [Id(15)]
     public string? WaitingFor { get; init; }
+
+    /// <summary>When the job of its newest successful time was delivered, in ms since 1970; null if none is known.
+    /// Without an alert, it is known only while that job is kept.</summary>
+    [Id(16)]
+    public long? LastSuccessAtMs { get; init; }
+
+    /// <summary>The deadline that it has missed, in ms since 1970; null if it is not overdue. The next success or a
+    /// pause clears it. Only a schedule with an <see cref="ScheduleSpec.Alert"/> becomes overdue.</summary>
+    [Id(17)]
+    public long? OverdueSinceMs { get; init; }
 }

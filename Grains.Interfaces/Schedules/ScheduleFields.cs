@@ -80,4 +80,7 @@ public enum ScheduleFields
 
     /// <summary><see cref="ScheduleSpec.KeepLast"/>.</summary>
     KeepLast = 1 << 23,
+
+    /// <summary><see cref="ScheduleSpec.Alert"/>.</summary>
+    Alert = 1 << 24,
 }

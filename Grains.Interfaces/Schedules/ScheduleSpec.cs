@@ -59,4 +59,8 @@ public sealed record ScheduleSpec
     /// <summary>Whether <see cref="Missed"/> also applies to times that pass while the route is paused.</summary>
     [Id(12)]
     public bool PausesWithRoute { get; init; }
+
+    /// <summary>Reports that the schedule has not succeeded in time; null for no alerts.</summary>
+    [Id(13)]
+    public ScheduleAlert? Alert { get; init; }
 }

@@ -27,7 +27,8 @@ public static class ScheduleRules
             ?? JobRules.CheckMode(schedule.Mode)
             ?? JobRules.CheckExpiry(schedule.ExpireAfterMs)
             ?? TagRules.Check(schedule.Tags)
-            ?? CheckPolicies(schedule);
+            ?? CheckPolicies(schedule)
+            ?? CheckAlert(schedule.Alert);
 
     /// <summary>Returns the error if a schedule's id is invalid; otherwise null.</summary>
     public static ErrorReply? CheckId(string? id)
@@ -115,6 +116,11 @@ public static class ScheduleRules
         : CheckRange("missed_window_ms", schedule.MissedWindowMs, Limits.EveryMsMin, Limits.HorizonMs)
             ?? CheckRange("jitter_ms", schedule.JitterMs, 0, Limits.JitterMsMax)
             ?? CheckRange("keep_last", schedule.KeepLast, 1, Limits.KeepLastMax);
+
+    private static ErrorReply? CheckAlert(ScheduleAlert? alert) => alert is null
+        ? null
+        : CheckRange("alert.after_ms", alert.AfterMs, Limits.AlertAfterMsMin, Limits.HorizonMs)
+            ?? NameRules.Check("alert.route", alert.Route);
 
     private static ErrorReply? CheckText(string field, string? text) => text switch
     {

@@ -31,6 +31,7 @@ internal static class ScheduleForms
         JitterMs = spec.JitterMs,
         KeepLast = spec.KeepLast,
         PausesWithRoute = spec.PausesWithRoute,
+        Alert = spec.Alert is { } alert ? new AlertTerms(RouteKey.Of(database, alert.Route), alert.AfterMs) : null,
     };
 
     /// <summary>Converts a schedule, and computes up to <paramref name="nextCount"/> of its next times.</summary>
@@ -67,6 +68,8 @@ internal static class ScheduleForms
             OpenJobs = [.. row.Open.Select(name => OccurrenceId.Of(id, name))],
             FinishedJobs = [.. row.Finished.Select(job => JobOf(id, job))],
             Filled = [.. row.Filled.Ranges.Select(static range => RangeOf(range.Times))],
+            LastSuccessAtMs = TimingForms.OrNull(row.Watch.SucceededAt.Value),
+            OverdueSinceMs = TimingForms.OrNull(row.Watch.OverdueSince.Value),
         };
     }
 
@@ -98,6 +101,7 @@ internal static class ScheduleForms
         KeepLast = definition.KeepLast,
         Tags = SearchForms.TagsOf(definition.Content.Tags),
         PausesWithRoute = definition.PausesWithRoute,
+        Alert = definition.Alert is { } alert ? new() { AfterMs = alert.AfterMs, Route = alert.Route.Id } : null,
     };
 
     /// <summary>Leaves out the local times that have had their jobs in another zone.</summary>

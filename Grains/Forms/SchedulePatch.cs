@@ -24,6 +24,7 @@ internal sealed class SchedulePatch(ScheduleSpec values, ScheduleFields fields)
         Overlap = Pick(ScheduleFields.Overlap, values, old).Overlap,
         JitterMs = Pick(ScheduleFields.JitterMs, values, old).JitterMs,
         KeepLast = Pick(ScheduleFields.KeepLast, values, old).KeepLast,
+        Alert = Pick(ScheduleFields.Alert, values, old).Alert,
     };
 
     /// <summary>Returns a hash that does not depend on the stored schedule, so that a repeat has the same one.
@@ -39,6 +40,9 @@ internal sealed class SchedulePatch(ScheduleSpec values, ScheduleFields fields)
             own.ExpireAfterMs, own.Missed, own.MissedWindowMs, own.PausesWithRoute, own.Overlap, own.JitterMs,
             own.KeepLast, .. timing.Dates.AsSpan(), .. timing.ExcludeDates.AsSpan(),
         ];
+
+        // Stored request ids contain the hash, so it stays the same for a patch without an alert.
+        parts = own.Alert is { } alert ? [.. parts, alert.AfterMs, alert.Route] : parts;
         var text = string.Join('\0', parts.Select(static part => Convert.ToString(part, CultureInfo.InvariantCulture)));
         return XxHash64.HashToUInt64(
             [.. Encoding.UTF8.GetBytes(text), 0, .. SearchForms.TagsOf(own.Tags).Bytes, 0, .. own.Meta.Span]);

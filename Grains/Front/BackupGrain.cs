@@ -257,10 +257,17 @@ internal sealed class BackupGrain(
     /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
     private const string FirstId = "\u0001";
 
-    private Task<RestoreReply> WriteSchedulesAsync(IReadOnlyList<KeyedCall> requests) =>
-        requests.Count > 0 && SchedulesGrain.CheckLevel(vnodes) is { } error
-            ? Task.FromResult(new RestoreReply { Error = error })
-            : WriteJobsAsync(requests, requests.Count);
+    private Task<RestoreReply> WriteSchedulesAsync(IReadOnlyList<KeyedCall> requests)
+    {
+        if (requests.FirstOrDefault(request => request.LevelNeeded > vnodes.Level) is not { } newer)
+        {
+            return WriteJobsAsync(requests, requests.Count);
+        }
+
+        var error = SchedulesGrain.CheckLevel(vnodes)
+            ?? Replies.NeedsLevel("The schedules of this backup can be restored", newer.LevelNeeded);
+        return Task.FromResult(new RestoreReply { Error = error });
+    }
 
     private async Task<RestoreReply> WriteJobsAsync(IReadOnlyList<KeyedCall> requests, int jobCount)
     {

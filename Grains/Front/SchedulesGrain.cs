@@ -17,7 +17,8 @@ namespace TimeMachine.Grains.Front;
 /// <summary>Validates the requests for a collection's schedules, and forwards them to the vnodes.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimeProvider time) : Grain, ISchedulesGrain
+internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, TimeZoneData zones, TimeProvider time)
+    : Grain, ISchedulesGrain
 {
     private const int NextCount = 10;
 
@@ -113,6 +114,9 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
     public Task<SchedulePage> ListAllAsync(PageQuery query) =>
         ReadPageAsync(collection: "", query, NameRules.Check("db", Name.Database));
 
+    public Task<SchedulePage> ListOverdueAsync(PageQuery query) =>
+        ReadPageAsync(collection: "", query, NameRules.Check("db", Name.Database), isOverdueOnly: true);
+
     public Task<PreviewReply> PreviewAsync(ScheduleTiming timing, int limit = 10, long? afterMs = null)
     {
         if ((ScheduleRules.CheckPreview(timing, limit, afterMs) ?? TimingForms.Check(timing, zones, Now)) is { } error)
@@ -183,7 +187,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         _ => Replies.ErrorOf(answer),
     };
 
-    private async Task<SchedulePage> ReadPageAsync(string collection, PageQuery query, ErrorReply? badName)
+    private async Task<SchedulePage> ReadPageAsync(
+        string collection, PageQuery query, ErrorReply? badName, bool isOverdueOnly = false)
     {
         if ((badName ?? PageRules.Check(query) ?? CheckLevel(vnodes)) is { } error)
         {
@@ -198,7 +203,14 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
             return new SchedulePage { Error = PageRules.BadCursor };
         }
 
-        var request = new ListSchedules { Range = new ListRange(Name.Database, collection) { After = cursor.After } };
+        var hasAlerts = vnodes.Level >= FeatureLevel.Alerts;
+        if (isOverdueOnly && !hasAlerts)
+        {
+            return new SchedulePage();
+        }
+
+        var range = new ListRange(Name.Database, collection) { After = cursor.After };
+        var request = new ListSchedules { Range = range, FindsSuccess = hasAlerts, IsOverdueOnly = isOverdueOnly };
         var page = await new JobLister(vnodes).ReadAsync(request, query.Limit, cursor.VNode);
         return page.Code != ErrorCode.None ? new SchedulePage { Error = Replies.ErrorOf(page.Code) } : new SchedulePage
         {
@@ -281,7 +293,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         }
 
         var command = new PutSchedule { Definition = definition, OnlyCreates = onlyCreates };
-        return CheckLevel(definition) ?? ReplyOf(await ChangeAsync(command, spec.Id, options), spec.Route);
+        return await CheckAsync(definition, definition.Alert)
+            ?? await ShowAsync(await ChangeAsync(command, spec.Id, options), spec.Route);
     }
 
     /// <summary>Reads the schedule, and replaces that version. Replicas could not check the combined fields.</summary>
@@ -306,7 +319,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         }
 
         var definition = ScheduleForms.DefinitionOf(Name.Database, spec, zones);
-        if (CheckLevel(definition) is { } refused)
+        if (await CheckAsync(definition, fields.HasFlag(ScheduleFields.Alert) ? definition.Alert : null) is { } refused)
         {
             return refused;
         }
@@ -322,22 +335,20 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
                 options, patch.Fingerprint(), 0, "PatchSchedule", Name.Database, Name.Collection, given.Id),
         });
         var route = fields.HasFlag(ScheduleFields.Route) ? given.Route : null;
-        return answer.Code == ErrorCode.VersionMismatch && wanted is null ? null : ReplyOf(answer, route);
+        return answer.Code == ErrorCode.VersionMismatch && wanted is null ? null : await ShowAsync(answer, route);
     }
 
-    private ScheduleReply? CheckLevel(ScheduleDefinition wanted) => vnodes.Level >= wanted.LevelNeeded ? null : new()
+    private async Task<ScheduleReply?> CheckAsync(ScheduleDefinition wanted, AlertTerms? givenAlert)
     {
-        Error = Replies.ErrorOf(ErrorCode.Unavailable) with
-        {
-            Message = "A schedule can have dialect, interval, tags and pause_with_route when all nodes support "
-                + $"feature level {wanted.LevelNeeded}.",
-        },
-    };
+        var error = ScheduleChecks.CheckLevel(wanted, vnodes.Level)
+            ?? await ScheduleChecks.CheckRouteAsync(givenAlert, systemGroup);
+        return error is null ? null : new ScheduleReply { Error = error };
+    }
 
     private async Task<ScheduleReply> ActAsync(ScheduleCommand command, string id, RequestOptions? options) =>
         Check(id, options) is { } error
             ? new ScheduleReply { Error = error }
-            : ReplyOf(await ChangeAsync(command, id, options));
+            : await ShowAsync(await ChangeAsync(command, id, options));
 
     private Task<JobAnswer> ChangeAsync(ScheduleCommand command, string id, RequestOptions? options)
     {
@@ -356,8 +367,10 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         });
     }
 
-    private Task<JobAnswer> ReadAsync(string id) =>
-        vnodes.AskAsync(new GetSchedule { Key = KeyOf(id) });
+    private Task<JobAnswer> ReadAsync(string id) => ScheduleReads.ReadAsync(vnodes, KeyOf(id));
+
+    private async Task<ScheduleReply> ShowAsync(JobAnswer changed, string? route = null) =>
+        ReplyOf(await ScheduleReads.WithSuccessAsync(vnodes, changed), route);
 
     private ScheduleReply ReplyOf(in JobAnswer answer, string? route = null)
     {

@@ -16,7 +16,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     /// <summary>The definition in the request, and empty lists. Released clients require both.</summary>
     private const string OwnDefinition = StateOnly + " cron every_ms anchor_at dates time_zone start_at end_at count"
         + " exclude_dates route meta mode expire_after_ms missed missed_window_ms overlap jitter_ms keep_last"
-        + " dialect interval unit anchor_local tags pause_with_route description warning"
+        + " dialect interval unit anchor_local tags pause_with_route alert description warning"
         + " next skipped open_jobs finished_jobs filled";
 
     public void Map(RouteGroupBuilder api)
@@ -97,9 +97,12 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     private async Task<ApiResult<SchedulePageResponse>> ListAllAsync(
         string db,
         [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
-        [FromQuery, Description(Paging.Cursor)] string? cursor)
+        [FromQuery, Description(Paging.Cursor)] string? cursor,
+        [FromQuery, Description("True to list only overdue schedules. The others are not read.")] bool? overdue)
     {
-        var page = await grains.Schedules(db, collection: "").ListAllAsync(Paging.QueryOf(limit, cursor));
+        var all = grains.Schedules(db, collection: "");
+        var query = Paging.QueryOf(limit, cursor);
+        var page = await (overdue == true ? all.ListOverdueAsync(query) : all.ListAllAsync(query));
         var schedules = page.Schedules.Select(schedule => new ScheduleResponse(new(db, schedule.Collection), schedule));
         return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);
     }

@@ -52,6 +52,9 @@ internal abstract record ScheduleRequest : TimingRequest
     [Range(1, Limits.KeepLastMax)]
     public long? KeepLast { get; set => field = Note(value, ScheduleFields.KeepLast); }
 
+    /// <summary>Sends a job to a route if the schedule has not succeeded in time. Default: no alerts.</summary>
+    public AlertSpecRequest? Alert { get; set => field = Note(value, ScheduleFields.Alert); }
+
     /// <summary>Holds the state if the client sends a GET response back as its request.</summary>
     [Browsable(false)]
     public string? State { get; set; }
@@ -81,5 +84,6 @@ internal abstract record ScheduleRequest : TimingRequest
         Overlap = Overlap is null ? default : Enum.Parse<ScheduleOverlap>(Overlap, ignoreCase: true),
         JitterMs = JitterMs ?? 0,
         KeepLast = (int)(KeepLast ?? Limits.KeepLastDefault),
+        Alert = Alert?.ToAlert(),
     };
 }

@@ -120,6 +120,20 @@ internal readonly struct ScheduleResponse(CollectionName name, Schedule schedule
     /// <summary>How many finished jobs are kept.</summary>
     public int KeepLast => Spec.KeepLast;
 
+    /// <summary>Absent if it sends no alerts.</summary>
+    public ScheduleAlertResponse? Alert => Spec.Alert is { } alert ? new(alert.AfterMs, alert.Route) : null;
+
+    /// <summary>When the job of its newest successful time was delivered, in milliseconds since 1970. Without
+    /// <c>alert</c>, it is known only while that job is kept.</summary>
+    public long? LastSuccessAt => schedule.LastSuccessAtMs;
+
+    /// <summary>True from a missed deadline of its <c>alert</c> until the next success or a pause. Otherwise absent.
+    /// </summary>
+    public bool? Overdue => schedule.OverdueSinceMs is null ? null : true;
+
+    /// <summary>The missed deadline, in milliseconds since 1970. Absent unless it is overdue.</summary>
+    public long? OverdueSince => schedule.OverdueSinceMs;
+
     /// <summary>When the schedule was created, in milliseconds since 1970.</summary>
     public long CreatedAt => schedule.CreatedAtMs;
 

@@ -9,6 +9,12 @@ internal sealed record SchedulePageResponse(
     [property: MaxLength(Limits.PageItemsMax)] IEnumerable<ScheduleResponse> Schedules,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Cursor);
 
+/// <summary>When and where a schedule reports that it has not succeeded in time.</summary>
+/// <param name="AfterMs" example="1800000">How long after a job's due time a success is still in time, in milliseconds.
+/// </param>
+/// <param name="Route" example="hook">The route that gets the alert.</param>
+internal sealed record ScheduleAlertResponse(long AfterMs, string Route);
+
 /// <summary>One time of a schedule.</summary>
 /// <param name="At" example="1893486600000">The nominal time, in milliseconds since 1970.</param>
 /// <param name="Utc" example="2030-01-01T08:30:00Z">The same time in UTC.</param>

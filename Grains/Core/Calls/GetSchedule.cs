@@ -1,3 +1,4 @@
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Schedules;
 
@@ -6,9 +7,25 @@ namespace TimeMachine.Core.Calls;
 /// <summary>Reads a schedule.</summary>
 public sealed record GetSchedule : KeyedRead, IReturns<ScheduleView>
 {
-    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules;
+    /// <summary>Whether a schedule without an alert also gets its last success.</summary>
+    public bool FindsSuccess { get; init; }
 
-    internal override JobAnswer Read(JobStateMachine vnode) => vnode.GetSchedule(Key) is { } schedule
-        ? new JobAnswer(ErrorCode.None, schedule.Row.Version) { Body = schedule }
-        : new JobAnswer(ErrorCode.ScheduleNotFound);
+    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules.With(FeatureLevel.Alerts, FindsSuccess);
+
+    internal static GetSchedule Read(ref ByteReader reader) =>
+        new() { Key = reader.Key(), FindsSuccess = reader.Remaining > 0 && reader.Closed(1, 1) == 1 };
+
+    internal override void WriteFields(ByteWriter writer)
+    {
+        base.WriteFields(writer);
+        if (FindsSuccess)
+        {
+            writer.U8(1);
+        }
+    }
+
+    internal override JobAnswer Read(JobStateMachine vnode) =>
+        (FindsSuccess ? vnode.GetScheduleWithSuccess(Key) : vnode.GetSchedule(Key)) is { } schedule
+            ? new JobAnswer(ErrorCode.None, schedule.Row.Version) { Body = schedule }
+            : new JobAnswer(ErrorCode.ScheduleNotFound);
 }

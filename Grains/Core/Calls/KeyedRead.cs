@@ -10,5 +10,5 @@ public abstract record KeyedRead : KeyedCall
 
     internal abstract JobAnswer Read(JobStateMachine vnode);
 
-    internal sealed override void WriteFields(ByteWriter writer) => writer.Bytes(Key.Bytes);
+    internal override void WriteFields(ByteWriter writer) => writer.Bytes(Key.Bytes);
 }

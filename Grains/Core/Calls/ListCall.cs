@@ -72,6 +72,6 @@ public abstract record ListCall<TItem> : LongRead, IReturns<ListPage<TItem>>
     /// <returns>Null if the row is deleted, or the list leaves it out.</returns>
     private protected abstract TItem? Find(JobStateMachine vnode, JobKey key);
 
-    private bool HasRow(JobStateMachine vnode, JobKey key) =>
-        Space == RowSpace.Jobs ? vnode.VNode.Probe.HasJob(key) : vnode.VNode.Probe.HasSchedule(key);
+    /// <summary>Returns whether <see cref="Find"/> needs no disk.</summary>
+    private protected virtual bool HasRow(JobStateMachine vnode, JobKey key) => vnode.VNode.Probe.HasJob(key);
 }

@@ -3,15 +3,19 @@ using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Creates the job that reports a dead or unknown job. It is an ordinary job in the same collection and vnode,
-/// with the id <c>{clustering key}@dead-salt</c>. Clients cannot use such ids, so the id marks a notification.
-/// </summary>
+/// <summary>Creates the job that reports a dead or unknown job, or an overdue schedule. It is an ordinary job in the
+/// same collection and vnode, with the id <c>{clustering key}@dead-salt</c>. Clients cannot use such ids, so the id
+/// marks a notification.</summary>
 /// <remarks>See docs/adr/0033-notifications-are-ordinary-jobs.md.</remarks>
 internal static class Notification
 {
+    /// <summary>The part of the id between the @ and the salt.</summary>
+    public const string NamePrefix = "dead-";
+
     /// <summary>An id has at most 256 code points. The braces, the name and the salt take 24 of them.</summary>
     private const int ClusteringKeyBytesMax = 232;
 
@@ -32,7 +36,8 @@ internal static class Notification
             return;
         }
 
-        var (prefix, salt) = ("{" + ClusteringKeyOf(job, terms.VNodeCount) + "}@dead-", SaltOf(row, vnode.Number));
+        var prefix = OccurrenceId.Of(ClusteringKeyOf(job, terms.VNodeCount), NamePrefix);
+        var salt = SaltOf(row, vnode.Number);
 
         // A forged backup could contain any id.
         while (vnode.Jobs.Find(KeyOf(job, prefix, salt)) is not null)
@@ -40,7 +45,24 @@ internal static class Notification
             salt++;
         }
 
-        vnode.Wait(KeyOf(job, prefix, salt), null, new JobRow
+        Write(vnode, KeyOf(job, prefix, salt), salt, new JobContent
+        {
+            Route = terms.Route,
+            Meta = MetaOf(job, row),
+            Trace = row.Content.Trace,
+            TraceState = row.Content.TraceState,
+        });
+    }
+
+    /// <summary>Writes the alert about a schedule that has just become overdue. Its key must be unused.</summary>
+    /// <remarks>Limits and fences do not apply: a full database is one of the causes that an alert must report.
+    /// </remarks>
+    public static void CreateAlert(ApplyContext vnode, JobKey key, JobKey schedule, ScheduleRow row, ulong salt) =>
+        Write(vnode, key, salt, new JobContent { Route = row.Definition.Alert!.Route, Meta = MetaOf(schedule, row) });
+
+    private static void Write(ApplyContext vnode, JobKey key, ulong salt, JobContent content)
+    {
+        vnode.Wait(key, null, new JobRow
         {
             State = JobState.Scheduled,
             Version = vnode.Number,
@@ -48,13 +70,7 @@ internal static class Notification
             TriggerTime = vnode.Time,
             Due = vnode.Time,
             CreatedAt = vnode.Time,
-            Content = new JobContent
-            {
-                Route = terms.Route,
-                Meta = MetaOf(job, row),
-                Trace = row.Content.Trace,
-                TraceState = row.Content.TraceState,
-            },
+            Content = content,
             RouteRevision = RedriveJob.AnyRevision,
         });
         vnode.Output.CreatedCount++;
@@ -121,6 +137,24 @@ internal static class Notification
         }
 
         Add(json, "error", AttemptErrorText.Of(row.Attempts[^1].Error));
+        return System.Text.Encoding.UTF8.GetBytes(json.Append('}').ToString());
+    }
+
+    private static byte[] MetaOf(JobKey schedule, ScheduleRow row)
+    {
+        var json = new StringBuilder();
+        Add(json, "db", schedule.Database);
+        Add(json, "collection", schedule.Collection);
+        Add(json, "schedule", schedule.Id);
+        Add(json, "route", row.Definition.Content.Route.Id);
+        Add(json, "state", "overdue");
+        Add(json, "nominal_time", row.Watch.Awaited.Value);
+        Add(json, "overdue_since", row.Watch.OverdueSince.Value);
+        if (row.Watch.SucceededAt != default)
+        {
+            Add(json, "last_success_at", row.Watch.SucceededAt.Value);
+        }
+
         return System.Text.Encoding.UTF8.GetBytes(json.Append('}').ToString());
     }
 

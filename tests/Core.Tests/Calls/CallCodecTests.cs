@@ -191,6 +191,21 @@ public sealed class CallCodecTests
     }
 
     [Fact]
+    public void The_options_of_reads_of_schedules_need_their_level()
+    {
+        GroupCall[] calls =
+        [
+            new GetSchedule { Key = Key, FindsSuccess = true },
+            new ListSchedules { Range = Range, FindsSuccess = true },
+            new ListSchedules { Range = Range, IsOverdueOnly = true },
+        ];
+
+        Assert.Equal([1, 1, 2], calls.Select(call => BytesOf(call)[^1]));
+        Assert.Equal(calls, calls.Select(call => CallCodec.ReadCall(BytesOf(call), FeatureLevel.Alerts)));
+        Assert.All(calls, call => Assert.Null(CallCodec.ReadCall(BytesOf(call), FeatureLevel.Pull)));
+    }
+
+    [Fact]
     public void A_schedule_with_a_field_out_of_range_never_reaches_the_log()
     {
         var command = new PutSchedule { Definition = Definition with { JitterMs = -1 } };

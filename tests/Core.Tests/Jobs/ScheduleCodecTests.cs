@@ -29,6 +29,12 @@ public sealed class ScheduleCodecTests
         + "720000013100010A020C070000000000000000000000000000000107060A1200000000000000001000000564006300690000"
         + "0000000000000000092A202A202A202A202A00000003555443020406010403640072002004613D3100013100010A020C0700";
 
+    private const string GoldenAlerts =
+        "020200000010000005640063006900000000000000000000092A202A202A202A202A00000003555443020406010403640072"
+        + "0000013100410A020C07036400611000160000056400630069000000000000000000004B0101000000092A202A202A202A20"
+        + "2A000000035554430204060104036400720000013100410A020C070364006110000000000000000000000000000000000000"
+        + "0000000000020406080A0C00";
+
     private static readonly JobKey Key = JobKey.Of("d", "c", "i");
     private static readonly Occurrence Time = new(new UnixMs(7), new LocalMs(8), OccurrenceKind.Repeated);
     private static readonly TimetableCursor Cursor = new(new UnixMs(1), new UnixMs(2), new LocalMs(3), new LocalMs(4));
@@ -86,6 +92,41 @@ public sealed class ScheduleCodecTests
         },
         Put(Definition with { Content = Definition.Content with { Tags = JobTags.Of([new("a", "1")]) } }),
     ];
+
+    internal static JobCommand[] WithAlerts =>
+    [
+        Put(Definition with { Alert = new(RouteKey.Of("d", "a"), 8) }),
+        new RestoreSchedule
+        {
+            Key = Key,
+            Row = Encode(new ScheduleRow
+            {
+                State = ScheduleState.Active,
+                Definition = Definition with { Alert = new(RouteKey.Of("d", "a"), 8) },
+                Watch = new()
+                {
+                    Succeeded = new(1),
+                    SucceededAt = new(2),
+                    NotBefore = new(3),
+                    Awaited = new(4),
+                    AwaitedSince = new(5),
+                    OverdueSince = new(6),
+                },
+            }),
+        },
+    ];
+
+    [Fact]
+    public void The_bytes_of_alerts_are_pinned()
+    {
+        var bytes = Encode(WithAlerts, level: 4);
+        var row = ((RestoreSchedule)WithAlerts[1]).Row;
+
+        Assert.True(Convert.ToHexString(bytes) == GoldenAlerts, Convert.ToHexString(bytes));
+        Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(bytes.AsSpan(), out var commands));
+        Assert.Equal(bytes, Encode([.. commands], level: 4));
+        Assert.Equal(row.ToArray(), Encode(ScheduleRow.Decode(row)!));
+    }
 
     [Fact]
     public void The_bytes_of_level_3_are_pinned()

@@ -62,12 +62,15 @@ public sealed partial class LevelGateTests
         RestoreSchedule: Row NumbersFrom
         AdvanceSchedule: Step Occurrence Skipped Next Missed ZoneEdition IsZoneUnknown IsRouteDeleted Salt CutsDelay=3
         ScheduleDefinition: Timetable Content Missed MissedWindowMs Overlap JitterMs KeepLast PausesWithRoute=3
+          Alert=4
+        AlertTerms: Route AfterMs
+        SuccessWatch: Succeeded SucceededAt NotBefore Awaited AwaitedSince OverdueSince
         Timetable: Cron EveryMs Anchor Dates Zone Start End Count ExcludedDays Dialect=3 Calendar=3
         CronDialect: None Crontab Quartz Spring Hangfire Aws
         CalendarInterval: Count Unit Anchor
         CalendarUnit: Days Weeks Months Years
         ScheduleRow: State Version Step CreatedAt Definition RouteRevision Cursor Next WakeAt ZoneEdition IsWaiting
-          Missed RestoredAt ZoneChanges CreatedCount SkippedCount Skips Open Finished Settled
+          Missed RestoredAt ZoneChanges CreatedCount SkippedCount Skips Open Finished Settled Watch=4
         SkipReason: Outage Paused Overlap Restored RouteDeleted Limit Duplicate Updated=3
         PutOperation: Spec Quota IsStop SeenStart=2
         AdvanceOperation: Operation Step Cursor Items Salt RouteRevision
@@ -93,6 +96,8 @@ public sealed partial class LevelGateTests
         ListPage`1: Items Next
         BackupRow: Key State Due Row
         ScheduleView: Key Row
+        GetSchedule: FindsSuccess=4
+        ListSchedules: FindsSuccess=4 IsOverdueOnly=4
         SearchVNode: Query
         ForecastVNode: Query=4
         ForecastQuery: Database From WindowMs StepMs Routes JobsMax SchedulesMax
@@ -201,6 +206,7 @@ public sealed partial class LevelGateTests
         typeof(PermitResponse), typeof(RouteFence), typeof(DatabaseUse), typeof(PeerBatchHeader), typeof(Lane),
         typeof(RaftMessageKind), typeof(RaftMessage), typeof(EntryKind), typeof(ConfigurationChangeKind),
         typeof(MemberKind), typeof(LogRecordKind), typeof(ScheduleDefinition), typeof(Timetable), typeof(ScheduleRow),
+        typeof(AlertTerms), typeof(SuccessWatch),
         typeof(SkipReason), typeof(OperationSpec), typeof(OperationRow), typeof(BulkAction), typeof(JobFilter),
         typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms), typeof(UsageCheck),
         typeof(LeaseId), typeof(LeaseView), typeof(LeaseStatus), typeof(WorkResult), typeof(PullDemand),

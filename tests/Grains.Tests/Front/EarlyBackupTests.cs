@@ -1,9 +1,13 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Forms;
 using TimeMachine.Grains.Front;
+using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Routing;
 
 namespace TimeMachine.Grains.Tests.Front;
@@ -31,18 +35,39 @@ public sealed class EarlyBackupTests
         Assert.Empty(node.Calls);
     }
 
+    [Fact]
+    public async Task A_schedule_with_an_alert_is_not_restored_below_its_level()
+    {
+        var node = new JoiningNode(reachesCluster: true) { ClusterLevel = FeatureLevel.Pull };
+        var route = RouteKey.Of("shop", "hook");
+        var definition = new ScheduleDefinition
+        {
+            Timetable = new() { EveryMs = 1_000 },
+            Content = new JobContent { Route = route },
+            Alert = new AlertTerms(route, AfterMs: 1_000),
+        };
+        var row = new ScheduleRow { State = ScheduleState.Active, Definition = definition };
+        var page = new RestoreSpec { Data = BackupPage.Encode([new ScheduleView(JobKey.Of("shop", "c", "s"), row)]) };
+
+        var reply = await new BackupGrain(node, node, node, TimeProvider.System).RestoreAsync(page);
+
+        Assert.EndsWith("can be restored when all nodes support feature level 4.", reply.Error?.Message);
+    }
+
     /// <summary>A node that learns the feature level only when it asks the system group.</summary>
-    private sealed class JoiningNode(bool reachesCluster) : IVNodes, ISystemGroup
+    private sealed class JoiningNode(bool reachesCluster) : INode, IVNodes, ISystemGroup
     {
         public int Count => 2;
 
         public FeatureLevel Level { get; private set; }
 
+        public FeatureLevel ClusterLevel { get; init; } = FeatureLevel.Newest;
+
         public List<GroupCall> Calls { get; } = [];
 
         public Task<RouteTable?> RoutesAsync()
         {
-            Level = reachesCluster ? FeatureLevel.Newest : Level;
+            Level = reachesCluster ? ClusterLevel : Level;
             return Task.FromResult(reachesCluster ? new RouteTable() : null);
         }
 
@@ -51,6 +76,12 @@ public sealed class EarlyBackupTests
             Calls.Add(call);
             return Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
         }
+
+        public StoredKeys? ReadKeys() => null;
+
+        public bool IsReady(out string reason) => throw new NotSupportedException();
+
+        public Task HandOverAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
         public Task<JobAnswer> AskAsync(KeyedCall request) => throw new NotSupportedException();
 

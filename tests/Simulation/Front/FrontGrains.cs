@@ -37,7 +37,7 @@ internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode 
     public CollectionJobs Jobs(CollectionName name) => new(name, door, "simulated", Time);
 
     public SchedulesGrain Schedules(CollectionName name) =>
-        new(door, TimeZoneData.BuiltIn, Time) { Name = name, NewRequestId = NewRequestId };
+        new(door, door, TimeZoneData.BuiltIn, Time) { Name = name, NewRequestId = NewRequestId };
 
     public SearchGrain Search(string database) => new(_searches) { Database = database };
 

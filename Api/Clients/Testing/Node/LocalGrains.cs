@@ -26,7 +26,7 @@ internal class LocalGrains : DispatchProxy
         {
             nameof(IJobsGrain) => new JobsGrain(jobs) { Jobs = jobs.Of(CollectionName.Parse(key)) },
             nameof(ISchedulesGrain) =>
-                new SchedulesGrain(node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
+                new SchedulesGrain(node, node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
             nameof(IRoutesGrain) =>
                 new RoutesGrain(node, sender, tests, seal, TimeZoneData.BuiltIn, time) { Database = key },
             nameof(IWorkersGrain) => new WorkersGrain(node, node, node.Workers, options, time) { Database = key },

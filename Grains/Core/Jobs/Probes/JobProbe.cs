@@ -21,6 +21,8 @@ internal sealed class JobProbe(JobTable jobs)
 
     public LaneProbe Lanes => field ??= new LaneProbe(jobs, this);
 
+    public AlertProbe Alerts => field ??= new AlertProbe(Rows, this);
+
     private RowProbe Rows => jobs.Probe;
 
     /// <summary>Returns whether <see cref="JobTable.Find"/> needs no disk.</summary>
@@ -79,7 +81,7 @@ internal sealed class JobProbe(JobTable jobs)
 
                 break;
             case ScheduleCommand or AdvanceSchedule:
-                VisitSchedule(((KeyedCommand)command).Key);
+                VisitSchedule((KeyedCommand)command);
                 break;
             case RestoreJobs restore when RestoreBlock.TryRead(restore.Block, out var block):
                 foreach (var (key, row) in block.Jobs)
@@ -93,7 +95,7 @@ internal sealed class JobProbe(JobTable jobs)
                 foreach (var item in step.Items)
                 {
                     HasDue(item.Key, item.Due);
-                    VisitDependents(item.Key);
+                    VisitDependents(item.Key, command.Time);
                     Lanes.Visit(item.Key);
                 }
 
@@ -106,7 +108,7 @@ internal sealed class JobProbe(JobTable jobs)
                 break;
             case KeyedCommand keyed:
                 HasJob(keyed.Key);
-                VisitDependents(keyed.Key);
+                VisitDependents(keyed.Key, command.Time);
                 Lanes.Visit(keyed.Key, keyed is WriteJob write ? write.Content.Lane : default);
                 break;
         }
@@ -120,9 +122,17 @@ internal sealed class JobProbe(JobTable jobs)
             ? place.WriteKey(new ByteWriter(2 * key.Length), RowKeys.JobOf(key.AsSpan(1))).ToArray()
             : null;
 
-    private void VisitSchedule(JobKey key)
+    private void VisitSchedule(KeyedCommand command)
     {
-        var open = PeekSchedule(key)?.Open ?? [];
+        var key = command.Key;
+        var row = PeekSchedule(key);
+        Alerts.Visit(key, command is RestoreSchedule restore ? ScheduleRow.Decode(restore.Row) : row, command.Time);
+        if (command is PutSchedule { Definition.Alert: not null })
+        {
+            Alerts.HasSuccess(key);
+        }
+
+        var open = row?.Open ?? [];
         foreach (var name in open.AsSpan(0, Math.Min(open.Length, OpenJobsMax)))
         {
             HasJob(OccurrenceId.KeyOf(key, name));
@@ -130,14 +140,14 @@ internal sealed class JobProbe(JobTable jobs)
     }
 
     /// <summary>Probes the other rows that a change of a job reads.</summary>
-    private void VisitDependents(JobKey job)
+    private void VisitDependents(JobKey job, UnixMs time)
     {
         jobs.Operations.ProbeMarks(job);
-        VisitScheduleOf(job);
+        VisitScheduleOf(job, time);
     }
 
     /// <summary>A finished job of a schedule is compared with the newest one, and may remove the oldest.</summary>
-    private void VisitScheduleOf(JobKey job)
+    private void VisitScheduleOf(JobKey job, UnixMs time)
     {
         if (job.PartBytes(2) is not [(byte)'{', ..] || !OccurrenceId.TrySplit(job.Id, out var id, out _))
         {
@@ -145,7 +155,9 @@ internal sealed class JobProbe(JobTable jobs)
         }
 
         var key = job.WithId(System.Text.Encoding.UTF8.GetBytes(id));
-        if (PeekSchedule(key) is not { Finished.IsEmpty: false } row)
+        var row = PeekSchedule(key);
+        Alerts.Visit(key, row, time);
+        if (row is not { Finished.IsEmpty: false })
         {
             return;
         }

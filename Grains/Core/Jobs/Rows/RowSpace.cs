@@ -39,4 +39,7 @@ public static class RowSpace
 
     /// <summary>The keys of lanes that need the leader, and of all lanes by length.</summary>
     public const byte LaneIndex = 0x0B;
+
+    /// <summary>The ids of overdue schedules.</summary>
+    public const byte Overdue = 0x0C;
 }

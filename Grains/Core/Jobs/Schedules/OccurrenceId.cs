@@ -9,11 +9,13 @@ public static class OccurrenceId
     /// <summary>A schedule's id has at most 200 code points, and a job's id 256.</summary>
     internal const int NameCharsMax = 53;
 
+    private const string RunPrefix = "run-";
+
     public static string Of(string schedule, string name) => "{" + schedule + "}@" + name;
 
     /// <summary>Returns the name of the job that a client's run creates, given the job's version.</summary>
     public static string NameOfRun(CommandNumber version) =>
-        "run-" + version.Value.ToString(NumberFormatInfo.InvariantInfo);
+        RunPrefix + version.Value.ToString(NumberFormatInfo.InvariantInfo);
 
     /// <summary>Splits the id of a schedule's job. Returns false for an id of another form.</summary>
     public static bool TrySplit(string id, out string schedule, out string name)
@@ -24,6 +26,8 @@ public static class OccurrenceId
         (schedule, name) = isSplit ? (id[1..end], id[(end + 2)..]) : ("", "");
         return isSplit;
     }
+
+    internal static bool IsRun(string name) => name.StartsWith(RunPrefix, StringComparison.Ordinal);
 
     /// <summary>Returns whether a key leaves room for the ids of jobs, and shares their vnode.</summary>
     internal static bool IsScheduleKey(JobKey key) =>

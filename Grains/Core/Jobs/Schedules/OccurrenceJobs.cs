@@ -33,7 +33,8 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
             jobs.Erase(old.Name);
         }
 
-        vnode.Schedules.Put(key, row, row with
+        var next = state == JobState.Delivered ? new ScheduleAlerts(vnode, key).OnDelivered(row, nominal) : row;
+        vnode.Schedules.Put(key, row, next with
         {
             Open = row.Open.Remove(name),
             Finished = finished.RemoveRange(0, excess),
@@ -112,6 +113,7 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
             CreatedCount = row.CreatedCount - 1,
             Open = row.Open.Remove(newest.Name),
             Newest = null,
+            Watch = row.Watch.Awaited == job.Content.Nominal && !row.Watch.IsOverdue ? row.Watch.Ended() : row.Watch,
         };
     }
 

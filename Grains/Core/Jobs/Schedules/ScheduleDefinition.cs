@@ -32,6 +32,7 @@ public sealed record ScheduleDefinition
     public const int KeepLastMax = 1_000;
 
     private const int WithRouteFlag = 0x80;
+    private const int AlertFlag = 0x40;
 
     public required Timetable Timetable { get; init; }
 
@@ -54,19 +55,23 @@ public sealed record ScheduleDefinition
     /// <summary>Whether the times that pass while the route is paused count as missed.</summary>
     public bool PausesWithRoute { get; init; }
 
-    /// <summary>The lowest feature level at which the definition may be written.</summary>
-    public FeatureLevel LevelNeeded =>
-        PausesWithRoute || !Content.Tags.IsEmpty || Timetable is not { Dialect: CronDialect.None, Calendar: null }
-            ? FeatureLevel.ScheduleOptions
-            : FeatureLevel.Schedules;
+    /// <summary>Null if the schedule sends no alerts.</summary>
+    public AlertTerms? Alert { get; init; }
 
-    /// <summary>The size of the parts that can be large: the timetable and the content.</summary>
+    /// <summary>The lowest feature level at which the definition may be written.</summary>
+    public FeatureLevel LevelNeeded => FeatureLevel.Schedules
+        .With(FeatureLevel.ScheduleOptions, PausesWithRoute || !Content.Tags.IsEmpty)
+        .With(FeatureLevel.ScheduleOptions, Timetable is not { Dialect: CronDialect.None, Calendar: null })
+        .With(FeatureLevel.Alerts, Alert is not null);
+
+    /// <summary>The size of the parts that can be large: the timetable, the content and the alert.</summary>
     internal int Bytes
     {
         get
         {
             var writer = new ByteWriter();
             Timetable.Write(writer);
+            Alert?.Write(writer);
             return writer.Length + Content.Route.Bytes.Length + Content.Meta.Length + Content.Tags.Bytes.Length;
         }
     }
@@ -87,11 +92,12 @@ public sealed record ScheduleDefinition
     {
         Timetable.Write(writer);
         Content.Write(writer, CommandNumber.None);
-        writer.U8((byte)((byte)Missed | (PausesWithRoute ? WithRouteFlag : 0)));
+        writer.U8((byte)((byte)Missed | (PausesWithRoute ? WithRouteFlag : 0) | (Alert is null ? 0 : AlertFlag)));
         writer.VarI64(MissedWindowMs);
         writer.U8((byte)Overlap);
         writer.VarI64(JitterMs);
         writer.VarInt(KeepLast);
+        Alert?.Write(writer);
     }
 
     /// <summary>The meta is a slice of <paramref name="bytes"/>.</summary>
@@ -103,12 +109,13 @@ public sealed record ScheduleDefinition
         {
             Timetable = timetable,
             Content = content,
-            Missed = (MissedPolicy)(missed & ~WithRouteFlag),
+            Missed = (MissedPolicy)(missed & ~(WithRouteFlag | AlertFlag)),
             PausesWithRoute = (missed & WithRouteFlag) != 0,
             MissedWindowMs = Timetable.ReadMs(ref reader),
             Overlap = (OverlapPolicy)reader.Closed(0, (byte)OverlapPolicy.Wait),
             JitterMs = Timetable.ReadMs(ref reader),
             KeepLast = reader.VarInt(KeepLastMax),
+            Alert = (missed & AlertFlag) == 0 ? null : AlertTerms.Read(ref reader),
         };
         if (read.Content.Route.IsEmpty || read.Content.ExpireAfterMs is < 0 or > JobRow.TimeMsMax || read.KeepLast < 1
             || read.Missed > MissedPolicy.None)

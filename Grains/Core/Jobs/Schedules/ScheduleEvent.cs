@@ -22,6 +22,9 @@ public enum ScheduleEventKind : byte
 
     /// <summary>The leader's time-zone data lacks the schedule's zone.</summary>
     ZoneUnknown = 7,
+
+    /// <summary>An alert was created, because a time has had no success by its deadline.</summary>
+    Alerted = 8,
 }
 
 /// <summary>An event of an applied command, for logs, metrics and the simulator's checkers.</summary>
@@ -30,7 +33,7 @@ public enum ScheduleEventKind : byte
 /// <param name="Key">The job; for Skipped, Moved and ZoneUnknown the schedule.</param>
 public readonly record struct ScheduleEvent(ScheduleEventKind Kind, CommandNumber Command, JobKey Key)
 {
-    /// <summary>Created: the nominal time. Moved: the new one; 0 if there is none.</summary>
+    /// <summary>Created and Alerted: the nominal time. Moved: the new one; 0 if there is none.</summary>
     public UnixMs Nominal { get; init; }
 
     /// <summary>Moved: the old nominal time.</summary>

@@ -63,7 +63,7 @@ public sealed record ScheduleRow
     /// <summary>No unhandled nominal time is before this one; 0 if the timetable has ended.</summary>
     public UnixMs Next { get; init; }
 
-    /// <summary>When the leader must look at the schedule again; 0 for never.</summary>
+    /// <summary>When the leader must plan the next step of the timetable; 0 for never.</summary>
     public UnixMs WakeAt { get; init; }
 
     /// <summary>Identifies the time-zone data that gave <see cref="Next"/>; 0 if it depends on none.</summary>
@@ -109,11 +109,31 @@ public sealed record ScheduleRow
     public long CountLeft =>
         Definition.Timetable.Count == 0 ? long.MaxValue : Math.Max(0, Definition.Timetable.Count - CreatedCount);
 
+    /// <summary>It is stored only if the definition has an alert. Otherwise a read may fill in the last success.
+    /// </summary>
+    public SuccessWatch Watch { get; init; }
+
+    /// <summary>When the alert is due; null if no success is awaited, or the alert has been created.</summary>
+    internal UnixMs? Deadline => Definition.Alert is { } alert && Watch.Awaited != default && !Watch.IsOverdue
+        ? Watch.AwaitedSince + alert.AfterMs
+        : null;
+
+    /// <summary>The earlier of <see cref="WakeAt"/> and <see cref="Deadline"/>, by which the row is indexed; 0 for
+    /// never.</summary>
+    internal UnixMs NextWake =>
+        Deadline is { } deadline && (WakeAt == default || deadline < WakeAt) ? deadline : WakeAt;
+
+    /// <summary>The name of the newest finished job that was delivered; null if there is none.</summary>
+    public string? NewestDelivered =>
+        Array.FindLast([.. Finished], static (FinishedOccurrence job) => job.State == JobState.Delivered).Name;
+
     /// <summary>Whether the row's numbers are far from the limits of the format. A forged backup could otherwise make
     /// a later command write a row that cannot be decoded.</summary>
     internal bool IsPlausible => State != ScheduleState.Deleted && ZoneChanges < int.MaxValue / 2
         && IsSmall(Cursor.Reached.Value) && IsSmall(CreatedCount) && IsSmall(SkippedCount)
-        && IsSmall(Missed.Until.Value) && Array.TrueForAll([.. Skips], static (SkippedTimes run) => IsSmall(run.Count));
+        && IsSmall(Missed.Until.Value) && Array.TrueForAll([.. Skips], static (SkippedTimes run) => IsSmall(run.Count))
+        && Watch.IsPlausible && (Definition.Alert is not null || Watch == default)
+        && (State == ScheduleState.Active || Watch.Awaited == default);
 
     internal FeatureLevel LevelNeeded => Definition.LevelNeeded.With(
         FeatureLevel.ScheduleBounds,
@@ -170,6 +190,7 @@ public sealed record ScheduleRow
                     FilledRange.Read(ref reader))
                 : null,
             Requests = RequestMemory.Read(value, ref reader),
+            Watch = reader.Remaining == 0 ? default : SuccessWatch.Read(ref reader),
         };
         return reader.AtEnd ? row : null;
     }
@@ -211,6 +232,10 @@ public sealed record ScheduleRow
         }
 
         Requests.Write(writer);
+        if (Watch != default)
+        {
+            Watch.Write(writer);
+        }
     }
 
     /// <summary>Makes the leader's plans void. If the schedule is active, the leader then plans again at once.

@@ -3,7 +3,8 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs.Schedules;
 
-/// <summary>The rows of a vnode's schedules, and their index by wake time.</summary>
+/// <summary>The rows of a vnode's schedules, their index by wake time, and the index of the overdue ones.
+/// </summary>
 /// <remarks>A schedule is awake from the time at which the leader must plan its next step. A herd is more awake
 /// schedules than one round can plan. Format: docs/formats/schedule.md.</remarks>
 internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
@@ -80,7 +81,8 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         }
 
         _writer.ClearAndShrink();
-        MoveWake(key, old?.WakeAt ?? default, next?.WakeAt ?? default);
+        MoveWake(key, old?.NextWake ?? default, next?.NextWake ?? default);
+        MarkOverdue(key, old is { Watch.IsOverdue: true }, next is { Watch.IsOverdue: true });
     }
 
     /// <summary>Finds the <paramref name="rowsMax"/> most urgent schedules that are awake at a time. During a herd, it
@@ -218,6 +220,18 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         var recent = WakeKey(default, time - ScheduleRow.LeadMs);
         _passingFrom = IsBelow(next, recent) ? next : recent;
         return live;
+    }
+
+    private void MarkOverdue(JobKey key, bool wasOverdue, bool isOverdue)
+    {
+        if (isOverdue && !wasOverdue)
+        {
+            store.Put([RowSpace.Overdue, .. key.Bytes], [ScheduleRow.FormatVersion]);
+        }
+        else if (wasOverdue && !isOverdue)
+        {
+            store.Delete([RowSpace.Overdue, .. key.Bytes]);
+        }
     }
 
     private void MoveWake(JobKey key, UnixMs from, UnixMs to)

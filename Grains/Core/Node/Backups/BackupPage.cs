@@ -194,6 +194,7 @@ public sealed record BackupPage
             if (reader.Failed || !OccurrenceId.IsScheduleKey(key)
                 || ScheduleRow.Decode(bytes) is not { Definition: var definition, IsPlausible: true }
                 || definition.Content.Route.Database != key.Database
+                || (definition.Alert is { } alert && alert.Route.Database != key.Database)
                 || (definition.Timetable.Cron is not "" && definition.Timetable.ParseCron() is null))
             {
                 reader.Fail();

@@ -39,7 +39,11 @@ internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
 
         var jobs = (JobStateMachine)node.Replicas[group].Machine;
         jobs.Probe.Begin();
-        if (call is GetSchedule or ChangeSchedule)
+        if (call is GetSchedule { FindsSuccess: true })
+        {
+            jobs.VNode.Probe.Alerts.HasSuccess(call.Key);
+        }
+        else if (call is GetSchedule or ChangeSchedule)
         {
             jobs.VNode.Probe.HasSchedule(call.Key);
         }

@@ -108,7 +108,8 @@ public sealed record AdvanceSchedule : KeyedCommand
             return new JobAnswer(ErrorCode.InvalidRequest);
         }
 
-        var row = stored with { Step = vnode.Number, ZoneEdition = ZoneEdition };
+        var row = new ScheduleAlerts(vnode, Key).AlertIfLate(stored);
+        row = row with { Step = vnode.Number, ZoneEdition = ZoneEdition };
         var missed = Missed.Reason == SkipReason.Restored ? stored.Missed : Missed;
         vnode.Schedules.Put(Key, stored, stored.State == ScheduleState.Deleted ? null
             : IsZoneUnknown ? Postponed(vnode, row)
@@ -138,13 +139,20 @@ public sealed record AdvanceSchedule : KeyedCommand
             });
         }
 
+        row = ScheduleAlerts.AfterPause(row);
         if (Occurrence is { } occurrence)
         {
             return Occur(vnode, row, occurrence);
         }
 
+        if (Skipped.Count == 0)
+        {
+            return Sleeping(row);
+        }
+
         var skipped = new SkippedTimes(Missed.Reason, Skipped.Count, Skipped.First, Skipped.Last);
-        return Sleeping(Skipped.Count > 0 ? Skip(vnode, row, skipped, Skipped.Cursor) : row);
+        row = ScheduleAlerts.AwaitingMissed(row, skipped, DelayOf(row));
+        return Sleeping(Skip(vnode, row, skipped, Skipped.Cursor));
     }
 
     private ScheduleRow Occur(ApplyContext vnode, ScheduleRow row, Occurrence occurrence)
@@ -163,6 +171,7 @@ public sealed record AdvanceSchedule : KeyedCommand
             (due <= Missed.Until || due <= Time - Timetable.EveryMsMin) && definition.Missed == MissedPolicy.All;
         if (overlaps && (definition.Overlap == OverlapPolicy.Wait || isCatchUp))
         {
+            row = ScheduleAlerts.Awaiting(row, occurrence.Time, due);
             return row with { Next = occurrence.Time, WakeAt = default, IsWaiting = true };
         }
 
@@ -180,6 +189,7 @@ public sealed record AdvanceSchedule : KeyedCommand
             : jobs.LimitOf(row, Terms) != ErrorCode.None ? SkipReason.Limit
             : (SkipReason?)null;
         var after = row.Cursor.After(occurrence);
+        row = reason == SkipReason.Duplicate ? row : ScheduleAlerts.Awaiting(row, occurrence.Time, due);
         return Sleeping(reason is { } why
             ? Skip(vnode, row, new SkippedTimes(why, 1, occurrence.Time, occurrence.Time), after)
             : Created(vnode, jobs.Create(row, row.NameOf(occurrence), occurrence.Time, due, Salt), occurrence));

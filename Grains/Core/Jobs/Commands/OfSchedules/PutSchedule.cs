@@ -103,6 +103,7 @@ public sealed record PutSchedule : ScheduleCommand
 
         var row = new OccurrenceJobs(vnode, Key).Withdraw(stored);
         row = isSameTimetable ? row : WithNewTimetable(WithoutDroppedTimes(vnode, row));
+        row = row with { Watch = new ScheduleAlerts(vnode, Key).WatchFor(row, Definition) };
         row = row with { Version = vnode.Number, Definition = Definition, RouteRevision = RouteRevision };
         return Store(vnode, stored, row.Replanned(vnode));
     }

@@ -58,7 +58,7 @@ public sealed record RestoreSchedule : ScheduleCommand
             return new JobAnswer(limit);
         }
 
-        row = row.WithNewestSettled() with
+        row = new ScheduleAlerts(vnode, Key).Restored(row).WithNewestSettled() with
         {
             Version = vnode.Number,
             RouteRevision = RouteRevision,
