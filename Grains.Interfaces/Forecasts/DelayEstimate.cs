@@ -24,7 +24,7 @@ public sealed record DelayEstimate
     [Id(3)]
     public long? LatenessMaxMs { get; init; }
 
-    /// <summary>The longest wait after a due time, with closed hours, in ms. Null in the same cases.</summary>
+    /// <summary>The longest wait of a due job, with closed hours, in ms. Null in the same cases.</summary>
     [Id(4)]
     public long? WaitMaxMs { get; init; }
 

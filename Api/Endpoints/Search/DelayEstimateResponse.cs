@@ -17,7 +17,7 @@ internal readonly struct DelayEstimateResponse(DelayEstimate estimate)
     /// more than a year for its jobs.</summary>
     public long? LatenessMaxMs => estimate.LatenessMaxMs;
 
-    /// <summary>The longest wait after a due time, with closed hours. Absent in the same cases.</summary>
+    /// <summary>The longest wait of a due job, with closed hours. Absent in the same cases.</summary>
     public long? WaitMaxMs => estimate.WaitMaxMs;
 
     /// <summary>When the last job that waits over a second is sent. Absent in the same cases, and if no job waits.
