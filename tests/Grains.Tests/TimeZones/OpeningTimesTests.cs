@@ -1,7 +1,6 @@
 using System.Globalization;
 using NodaTime;
 using TimeMachine.Core.Catalog;
-using TimeMachine.Core.Primitives;
 using TimeMachine.Grains.TimeZones;
 
 namespace TimeMachine.Grains.Tests.TimeZones;
