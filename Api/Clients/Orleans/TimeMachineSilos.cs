@@ -1,12 +1,10 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
-using Orleans.Timers;
 
 namespace TimeMachine.Orleans;
 
 /// <summary>Connects an application's silo to a cluster of Time Machine DB, by REST.</summary>
-public static class TimeMachineSilos
+public static partial class TimeMachineSilos
 {
     /// <summary>A job mostly waits for its grain, so a silo runs more of them than other workers do.</summary>
     private static readonly WorkerOptions Worker = new() { Slots = 128 };
@@ -21,21 +19,5 @@ public static class TimeMachineSilos
     {
         ArgumentNullException.ThrowIfNull(silo);
         return silo.Services.AddTimeMachine(section).AddWorker(GrainJobs.Route, worker ?? Worker);
-    }
-
-    /// <summary>Runs the reminders of all grains on the cluster's schedules, on the pull route <c>reminders</c>. It
-    /// replaces any other provider of reminders, and needs the settings of <c>AddTimeMachine</c>.</summary>
-    /// <param name="silo">The application's silo.</param>
-    /// <param name="worker">The worker's settings. Default: 128 slots.</param>
-    public static ISiloBuilder UseTimeMachineReminders(this ISiloBuilder silo, WorkerOptions? worker = null)
-    {
-        ArgumentNullException.ThrowIfNull(silo);
-        silo.Services.AddSingleton<ScheduledReminders>().RemoveAll<IReminderRegistry>()
-            .AddSingleton<IReminderRegistry>(static services => services.GetRequiredService<ScheduledReminders>());
-        silo.Services.AddTimeMachine(static _ => { }).AddWorker(
-            ScheduledReminders.Route,
-            worker ?? Worker,
-            static services => services.GetRequiredService<ScheduledReminders>().TickAsync);
-        return silo;
     }
 }
