@@ -86,7 +86,7 @@ public sealed partial class DocumentTests
     [InlineData("docs/workers.md")]
     public void The_code_of_a_guide_is_from_a_tested_file(string guide)
     {
-        string[] folders = ["docs/", "tests/Clients.Tests/", "tests/Sample/", "tests/Shop/", "tests/Silo.Tests/"];
+        string[] folders = ["docs/", "tests/Clients.Tests/", "tests/Silo.Tests/"];
         var tested = string.Concat(((string[])[".cs", ".ts", ".py"]).SelectMany(Repository.Files)
             .Where(path => folders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
             .Select(path => Indentation().Replace(Repository.Text(path), "")));

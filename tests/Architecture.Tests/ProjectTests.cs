@@ -4,12 +4,16 @@ public sealed class ProjectTests
 {
     public static TheoryData<string> ProductProjects => [.. ProjectArrows.Allowed.Keys];
 
+    // The other project files only forward a deprecated command, and build nothing.
+    private static IEnumerable<string> Projects => Repository.Files(".csproj")
+        .Where(path => !Repository.Text(path).Contains("<MovedTo>", StringComparison.Ordinal));
+
     [Fact]
     public void Every_project_is_in_the_solution()
     {
         var solution = Repository.Text("TimeMachine.sln").Replace('\\', '/');
 
-        var missing = Repository.Files(".csproj")
+        var missing = Projects
             .Where(path => !solution.Contains($"\"{path}\"", StringComparison.Ordinal));
 
         Assert.Empty(missing);
@@ -18,7 +22,7 @@ public sealed class ProjectTests
     [Fact]
     public void Every_project_has_a_lock_file()
     {
-        var missing = Repository.Files(".csproj")
+        var missing = Projects
             .Select(path => Path.Combine(Repository.Root, Path.GetDirectoryName(path)!, "packages.lock.json"))
             .Where(path => !File.Exists(path));
 

@@ -74,7 +74,7 @@ internal static class SourceRules
     }
 
     // A guide shows a whole program as one file.
-    private static bool IsSample(SourceFile file) => file.IsUnder("docs/clients");
+    private static bool IsSample(SourceFile file) => file.IsUnder("docs/samples/clients");
 
     private static IEnumerable<string> NodeInternals(SourceFile file) =>
         from name in file.Root.DescendantNodes().OfType<SimpleNameSyntax>()
@@ -127,9 +127,8 @@ internal static class SourceRules
             "Thread.Sleep", "Task.Delay", "SpinWait.SpinUntil", "DateTime.Now", "DateTime.UtcNow", "DateTimeOffset.Now",
             "DateTimeOffset.UtcNow", "Random.Shared", "Guid.NewGuid",
         ];
-        // Benchmarks, chaos runs and the sample bridge use real time. Their tests do not.
-        if (!file.IsUnder("tests") || file.IsUnder("tests/Benchmarks") || file.IsUnder("tests/Chaos")
-            || file.IsUnder("tests/RabbitBridge"))
+        // Benchmarks and chaos runs use real time. Their tests do not.
+        if (!file.IsUnder("tests") || file.IsUnder("tests/Benchmarks") || file.IsUnder("tests/Chaos"))
         {
             return [];
         }

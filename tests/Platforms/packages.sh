@@ -38,14 +38,14 @@ install_dotnet() (
         </ItemGroup></Project>" > Worker.csproj
     # Loading all types of a package finds a missing dependency.
     sed "/^var builder/i $(printf 'System.Reflection.Assembly.Load("TimeMachine.%s").GetTypes();' "${@:2}")" \
-        "$root/docs/clients/Worker.cs" > Worker.cs
+        "$root/docs/samples/clients/Worker.cs" > Worker.cs
     dotnet build -o out "${quiet[@]}"
 )
 
 # install_scripts DIRECTORY NPM_PACKAGE PIP_PACKAGE
 install_scripts() (
     cd "$1"
-    cp "$root"/docs/clients/worker.{ts,py} .
+    cp "$root"/docs/samples/clients/worker.{ts,py} .
     echo '{"type":"module"}' > package.json
     npm install --prefer-offline --no-audit --no-fund "$2"
     "$clients/TypeScript/node_modules/.bin/tsc" --strict --skipLibCheck --module nodenext --target es2022 \

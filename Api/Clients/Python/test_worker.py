@@ -347,7 +347,8 @@ class AsyncTests(NodeTests):
         self.node.jobs += [job_of("a", collection="exports", meta={"pages": 3}, progress=2)]
         self.node.responses["settle"] = self.give_back_released(self.node.jobs[0])
         sample = self.enterContext(subprocess.Popen(
-            [sys.executable, package.parents[2] / "docs/clients/async_worker.py"], stderr=subprocess.PIPE, text=True,
+            [sys.executable, package.parents[2] / "docs/samples/clients/async_worker.py"],
+            stderr=subprocess.PIPE, text=True,
             env={**os.environ, "PYTHONPATH": str(package), "TIME_MACHINE_URLS": self.node.url}))
         self.addCleanup(sample.terminate)
         self.assertEqual(next(line for line in sample.stderr if "page" in line), "INFO a 1 page 2 is exported\n")

@@ -153,7 +153,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
 
     private void CopySample(string name, int linesMax)
     {
-        var lines = File.ReadAllLines(Path.Combine(Repository.Root, "docs", "clients", name));
+        var lines = File.ReadAllLines(Path.Combine(Repository.Root, "docs", "samples", "clients", name));
         Assert.InRange(lines.Length, 1, linesMax);
         File.WriteAllLines(Path.Combine(Project, name), lines);
     }

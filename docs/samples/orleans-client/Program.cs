@@ -9,7 +9,7 @@ using TimeMachine.Sample;
 if (args is not [var gateway, var webhookUrl, var keyFile] || !IPEndPoint.TryParse(gateway, out var endpoint))
 {
     await Console.Error.WriteLineAsync(
-        "dotnet run --project tests/Sample -- 127.0.0.1:30001 http://127.0.0.1:9000/hook data/key");
+        "dotnet run --project docs/samples/orleans-client -- 127.0.0.1:30001 http://127.0.0.1:9000/hook data/key");
     return 2;
 }
 
