@@ -90,14 +90,14 @@ public sealed class HandlerTests
 
     private sealed record Export(string Customer, int PageCount);
 
-    private sealed class Exporter : IJobHandler<Export>
+    private sealed class Exporter : JobHandler<Export>
     {
-        public async Task<JobResult> HandleAsync(Export job, WebhookContext context, CancellationToken token)
+        public override async Task<JobOutcome> HandleAsync(Export job, AttemptContext context, CancellationToken token)
         {
             var page = int.Parse(context.Progress ?? "0", provider: null) + 1;
             await ExportPageAsync(job.Customer, page, token);
             context.ReportProgress($"{page}");
-            return page < job.PageCount ? JobResult.Postpone(TimeSpan.FromMinutes(1)) : JobResult.Done;
+            return page < job.PageCount ? JobOutcome.Postpone(TimeSpan.FromMinutes(1)) : JobOutcome.Done;
         }
 
         private static Task ExportPageAsync(string customer, int page, CancellationToken token) =>
@@ -111,7 +111,7 @@ public sealed class HandlerTests
 
     private sealed class TenantMiddleware(Tenant tenant) : IWorkerMiddleware
     {
-        public Task<JobResult> InvokeAsync(PulledJob job, JobHandler next, CancellationToken token)
+        public Task<JobOutcome> InvokeAsync(PulledJob job, NextHandler next, CancellationToken token)
         {
             tenant.Name = job.Tags.GetValueOrDefault("tenant");
             return next(job, token);
@@ -120,7 +120,7 @@ public sealed class HandlerTests
 
     private sealed class Witness(Tenant tenant, List<string> seen) : IWorkerMiddleware
     {
-        public async Task<JobResult> InvokeAsync(PulledJob job, JobHandler next, CancellationToken token)
+        public async Task<JobOutcome> InvokeAsync(PulledJob job, NextHandler next, CancellationToken token)
         {
             seen.Add($"before {tenant.Name}");
             var result = await next(job, token);

@@ -30,10 +30,11 @@ internal sealed record RegisteredWorker(
     {
         var scope = services.CreateAsyncScope();
         await using var _ = scope.ConfigureAwait(false);
-        var chain = scope.ServiceProvider.GetServices<IWorkerMiddleware>().Reverse().Aggregate(handler, Wrap);
+        NextHandler last = async (passed, stop) => await handler(passed, stop).ConfigureAwait(false);
+        var chain = scope.ServiceProvider.GetServices<IWorkerMiddleware>().Reverse().Aggregate(last, Wrap);
         return await chain(job with { Services = scope.ServiceProvider }, token).ConfigureAwait(false);
     }
 
-    private static JobHandler Wrap(JobHandler next, IWorkerMiddleware middleware) =>
+    private static NextHandler Wrap(NextHandler next, IWorkerMiddleware middleware) =>
         (job, token) => middleware.InvokeAsync(job, next, token);
 }
