@@ -82,6 +82,9 @@ public sealed class ApiOptions
         }
     }
 
+    /// <summary>False in the test server, whose package does not bring Swashbuckle.</summary>
+    internal bool ServesSwagger { get; init; } = true;
+
     internal long BodiesBytesMax => (long)BodiesMibMax * BytesPerMib;
 
     /// <summary>Checks the settings for the listen addresses, such as <c>http://127.0.0.1:8001</c>.</summary>

@@ -83,7 +83,11 @@ public static partial class TimeMachineApi
         services.TryAddSingleton<OperationPipeline>();
         services.TryAddSingleton<UnmatchedRequests>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, RawPathPolicy>());
-        services.AddDocument();
+        if (options.ServesSwagger)
+        {
+            services.AddDocument();
+        }
+
         return services;
     }
 
@@ -122,8 +126,12 @@ public static partial class TimeMachineApi
         Create<HealthEndpoints>().Map(api.MapGroup("").WithTags("Health"));
         ((IEndpointConventionBuilder)api).Finally(services.GetRequiredService<OperationPipeline>().Apply);
 
+        if (services.GetRequiredService<ApiOptions>().ServesSwagger)
+        {
+            endpoints.MapDocument();
+        }
+
         var unmatched = services.GetRequiredService<UnmatchedRequests>();
-        endpoints.MapDocument();
         RequestDelegate errorPage = http => ErrorPage.WriteAsync(http, unmatched.RefuseAsync);
         endpoints.MapMethods(ErrorPage.PathPrefix + "{code}", [HttpMethods.Get, HttpMethods.Head], errorPage);
         RequestDelegate console = http => ConsoleFiles.WriteAsync(http, unmatched.RefuseAsync);

@@ -14,11 +14,11 @@ namespace TimeMachine.Api.Documents;
 /// errors.</summary>
 /// <remarks>People send the forms of Swagger UI unchanged. So only required parameters have examples, and they name
 /// the demo's database and route, or things called "swagger".</remarks>
-internal sealed class OperationFilter : IOperationFilter
+internal static class OperationFilter
 {
     public const string SecurityScheme = "key";
 
-    public void Apply(OpenApiOperation operation, OperationFilterContext context)
+    public static void Apply(OpenApiOperation operation, OperationFilterContext context)
     {
         var metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;
         var rules = metadata.OfType<Operation>().Single();
@@ -110,23 +110,26 @@ internal sealed class OperationFilter : IOperationFilter
         return new OpenApiSchemaReference(shown.Schema);
     }
 
-    private static IEnumerable<OpenApiParameter> HeadersOf(Operation rules, bool takesKey)
+    private static List<OpenApiParameter> HeadersOf(Operation rules, bool takesKey)
     {
+        var headers = new List<OpenApiParameter>();
         if (rules.TakesVersion)
         {
-            yield return Header(
-                "If-Match", "The version that the change requires: the `ETag` in quotes, a list, or `*` for any.");
-            yield return Header("If-None-Match", "`*`: the change is made only if nothing of this name exists.");
+            headers.Add(Header(
+                "If-Match", "The version that the change requires: the `ETag` in quotes, a list, or `*` for any."));
+            headers.Add(Header("If-None-Match", "`*`: the change is made only if nothing of this name exists."));
         }
 
         if (takesKey)
         {
-            yield return Header(
+            headers.Add(Header(
                 "Idempotency-Key",
                 "Send the same key with each repeat of a request: the change is then made at most once. A key is "
                 + "remembered for at least a minute.",
-                Limits.IdempotencyKeyCharsMax);
+                Limits.IdempotencyKeyCharsMax));
         }
+
+        return headers;
     }
 
     private static OpenApiParameter Header(string name, string description, int? charsMax = null) => new()

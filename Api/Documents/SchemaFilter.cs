@@ -14,7 +14,7 @@ using DataType = System.ComponentModel.DataAnnotations.DataType;
 namespace TimeMachine.Api.Documents;
 
 /// <summary>Adds our conventions to the schemas that Swashbuckle derives from types.</summary>
-internal sealed partial class SchemaFilter : ISchemaFilter
+internal static partial class SchemaFilter
 {
     /// <summary>Joins the lines of an XML comment. Paragraphs and list items keep their line breaks.</summary>
     public static string? Unwrap(string? text) => text is null
@@ -30,7 +30,7 @@ internal sealed partial class SchemaFilter : ISchemaFilter
     public static IList<JsonNode>? WordsOf(AllowedValuesAttribute? allowed) =>
         allowed?.Values.Select(JsonNode (word) => (string)word!).ToList();
 
-    public void Apply(IOpenApiSchema schema, SchemaFilterContext context)
+    public static void Apply(IOpenApiSchema schema, SchemaFilterContext context)
     {
         if (schema is not OpenApiSchema own)
         {

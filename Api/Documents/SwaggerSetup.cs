@@ -37,7 +37,7 @@ internal static class SwaggerSetup
         services.AddEndpointsApiExplorer();
         services.TryAddSingleton<ISerializerDataContractResolver>(
             _ => new JsonSerializerDataContractResolver(ApiJson.Strict));
-        services.TryAddSingleton<IAsyncSwaggerProvider, CachedDocument>();
+        services.TryAddSingleton(CreateCache);
         services.AddSwaggerGen(Configure);
     }
 
@@ -95,35 +95,32 @@ internal static class SwaggerSetup
             swagger.IncludeXmlComments(comments);
         }
 
-        swagger.SchemaFilter<SchemaFilter>();
-        swagger.OperationFilter<OperationFilter>();
-        swagger.DocumentFilter<TagFilter>();
+        swagger.AddSchemaFilterInstance(Hook.Of<ISchemaFilter>(SchemaFilter.Apply));
+        swagger.AddOperationFilterInstance(Hook.Of<IOperationFilter>(OperationFilter.Apply));
+        swagger.AddDocumentFilterInstance(Hook.Of<IDocumentFilter>(DescribeTags));
     }
 
     /// <summary>Generating the document is expensive, and requests for it need no key.</summary>
-    private sealed class CachedDocument(SwaggerGenerator generator) : IAsyncSwaggerProvider
+    private static IAsyncSwaggerProvider CreateCache(IServiceProvider services)
     {
-        private readonly Lazy<OpenApiDocument> _document = new(() => generator.GetSwagger(Name));
-
-        public Task<OpenApiDocument> GetSwaggerAsync(string name, string? host = null, string? basePath = null) =>
-            name == Name ? Task.FromResult(_document.Value) : generator.GetSwaggerAsync(name, host, basePath);
+        var generator = services.GetRequiredService<SwaggerGenerator>();
+        var document = new Lazy<OpenApiDocument>(() => generator.GetSwagger(Name));
+        return Hook.Of<IAsyncSwaggerProvider>((string name, string? host, string? basePath) =>
+            name == Name ? Task.FromResult(document.Value) : generator.GetSwaggerAsync(name, host, basePath));
     }
 
-    private sealed class TagFilter : IDocumentFilter
-    {
-        public void Apply(OpenApiDocument swaggerDoc, DocumentFilterContext context) =>
-            swaggerDoc.Tags = new HashSet<OpenApiTag>
-            {
-                new() { Name = "Jobs", Description = "Create, read, change and cancel jobs." },
-                new() { Name = "Search", Description = "Find and count the jobs of a database." },
-                new() { Name = "Bulk operations", Description = "Change all jobs that match a filter." },
-                new() { Name = "Schedules", Description = "Create jobs again and again." },
-                new() { Name = "Routes", Description = "Define where jobs are sent." },
-                new() { Name = "Activity", Description = "See what happens in a database." },
-                new() { Name = "Databases", Description = "Limit what each database may use." },
-                new() { Name = "Keys", Description = "Create and revoke API keys." },
-                new() { Name = "Cluster", Description = "Show and change the cluster." },
-                new() { Name = "Health", Description = "For probes. These operations need no key." },
-            };
-    }
+    private static void DescribeTags(OpenApiDocument document, DocumentFilterContext _) =>
+        document.Tags = new HashSet<OpenApiTag>
+        {
+            new() { Name = "Jobs", Description = "Create, read, change and cancel jobs." },
+            new() { Name = "Search", Description = "Find and count the jobs of a database." },
+            new() { Name = "Bulk operations", Description = "Change all jobs that match a filter." },
+            new() { Name = "Schedules", Description = "Create jobs again and again." },
+            new() { Name = "Routes", Description = "Define where jobs are sent." },
+            new() { Name = "Activity", Description = "See what happens in a database." },
+            new() { Name = "Databases", Description = "Limit what each database may use." },
+            new() { Name = "Keys", Description = "Create and revoke API keys." },
+            new() { Name = "Cluster", Description = "Show and change the cluster." },
+            new() { Name = "Health", Description = "For probes. These operations need no key." },
+        };
 }

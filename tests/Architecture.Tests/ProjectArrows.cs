@@ -39,7 +39,7 @@ internal static class ProjectArrows
                     "TimeMachine.Client", "TimeMachine.Api", "TimeMachine.Grains", "TimeMachine.Grains.Interfaces",
                     "TimeMachine.Core", "TimeMachine.Storage",
                 ],
-                ["Microsoft.Extensions.TimeProvider.Testing"]),
+                ["Microsoft.Extensions.TimeProvider.Testing", "Microsoft.Orleans.Clustering.AdoNet"]),
             ["TimeMachine.Cli"] = (
                 [
                     "TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Silo", "TimeMachine.Grains",

@@ -11,7 +11,7 @@ namespace TimeMachine.Testing.Node;
 /// <summary>Serves the product's REST interface on a free port of this machine, without API keys.</summary>
 internal static class RestHost
 {
-    private static readonly PathString[] Unsupported = ["/cluster", "/key", "/backup", "/restore"];
+    private static readonly PathString[] Unsupported = ["/cluster", "/key", "/backup", "/restore", "/swagger"];
 
     public static async Task<WebApplication> StartAsync(IGrainFactory grains, TimeProvider time)
     {
@@ -19,7 +19,7 @@ internal static class RestHost
         builder.WebHost.UseKestrelCore().ConfigureKestrel(static kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services.AddSingleton(grains).AddSingleton<TimeProvider>(new WallClockOnly(time))
             .AddSingleton<IReadiness, Stubs>().AddSingleton<IKeySource, Stubs>().AddSingleton<IHostLifetime, Stubs>()
-            .AddTimeMachineApi(new ApiOptions { AllowAnonymous = true });
+            .AddTimeMachineApi(new ApiOptions { AllowAnonymous = true, ServesSwagger = false });
         var app = builder.Build();
         app.Use(RefuseUnsupportedAsync);
         app.MapTimeMachine();
