@@ -83,6 +83,9 @@ public sealed record ErrorDetails
     /// <summary>Whether the existing job has the content of the request.</summary>
     public bool? SameContent { get; init; }
 
+    /// <summary>When the existing job was created.</summary>
+    public DateTimeOffset? CreatedAt { get; init; }
+
     /// <summary>The number of the route's unfinished jobs.</summary>
     public long? Unfinished { get; init; }
 

@@ -27,6 +27,15 @@ public sealed partial class TimeMachineClient
             static page => (page.Jobs, page.Cursor),
             cancellationToken);
 
+    /// <summary>Lists the schedules of all collections. Pages are read as the caller proceeds.</summary>
+    public IAsyncEnumerable<Schedule> ListSchedulesAsync(
+        string? database = null, CancellationToken cancellationToken = default) =>
+        this.ReadPagesAsync(
+            PathOf("schedule", database),
+            ClientJson.Default.SchedulePage,
+            static page => (page.Schedules, page.Cursor),
+            cancellationToken);
+
     /// <summary>Counts the jobs that match a filter.</summary>
     public Task<JobCount> CountAsync(
         JobSearch? filter = null, string? database = null, CancellationToken cancellationToken = default) =>

@@ -9,6 +9,10 @@ public sealed record Job
     /// <summary>The collection that it is in.</summary>
     public string? Collection { get; init; }
 
+    /// <summary>The database that it is in.</summary>
+    [JsonPropertyName("db")]
+    public string? Database { get; init; }
+
     /// <summary>The <c>webhook-id</c> that recipients get for this version; null from an older node.</summary>
     public string? WebhookId { get; init; }
 
@@ -26,6 +30,13 @@ public sealed record Job
 
     /// <summary>The id of its route.</summary>
     public required string Route { get; init; }
+
+    /// <summary>How often it may be sent; null for the mode of the route.</summary>
+    public DeliveryMode? Mode { get; init; }
+
+    /// <summary>It expires if it cannot be sent within this time after its trigger time; null for never.</summary>
+    [JsonPropertyName("expire_after_ms")]
+    public TimeSpan? ExpireAfter { get; init; }
 
     /// <summary>The JSON text of its meta; null if it is cancelled, expired, or delivered and not kept.</summary>
     [JsonConverter(typeof(RawJsonConverter))]
@@ -46,6 +57,17 @@ public sealed record Job
 
     /// <summary>The last 16 attempts of an unfinished, dead, unknown or kept delivered job; otherwise null.</summary>
     public IReadOnlyList<JobAttempt>? Attempts { get; init; }
+
+    /// <summary>The recipient's last HTTP status. Only delivered, cancelled and expired jobs have one.</summary>
+    public int? LastStatus { get; init; }
+
+    /// <summary>How late the last attempt was sent; null if that is not known.</summary>
+    [JsonPropertyName("lateness_ms")]
+    public TimeSpan? Lateness { get; init; }
+
+    /// <summary>Whether it was cancelled during an attempt, which may have arrived.</summary>
+    [JsonPropertyName("stopped")]
+    public bool IsStopped { get; init; }
 
     /// <summary>When a waiting job is due next; otherwise null.</summary>
     public DateTimeOffset? NextAttemptAt { get; init; }

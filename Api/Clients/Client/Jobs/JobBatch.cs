@@ -159,11 +159,12 @@ internal sealed record BatchItem(
     JobState State = default,
     DateTimeOffset TriggerTime = default,
     bool Created = false,
+    int EarlierAttempts = 0,
     string? Error = null,
     string? Code = null,
     ErrorDetails? Details = null)
 {
     public BatchResult ToResult(string url) => Code is null
-        ? new(new JobChange(Id!, Version, State, TriggerTime, Created), null)
+        ? new(new JobChange(Id!, Version, State, TriggerTime, Created) { EarlierAttempts = EarlierAttempts }, null)
         : new(null, RequestError.Of(Status, new Problem(Error!, Code, Details), url));
 }

@@ -33,6 +33,16 @@ public sealed class JobsClient
         JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(PutOf(job, options), cancellationToken);
 
+    /// <summary>Like <see cref="PutAsync"/>, but only replaces a waiting job. Fails with E002 if the job is missing,
+    /// and with E006 if it is finished.</summary>
+    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    public Task<JobChange> PutIfWaitingAsync(
+        JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var request = PutOf(job, options);
+        return ChangeAsync(request with { Path = request.Path + "?if_waiting=true" }, cancellationToken);
+    }
+
     /// <summary>Creates the job, or replaces it unless an attempt is running. The job must have an id.</summary>
     /// <returns><see cref="SetOutcome.TooLate"/> during an attempt of the old job. Nothing was changed then.</returns>
     /// <exception cref="JsonException">The meta is not JSON.</exception>

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace TimeMachine.Client;
 
 /// <summary>A route's response has its settings and its other fields in one object.</summary>
@@ -5,16 +7,35 @@ internal sealed class StoredRouteConverter : JsonConverter<StoredRoute>
 {
     public override StoredRoute Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        var json = JsonElement.ParseValue(ref reader);
-        var (id, version, secretCount, isDeleting) = json.Deserialize(ClientJson.Default.RouteHead)!;
-        return new StoredRoute(id, version, json.Deserialize(ClientJson.Default.RouteSpec)!, secretCount, isDeleting);
+        var json = JsonNode.Parse(ref reader) as JsonObject ?? throw new JsonException("A route must be an object.");
+        var head = json.Deserialize(ClientJson.Default.RouteHead)!;
+
+        // A request has PEM texts under these names, but a response only describes the certificates.
+        json.Remove("authorities");
+        json.Remove("client_certificate");
+        var spec = json.Deserialize(ClientJson.Default.RouteSpec)!;
+        return new StoredRoute(head.Id, head.Version, spec, head.SecretCount, head.Deleting)
+        {
+            Database = head.Db,
+            Authorities = head.Authorities,
+            ClientCertificate = head.ClientCertificate,
+        };
     }
 
     public override void Write(Utf8JsonWriter writer, StoredRoute value, JsonSerializerOptions options)
     {
+        var head = new RouteHead(value.Id, value.Version, value.SecretCount, value.IsDeleting)
+        {
+            Db = value.Database,
+            Authorities = value.Authorities,
+            ClientCertificate = value.ClientCertificate,
+        };
         var json = value.Spec.ToJson();
-        (json["id"], json["version"]) = (value.Id, value.Version);
-        (json["secret_count"], json["deleting"]) = (value.SecretCount, value.IsDeleting);
+        foreach (var (name, field) in JsonSerializer.SerializeToNode(head, ClientJson.Default.RouteHead)!.AsObject())
+        {
+            json[name] = field?.DeepClone();
+        }
+
         json.WriteTo(writer);
     }
 }

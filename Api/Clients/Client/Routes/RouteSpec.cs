@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 
 namespace TimeMachine.Client;
@@ -27,6 +28,14 @@ public sealed record RouteSpec
 
     /// <summary>At most 32 headers for each request. Null keeps the stored ones.</summary>
     public IReadOnlyList<RouteHeader>? Headers { get; init; }
+
+    /// <summary>The certificates (PEM) of the authorities that may issue the recipient's certificate. Null keeps the
+    /// stored ones, and an empty text removes them.</summary>
+    public string? Authorities { get; init; }
+
+    /// <summary>A certificate to show to the recipient, and its private key (PEM). Null keeps the stored one, and an
+    /// empty text removes it.</summary>
+    public string? ClientCertificate { get; init; }
 
     /// <summary>The mode of jobs that do not set one.</summary>
     public DeliveryMode? Mode { get; init; }
@@ -76,6 +85,15 @@ public sealed record RouteSpec
 
     /// <summary>Whether a delivered job keeps its meta and its attempts, so that it can be replayed.</summary>
     public bool? KeepDelivered { get; init; }
+
+    /// <summary>Returns the properties, but not the private key of <see cref="ClientCertificate"/>.</summary>
+    public override string ToString()
+    {
+        var shown = string.IsNullOrEmpty(ClientCertificate) ? this : this with { ClientCertificate = "(hidden)" };
+        var members = new StringBuilder();
+        shown.PrintMembers(members);
+        return $"{nameof(RouteSpec)} {{ {members} }}";
+    }
 
     internal JsonObject ToJson() => JsonSerializer.SerializeToNode(
         this with { Secrets = Secrets?.Select(static secret => SigningSecrets.Normalize(secret) ?? secret).ToList() },

@@ -20,7 +20,15 @@ public sealed class RoutesClient
 
     /// <summary>Creates or replaces a route.</summary>
     public Task<RouteChange> PutAsync(string id, RouteSpec route, CancellationToken cancellationToken = default) =>
-        ChangeAsync(new(HttpMethod.Put, PathOf(id), JsonOf(route).ToJsonString()), cancellationToken);
+        PutAsync(id, route, options: null, cancellationToken);
+
+    /// <summary>Creates or replaces a route if the conditions of <paramref name="options"/> hold.</summary>
+    public Task<RouteChange> PutAsync(
+        string id, RouteSpec route, ChangeOptions? options, CancellationToken cancellationToken = default)
+    {
+        var request = new RestRequest(HttpMethod.Put, PathOf(id), JsonOf(route).ToJsonString()) { Options = options };
+        return ChangeAsync(request, cancellationToken);
+    }
 
     /// <summary>Changes some fields of a route.</summary>
     /// <param name="id">The route's id.</param>
@@ -89,12 +97,18 @@ public sealed class RoutesClient
     /// <summary>Deletes a route. Fails with E012 if it has unfinished jobs, unless <paramref name="force"/> is set.
     /// These jobs then become dead.</summary>
     /// <returns>False if the route does not exist.</returns>
-    public async Task<bool> DeleteAsync(string id, bool force = false, CancellationToken cancellationToken = default)
+    public Task<bool> DeleteAsync(string id, bool force = false, CancellationToken cancellationToken = default) =>
+        DeleteAsync(id, force, options: null, cancellationToken);
+
+    /// <summary>Deletes a route if the conditions of <paramref name="options"/> hold.</summary>
+    /// <returns>False if the route does not exist.</returns>
+    public async Task<bool> DeleteAsync(
+        string id, bool force, ChangeOptions? options, CancellationToken cancellationToken = default)
     {
         try
         {
-            await ChangeAsync(new(HttpMethod.Delete, PathOf(id) + (force ? "?force=true" : "")), cancellationToken)
-                .ConfigureAwait(false);
+            var request = new RestRequest(HttpMethod.Delete, PathOf(id) + (force ? "?force=true" : ""));
+            await ChangeAsync(request with { Options = options }, cancellationToken).ConfigureAwait(false);
             return true;
         }
         catch (TimeMachineException refusal) when (refusal.Code == RequestError.RouteNotFound)

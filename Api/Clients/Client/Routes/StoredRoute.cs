@@ -6,7 +6,20 @@ namespace TimeMachine.Client;
 /// <param name="Spec">Its settings without its credentials. A put of a changed copy keeps the credentials.</param>
 /// <param name="SecretCount">The number of its signing secrets.</param>
 /// <param name="IsDeleting">Whether it is being deleted.</param>
-public sealed record StoredRoute(string Id, long Version, RouteSpec Spec, int SecretCount, bool IsDeleting);
+public sealed record StoredRoute(string Id, long Version, RouteSpec Spec, int SecretCount, bool IsDeleting)
+{
+    /// <summary>The database that it is in.</summary>
+    public string? Database { get; init; }
+
+    /// <summary>The authorities that may issue the recipient's certificate; null if the route names none.</summary>
+    public IReadOnlyList<RouteCertificate>? Authorities { get; init; }
+
+    /// <summary>The certificate that it shows to the recipient; null if it has none.</summary>
+    public RouteCertificate? ClientCertificate { get; init; }
+}
+
+/// <summary>The subject and the expiry of a certificate that a route stores.</summary>
+public sealed record RouteCertificate(string Subject, DateTimeOffset ExpiresAt);
 
 /// <summary>The result of a route's test.</summary>
 /// <param name="Duration">How long the request took.</param>
@@ -21,6 +34,14 @@ public sealed record RouteTestResult(
 
 internal sealed record RouteTestBody([property: JsonConverter(typeof(RawJsonConverter))] string Meta);
 
-internal sealed record RouteHead(string Id, long Version, int SecretCount, bool Deleting = false);
+/// <summary>The fields of a route's response that <see cref="RouteSpec"/> lacks, or has in another form.</summary>
+internal sealed record RouteHead(
+    string Id,
+    long Version,
+    int SecretCount,
+    bool Deleting = false,
+    string? Db = null,
+    IReadOnlyList<RouteCertificate>? Authorities = null,
+    RouteCertificate? ClientCertificate = null);
 
 internal sealed record StoredRoutePage(IReadOnlyList<StoredRoute> Routes, string? Cursor);

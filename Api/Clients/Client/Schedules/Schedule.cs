@@ -5,6 +5,20 @@ namespace TimeMachine.Client;
 /// patch, a pause or a resume it has no definition either: its route and its meta are empty.</remarks>
 public sealed record Schedule : ScheduleSpec
 {
+    /// <summary>The database that it is in.</summary>
+    [JsonPropertyName("db")]
+    public string? Database { get; init; }
+
+    /// <summary>The collection of the schedule and its jobs.</summary>
+    public string? Collection { get; init; }
+
+    /// <summary>When it was created.</summary>
+    public DateTimeOffset? CreatedAt { get; init; }
+
+    /// <summary>The time by which <see cref="Recurrence.Jitter"/> delays each of its jobs.</summary>
+    [JsonPropertyName("delay_ms")]
+    public TimeSpan Delay { get; init; }
+
     /// <summary>Whether it creates jobs.</summary>
     public required ScheduleState State { get; init; }
 
@@ -28,6 +42,9 @@ public sealed record Schedule : ScheduleSpec
 
     /// <summary>Its newest finished jobs, in the order in which they finished.</summary>
     public required IReadOnlyList<FinishedJob> FinishedJobs { get; init; }
+
+    /// <summary>The 32 newest ranges that a backfill leaves out.</summary>
+    public IReadOnlyList<FilledTimes>? Filled { get; init; }
 
     /// <summary>The timing in plain English; null from an older node.</summary>
     public string? Description { get; init; }
@@ -70,6 +87,9 @@ public sealed record ScheduleTime(DateTimeOffset At, string Local, string? JobId
 /// <param name="LastAt">The last nominal time.</param>
 public sealed record SkippedTimes(string Reason, long Count, DateTimeOffset FirstAt, DateTimeOffset LastAt);
 
+/// <summary>A range of nominal times, including both ends, in which each time has had its job.</summary>
+public sealed record FilledTimes(DateTimeOffset FirstAt, DateTimeOffset LastAt);
+
 /// <summary>The id of a schedule's finished job, and how it ended.</summary>
 public sealed record FinishedJob(string Id, JobState State);
 
@@ -107,6 +127,10 @@ internal sealed record SchedulePage(IReadOnlyList<Schedule> Schedules, string? C
 /// <param name="Description">The timing in plain English; null from an older node.</param>
 /// <param name="Warning">Why the times may not be the intended ones, and what to do; otherwise null.</param>
 public sealed record ScheduleTimes(
-    IReadOnlyList<ScheduleTime> Times, string? Description = null, string? Warning = null);
+    IReadOnlyList<ScheduleTime> Times, string? Description = null, string? Warning = null)
+{
+    /// <summary>The version of the time-zone data that the node used.</summary>
+    public string? TimeZoneData { get; init; }
+}
 
 internal sealed record ScheduleDeletion(string Id);

@@ -7,6 +7,10 @@ public sealed record BulkProgress
     /// <summary>Its id; null for a dry run.</summary>
     public string? Id { get; init; }
 
+    /// <summary>The database of its jobs.</summary>
+    [JsonPropertyName("db")]
+    public string? Database { get; init; }
+
     /// <summary>What happens to each job.</summary>
     public required BulkAction Action { get; init; }
 
@@ -15,6 +19,13 @@ public sealed record BulkProgress
 
     /// <summary>The jobs that it covers.</summary>
     public JobSearch? Filter { get; init; }
+
+    /// <summary>The time that a move adds; null for other actions.</summary>
+    [JsonPropertyName("by_ms")]
+    public TimeSpan? By { get; init; }
+
+    /// <summary>The maximum number of jobs that it covers; null for no limit.</summary>
+    public long? Limit { get; init; }
 
     /// <summary>The number of jobs just before the start; null if counting took too long.</summary>
     public long? Expected { get; init; }
