@@ -1,6 +1,7 @@
 namespace TimeMachine.Testing;
 
-/// <summary>One webhook that the test server has sent.</summary>
+/// <summary>One attempt of a job: a webhook that the test server has sent, or a job that a worker has pulled.
+/// </summary>
 public sealed record Delivery
 {
     /// <summary>The job's database.</summary>
@@ -24,15 +25,21 @@ public sealed record Delivery
     /// <summary>The job's trigger time.</summary>
     public required DateTimeOffset TriggerTime { get; init; }
 
-    /// <summary>The time of the test's clock when the request was sent.</summary>
+    /// <summary>The time of the test's clock when the webhook was sent, or the job was pulled.</summary>
     public required DateTimeOffset SentAt { get; init; }
 
     /// <summary>The body, as JSON text.</summary>
     public required string Meta { get; init; }
 
-    /// <summary>The recipient's HTTP status; null if it threw an exception.</summary>
+    /// <summary>The recipient's HTTP status; null if it threw an exception, and for a worker.</summary>
     public int? Status { get; init; }
 
-    /// <summary>The recipient's exception, which counts as a broken connection; otherwise null.</summary>
+    /// <summary>The exception of a webhook's recipient, or of a connected worker's handler; otherwise null.</summary>
     public Exception? Exception { get; init; }
+
+    /// <summary>The worker's report; null for a webhook, and until the worker has reported.</summary>
+    public WorkerOutcome? Outcome { get; init; }
+
+    /// <summary>The worker's description of a failure, or the reason of its result; otherwise null.</summary>
+    public string? Error { get; init; }
 }

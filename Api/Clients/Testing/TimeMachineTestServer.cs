@@ -34,8 +34,8 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
     /// <summary>A client of this test server.</summary>
     public TimeMachineClient Client { get; }
 
-    /// <summary>A copy of the list of all webhooks so far, in order. It includes failed attempts.</summary>
-    public IReadOnlyList<Delivery> Deliveries => _cluster.Sender.Deliveries;
+    /// <summary>A copy of the list of all attempts so far, of webhooks and of workers, in order.</summary>
+    public IReadOnlyList<Delivery> Deliveries => _cluster.Sender.Log.Copy();
 
     /// <summary>Starts a test server. Until you set a recipient, it accepts each webhook itself.</summary>
     /// <param name="time">The clock, which must not advance by itself. It is moved to a whole millisecond. By
@@ -113,7 +113,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
 
             var (worker, handler) = registered.Create(services);
             var route = Core.Jobs.RouteKey.Of(database, registered.Route);
-            _cluster.Workers[route] = token => worker.RunOneAsync(handler, token);
+            _cluster.Workers[route] = token => worker.RunOneAsync(WithRecordedExceptions(handler), token);
         }
 
         if (services.GetService<Declarations>() is { } declarations)
@@ -156,6 +156,20 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
 
         return [.. services.GetServices<Declaration>().Select(static declaration => declaration.RouteId)];
     }
+
+    /// <summary>A report has only the text of an exception, but a test may need the exception itself.</summary>
+    private JobHandler WithRecordedExceptions(JobHandler handler) => async (job, token) =>
+    {
+        try
+        {
+            return await handler(job, token).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            _cluster.Sender.Log.NoteException(job.Lease, error);
+            throw;
+        }
+    };
 
     /// <summary>Switches retries off: no time passes during a call, so a retry would get the same response.</summary>
     private TimeMachineOptions Configure(TimeMachineOptions options)

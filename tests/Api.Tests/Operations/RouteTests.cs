@@ -134,7 +134,7 @@ public sealed class RouteTests : IAsyncLifetime
         await _host.SendAsync("POST", "/route/shop/hook/test", """{"meta":{"a": 1}}""");
 
         AssertJson("""{"ms":3,"status":204}""", tested.Json);
-        Assert.Equal(["{}", "{\"a\": 1}"], _host.Cluster.Memory.Sender.Deliveries.Select(sent => sent.Meta));
+        Assert.Equal(["{}", "{\"a\": 1}"], _host.Cluster.Memory.Sender.Log.Copy().Select(sent => sent.Meta));
     }
 
     [Fact]

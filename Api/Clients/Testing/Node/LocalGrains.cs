@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using TimeMachine.Grains.Cluster;
-using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Front;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Sealing;
@@ -15,7 +14,7 @@ internal class LocalGrains : DispatchProxy
 {
     private Func<Type, string, object> _create = null!;
 
-    public static IGrainFactory Create(SteppedNode node, IRouteSender sender, RouteSeal seal, TimeProvider time)
+    public static IGrainFactory Create(SteppedNode node, RecordingSender sender, RouteSeal seal, TimeProvider time)
     {
         var options = new NodeServiceOptions { Node = new NodeSettings() };
         options.Webhooks.Cluster = RecordingSender.Cluster;
@@ -28,7 +27,8 @@ internal class LocalGrains : DispatchProxy
             nameof(ISchedulesGrain) =>
                 new SchedulesGrain(node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
             nameof(IRoutesGrain) => new RoutesGrain(node, sender, tests, seal, time) { Database = key },
-            nameof(IWorkersGrain) => new WorkersGrain(node, node, node.Workers, options, time) { Database = key },
+            nameof(IWorkersGrain) => new RecordingWorkers(
+                new WorkersGrain(node, node, node.Workers, options, time) { Database = key }, sender.Log, time),
             nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },
             nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },
             nameof(IBulkGrain) => new BulkGrain(searches, node, time) { Database = key },

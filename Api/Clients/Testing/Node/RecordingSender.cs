@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using TimeMachine.Core.Triggering;
@@ -16,12 +15,11 @@ internal sealed class RecordingSender(RouteSeal seal, TimeProvider time) : IRout
     public const string Cluster = "test";
 
     private readonly RequestWriter _writer = new(Cluster, time);
-    private readonly ConcurrentQueue<Delivery> _deliveries = new();
 
     public Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> Recipient { get; set; } =
         static (_, _) => Task.FromResult(new HttpResponseMessage(HttpStatusCode.NoContent));
 
-    public IReadOnlyList<Delivery> Deliveries => [.. _deliveries];
+    public DeliveryLog Log { get; } = new();
 
     /// <summary>Accepts every address, because nothing is sent to it.</summary>
     public Task<TargetCheck> CheckAsync(string url, string database, CancellationToken token) =>
@@ -49,12 +47,12 @@ internal sealed class RecordingSender(RouteSeal seal, TimeProvider time) : IRout
             var kept = report.KeepsResponse((int)response.StatusCode) ? new BodyStart() : null;
             kept?.Add(await response.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false));
             report.EndByStatus((int)response.StatusCode, retryAfter, isOpen: false, kept?.ToText());
-            _deliveries.Enqueue(delivery with { Status = (int)response.StatusCode });
+            Log.Add(delivery with { Status = (int)response.StatusCode });
         }
         catch (Exception error) when (error is not OutOfMemoryException && !cancellationToken.IsCancellationRequested)
         {
             report.EndByFault();
-            _deliveries.Enqueue(delivery with { Exception = error });
+            Log.Add(delivery with { Exception = error });
         }
 
         return link.Result;
