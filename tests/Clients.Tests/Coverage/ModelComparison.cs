@@ -66,7 +66,7 @@ internal sealed class ModelComparison
             else
             {
                 var remedy = $"Add an init property with the JSON name \"{field}\" to {models[^1].Type.Name} in "
-                    + $"Api/Clients/Client. Do not add a positional parameter. The field: {value!.ToJsonString()}";
+                    + $"Api/Clients/Client. Do not add a positional parameter. It means: {value!["description"]}";
                 _differences.Add(new Difference($"{name}.{field}", remedy));
             }
         }

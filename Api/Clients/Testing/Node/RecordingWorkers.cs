@@ -10,7 +10,7 @@ internal sealed class RecordingWorkers(WorkersGrain grain, DeliveryLog log, Time
 {
     public async Task<PullReply> PullAsync(string route, PullSpec pull, CancellationToken cancellationToken = default)
     {
-        var reply = await grain.PullAsync(route, pull, cancellationToken).ConfigureAwait(false);
+        var reply = await grain.PullAsync(route, pull, cancellationToken).ConfigureAwait(true);
         foreach (var job in reply.Jobs)
         {
             log.Begin(job.Lease, DeliveryOf(route, job));
@@ -23,7 +23,7 @@ internal sealed class RecordingWorkers(WorkersGrain grain, DeliveryLog log, Time
 
     public async Task<LeasesReply> SettleAsync(string route, ImmutableArray<Settlement> jobs)
     {
-        var reply = await grain.SettleAsync(route, jobs).ConfigureAwait(false);
+        var reply = await grain.SettleAsync(route, jobs).ConfigureAwait(true);
         foreach (var (report, result) in jobs.Zip(reply.Results))
         {
             if (result.Status == LeaseState.Settled)
