@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs the packages outside the checkout as docs/clients.md describes, from files and from a git URL of HEAD.
 # Then each installation runs a job on a node of the installed tm, on the ports 19100 to 19103.
+# The .NET packages are also built, and their test server is run, beside the templates of dotnet new.
 # It needs what .ci/run builds and installs. Usage: packages.sh install DIRECTORY, then packages.sh use DIRECTORY
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -42,6 +43,57 @@ install_dotnet() (
     dotnet build -o out "${quiet[@]}"
 )
 
+# new_project TEMPLATE NAME PACKAGE/VERSION...
+new_project() {
+    dotnet new "$1" --output "$2" --no-restore --no-update-check > /dev/null
+    local package
+    for package in "${@:3}"; do
+        echo "<PackageReference Include='${package%/*}' Version='${package#*/}' />"
+    done | sed '1i <Project><ItemGroup>' | sed '$a </ItemGroup></Project>' > "$2/Directory.Build.props"
+}
+
+# new_tests APPLICATION DOCUMENT_PATH PACKAGE/VERSION...
+new_tests() {
+    new_project xunit "$1Tests" Microsoft.AspNetCore.Mvc.Testing/10.0.0 "${@:3}"
+    sed -i "s|</Project>|<ItemGroup><ProjectReference Include='../$1/$1.csproj' /></ItemGroup>&|" "$1Tests"/*.csproj
+    sed "s|DOCUMENT_PATH|$2|" "$root/tests/Platforms/TemplateTests.cs" > "$1Tests/UnitTest1.cs"
+}
+
+# One build for all templates. The packages of the templates come from the machine's usual sources.
+install_beside_templates() (
+    mkdir templates && cd templates
+    export NUGET_PACKAGES=$work/file/cache NUGET_FALLBACK_PACKAGES=$restored
+    echo "<configuration><packageSources><add key='ours' value='../file/packages' /></packageSources>
+        </configuration>" > nuget.config
+    local project name ours=()
+    for project in "$clients"/*/*.csproj; do
+        name=$(basename "$project" .csproj)
+        # The hosting package belongs only in an app host.
+        if [[ $name != TimeMachine.Aspire.Hosting && -f ../file/packages/$name.$version.nupkg ]]; then
+            ours+=("$name/$version")
+        fi
+    done
+
+    new_project webapi Web "${ours[@]}"
+    new_tests Web /openapi/v1.json "${ours[@]}"
+    # An application need not have the newest patches. The design package needs one exact version of Roslyn.
+    new_project worker Service "${ours[@]}" Microsoft.EntityFrameworkCore.{Relational,Design}/10.0.12
+    # This application has older major versions of a node's libraries. A downgrade of them would fail the restore.
+    local older=(Swashbuckle.AspNetCore/6.9.0 Npgsql/8.0.7)
+    new_project webapi Swagger "TimeMachine.Client/$version" "${older[@]}"
+    sed -i '/Microsoft.AspNetCore.OpenApi/d' Swagger/Swagger.csproj
+    sed -i -e 's/AddOpenApi()/AddEndpointsApiExplorer().AddSwaggerGen()/' -e 's/MapOpenApi()/UseSwagger()/' \
+        Swagger/Program.cs
+    new_tests Swagger /swagger/v1/swagger.json "TimeMachine.Testing/$version" "${older[@]}"
+
+    printf '<Project Path="%s" />\n' ./*/*.csproj | sed '1i <Solution>' | sed '$a </Solution>' > all.slnx
+    dotnet build all.slnx -warnaserror:NU1608 -p:NuGetAudit=false "${quiet[@]}"
+    local usings
+    usings=$(cat SwaggerTests/obj/*/*/*.GlobalUsings.g.cs)
+    [[ $usings != *Orleans* ]] || fail 'TimeMachine.Testing imports namespaces of Orleans'
+    dotnet test all.slnx --no-build --nologo -v quiet -- RunConfiguration.TreatNoTestsAsError=true
+)
+
 # install_scripts DIRECTORY NPM_PACKAGE PIP_PACKAGE
 install_scripts() (
     cd "$1"
@@ -62,6 +114,7 @@ install() {
         fail 'package.json differs from that of the TypeScript client'
     pack_files
     install_dotnet file Client AspNetCore EntityFrameworkCore MassTransit Orleans Testing Grains.Interfaces
+    install_beside_templates
     install_scripts file "$work"/*.tgz "$work"/*.whl
     dotnet tool install TimeMachine.Cli --version "$version" --tool-path tool --source file/packages
     local name
