@@ -83,6 +83,7 @@ public sealed partial class DocumentTests
     [InlineData("README.md")]
     [InlineData("docs/orleans.md")]
     [InlineData("docs/clients.md")]
+    [InlineData("docs/job-types.md")]
     [InlineData("docs/workers.md")]
     public void The_code_of_a_guide_is_from_a_tested_file(string guide)
     {

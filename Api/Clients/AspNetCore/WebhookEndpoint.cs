@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Microsoft.Extensions.Logging;
@@ -83,7 +84,7 @@ internal sealed partial class WebhookEndpoint(
         T job;
         try
         {
-            job = JsonSerializer.Deserialize(body, type.Json) ?? throw new JsonException("It is null.");
+            job = type.Read(Encoding.UTF8.GetString(body));
         }
         catch (JsonException error)
         {

@@ -13,6 +13,9 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
     private static readonly DateTimeOffset Earliest = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan AheadMax = TimeSpan.FromDays(36_500);
 
+    /// <summary>An outbox that is created with <c>new</c> runs no middleware.</summary>
+    internal JobSpecFactory Specs { get; init; } = new(types, []);
+
     /// <summary>Schedules a job that is due after a delay from now, by this application's clock.</summary>
     /// <returns>The job's id; a new one if <paramref name="id"/> is null.</returns>
     /// <exception cref="ArgumentException">The cluster would refuse the id, time, size or tags, or a column is too
@@ -25,12 +28,16 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
     /// short for the job.</exception>
     public string Schedule<T>(T job, DateTimeOffset at, string? id = null)
     {
-        var type = types.Of<T>();
-        var spec = type.SpecOf(job);
+        var spec = Specs.Create(job, new NewJobOptions { Id = id, At = at });
+        if (spec is not { TriggerTime: { } due, Delay: null, Mode: null, ExpireAfter: null })
+        {
+            throw new InvalidOperationException(
+                "A middleware has set Delay, Mode or ExpireAfter, or removed TriggerTime. An outbox cannot store it.");
+        }
 
         // The cluster's refusal would come after the commit, when the caller cannot react any more.
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(at, time.GetUtcNow() + AheadMax);
-        ArgumentOutOfRangeException.ThrowIfLessThan(at, Earliest);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(due, time.GetUtcNow() + AheadMax, nameof(at));
+        ArgumentOutOfRangeException.ThrowIfLessThan(due, Earliest, nameof(at));
         if (System.Text.Encoding.UTF8.GetByteCount(spec.Meta) > MetaBytesMax)
         {
             throw new ArgumentException("The job is larger than 256 KiB as JSON.", nameof(job));
@@ -38,12 +45,12 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
 
         return Add(new OutboxEntry
         {
-            Collection = type.Collection,
-            JobId = id ?? Guid.CreateVersion7().ToString("N"),
-            Route = type.Route,
+            Collection = types.Of<T>().Collection,
+            JobId = spec.Id ?? Guid.CreateVersion7().ToString("N"),
+            Route = spec.Route,
             Meta = spec.Meta,
             Tags = OutboxTags.Format(spec.Tags),
-            TriggerTimeMs = at.AddTicks(TimeSpan.TicksPerMillisecond - 1).ToUnixTimeMilliseconds(),
+            TriggerTimeMs = due.AddTicks(TimeSpan.TicksPerMillisecond - 1).ToUnixTimeMilliseconds(),
             TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null,
         });
     }

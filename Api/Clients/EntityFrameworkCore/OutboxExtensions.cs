@@ -20,7 +20,11 @@ public static class OutboxExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var services = builder.Services;
         services.AddLogging().TryAddSingleton(TimeProvider.System);
-        services.TryAddSingleton<JobOutboxFactory>();
+        services.TryAddTransient(static provider =>
+            new JobOutboxFactory(provider.GetRequiredService<JobTypes>(), provider.GetRequiredService<TimeProvider>())
+            {
+                Specs = provider.GetRequiredService<JobSpecFactory>(),
+            });
         services.TryAddScoped<ScopedOutbox<TContext>>();
         services.TryAddScoped(static provider => provider.GetRequiredService<ScopedOutbox<TContext>>().Outbox);
         services.TryAddSingleton<OutboxRelay<TContext>>();

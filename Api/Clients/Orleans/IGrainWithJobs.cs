@@ -1,7 +1,10 @@
+using System.Collections.ObjectModel;
+
 namespace TimeMachine.Orleans;
 
-/// <summary>A grain that receives jobs of one type. A job activates the grain if necessary.</summary>
-/// <typeparam name="T">The job's data. Both JSON and Orleans must be able to serialize it.</typeparam>
+/// <summary>A grain that receives jobs of one type. A job activates the grain if necessary. To decide a job's
+/// outcome, implement <see cref="IGrainJobHandler{T}"/> instead.</summary>
+/// <typeparam name="T">The job's data. Orleans must be able to serialize it.</typeparam>
 [Alias("timemachine.grain-with-jobs`1")]
 public interface IGrainWithJobs<T> : IGrain
 {
@@ -20,4 +23,25 @@ public interface IGrainWithJobs<T> : IGrain
 /// <param name="Number">The number of the attempt, from 1.</param>
 /// <param name="TriggerTime">When the job was due.</param>
 [GenerateSerializer, Immutable, Alias("timemachine.grain-job-attempt")]
-public sealed record GrainJobAttempt(string JobId, string WebhookId, int Number, DateTimeOffset TriggerTime);
+public sealed record GrainJobAttempt(string JobId, string WebhookId, int Number, DateTimeOffset TriggerTime)
+{
+    /// <summary>For the job of a schedule: the time that it stands for. Otherwise null.</summary>
+    [Id(0)]
+    public DateTimeOffset? NominalTime { get; init; }
+
+    /// <summary>The job's tags. A cluster below feature level 4 sends none.</summary>
+    public IReadOnlyDictionary<string, string> Tags
+    {
+        get => StoredTags?.AsReadOnly() ?? ReadOnlyDictionary<string, string>.Empty;
+        init => StoredTags = value.ToDictionary();
+    }
+
+    [Id(1)]
+    internal Dictionary<string, string>? StoredTags { get; init; }
+
+    [Id(2)]
+    internal string? TraceParent { get; init; }
+
+    [Id(3)]
+    internal string? TraceState { get; init; }
+}

@@ -13,11 +13,12 @@ public static partial class TimeMachineSilos
     /// </summary>
     /// <param name="silo">The application's silo.</param>
     /// <param name="section">The client's settings, such as <c>Urls</c> and <c>ApiKey</c>.</param>
-    /// <param name="worker">The worker's settings. Default: 128 slots.</param>
+    /// <param name="worker">The settings of the worker of each route. Default: 128 slots.</param>
     public static TimeMachineBuilder AddTimeMachine(
         this ISiloBuilder silo, IConfiguration section, WorkerOptions? worker = null)
     {
         ArgumentNullException.ThrowIfNull(silo);
-        return silo.Services.AddTimeMachine(section).AddWorker(GrainJobs.Route, worker ?? Worker);
+        var workers = new SiloWorkers(worker ?? Worker);
+        return silo.Services.AddSingleton(workers).AddTimeMachine(section).AddWorker(GrainJobs.Route, workers.Options);
     }
 }

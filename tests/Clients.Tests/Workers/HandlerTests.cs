@@ -88,6 +88,14 @@ public sealed class HandlerTests
         Assert.Throws<ArgumentException>(() => context.ReportProgress(string.Concat(Enumerable.Repeat(part, count))));
     }
 
+    [Fact]
+    public async Task A_unit_test_calls_a_handler_directly()
+    {
+        var outcome = await new CancelOrder().HandleAsync(new PaymentTimeout(42), new AttemptContext(), default);
+
+        Assert.Equal(JobOutcome.Done, outcome);
+    }
+
     private sealed record Export(string Customer, int PageCount);
 
     private sealed class Exporter : JobHandler<Export>

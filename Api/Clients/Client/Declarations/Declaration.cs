@@ -11,6 +11,9 @@ internal sealed record Declaration(
 {
     private const int RouteSecretsMax = 2;
 
+    /// <summary>Returns the declaration to apply, if its meta depends on the application's services.</summary>
+    public Func<JobTypes, Declaration>? WithTypes { get; init; }
+
     public static Declaration OfRoute(string id, RouteSpec route)
     {
         var path = RestPath.Of(id);

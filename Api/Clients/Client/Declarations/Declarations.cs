@@ -7,6 +7,7 @@ namespace TimeMachine.Client;
 internal sealed partial class Declarations(
     IEnumerable<Declaration> all,
     TimeMachineClient client,
+    JobTypes types,
     IOptions<TimeMachineOptions> options,
     ILogger<Declarations>? log = null) : IDisposable
 {
@@ -63,7 +64,7 @@ internal sealed partial class Declarations(
 
     private async Task ApplyAsync(IEnumerable<Declaration> declarations, CancellationToken token)
     {
-        foreach (var declaration in declarations)
+        foreach (var declaration in declarations.Select(one => one.WithTypes?.Invoke(types) ?? one))
         {
             if (!await declaration.ApplyAsync(client, options.Value, token).ConfigureAwait(false) && log is not null)
             {

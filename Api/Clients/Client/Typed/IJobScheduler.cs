@@ -75,6 +75,24 @@ public interface IJobScheduler
     public Task<SetOutcome> SetAsync<T>(
         T job, DateTimeOffset at, string id, CancellationToken cancellationToken = default) => throw Missing();
 
+    /// <summary>Sets a timer with further settings, which must have an id. The rules are those of the overload with a
+    /// delay.</summary>
+    public Task<SetOutcome> SetAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
+    /// <summary>Schedules a job with further settings. The rules for the id are those of the overload with a delay.
+    /// </summary>
+    public Task<JobChange> ScheduleAsync<T>(
+        T job, NewJobOptions options, CancellationToken cancellationToken = default) => throw Missing();
+
+    /// <summary>Schedules a job unless the same one was scheduled before, even if that has finished or was cancelled.
+    /// So a handler can schedule a follow-up job in each of its attempts. The options must have an id. Fails with E003
+    /// if that belongs to a job with other data or other options.</summary>
+    /// <returns>False if the job existed.</returns>
+    /// <remarks>The cluster remembers a finished job for the retention of its database, by default a day.</remarks>
+    public Task<bool> ScheduleOnceAsync<T>(
+        T job, NewJobOptions options, CancellationToken cancellationToken = default) => throw Missing();
+
     /// <summary>Sends a delivered job again. Fails with E007 unless its route or its database has kept it.</summary>
     public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken = default) => throw Missing();
 

@@ -1,56 +1,82 @@
 namespace TimeMachine.Client;
 
-internal sealed class JobScheduler(TimeMachineClient client, JobTypes types) : IJobScheduler
+internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, JobSpecFactory specs) : IJobScheduler
 {
     public Task<JobChange> ScheduleAsync<T>(T job, TimeSpan after, string? id, CancellationToken cancellationToken) =>
-        Of<T>().CreateAsync(SpecOf(job, id) with { Delay = NotNegative(after) }, null, cancellationToken);
+        ScheduleAsync(job, new NewJobOptions { Id = id, After = after }, cancellationToken);
 
     public Task<JobChange> ScheduleAsync<T>(
         T job, DateTimeOffset at, string? id, CancellationToken cancellationToken) =>
-        Of<T>().CreateAsync(SpecOf(job, id) with { TriggerTime = at }, null, cancellationToken);
+        ScheduleAsync(job, new NewJobOptions { Id = id, At = at }, cancellationToken);
+
+    public Task<JobChange> ScheduleAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken) =>
+        Of<T>().CreateAsync(specs.Create(job, options), cancellationToken);
+
+    public async Task<bool> ScheduleOnceAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(options?.Id);
+        try
+        {
+            return (await ScheduleAsync(job, options, cancellationToken).ConfigureAwait(false)).IsCreated;
+        }
+        catch (TimeMachineException refusal)
+            when (refusal.Error is { Code: RequestError.JobExists, Details.SameContent: true })
+        {
+            return false;
+        }
+    }
 
     public Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
         IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken) => Of<T>().CreateManyAsync(
-        jobs.Select(job => SpecOf(job.Data, job.Id) with { TriggerTime = job.At }), cancellationToken);
+        [.. jobs.Select(job => specs.Create(job.Data, new() { Id = job.Id, At = job.At }))], cancellationToken);
 
     public Task<JobChange> ReplaceAsync<T>(T job, TimeSpan after, string id, CancellationToken cancellationToken) =>
-        Of<T>().PutAsync(SpecOf(job, id) with { Delay = NotNegative(after) }, null, cancellationToken);
+        ReplaceAsync(job, new NewJobOptions { Id = id, After = after }, cancellationToken);
 
     public Task<JobChange> ReplaceAsync<T>(T job, DateTimeOffset at, string id, CancellationToken cancellationToken) =>
-        Of<T>().PutAsync(SpecOf(job, id) with { TriggerTime = at }, null, cancellationToken);
+        ReplaceAsync(job, new NewJobOptions { Id = id, At = at }, cancellationToken);
 
     public Task<CancelOutcome> CancelAsync<T>(string id, CancellationToken cancellationToken) =>
-        Of<T>().CancelAsync(id, null, cancellationToken);
+        Of<T>().CancelAsync(id, cancellationToken);
 
     public Task<JobChange> MoveAsync<T>(string id, TimeSpan after, CancellationToken cancellationToken) =>
-        Of<T>().MoveAsync(id, NotNegative(after), null, cancellationToken);
+        Of<T>().ChangeAsync(
+            id,
+            jobs => jobs.MoveAsync(id, JobSpecFactory.NotNegative(after), null, cancellationToken),
+            cancellationToken);
 
     public Task<JobChange> MoveAsync<T>(string id, DateTimeOffset at, CancellationToken cancellationToken) =>
-        Of<T>().MoveAsync(id, at, null, cancellationToken);
+        Of<T>().ChangeAsync(id, jobs => jobs.MoveAsync(id, at, null, cancellationToken), cancellationToken);
 
     public Task<JobChange> RunAsync<T>(string id, CancellationToken cancellationToken) =>
-        Of<T>().RunAsync(id, null, cancellationToken);
+        Of<T>().ChangeAsync(id, jobs => jobs.RunAsync(id, null, cancellationToken), cancellationToken);
 
     public Task<JobChange> RedriveAsync<T>(string id, CancellationToken cancellationToken) =>
-        Of<T>().RedriveAsync(id, null, cancellationToken);
+        Of<T>().ChangeAsync(id, jobs => jobs.RedriveAsync(id, null, cancellationToken), cancellationToken);
 
-    public async Task<Job<T>?> GetAsync<T>(string id, CancellationToken cancellationToken) =>
-        await Of<T>().GetAsync(id, cancellationToken).ConfigureAwait(false) is { } job ? Typed<T>(job) : null;
+    public Task<Job<T>?> GetAsync<T>(string id, CancellationToken cancellationToken) =>
+        Of<T>().GetAsync(id, cancellationToken);
 
     public IAsyncEnumerable<Job<T>> ListAsync<T>(JobFilter? filter, CancellationToken cancellationToken) =>
-        Of<T>().ListAsync(filter, cancellationToken).Select(Typed<T>);
+        Of<T>().ListAsync(filter, cancellationToken);
 
     public Task<SetOutcome> SetAsync<T>(T job, TimeSpan after, string id, CancellationToken cancellationToken) =>
-        Of<T>().SetAsync(SpecOf(job, id) with { Delay = NotNegative(after) }, cancellationToken);
+        SetAsync(job, new NewJobOptions { Id = id, After = after }, cancellationToken);
 
     public Task<SetOutcome> SetAsync<T>(T job, DateTimeOffset at, string id, CancellationToken cancellationToken) =>
-        Of<T>().SetAsync(SpecOf(job, id) with { TriggerTime = at }, cancellationToken);
+        SetAsync(job, new NewJobOptions { Id = id, At = at }, cancellationToken);
+
+    public Task<SetOutcome> SetAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
+    {
+        var spec = specs.Create(job, options);
+        return Of<T>().ChangeAsync(spec.Id, jobs => jobs.SetAsync(spec, cancellationToken), cancellationToken);
+    }
 
     public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken) =>
-        Of<T>().ReplayAsync(id, null, cancellationToken);
+        Of<T>().ChangeAsync(id, jobs => jobs.ReplayAsync(id, null, cancellationToken), cancellationToken);
 
     public IAsyncEnumerable<Job<T>> SearchAsync<T>(JobSearch? filter, CancellationToken cancellationToken) =>
-        client.SearchAsync(Within<T>(filter), null, cancellationToken).Select(Typed<T>);
+        Of<T>().ReadAsync(client.SearchAsync(Within<T>(filter), null, cancellationToken));
 
     public Task<JobCount> CountAsync<T>(JobSearch? filter, CancellationToken cancellationToken) =>
         client.CountAsync(Within<T>(filter), null, cancellationToken);
@@ -63,18 +89,17 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types) : I
 
     public Task<Schedule> RepeatAsync<T>(
         T job, Recurrence recurrence, string id, CancellationToken cancellationToken) =>
-        SchedulesOf<T>().PutAsync(types.Of<T>().ScheduleOf(job, recurrence, id), null, cancellationToken);
+        Of<T>().RepeatAsync(specs.CreateSchedule(job, recurrence, id), cancellationToken);
 
     public SchedulesClient SchedulesOf<T>() => client.Schedules(types.Of<T>().Collection);
 
-    private JobsClient Of<T>() => client.Jobs(types.Of<T>().Collection);
+    private Task<JobChange> ReplaceAsync<T>(T job, NewJobOptions options, CancellationToken token)
+    {
+        var spec = specs.Create(job, options);
+        return Of<T>().ChangeAsync(spec.Id, jobs => jobs.PutAsync(spec, null, token), token);
+    }
+
+    private StoredJobs<T> Of<T>() => new(client, types.Of<T>());
 
     private JobSearch Within<T>(JobSearch? filter) => (filter ?? new()) with { Collection = types.Of<T>().Collection };
-
-    private JobSpec SpecOf<T>(T job, string? id) => types.Of<T>().SpecOf(job) with { Id = id };
-
-    private Job<T> Typed<T>(Job job) =>
-        new(job.Meta is null ? default : JsonSerializer.Deserialize(job.Meta, types.Of<T>().Json), job);
-
-    private static TimeSpan NotNegative(TimeSpan delay) => delay > TimeSpan.Zero ? delay : TimeSpan.Zero;
 }

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Client;
 
@@ -8,13 +10,23 @@ public sealed class JobType<T> : JobType
     private readonly Func<T, Dictionary<string, string>>? _tags;
 
     internal JobType(string collection, string route, JsonTypeInfo<T> json, Func<T, Dictionary<string, string>>? tags)
-        : base(collection, route) => (Json, _tags) = (json, tags);
+        : base(collection, route)
+    {
+        _tags = tags;
+        Json = json;
+        Format = new JobFormat<T>(json, new JobDataReport(collection, log: null, refusesLosses: false));
+    }
 
-    /// <summary>Converts an object to the job's meta, and back.</summary>
+    /// <summary>The type's JSON contract. To convert jobs, use <see cref="SpecOf"/> and <see cref="Read"/>.</summary>
     public JsonTypeInfo<T> Json { get; }
 
     /// <inheritdoc/>
     public override Type DataType => typeof(T);
+
+    internal JobFormat<T> Format { get; private init; }
+
+    /// <summary>Creates the format of a type that is not stored as plain JSON; null for other types.</summary>
+    internal Func<IServiceProvider, JobDataReport, JobFormat<T>>? FormatOf { get; init; }
 
     /// <inheritdoc/>
     public override TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor)
@@ -24,18 +36,33 @@ public sealed class JobType<T> : JobType
     }
 
     /// <summary>Returns a job with this type's route and tags, and the object as its meta. It has no id and no time.
-    /// </summary>
+    /// <see cref="JobSpecFactory"/> adds those, and runs the middleware.</summary>
     public JobSpec SpecOf(T data)
     {
         ArgumentNullException.ThrowIfNull(data);
-
-        // An outbox checks and stores the tags before a client sends them, so they are already encoded here.
-        var tags = _tags?.Invoke(data)
-            ?.ToDictionary(static tag => tag.Key, static tag => TagsConverter.Encode(tag.Value)!);
-        return new JobSpec { Route = Route, Meta = JsonSerializer.Serialize(data, Json), Tags = tags };
+        return new JobSpec { Route = Route, Meta = Format.Write(data) }.WithTags(_tags?.Invoke(data));
     }
 
-    /// <summary>Returns a schedule that sends the object. It has only the tags of the recurrence.</summary>
-    internal ScheduleSpec ScheduleOf(T data, Recurrence recurrence, string id) =>
-        new(recurrence) { Id = id, Route = Route, Meta = SpecOf(data).Meta };
+    /// <summary>Returns the object of a stored job, as its handler gets it.</summary>
+    /// <exception cref="JsonException">The meta is null, or does not fit the type.</exception>
+    public T Read(string meta) => Format.Read(meta, requireFit: true)
+        ?? throw new JsonException($"The meta is null, and not a {typeof(T).Name}.");
+
+    internal override JobType BindTo(IServiceProvider services)
+    {
+        var log = services.GetService<ILogger<JobTypes>>();
+        var report = new JobDataReport(Collection, log, services.GetService<LossyJobsRefused>() is not null);
+        foreach (var loss in Losses)
+        {
+            report.OnLoss(loss);
+        }
+
+        var formers = services.GetServices<FormerCollection>().Where(static former => former.DataType == typeof(T));
+        return new JobType<T>(Collection, Route, Json, _tags)
+        {
+            Losses = Losses,
+            FormerCollections = [.. formers.Select(static former => former.Name)],
+            Format = FormatOf?.Invoke(services, report) ?? new JobFormat<T>(Json, report),
+        };
+    }
 }

@@ -14,8 +14,18 @@ public abstract class JobType
     /// <summary>The type of the objects.</summary>
     public abstract Type DataType { get; }
 
+    /// <summary>One sentence for each member that would not arrive as it was scheduled. The application logs them as
+    /// warnings when it starts. See <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
+    public IReadOnlyList<string> Losses { get; internal init; } = [];
+
+    /// <summary>The collections that may still have waiting jobs of this type.</summary>
+    internal IReadOnlyList<string> FormerCollections { get; private protected init; } = [];
+
     /// <summary>Calls generic code with the type as its argument, without reflection.</summary>
     public abstract TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor);
+
+    /// <summary>Returns a copy of this registration that uses an application's services, and logs its losses.</summary>
+    internal abstract JobType BindTo(IServiceProvider services);
 }
 
 /// <summary>Generic code for <see cref="JobType.Accept"/>.</summary>
@@ -24,3 +34,9 @@ public interface IJobTypeVisitor<out TResult>
     /// <summary>Called once, with the job type.</summary>
     public TResult Visit<T>(JobType<T> type);
 }
+
+/// <summary>Registered by <see cref="TimeMachineBuilder.AddFormerCollection"/>.</summary>
+internal sealed record FormerCollection(Type DataType, string Name);
+
+/// <summary>Registered by <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
+internal sealed record LossyJobsRefused;

@@ -10,7 +10,9 @@ public sealed class JobTypes
     {
         All = [.. types];
         _byType = All.ToDictionary(static type => type.DataType);
-        _byCollection = All.ToDictionary(static type => type.Collection, StringComparer.Ordinal);
+        _byCollection = All
+            .SelectMany(static type => type.FormerCollections.Prepend(type.Collection).Select(name => (name, type)))
+            .ToDictionary(StringComparer.Ordinal);
     }
 
     /// <summary>All types, in the order of their registration.</summary>
@@ -22,6 +24,6 @@ public sealed class JobTypes
         ?? throw new InvalidOperationException(
             $"{typeof(T).Name} is not a job type. Call AddJob<{typeof(T).Name}>(...) after AddTimeMachine(...).");
 
-    /// <summary>Returns the type whose jobs are in a collection; null if there is none.</summary>
+    /// <summary>Returns the type of a current or former collection; null if there is none.</summary>
     public JobType? Find(string collection) => _byCollection.GetValueOrDefault(collection);
 }

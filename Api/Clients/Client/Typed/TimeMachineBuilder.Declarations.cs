@@ -45,11 +45,18 @@ public sealed partial class TimeMachineBuilder
     {
         ArgumentNullException.ThrowIfNull(recurrence);
         var type = new JobTypes(Registered<JobType>()).Of<T>();
-        var tags = type.SpecOf(job).Tags is { } ofType
+        var spec = type.SpecOf(job);
+        var tags = spec.Tags is { } ofType
             ? recurrence.Tags?.UnionBy(ofType, static tag => tag.Key).ToDictionary() ?? ofType
             : recurrence.Tags;
-        var schedule = type.ScheduleOf(job, recurrence with { Tags = tags }, id);
-        return Declare(Declaration.OfSchedule(type.Collection, schedule));
+        var schedule = new ScheduleSpec(recurrence) { Id = id, Route = spec.Route, Meta = spec.Meta, Tags = tags };
+        return Declare(Declaration.OfSchedule(type.Collection, schedule) with
+        {
+            WithTypes = type.FormatOf is null ? null : WithFinalMeta,
+        });
+
+        Declaration WithFinalMeta(JobTypes types) =>
+            Declaration.OfSchedule(type.Collection, schedule with { Meta = types.Of<T>().Format.Write(job) });
     }
 
     private TimeMachineBuilder Declare(Declaration declaration)
@@ -63,6 +70,6 @@ public sealed partial class TimeMachineBuilder
         return this;
     }
 
-    private IEnumerable<T> Registered<T>() => Services.Where(static service => service.ServiceType == typeof(T))
+    internal IEnumerable<T> Registered<T>() => Services.Where(static service => service.ServiceType == typeof(T))
         .Select(static service => service.ImplementationInstance).OfType<T>();
 }

@@ -17,7 +17,7 @@ public sealed partial class TimeMachineBuilder
     public IServiceCollection Services { get; }
 
     /// <summary>Registers a job type, which is serialized with the web defaults of System.Text.Json.</summary>
-    /// <param name="collection">The collection of its jobs. Stored jobs depend on it, so do not change it.</param>
+    /// <param name="collection">Its collection. To change it, see <see cref="AddFormerCollection"/>.</param>
     /// <param name="route">The id of the route that leads to its handler.</param>
     /// <param name="tags">Returns the tags of a job, by which searches and bulk operations find it. The jobs of a
     /// schedule get them together with <see cref="Recurrence.Tags"/>.</param>
@@ -30,7 +30,7 @@ public sealed partial class TimeMachineBuilder
 
     /// <summary>Registers a job type with its own serialization. This overload works with trimming and Native AOT.
     /// </summary>
-    /// <param name="collection">The collection of its jobs. Stored jobs depend on it, so do not change it.</param>
+    /// <param name="collection">Its collection. To change it, see <see cref="AddFormerCollection"/>.</param>
     /// <param name="route">The id of the route that leads to its handler.</param>
     /// <param name="json">Converts an object to the job's meta, and back.</param>
     /// <param name="tags">Returns the tags of a job, by which searches and bulk operations find it. The jobs of a
@@ -39,20 +39,8 @@ public sealed partial class TimeMachineBuilder
     public TimeMachineBuilder AddJob<T>(
         string collection, string route, JsonTypeInfo<T> json, Func<T, Dictionary<string, string>>? tags = null)
     {
-        ArgumentException.ThrowIfNullOrEmpty(collection);
-        ArgumentException.ThrowIfNullOrEmpty(route);
         ArgumentNullException.ThrowIfNull(json);
-        var taken = Registered<JobType>()
-            .FirstOrDefault(type => type.Collection == collection || type.DataType == typeof(T));
-        if (taken is not null)
-        {
-            throw new ArgumentException(
-                $"{taken.DataType.Name} is already registered with the collection '{taken.Collection}'. "
-                + "Each job type needs exactly one collection, which it does not share.");
-        }
-
-        Services.AddSingleton<JobType>(new JobType<T>(collection, route, json, tags));
-        return this;
+        return Add(new JobType<T>(collection, route, json, tags) { Losses = TypeLosses.Find(json) });
     }
 
     /// <summary>Registers the handler of a job type as a scoped service. It serves webhooks and workers.</summary>
@@ -74,6 +62,16 @@ public sealed partial class TimeMachineBuilder
         return this;
     }
 
+    /// <summary>Registers a middleware for all typed jobs that this application schedules. They run in the order of
+    /// their registration. If it needs a scoped service, so does <see cref="IJobScheduler"/>.</summary>
+    public TimeMachineBuilder AddSchedulingMiddleware<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TMiddleware>()
+        where TMiddleware : class, ISchedulingMiddleware
+    {
+        Services.AddTransient<ISchedulingMiddleware, TMiddleware>();
+        return this;
+    }
+
     /// <summary>Runs a worker as a hosted service. It passes the jobs of a pull route to their handlers, and declines
     /// those that have none. It never stops the host: see <see cref="WorkerHealthCheck"/>.</summary>
     /// <param name="route">The id of the pull route. The worker waits until it exists.</param>
@@ -83,7 +81,8 @@ public sealed partial class TimeMachineBuilder
 
     /// <summary>Runs a worker as a hosted service, with all its settings.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
-    public TimeMachineBuilder AddWorker(string route, WorkerOptions options) => Add(new(route, options, null));
+    public TimeMachineBuilder AddWorker(string route, WorkerOptions options) =>
+        Add(new RegisteredWorker(route, options, null));
 
     /// <summary>Runs a worker that passes all jobs of its route to one handler, whatever their collections. The
     /// handler is created once, and finds each job's scope in <see cref="PulledJob.Services"/>.</summary>

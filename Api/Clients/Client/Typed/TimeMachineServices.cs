@@ -5,8 +5,7 @@ using Microsoft.Extensions.Options;
 
 namespace TimeMachine.Client;
 
-/// <summary>Adds <see cref="IJobScheduler"/> and <see cref="TimeMachineClient"/> to an application, as singletons.
-/// </summary>
+/// <summary>Adds <see cref="IJobScheduler"/> and <see cref="TimeMachineClient"/> to an application.</summary>
 /// <remarks>Invalid settings stop the application's start. An unreachable cluster does not.</remarks>
 public static class TimeMachineServices
 {
@@ -23,8 +22,12 @@ public static class TimeMachineServices
                     ? (refusal, token) => provider.GetRequiredService<Declarations>().SupplyRoutesAsync(refusal, token)
                     : null,
             });
-        services.TryAddSingleton(static provider => new JobTypes(provider.GetServices<JobType>()));
-        services.TryAddSingleton<IJobScheduler, JobScheduler>();
+        services.TryAddSingleton(static provider =>
+            new JobTypes(provider.GetServices<JobType>().Select(type => type.BindTo(provider))));
+
+        // Singletons can use a transient scheduler too, and its middleware comes from the scope of its user.
+        services.TryAddTransient<JobSpecFactory>();
+        services.TryAddTransient<IJobScheduler, JobScheduler>();
         return new TimeMachineBuilder(services);
     }
 

@@ -36,13 +36,19 @@ internal static class TypedHandlers
     {
         Task<JobResult> IJobTypeVisitor<Task<JobResult>>.Visit<T>(JobType<T> type)
         {
+            if (type.Format.FindOtherOwner(job.Meta) is { } owner)
+            {
+                return Task.FromResult(JobResult.Decline.Because(
+                    $"It belongs to the service '{owner}', and this is '{type.Format.Owner}'. "
+                    + "Give each service its own route or database."));
+            }
+
             if (job.Services!.GetService<IJobHandler<T>>() is not { } handler)
             {
                 return Task.FromResult(JobResult.Decline.Because(NoHandlerOf(type)));
             }
 
-            var data = JsonSerializer.Deserialize(job.Meta, type.Json)
-                ?? throw new JsonException($"The meta is null, and not a {typeof(T).Name}.");
+            var data = type.Read(job.Meta);
             var context = new WebhookContext(job.WebhookId, job.Id, job.Attempt, job.TriggerTime, job.Fence)
             {
                 NominalTime = job.NominalTime,

@@ -1,0 +1,95 @@
+using System.Reflection;
+using System.Text.Json.Serialization.Metadata;
+
+namespace TimeMachine.Client;
+
+/// <summary>Matches the members of one stored object with those of today's type.</summary>
+internal sealed class MemberMatch
+{
+    private readonly JsonTypeInfo _contract;
+    private readonly Dictionary<string, JsonElement> _unknown = [];
+    private readonly Dictionary<string, JsonPropertyInfo> _known = [];
+    private readonly List<JsonPropertyInfo> _missing = [];
+
+    public MemberMatch(JsonElement stored, JsonTypeInfo contract)
+    {
+        _contract = contract;
+        foreach (var member in stored.EnumerateObject())
+        {
+            _unknown[member.Name] = member.Value;
+        }
+
+        _missing.AddRange(contract.Properties.Where(static member => !member.IsExtensionData));
+        _missing.RemoveAll(member => TryMatch(member, member.Name));
+        _missing.RemoveAll(member => TryMatch(member, FindAlike([member.Name])));
+        _missing.RemoveAll(member => TryMatch(member, FindAlike(FormerNamesOf(member))));
+    }
+
+    /// <summary>Returns the member that gets a stored value; null if there is none.</summary>
+    public JsonPropertyInfo? Find(string storedName) => _known.GetValueOrDefault(storedName);
+
+    /// <summary>Looks for the sign of a rename: the object lacks one member, and has an unknown one. Either of the two
+    /// alone is only an added or a removed member.</summary>
+    /// <param name="discriminator">The name of the member that holds the object's type; null for none.</param>
+    /// <param name="report">Gets a rename that is only possible.</param>
+    /// <exception cref="JsonException">The unknown value would fit a missing member that is not optional.</exception>
+    public void RequireFit(string? discriminator, JobDataReport report)
+    {
+        if (_unknown.Count == 0 || _contract.Properties.Any(static member => member.IsExtensionData))
+        {
+            return;
+        }
+
+        var strays = _unknown.Where(stray => stray.Key != discriminator && IsData(stray.Key, stray.Value)).ToList();
+        foreach (var member in _missing.Where(member => strays.Count > 0 && Contracts.IsAssigned(member)))
+        {
+            var fitting = IsOptional(member) ? null : strays.Find(stray => Fits(stray.Value, member)).Key;
+            if (fitting is not null)
+            {
+                throw new JsonException(Describe(member, fitting));
+            }
+
+            report.Warn($"{_contract.Type}.{member.Name}", Describe(member, strays[0].Key));
+        }
+    }
+
+    private bool TryMatch(JsonPropertyInfo member, string? storedName) =>
+        storedName is not null && _unknown.Remove(storedName) && _known.TryAdd(storedName, member);
+
+    private string? FindAlike(IEnumerable<string> names) =>
+        _unknown.Keys.FirstOrDefault(stored => names.Any(name => Contracts.AreAlike(name, stored)));
+
+    private static IEnumerable<string> FormerNamesOf(JsonPropertyInfo member) =>
+        Contracts.FormerNamesOf(member.AttributeProvider)
+            .Concat(Contracts.FormerNamesOf(member.AssociatedParameter?.AttributeProvider));
+
+    private bool IsData(string name, JsonElement value) =>
+        value.ValueKind != JsonValueKind.Null
+        && !name.StartsWith('$')
+        && !_contract.Type.GetCustomAttributes<RemovedMemberAttribute>()
+            .Any(gone => Contracts.AreAlike(gone.Name, name));
+
+    /// <summary>A member is also optional if the serializer itself may leave it out.</summary>
+    private static bool IsOptional(JsonPropertyInfo member) =>
+        member.IsSetNullable
+        || member.AssociatedParameter is { HasDefaultValue: true }
+        || member.ShouldSerialize is not null
+        || member.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault;
+
+    private static bool Fits(JsonElement value, JsonPropertyInfo member)
+    {
+        try
+        {
+            return Contracts.Of(member) is not { } contract || value.Deserialize(contract) is not null;
+        }
+        catch (Exception error) when (error is JsonException or NotSupportedException)
+        {
+            return false;
+        }
+    }
+
+    private string Describe(JsonPropertyInfo member, string stray) =>
+        $"The stored job lacks '{member.Name}' of {Contracts.NameOf(_contract.Type)}, and has the unknown member "
+        + $"'{stray}'. After a rename, put [FormerName(\"{stray}\")] on {Contracts.NameOf(member)}. "
+        + $"Otherwise put [RemovedMember(\"{stray}\")] on the type.";
+}

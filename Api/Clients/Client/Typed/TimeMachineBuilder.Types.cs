@@ -1,0 +1,74 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace TimeMachine.Client;
+
+public sealed partial class TimeMachineBuilder
+{
+    /// <summary>Names a collection that a job type had before. Its waiting jobs still reach the handler. The methods of
+    /// <see cref="IJobScheduler"/> that take one id find them, at the cost of further reads.</summary>
+    /// <exception cref="ArgumentException">The collection is already registered.</exception>
+    /// <exception cref="InvalidOperationException">The type is not registered yet.</exception>
+    public TimeMachineBuilder AddFormerCollection<T>(string collection)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(collection);
+        _ = new JobTypes(Registered<JobType>()).Of<T>();
+        RequireFree(collection, dataType: null);
+        Services.AddSingleton(new FormerCollection(typeof(T), collection));
+        return this;
+    }
+
+    /// <summary>Turns the warnings about jobs that would lose data into exceptions. It applies to all types, also to
+    /// those that are registered later.</summary>
+    /// <exception cref="ArgumentException">A type has <see cref="JobType.Losses"/>.</exception>
+    public TimeMachineBuilder RefuseLossyJobs()
+    {
+        foreach (var type in Registered<JobType>())
+        {
+            RequireNoLoss(type);
+        }
+
+        Services.AddSingleton(new LossyJobsRefused());
+        return this;
+    }
+
+    internal TimeMachineBuilder Add(JobType type)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(type.Collection, "collection");
+        ArgumentException.ThrowIfNullOrEmpty(type.Route, "route");
+        RequireFree(type.Collection, type.DataType);
+        if (Registered<LossyJobsRefused>().Any())
+        {
+            RequireNoLoss(type);
+        }
+
+        if (type.Losses.Count > 0)
+        {
+            Services.AddHostedService<JobTypeStartup>();
+        }
+
+        Services.AddSingleton(type);
+        return this;
+    }
+
+    private void RequireFree(string collection, Type? dataType)
+    {
+        var taken = Registered<JobType>().Select(static type => (type.DataType, Name: type.Collection))
+            .Concat(Registered<FormerCollection>().Select(static former => (former.DataType, former.Name)))
+            .FirstOrDefault(other => other.Name == collection || other.DataType == dataType);
+        if (taken.DataType is not null)
+        {
+            throw new ArgumentException(
+                $"{taken.DataType.Name} is already registered with the collection '{taken.Name}'. "
+                + "Each job type needs exactly one collection, which it does not share.");
+        }
+    }
+
+    private static void RequireNoLoss(JobType type)
+    {
+        if (type.Losses.Count > 0)
+        {
+            throw new ArgumentException(
+                $"Jobs of the collection '{type.Collection}' would lose data. {string.Join(' ', type.Losses)}");
+        }
+    }
+}
