@@ -17,9 +17,6 @@ internal sealed class FlowChecker(JobCheckOptions options, ViolationLog violatio
 
     public Action<Counter> Count { get; set; } = static _ => { };
 
-    /// <summary>Whether the faults are over, and all nodes have followed the last step of the clocks.</summary>
-    public Func<bool> IsCalm { get; set; } = static () => true;
-
     /// <summary>False if the run's links lose messages even without a fault.</summary>
     public bool IsPunctual { get; set; }
 

@@ -27,11 +27,12 @@ internal sealed class FlowDraws(Draws draws)
         _story.Clear();
         switch (draws.Below(12))
         {
-            case < 2:
+            case 0:
                 AddLaneJobs(nowMs, count: draws.Between(12, 28));
                 break;
-            case 2:
-                AddChurn(nowMs);
+            case < 3:
+                var content = ContentOf(FlowPlan.Hooks.Key, new LaneTerms(1));
+                new RefillStory(draws, _story, $"refill-{++_idCount}", content, nowMs).Add();
                 break;
             case < 6:
                 AddLaneJobs(nowMs, count: draws.Between(1, 4));
@@ -77,39 +78,6 @@ internal sealed class FlowDraws(Draws draws)
                 _story.Add((afterMs + draws.Between(1, 4_000), DrawChange(create, nowMs)));
             }
         }
-    }
-
-    /// <summary>Cancels the first jobs of a long lane faster than its leader can refill it, and adds others in between.
-    /// So refills meet a lane that has changed since their scan.</summary>
-    private void AddChurn(long nowMs)
-    {
-        const int JobCount = 28;
-        const int CancelCount = 20;
-        var lane = $"churn-{++_idCount}";
-        var everyMs = draws.Between(0, 4);
-        for (var i = 0; i < JobCount; i++)
-        {
-            var create = CreateAt(i);
-            var cancelMs = 500 + (i * everyMs);
-            _story.Add((0, create));
-            if (i < CancelCount)
-            {
-                _story.Add((cancelMs, new() { Kind = JobRequestKind.Cancel, Key = create.Key }));
-            }
-
-            if (draws.Chance(1, 3))
-            {
-                _story.Add((cancelMs, CreateAt(i + draws.Index(8))));
-            }
-        }
-
-        JobRequest CreateAt(int position) => new()
-        {
-            Kind = JobRequestKind.Create,
-            Key = NewKey(lane, "job"),
-            TriggerTime = new UnixMs(nowMs + 1_000 + position),
-            Content = ContentOf(FlowPlan.Hooks.Key, new LaneTerms(1)),
-        };
     }
 
     private JobRequest DrawChange(JobRequest create, long nowMs) => draws.Pick(Changes) switch

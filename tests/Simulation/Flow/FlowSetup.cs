@@ -25,7 +25,6 @@ internal static class FlowSetup
 
         var checker = observer.Jobs.Flow;
         checker.Count = counter => run.World.Count(counter);
-        checker.IsCalm = () => run.World.NowUs > run.Swarm.FaultsEndUs + Clocks.CommonClock.FollowUs;
         checker.IsPunctual = run.Swarm.UsualLink.LossPpm == 0;
         var script = RecipientScript.Flaky with { Throttle = 5, AnswerMsMax = 200 };
         observer.Recipients.SetScript(FlowPlan.Hooks.Key.ToString(), script);

@@ -12,6 +12,9 @@ internal sealed class LaneChecker(FlowChecker flow)
     /// <summary>The next job needs a few commits. A lost timer of the leader would cost a second or more.</summary>
     private const long PunctualUs = 800_000;
 
+    /// <summary>A lane that does not change needs one refill, and one more for each page of tombstones.</summary>
+    private const int RefillsMax = 20;
+
     private static readonly Counter OrderJudged = Counter.Reach("judged: lane-order");
     private static readonly Counter GapJudged = Counter.Reach("judged: lane-gap");
     private static readonly Counter ListJudged = Counter.Reach("judged: lane-list");
@@ -31,6 +34,7 @@ internal sealed class LaneChecker(FlowChecker flow)
 
         _lanes.TryAdd(name, new LaneModel(name, step.Group));
         var lane = _lanes[name];
+        lane.RefillCount = 0;
         if (FlowPlan.IsDebounced(step.Key.Id))
         {
             ApplyDebounced(lane, step);
@@ -43,9 +47,12 @@ internal sealed class LaneChecker(FlowChecker flow)
         NoteTime(lane, step.TimeMs, step.LatestMs);
     }
 
-    /// <summary>In calm, a refill does not count as progress, or an endless series of them would pass.</summary>
-    public void Advanced(string name, UnixMs time) =>
-        NoteTime(_lanes[name], time.Value, flow.IsCalm() ? 0 : time.Value);
+    public void Advanced(string name, UnixMs time)
+    {
+        var lane = _lanes[name];
+        NoteTime(lane, time.Value, time.Value);
+        flow.Require(++lane.RefillCount <= RefillsMax, "lane-stuck", $"{name} is refilled again and again");
+    }
 
     /// <summary>Compares a list with the lanes that have not changed since it was requested.</summary>
     public void CheckList(GroupId group, long askedUs, IReadOnlyList<LaneView> views)

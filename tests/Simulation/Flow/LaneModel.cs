@@ -20,6 +20,9 @@ internal sealed class LaneModel(string name, GroupId group)
 
     public bool HasDebounced { get; set; }
 
+    /// <summary>The leader's commands for the lane since the last command for one of its jobs.</summary>
+    public int RefillCount { get; set; }
+
     public LaneTerms Terms { get; private set; }
 
     public int MostPlaces { get; private set; }

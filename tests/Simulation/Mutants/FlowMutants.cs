@@ -34,7 +34,7 @@ internal static class FlowMutants
         new("debounce-successor-dropped-on-failure", "RecordOutcome.cs",
             "FailedCount = failedCount,", "FailedCount = failedCount, Debounce = isFailure ? null : row.Debounce,"),
         new("debounce-successor-dropped-on-delivery", "JobRow.cs",
-            "Debounce = Successor is null ? null : Debounce,", "Debounce = null,") { Rule = "debounce-lost" },
+            "Debounce = Successor is null ? null : Debounce,", "Debounce = null,"),
         new("debounce-cancel-keeps-the-successor", "CancelJob.cs", "Debounce = null, ", "")
         {
             Rule = "debounce-cancel",

@@ -154,7 +154,8 @@ public sealed class NodeSetup(
         producer.Host = run.AddOutsider(Producer, producer);
         for (var number = 1; number <= WorkerCount; number++)
         {
-            var worker = new SimWorker(run, plan, checker, WorkPlan.Routes[(number + 1) % 2].Key, run.World.Draws.Workers)
+            var route = WorkPlan.Routes[(number + 1) % 2].Key;
+            var worker = new SimWorker(run, plan, checker, route, run.World.Draws.Workers)
             {
                 SendsReceipts = number > WorkerCount / 2,
             };
