@@ -171,6 +171,15 @@ public enum Reach
     /// <summary>A schedule was held for its paused route.</summary>
     ScheduleHeld,
 
+    /// <summary>A schedule missed a deadline, and created its alert.</summary>
+    Alerted,
+
+    /// <summary>A success came before its deadline.</summary>
+    SuccessInTime,
+
+    /// <summary>A success ended a run of failures.</summary>
+    SuccessAfterAlert,
+
     /// <summary>A dead or unknown job got its notification.</summary>
     Notified,
 

@@ -42,4 +42,7 @@ public sealed class RunDraws(ulong seed)
 
     /// <summary>Lanes, debounced jobs, and their workers.</summary>
     public Draws Flow { get; } = new(seed, 68);
+
+    /// <summary>The alerts of schedules.</summary>
+    public Draws Alerts { get; } = new(seed, 684);
 }

@@ -24,6 +24,7 @@ public static class MutantTable
         .. LevelMutants.All,
         .. ScheduleMutants.All,
         .. NotificationMutants.All,
+        .. AlertMutants.All,
         .. SearchMutants.All,
         .. WorkerMutants.All,
         .. FlowMutants.All,

@@ -88,8 +88,9 @@ public sealed class RunJudge : IChecker
         _observer.CheckQuiet(_nodes.Where(static node => node.Core is not null && !node.MayBeForgotten)
             .SelectMany(static node => node.Watches.Values));
         var figures = _observer.Jobs.CheckEnd([.. _load.Operations, .. Herd?.Operations ?? []], _calmUs);
-        _observer.Jobs.Schedules.CheckEnd(
-            new UnixMs((_observer.Violations.NowUs + world.CommonClock.OffsetUs) / 1_000));
+        var now = new UnixMs((_observer.Violations.NowUs + world.CommonClock.OffsetUs) / 1_000);
+        _observer.Jobs.Schedules.CheckEnd(now);
+        _observer.Jobs.Alerts.CheckEnd(now);
         _observer.Jobs.Operations.CheckEnd();
         _observer.Jobs.Leases.CheckEnd();
         _observer.Jobs.Flow.CheckEnd();

@@ -31,7 +31,10 @@ public sealed class SimScheduler : ISimProcess
     public SimScheduler(SimRun run, ClusterPlan plan)
     {
         (_run, _draws) = (run, run.World.Draws.Schedules);
-        (_definitions, _process) = (new ScheduleDraws(_draws), _draws.Next());
+
+        // Alerts change a whole run, so most seeds have none and keep what they have found.
+        _definitions = new ScheduleDraws(_draws, run.World.Seed % 3 == 2 ? run.World.Draws.Alerts : null);
+        _process = _draws.Next();
         _router = new SimRouter(run, plan, _draws.Next());
     }
 

@@ -7,18 +7,21 @@ using TimeMachine.Simulation.Kernel;
 namespace TimeMachine.Simulation.Workload;
 
 /// <summary>Draws the definitions of schedules. A run lasts from 00:00 to 00:10 UTC.</summary>
-public sealed class ScheduleDraws(Draws draws)
+/// <param name="draws">The stream of all fields but the alert.</param>
+/// <param name="alerts">The stream of alerts; null for a run without them.</param>
+public sealed class ScheduleDraws(Draws draws, Draws? alerts)
 {
     private const long NearEndMsMax = 16_000;
     private static readonly string[] Routes =
         ["good", "good", "flaky", "slow", "hanging", "failing", "once", "passing"];
+    private static readonly string[] AlertRoutes = ["good", "good", "failing", "passing"];
     private static readonly string[] Zones = [UtcOnly.Id, SimZones.East, SimZones.East, SimZones.West];
 
     /// <summary>Draws a definition. If there is an old one, the new one often keeps its timetable or a part of it.
     /// </summary>
     public ScheduleDefinition Next(ScheduleDefinition? old, UnixMs now)
     {
-        var next = Draw(old, now);
+        var next = Draw(old, now) with { Alert = NextAlert() };
 
         // Only jitter can take a job beyond a near end.
         return next.Timetable.End - now is > 0 and <= NearEndMsMax ? next with { JitterMs = NearEndMsMax } : next;
@@ -48,6 +51,13 @@ public sealed class ScheduleDraws(Draws draws)
         KeepLast = (int)draws.Between(1, 4),
         PausesWithRoute = draws.Chance(1, 3),
     };
+
+    /// <summary>Some deadlines come before the next time, and some after several.</summary>
+    private AlertTerms? NextAlert() => alerts is null || alerts.Chance(1, 8)
+        ? null
+        : new AlertTerms(
+            RouteKey.Of(JobPlan.Database, alerts.Pick(AlertRoutes)),
+            alerts.Between(1_000, alerts.Chance(1, 2) ? 3_000 : 20_000));
 
     private Timetable NextTimetable(UnixMs now)
     {

@@ -70,6 +70,7 @@ public sealed partial class JobChecker
             Committed(group, CommandNumber.At(index, i), term, (commands[i], output.Answers[i].Answer));
             Operations.Committed(rows, commands, i, output);
             Schedules.Committed(group, CommandNumber.At(index, i), commands[i], output.Answers[i].Answer, output);
+            Alerts.Committed(group, CommandNumber.At(index, i), commands[i], output);
         }
 
         rows.Apply(term, commands, payload);

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
@@ -35,6 +36,8 @@ public sealed partial class JobChecker
 
         var expected = RouteToNotify(group, outcome, output.Answers[number.Position].Answer);
         var created = output.Effects.FindAll(effect => effect.Kind == JobEffectKind.Armed && effect.Version == number);
+        created.RemoveAll(job => output.ScheduleEvents.Exists(
+            happened => happened.Kind == ScheduleEventKind.Alerted && happened.Key == job.Key));
         if (created.Count != (expected is null ? 0 : 1) || created.Exists(job => job.Route.ToString() != expected))
         {
             _violations.Add("on-dead", $"{outcome.Outcome} of {outcome.Key} created {created.Count} notifications, "
@@ -59,8 +62,9 @@ public sealed partial class JobChecker
         return isNotification ? null : route;
     }
 
-    /// <summary>From here on, the rules for all jobs apply to the notification.</summary>
-    private void Notified(GroupId group, in JobEffect job)
+    /// <summary>From here on, the rules for all jobs apply to the notification. An alert may share its command
+    /// with a job of its schedule.</summary>
+    internal void Notified(GroupId group, in JobEffect job, bool sharesCommand = false)
     {
         ClientCommitted(new ClientFact
         {
@@ -69,6 +73,7 @@ public sealed partial class JobChecker
             Request = RequestId.None,
             Key = job.Key.ToString(),
             Kind = JobActionKind.Create,
+            IsOfOperation = sharesCommand,
             Answer = new AnswerFact { IsNew = true, Version = job.Version, Status = JobStatus.Scheduled },
             TimeMs = job.Due.Value,
             TriggerMs = job.Due.Value,

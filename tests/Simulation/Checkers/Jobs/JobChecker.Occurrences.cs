@@ -9,6 +9,9 @@ public sealed partial class JobChecker
     /// <summary>The checker of the schedules. It sees every command after this checker.</summary>
     public ScheduleChecker Schedules => field ??= new ScheduleChecker(this, _routes, _violations, _reach);
 
+    /// <summary>The checker of the schedules' alerts.</summary>
+    public AlertChecker Alerts => field ??= new AlertChecker(this, _violations, _reach);
+
     /// <summary>A change of a schedule cancelled a job.</summary>
     public void OccurrenceCancelled(string job, CommandNumber number, CancelResult result) => ClientCommitted(new()
     {

@@ -105,6 +105,8 @@ public sealed partial class ScheduleChecker(
         }
     }
 
+    internal ScheduleModel? Find(JobKey key) => _schedules.GetValueOrDefault(key);
+
     private bool IsOpen(string job) =>
         jobs.Keys[job].Row.Status is JobStatus.Scheduled or JobStatus.Claimed or JobStatus.Retrying;
 

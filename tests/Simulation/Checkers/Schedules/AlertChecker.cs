@@ -1,0 +1,211 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Replication;
+using TimeMachine.Simulation.Checkers.Jobs;
+
+namespace TimeMachine.Simulation.Checkers.Schedules;
+
+/// <summary>Derives from the times and deliveries of each schedule when an alert must come. The rules are
+/// <c>alert-false</c>, <c>alert-twice</c>, <c>alert-missing</c> and <c>alert-content</c>. It sees every command after
+/// the <see cref="ScheduleChecker"/>.</summary>
+public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, ReachCounters reach)
+{
+    private const long LivenessMs = 30_000;
+    private const int OpenMax = 8;
+    private readonly Dictionary<JobKey, AlertModel> _models = [];
+
+    /// <summary>A job may outlive its schedule, and then counts for the next one with that id.</summary>
+    private readonly Dictionary<JobKey, (JobKey Schedule, UnixMs Nominal)> _origins = [];
+    private readonly HashSet<(JobKey Job, CommandNumber Version)> _delivered = [];
+    private readonly HashSet<(JobKey Schedule, UnixMs Nominal, UnixMs At)> _successes = [];
+
+    /// <summary>A command was applied for the first time anywhere.</summary>
+    public void Committed(GroupId group, CommandNumber number, JobCommand command, ApplyOutput output)
+    {
+        var answer = output.Answers[number.Position].Answer;
+        var events = output.ScheduleEvents.FindAll(happened => happened.Command == number);
+        var success = SuccessOf(command, answer);
+        var model = _models.GetValueOrDefault(success?.Schedule ?? (command as KeyedCommand)?.Key ?? default);
+        var alerts = events.FindAll(happened => happened.Kind == ScheduleEventKind.Alerted);
+        foreach (var alert in alerts)
+        {
+            var job = output.Effects.Find(effect => effect.Key == alert.Key && effect.Version == number);
+            Alerted(model, alert, job, command.Time);
+            jobs.Notified(group, job, sharesCommand: true);
+        }
+
+        var isStep = command is AdvanceSchedule && answer.IsOk;
+        if ((isStep || success is not null) && model?.Deadline <= command.Time)
+        {
+            violations.Add("alert-missing", $"{model.Schedule} owes {model.Owed} at {command.Time}");
+        }
+
+        foreach (var known in _models.Values)
+        {
+            known.Open.RemoveAll(job => !IsOpen(job));
+        }
+
+        if (model is not null)
+        {
+            events.ForEach(happened => Follow(model, happened));
+        }
+
+        if (success is { } delivered && model?.Terms is not null)
+        {
+            Succeeded(model, delivered.Nominal, command.Time);
+        }
+        else if (isStep && model is { Schedule: { IsPaused: false, IsHeld: false } })
+        {
+            Advanced(model, (AdvanceSchedule)command, events);
+        }
+        else if (command is ScheduleCommand asked && answer.IsOk)
+        {
+            Asked(asked, answer.Version == number, (answer.Body as ScheduleView)?.Row);
+        }
+    }
+
+    /// <summary>Checks, long after the faults, that no deadline has passed without its alert.</summary>
+    public void CheckEnd(UnixMs now)
+    {
+        foreach (var model in _models.Values.Where(model => model.Deadline < now - LivenessMs
+            && violations.NowUs - model.Schedule.ChangedUs >= LivenessMs * 1_000))
+        {
+            violations.Add("alert-missing", $"{model.Schedule} still owes {model.Owed} at {now}");
+        }
+    }
+
+    private bool IsOpen(string job) =>
+        jobs.Keys[job].Row.Status is JobStatus.Scheduled or JobStatus.Claimed or JobStatus.Retrying;
+
+    private (JobKey Schedule, UnixMs Nominal)? SuccessOf(JobCommand command, in JobAnswer answer)
+    {
+        if (command is not RecordOutcome outcome || answer is not { IsOk: true, State: JobState.Delivered }
+            || !_origins.TryGetValue(outcome.Key, out var origin) || !_delivered.Add((outcome.Key, outcome.Version)))
+        {
+            return null;
+        }
+
+        _successes.Add((origin.Schedule, origin.Nominal, command.Time));
+        return origin;
+    }
+
+    private void Alerted(AlertModel? model, in ScheduleEvent alert, in JobEffect job, UnixMs time)
+    {
+        reach.Hit(Reach.Alerted);
+        if (model is { HasAlerted: true })
+        {
+            violations.Add("alert-twice", $"{alert.Key} is the second alert since {model.Owed}");
+        }
+        else if (model is null || !(model.Deadline <= time))
+        {
+            violations.Add("alert-false", $"{alert.Key} comes at {time}, and the deadline is {model?.Deadline}");
+        }
+        else if (job.Route != model.Terms!.Route || job.Due != time || alert.Nominal != model.Owed?.Nominal)
+        {
+            violations.Add("alert-content", $"{job} for {alert.Nominal} should report {model.Owed} to {model.Terms}");
+        }
+
+        model?.HasAlerted = true;
+    }
+
+    private void Follow(AlertModel model, in ScheduleEvent happened)
+    {
+        if (happened.Kind == ScheduleEventKind.Created)
+        {
+            _origins[happened.Key] = (model.Schedule.Key, happened.Nominal);
+            model.Open.Add(happened.Key.ToString());
+            model.Open.RemoveRange(0, Math.Max(0, model.Open.Count - OpenMax));
+        }
+        else if (happened.Kind == ScheduleEventKind.Withdrawn && !model.HasAlerted
+            && model.Owed?.Nominal == _origins[happened.Key].Nominal)
+        {
+            model.Forgive();
+        }
+    }
+
+    private void Succeeded(AlertModel model, UnixMs nominal, UnixMs time)
+    {
+        model.Success = nominal >= model.Success.Nominal ? (nominal, time) : model.Success;
+        if (!(nominal >= model.Owed?.Nominal))
+        {
+            return;
+        }
+
+        reach.Hit(model.HasAlerted ? Reach.SuccessAfterAlert : Reach.SuccessInTime);
+        model.Refresh(model.HasAlerted ? time : default);
+        model.Forgive();
+        var open = model.Open.Select(key => model.Schedule.Jobs.FindLast(job => job.Key == key));
+        foreach (var job in open.Where(job => !job.IsRun).OrderBy(job => job.Due))
+        {
+            model.Owe(job.Nominal, job.Due);
+        }
+    }
+
+    private void Advanced(AlertModel model, AdvanceSchedule step, List<ScheduleEvent> events)
+    {
+        var schedule = model.Schedule;
+        model.Refresh(step.Missed.Reason == SkipReason.Paused ? step.Missed.Until : default);
+        var skipped = events.Find(happened => happened.Kind == ScheduleEventKind.Skipped).Skipped;
+        if (step.Occurrence is { Time: var nominal })
+        {
+            var isOwed = events.Exists(happened => happened.Kind == ScheduleEventKind.Created)
+                || (skipped.Count > 0 && skipped.Reason != SkipReason.Duplicate)
+                || (schedule.IsWaiting && schedule.Definition.Overlap != OverlapPolicy.Allow && HasOpenJob(schedule));
+            if (isOwed)
+            {
+                model.Owe(nominal, schedule.DueOf(nominal)!.Value);
+            }
+        }
+        else if (skipped.Count > 0 && skipped.Reason != SkipReason.Paused)
+        {
+            UnixMs[] ends = [skipped.First, skipped.Last];
+            foreach (var missed in ends.Where(time => schedule.DueOf(time) > model.FreshAt))
+            {
+                model.Owe(missed, schedule.DueOf(missed)!.Value);
+            }
+        }
+    }
+
+    private bool HasOpenJob(ScheduleModel schedule) => schedule.Jobs.Exists(job => IsOpen(job.Key));
+
+    private void Asked(ScheduleCommand asked, bool hasChanged, ScheduleRow? row)
+    {
+        if (jobs.Schedules.Find(asked.Key) is not { } schedule)
+        {
+            _models.Remove(asked.Key);
+            return;
+        }
+
+        _models.TryAdd(asked.Key, new AlertModel(schedule));
+        var model = _models[asked.Key];
+        if (hasChanged && asked is PauseSchedule)
+        {
+            model.Forgive();
+        }
+        else if (hasChanged && asked is PutSchedule put)
+        {
+            Replaced(model, put, row!);
+        }
+
+        if (row is not null && (row.Watch.IsOverdue != model.HasAlerted || row.Watch.SucceededAt != model.Success.At))
+        {
+            violations.Add("alert-content", $"{schedule} shows {row.Watch}, but owes {model.Owed} "
+                + $"after the success {model.Success}. Alerted: {model.HasAlerted}");
+        }
+    }
+
+    /// <summary>A new alert learns the last success from the jobs that are kept. It may know none, but no false one.
+    /// </summary>
+    private void Replaced(AlertModel model, PutSchedule put, ScheduleRow row)
+    {
+        if (model.Terms is null || put.Definition.Alert is null)
+        {
+            model.Reset(put.Time);
+            var isTrue = _successes.Contains((put.Key, row.Watch.Succeeded, row.Watch.SucceededAt));
+            model.Success = isTrue ? (row.Watch.Succeeded, row.Watch.SucceededAt) : default;
+        }
+
+        model.Terms = put.Definition.Alert;
+    }
+}

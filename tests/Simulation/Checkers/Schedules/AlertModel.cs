@@ -1,0 +1,52 @@
+using TimeMachine.Core.Jobs.Schedules;
+
+namespace TimeMachine.Simulation.Checkers.Schedules;
+
+/// <summary>The success that one schedule owes, by the rules of docs/schedules.md.</summary>
+internal sealed class AlertModel(ScheduleModel schedule)
+{
+    public ScheduleModel Schedule => schedule;
+
+    /// <summary>Null while the schedule has no alert.</summary>
+    public AlertTerms? Terms { get; set; }
+
+    /// <summary>The oldest time without a success, and when its wait began.</summary>
+    public (UnixMs Nominal, UnixMs From)? Owed { get; set; }
+
+    public bool HasAlerted { get; set; }
+
+    public (UnixMs Nominal, UnixMs At) Success { get; set; }
+
+    /// <summary>The end of the last pause or run of failures, or the time at which the alert was added.</summary>
+    public UnixMs FreshAt { get; private set; }
+
+    /// <summary>The newest jobs that have never finished, oldest first.</summary>
+    public List<string> Open { get; } = [];
+
+    /// <summary>When the alert must be created; null if none is to come.</summary>
+    public UnixMs? Deadline => HasAlerted ? null : Owed?.From + Terms?.AfterMs;
+
+    public void Owe(UnixMs nominal, UnixMs due)
+    {
+        if (Terms is not null && nominal > Success.Nominal)
+        {
+            Owed ??= (nominal, due > FreshAt ? due : FreshAt);
+        }
+    }
+
+    public void Forgive()
+    {
+        Owed = null;
+        HasAlerted = false;
+    }
+
+    public void Refresh(UnixMs time) => FreshAt = time > FreshAt ? time : FreshAt;
+
+    /// <summary>Begins anew, when an alert is added or removed.</summary>
+    public void Reset(UnixMs time)
+    {
+        Forgive();
+        Success = default;
+        FreshAt = time;
+    }
+}

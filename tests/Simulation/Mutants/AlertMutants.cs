@@ -1,0 +1,18 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Bugs in the alerts of schedules.</summary>
+internal static class AlertMutants
+{
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("alert-after-a-success", "ScheduleAlerts.cs", "nominal < watch.Awaited", "nominal <= watch.Awaited",
+            "Only the job of a later time ends the wait."),
+        new("alert-for-each-failure", "SuccessWatch.cs", "=> Awaited != default || nominal <= Succeeded",
+            "=> (Awaited != default && !IsOverdue) || nominal <= Succeeded")
+        {
+            Also = ("SuccessWatch.cs", "{ Awaited = nominal,", "{ Awaited = nominal, OverdueSince = default,"),
+        },
+        new("skipped-time-has-no-alert", "AdvanceSchedule.cs", "reason == SkipReason.Duplicate ? row",
+            "reason is not null ? row"),
+    ];
+}
