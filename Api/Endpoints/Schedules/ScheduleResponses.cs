@@ -10,7 +10,7 @@ internal sealed record SchedulePageResponse(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Cursor);
 
 /// <summary>When and where a schedule reports that it has not succeeded in time.</summary>
-/// <param name="AfterMs" example="1800000">How long after a job's due time a success is still in time, in milliseconds.
+/// <param name="AfterMs" example="1800000">How long after a job is due a success is still in time, in milliseconds.
 /// </param>
 /// <param name="Route" example="hook">The route that gets the alert.</param>
 internal sealed record ScheduleAlertResponse(long AfterMs, string Route);

@@ -15,6 +15,15 @@ public sealed record GetSchedule : KeyedRead, IReturns<ScheduleView>
     internal static GetSchedule Read(ref ByteReader reader) =>
         new() { Key = reader.Key(), FindsSuccess = reader.Remaining > 0 && reader.Closed(1, 1) == 1 };
 
+    /// <summary>A view with a found success must not be stored, so a backup does not ask for it.</summary>
+    internal static ScheduleView? Find(JobStateMachine vnode, JobKey key, bool findsSuccess)
+    {
+        var view = vnode.GetSchedule(key);
+        return findsSuccess && view is { Row: { Definition.Alert: null } row }
+            ? view with { Row = row with { Watch = new ScheduleAlerts(vnode.VNode, key).FindSuccess(row) } }
+            : view;
+    }
+
     internal override void WriteFields(ByteWriter writer)
     {
         base.WriteFields(writer);
@@ -25,7 +34,7 @@ public sealed record GetSchedule : KeyedRead, IReturns<ScheduleView>
     }
 
     internal override JobAnswer Read(JobStateMachine vnode) =>
-        (FindsSuccess ? vnode.GetScheduleWithSuccess(Key) : vnode.GetSchedule(Key)) is { } schedule
+        Find(vnode, Key, FindsSuccess) is { } schedule
             ? new JobAnswer(ErrorCode.None, schedule.Row.Version) { Body = schedule }
             : new JobAnswer(ErrorCode.ScheduleNotFound);
 }

@@ -46,7 +46,7 @@ public sealed record ListSchedules : ListCall<ScheduleView>
     private protected override ScheduleView? Find(JobStateMachine vnode, JobKey key)
     {
         // The keys of the index include those of schedules that have succeeded again.
-        var view = FindsSuccess ? vnode.GetScheduleWithSuccess(key) : vnode.GetSchedule(key);
+        var view = GetSchedule.Find(vnode, key, FindsSuccess);
         return IsOverdueOnly && view is { Row.Watch.IsOverdue: false } ? null : view;
     }
 

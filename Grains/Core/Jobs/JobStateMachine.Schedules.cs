@@ -21,16 +21,6 @@ public sealed partial class JobStateMachine
             ? new ScheduleView(key, row)
             : null;
 
-    /// <summary>Like <see cref="GetSchedule"/>, but a schedule without an alert also gets its last success. Such a view
-    /// needs <see cref="FeatureLevel.Alerts"/>, and must not be stored.</summary>
-    internal ScheduleView? GetScheduleWithSuccess(JobKey key)
-    {
-        var view = GetSchedule(key);
-        return view is { Row: { Definition.Alert: null } row }
-            ? view with { Row = row with { Watch = new ScheduleAlerts(_vnode, key).FindSuccess(row) } }
-            : view;
-    }
-
     /// <summary>Computes the hash of the schedules from their rows, and checks that the indexes agree with them.
     /// </summary>
     private UInt128 RecomputeScheduleHash()
