@@ -1,7 +1,6 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Lanes;
-using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Calls;
 
@@ -31,7 +30,7 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
         {
             if (vnode.Probe.HasPage(from, RowKeys.After(prefix), RowsPerTurn))
             {
-                from = ReadKeys(vnode, prefix, from, keys);
+                from = vnode.VNode.Jobs.Lanes.ReadBySize(prefix, from, RowsPerTurn, keys);
                 rowCount += RowsPerTurn;
             }
 
@@ -67,24 +66,6 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
     {
         writer.Bytes(System.Text.Encoding.UTF8.GetBytes(Database));
         writer.VarInt(Limit);
-    }
-
-    /// <returns>Where to continue; null at the end.</returns>
-    private static byte[]? ReadKeys(JobStateMachine vnode, byte[] prefix, byte[] from, List<JobKey> keys)
-    {
-        var rows = new List<StoredRow>();
-        vnode.VNode.Store.Scan(from, RowKeys.After(prefix), RowsPerTurn, rows);
-        foreach (var row in rows.FindAll(static row => !row.IsDeleted))
-        {
-            // A lane that has shrunk since the last page comes again.
-            var key = RowKeys.JobOf(row.Key.Span[(prefix.Length + 1)..]);
-            if (!keys.Contains(key))
-            {
-                keys.Add(key);
-            }
-        }
-
-        return rows.Count == RowsPerTurn ? [.. rows[^1].Key.Span, 0] : null;
     }
 
     /// <returns>False if the probe has missed.</returns>

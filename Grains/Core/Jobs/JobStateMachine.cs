@@ -134,29 +134,9 @@ public sealed partial class JobStateMachine : IStateMachine
         Jobs.Lanes.WriteCheckpoint();
     }
 
-    /// <summary>Computes <see cref="ContentHash"/> from all rows, and checks that ids and due rows agree.</summary>
-    public UInt128 RecomputeContentHash()
-    {
-        var (sum, waitingCount) = (HashOfFloors() + RecomputeScheduleHash() + Operations.Hash, 0L);
-        var laneMemberCount = 0L;
-        foreach (var stored in AllRows(RowSpace.Jobs))
-        {
-            var key = KeyOf(stored);
-            var isWaiting = JobPlace.TryRead(stored.Value.Span, out var place);
-            var value = isWaiting ? Jobs.ValueAt(place, key) : stored.Value;
-            var row = JobTable.Decode(value);
-            Invariant.Require(!isWaiting || (row.IsUnfinished && JobPlace.Of(row) == place));
-            waitingCount += isWaiting ? 1 : 0;
-            laneMemberCount += row.IsInLane ? 1 : 0;
-            sum += Jobs.IsGone(row) ? 0 : JobTable.HashOf(key, value.Span);
-        }
-
-        // A leftover row at a job's old position in the due index would trigger the job.
-        Invariant.Require(CountRows(RowSpace.Due) + CountRows(RowSpace.Backlog) == waitingCount);
-        var writer = new ByteWriter();
-        Jobs.SortedClaims().ForEach(claim => sum += claim.Hash(writer));
-        return sum + RecomputeLaneHash(laneMemberCount);
-    }
+    /// <summary>Computes <see cref="ContentHash"/> from all rows, and checks that the indexes agree with them.
+    /// </summary>
+    public UInt128 RecomputeContentHash() => HashOfFloors() + new RowAudit(_vnode).Run();
 
     private static IReadOnlyList<JobCommand> Decode(ReadOnlyMemory<byte> payload)
     {
@@ -199,35 +179,5 @@ public sealed partial class JobStateMachine : IStateMachine
         Fences.Write(writer);
         _vnode.LastRestart.Write(writer);
         return XxHash128.HashToUInt128(writer.Written) + _vnode.Inserts.Hash;
-    }
-
-    private long CountRows(byte space)
-    {
-        var count = 0L;
-        foreach (var _ in AllRows(space))
-        {
-            count++;
-        }
-
-        return count;
-    }
-
-    private IEnumerable<StoredRow> AllRows(byte space)
-    {
-        const int Step = 256;
-        var rows = new List<StoredRow>();
-        byte[] from = [space];
-        do
-        {
-            rows.Clear();
-            _store.Scan(from, [(byte)(space + 1)], Step, rows);
-            foreach (var stored in rows.FindAll(static row => !row.IsDeleted))
-            {
-                yield return stored;
-            }
-
-            from = rows.Count > 0 ? [.. rows[^1].Key.Span, 0] : from;
-        }
-        while (rows.Count == Step);
     }
 }

@@ -36,6 +36,25 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe)
     /// <summary>Like <see cref="Find"/>, but also returns null if the probe misses.</summary>
     public LaneRow? Peek(JobKey key) => probe.Has(LaneKeys.Row(key)) ? Find(key) : null;
 
+    /// <summary>Adds a page of the index by size to a list of lanes.</summary>
+    /// <returns>Where to continue; null at the end of the prefix.</returns>
+    public byte[]? ReadBySize(byte[] prefix, byte[] from, int rowsMax, List<JobKey> keys)
+    {
+        var rows = new List<StoredRow>();
+        store.Scan(from, RowKeys.After(prefix), rowsMax, rows);
+        foreach (var row in rows.FindAll(static row => !row.IsDeleted))
+        {
+            // A lane that has shrunk since the last page comes again.
+            var key = RowKeys.JobOf(row.Key.Span[(prefix.Length + 1)..]);
+            if (!keys.Contains(key))
+            {
+                keys.Add(key);
+            }
+        }
+
+        return rows.Count == rowsMax ? [.. rows[^1].Key.Span, 0] : null;
+    }
+
     /// <summary>Returns a lane that the present command may change. It is empty if it does not exist.</summary>
     public LaneRow Open(JobKey key)
     {

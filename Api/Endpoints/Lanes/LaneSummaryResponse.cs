@@ -1,0 +1,28 @@
+namespace TimeMachine.Api.Endpoints.Lanes;
+
+/// <summary>A lane in which jobs wait.</summary>
+internal readonly struct LaneSummaryResponse(LaneSummary summary)
+{
+    /// <summary>The collection of the lane's jobs.</summary>
+    /// <example>orders</example>
+    public string Collection => summary.Collection;
+
+    /// <summary>The key of the lane.</summary>
+    /// <example>customer-7</example>
+    public string Key => summary.Lane.Key!;
+
+    /// <summary>How many jobs of the lane may run at once.</summary>
+    public int Concurrency => summary.Lane.Concurrency;
+
+    /// <summary>The least time from the end of a job to the start of the next, in milliseconds.</summary>
+    public long GapMs => summary.Lane.GapMs;
+
+    /// <summary>The number of jobs that wait for a place, whether or not they are due.</summary>
+    public long WaitingCount => summary.WaitingCount;
+
+    /// <summary>The number of jobs that hold a place.</summary>
+    public int HolderCount => summary.HolderCount;
+
+    /// <summary>The job that has held its place longest. Absent for a moment between two jobs.</summary>
+    public LaneBlockerResponse? Blocker => summary.Blocker is { } blocker ? new(blocker) : null;
+}
