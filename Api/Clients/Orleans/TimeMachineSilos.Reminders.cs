@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Orleans.Metadata;
 using Orleans.Timers;
 
 namespace TimeMachine.Orleans;
@@ -8,18 +9,45 @@ namespace TimeMachine.Orleans;
 public static partial class TimeMachineSilos
 {
     /// <summary>Runs the reminders of all grains on the cluster's schedules, on the pull route <c>reminders</c>. It
-    /// replaces any other provider of reminders, and needs the settings of <c>AddTimeMachine</c>.</summary>
+    /// needs the settings of <c>AddTimeMachine</c>. If Orleans' own provider was registered before, its reminders keep
+    /// ticking until <see cref="ReminderTransfer"/> imports them.</summary>
     /// <param name="silo">The application's silo.</param>
     /// <param name="worker">The worker's settings. Default: 128 slots.</param>
-    public static ISiloBuilder UseTimeMachineReminders(this ISiloBuilder silo, WorkerOptions? worker = null)
+    public static ISiloBuilder UseTimeMachineReminders(this ISiloBuilder silo, WorkerOptions? worker = null) =>
+        silo.ConfigureTimeMachineReminders(settings => settings.Worker = worker);
+
+    /// <summary>Use it instead of <see cref="UseTimeMachineReminders"/> to change more settings.</summary>
+    /// <param name="silo">The application's silo.</param>
+    /// <param name="configure">Changes the settings.</param>
+    /// <exception cref="ArgumentException">A setting is invalid.</exception>
+    public static ISiloBuilder ConfigureTimeMachineReminders(this ISiloBuilder silo, Action<ReminderSettings> configure)
     {
         ArgumentNullException.ThrowIfNull(silo);
-        silo.Services.AddSingleton<ScheduledReminders>().RemoveAll<IReminderRegistry>()
-            .AddSingleton<IReminderRegistry>(static services => services.GetRequiredService<ScheduledReminders>());
-        silo.Services.AddTimeMachine(static _ => { }).AddWorker(
-            ScheduledReminders.Route,
-            worker ?? Worker,
-            static services => services.GetRequiredService<ScheduledReminders>().TickAsync);
+        ArgumentNullException.ThrowIfNull(configure);
+        var settings = new ReminderSettings();
+        configure(settings);
+        ArgumentException.ThrowIfNullOrEmpty(settings.Route);
+        AddReminderRegistry(silo.Services);
+        silo.AddGrainExtension<IReminderExtension, ReminderExtension>();
+        silo.Services.AddSingleton(settings).AddSingleton<ReminderStore>().AddSingleton<ReminderTicks>()
+            .AddSingleton<OrleansReminders>().AddSingleton(static services => new ReminderTransfer(services));
+        var builder = silo.Services.AddTimeMachine(static _ => { });
+        foreach (var route in new[] { settings.Route, settings.FormerRoute }.OfType<string>().Distinct())
+        {
+            builder.AddWorker(
+                route,
+                settings.Worker ?? Worker,
+                static services => services.GetRequiredService<ReminderTicks>().TickAsync);
+        }
+
         return silo;
+    }
+
+    private static void AddReminderRegistry(IServiceCollection services)
+    {
+        var registry = ServiceDescriptor.Singleton<IReminderRegistry, ScheduledReminders>();
+        services.RemoveAll<IReminderRegistry>().Add(registry);
+        services.AddSingleton<ReminderHosts>().AddSingleton<IGrainPropertiesProvider>(new ReminderHosts.Marker(
+            () => services.Last(static one => one.ServiceType == typeof(IReminderRegistry)) == registry));
     }
 }

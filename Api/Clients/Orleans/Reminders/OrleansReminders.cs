@@ -1,0 +1,64 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime.Services;
+
+namespace TimeMachine.Orleans;
+
+/// <summary>The reminders in the table of Orleans' own provider. Without such a provider, there are none.</summary>
+/// <remarks>Changes go through the silo that runs the reminder's timer. It would notice a change of the table only
+/// minutes later.</remarks>
+internal sealed class OrleansReminders(IServiceProvider services) : GrainServiceClient<IReminderService>(services)
+{
+    private readonly IReminderTable? _table = services.GetService<IReminderTable>();
+
+    public bool HasTable => _table is not null;
+
+    public async Task<ReminderMeta?> FindAsync(GrainId grain, string name, CancellationToken token) =>
+        _table is not null && await _table.ReadRow(grain, name, token).ConfigureAwait(false) is { } row
+            ? ReminderMeta.Of(row)
+            : null;
+
+    /// <summary>Reads the whole table. A range with equal ends is the whole ring.</summary>
+    public async Task<List<ReminderMeta>> ReadAllAsync(CancellationToken token) =>
+        [.. (await _table!.ReadRows(0, 0, token).ConfigureAwait(false)).Reminders.Select(ReminderMeta.Of)];
+
+    public async Task<IGrainReminder?> GetAsync(GrainId grain, string name, CancellationToken token) =>
+        HasTable ? await GetGrainService(grain).GetReminder(grain, name, token).ConfigureAwait(false) : null;
+
+    public async Task<List<IGrainReminder>> ListAsync(GrainId grain, CancellationToken token) =>
+        HasTable ? await GetGrainService(grain).GetReminders(grain, token).ConfigureAwait(false) : [];
+
+    public Task<IGrainReminder> RegisterAsync(ReminderMeta meta, TimeSpan dueTime, CancellationToken token) =>
+        GetGrainService(meta.GrainId).RegisterOrUpdateReminder(meta.GrainId, meta.Name, dueTime, meta.Period, token);
+
+    /// <exception cref="ReminderException">Orleans' handle is outdated.</exception>
+    public Task UnregisterAsync(GrainId grain, IGrainReminder handle, CancellationToken token) =>
+        GetGrainService(grain).UnregisterReminder(handle, token);
+
+    public async Task RemoveAsync(GrainId grain, string name, CancellationToken token)
+    {
+        if (await GetAsync(grain, name, token).ConfigureAwait(false) is { } handle)
+        {
+            await UnregisterAsync(grain, handle, token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Starts the timer of a reminder, and then stores its first time, which a registration cannot set.
+    /// </summary>
+    public async Task RestoreAsync(ReminderMeta meta, DateTimeOffset now, CancellationToken token)
+    {
+        if (meta.NextTick(now) is var next && next.Year < DateTimeOffset.MaxValue.Year)
+        {
+            await RegisterAsync(meta, next - now, token).ConfigureAwait(false);
+        }
+
+        var row = new ReminderEntry
+        {
+            GrainId = meta.GrainId,
+            ReminderName = meta.Name,
+            StartAt = meta.First.UtcDateTime,
+            Period = meta.Period,
+        };
+        _ = await _table!.UpsertRow(row, token).ConfigureAwait(false)
+            ?? throw new ReminderException($"Orleans' table has refused the reminder '{meta.Name}' of {meta.Grain}.");
+    }
+}

@@ -1,0 +1,47 @@
+namespace TimeMachine.Orleans;
+
+/// <summary>Passes the jobs of reminders to their grains.</summary>
+internal sealed class ReminderTicks(
+    ReminderStore store, ReminderHosts hosts, IGrainFactory grains, OrleansReminders orleans)
+{
+    /// <summary>Calls the grain of a due tick, unless its reminder was changed or removed.</summary>
+    public async Task<JobResult> TickAsync(PulledJob job, CancellationToken token)
+    {
+        var meta = ReminderMeta.Parse(job.Meta);
+        var grain = meta.GrainId;
+        if (!store.Owns(meta))
+        {
+            return JobResult.Decline.Because(
+                $"The tick is not for the service '{store.Service}'. Give each service its own route.");
+        }
+
+        if (!hosts.IsKnown(grain))
+        {
+            return JobResult.Decline.Because($"No silo of the service '{store.Service}' has the grain {grain}.");
+        }
+
+        var stored = await store.FindAsync(grain, meta.Name, token).ConfigureAwait(false);
+        if (stored?.Meta.Timing != meta.Timing)
+        {
+            return JobResult.Done;
+        }
+
+        // An interrupted import or export leaves a reminder in both places. Orleans then delivers its ticks.
+        var row = await orleans.FindAsync(grain, meta.Name, token).ConfigureAwait(false);
+        if (row?.Timing != meta.Timing)
+        {
+            await CallAsync(meta, token).ConfigureAwait(false);
+        }
+
+        return JobResult.Done;
+    }
+
+    private Task CallAsync(ReminderMeta meta, CancellationToken token)
+    {
+        var grain = meta.GrainId;
+        var status = new TickStatus(meta.First.UtcDateTime, meta.Period, store.Time.GetUtcNow().UtcDateTime);
+        return hosts.AreCurrent(grain)
+            ? grains.GetGrain<IReminderExtension>(grain).ReceiveReminderAsync(meta.Name, status, token)
+            : grains.GetGrain<IRemindable>(grain).ReceiveReminder(meta.Name, status, token);
+    }
+}

@@ -1,0 +1,138 @@
+using Orleans.Configuration;
+using TimeMachine.Orleans;
+
+namespace TimeMachine.Clients.Tests.Reminders;
+
+public sealed class ReminderContractTests
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task With_both_providers_only_the_current_handle_unregisters(bool isOurs)
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await StartAsync(server, isOurs);
+        var outdated = await shop.Bell("a").SetAsync("x", Hour, Hour);
+        var current = await shop.Bell("a").SetAsync("x", 2 * Hour, Hour);
+
+        await Assert.ThrowsAsync<ReminderException>(() => shop.Bell("a").ClearAsync(outdated));
+        Assert.Equal(["x"], await shop.Bell("a").ListAsync());
+
+        await shop.Bell("another").ClearAsync(current);
+        await shop.Bell("a").ClearAsync(outdated);
+        Assert.Empty(await shop.Bell("a").ListAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task With_both_providers_the_longest_period_ticks_once(bool isOurs)
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await StartAsync(server, isOurs);
+        var bell = shop.Bell("a");
+        await bell.SetAsync("once", Hour / 60, TimeSpan.MaxValue);
+        await bell.SetAsync("never", TimeSpan.FromDays(365_000), Hour);
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => bell.SetAsync("no", TimeSpan.MaxValue, Hour));
+
+        // Orleans sets its timers in the background, so it may miss a step of the clock.
+        while (shop.Ticks.IsEmpty)
+        {
+            await server.AdvanceAsync(Hour / 600);
+            Assert.Equal(["never", "once"], await bell.ListAsync());
+        }
+
+        await server.AdvanceAsync(3 * Hour);
+        Assert.Equal(TimeSpan.MaxValue, Assert.Single(shop.Ticks).Status.Period);
+    }
+
+    [Fact]
+    public async Task A_tick_that_outlasts_the_response_timeout_runs_once()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await BellService.StartAsync(server, "shop", static silo => silo
+            .UseTimeMachineReminders()
+            .Configure<SiloMessagingOptions>(static options => options.ResponseTimeout = TimeSpan.FromSeconds(1)));
+
+        // The grain is busy with its tick, so a later call of it times out.
+        shop.Ticks.During = () => Assert.ThrowsAsync<TimeoutException>(() => Task.Run(shop.Bell("a").ListAsync));
+        await shop.Registry.RegisterOrUpdateReminder(BellService.IdOf("a"), "slow", Hour, 24 * Hour);
+        await server.AdvanceAsync(Hour + TimeSpan.FromSeconds(10));
+
+        Assert.Equal(["a: slow"], shop.Ticks.Texts);
+        var schedule = await server.Client.Schedules("orleans-reminders:shop").GetAsync("bell:a:slow");
+        Assert.Equal(JobState.Delivered, Assert.Single(schedule!.FinishedJobs).State);
+    }
+
+    [Fact]
+    public async Task A_reminder_has_a_readable_id_and_tags_in_the_collection_of_its_service()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await BellService.StartAsync(server);
+
+        await shop.Bell("order-42").SetAsync("payment due", Hour, Hour);
+        await shop.Bell("a/b").SetAsync("x,y", Hour, Hour);
+
+        var all = await server.Client.Schedules("orleans-reminders:shop").ListAsync().OrderBy(one => one.Id)
+            .ToListAsync();
+        Assert.Equal(
+            ["bell:a_b~c14cddc033f64b9dea80ea67:x_y~968e772cf168b7f17f3fbd00", "bell:order-42:payment due"],
+            all.Select(one => one.Id));
+        Assert.Equal(new Dictionary<string, string> { ["grain"] = "bell/a/b", ["reminder"] = "x_y" }, all[0].Tags);
+
+        // A silo of 0.2.0 must fail on such a tick, because it would otherwise drop it.
+        Assert.Null(OlderReminders.Parse(all[0].Meta).Grain);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Similar_and_unusual_names_stay_apart_also_if_the_node_cannot_filter(bool isOlderNode)
+    {
+        string[] texts = ["a", "a:", "a:a", "a_a", "{a}", "..", "é😀\n", new('x', 300), new('x', 301)];
+        using var requests = new Requests();
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await BellService.StartAsync(
+            server, "shop", silo => requests.AddTo(silo.UseTimeMachineReminders()));
+        requests.Before = request =>
+        {
+            // A node refuses each parameter that it does not know.
+            var address = request.RequestUri!.OriginalString;
+            request.RequestUri = isOlderNode && address.Contains("id_prefix", StringComparison.Ordinal)
+                ? new Uri(address + "&unknown=1")
+                : request.RequestUri;
+            return Task.CompletedTask;
+        };
+
+        await Task.WhenAll(texts.SelectMany(key => texts.Select(name => shop.Bell(key).SetAsync(name, Hour, Hour))));
+
+        foreach (var key in texts)
+        {
+            Assert.Equal(texts.Order(StringComparer.Ordinal), await shop.Bell(key).ListAsync());
+        }
+    }
+
+    [Fact]
+    public async Task Two_services_on_one_route_neither_find_nor_take_each_others_reminders()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await BellService.StartAsync(server, "shop");
+        await using var bank = await BellService.StartAsync(server, "bank");
+        await shop.Bell("a").SetAsync("x", Hour, Hour);
+
+        // The test server runs the worker that was connected last.
+        await server.AdvanceAsync(Hour + (Hour / 60));
+        await server.ConnectWorkersAsync(shop.Services);
+        await server.AdvanceAsync(Hour / 2);
+
+        Assert.Null(await bank.Bell("a").GetAsync("x"));
+        Assert.Empty(await bank.Bell("a").ListAsync());
+        Assert.Empty(bank.Ticks);
+        Assert.Equal(["a: x"], shop.Ticks.Texts);
+    }
+
+    private static Task<BellService> StartAsync(TimeMachineTestServer server, bool isOurs) => BellService.StartAsync(
+        server, "shop", silo => _ = isOurs ? silo.UseTimeMachineReminders() : silo.UseInMemoryReminderService());
+}
