@@ -199,7 +199,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, TimeZoneData zones, TimePro
         }
 
         var request = new ListSchedules { Range = new ListRange(Name.Database, collection) { After = cursor.After } };
-        var page = await new JobLister(vnodes).ReadAsync(request, query.Limit, cursor.VNode);
+        var lister = new JobLister(vnodes, ListFilter.Of(query, request.Range));
+        var page = await lister.ReadAsync(request, query.Limit, cursor.VNode);
         return page.Code != ErrorCode.None ? new SchedulePage { Error = Replies.ErrorOf(page.Code) } : new SchedulePage
         {
             Schedules = [.. page.Items.Select(view => ScheduleForms.ScheduleOf(view, zones, Now, nextCount: 1))],

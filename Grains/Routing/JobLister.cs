@@ -5,7 +5,7 @@ namespace TimeMachine.Grains.Routing;
 
 /// <summary>Lists jobs or schedules, vnode by vnode and by id within a vnode. This order does not change when
 /// jobs are created or deleted.</summary>
-internal sealed class JobLister(IVNodes vnodes)
+internal sealed class JobLister(IVNodes vnodes, ListFilter? filter = null)
 {
     /// <summary>The maximum number of vnodes that are read in parallel.</summary>
     private const int AheadMax = 16;
@@ -22,6 +22,7 @@ internal sealed class JobLister(IVNodes vnodes)
     {
         var (items, range) = (new List<TItem>(), call.Range);
         var (rowsLeft, bytesLeft) = (RowsPerPageMax, BytesPerPage);
+        var rowsPerRead = (filter?.Narrow(range) ?? range).RowsMax;
         var vnodeCount = vnodes.Count;
         var ahead = new Queue<Task<JobAnswer>>();
         for (var vnode = from; vnode < vnodeCount; vnode++)
@@ -36,12 +37,13 @@ internal sealed class JobLister(IVNodes vnodes)
             }
 
             var answer = await ahead.Dequeue();
-            while (answer.BodyOf(call) is { } page)
+            while (answer.BodyOf(call) is { } read)
             {
+                var page = filter?.Apply(read) ?? read;
                 var taken = Math.Min(page.Items.Count, limit - items.Count);
                 items.AddRange(page.Items.Take(taken));
                 var next = taken < page.Items.Count ? items[^1].Key : page.Next;
-                rowsLeft -= next.IsEmpty ? range.RowsMax / 4 : range.RowsMax;
+                rowsLeft -= next.IsEmpty ? rowsPerRead / 4 : rowsPerRead;
                 bytesLeft -= page.Items.Sum(static item => (long)item.PayloadBytes);
                 if (items.Count >= limit || rowsLeft <= 0 || bytesLeft <= 0)
                 {
@@ -67,7 +69,7 @@ internal sealed class JobLister(IVNodes vnodes)
         Task<JobAnswer> AskAsync(int vnode, JobKey after, int bytesMax)
         {
             var part = range with { After = after, ItemsMax = limit - items.Count, BytesMax = bytesMax };
-            return vnodes.AskAsync(new VNodeId(vnode), call with { Range = part });
+            return vnodes.AskAsync(new VNodeId(vnode), call with { Range = filter?.Narrow(part) ?? part });
         }
     }
 

@@ -2,6 +2,7 @@
 import "./tasks.mjs";
 import "./safeguards.mjs";
 import "./workers.mjs";
+import "./reminders.mjs";
 import "./reasons.mjs";
 import "./edits.mjs";
 import "./appearance.mjs";

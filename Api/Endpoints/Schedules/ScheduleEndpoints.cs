@@ -11,6 +11,8 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     private const string Collection = "/schedule/{db}/{collection}";
     private const string Schedule = Collection + "/{id}";
     private const int PreviewLimitDefault = 10;
+    private const string IdPrefix = "Only schedules whose id begins with this text, of up to 200 characters.";
+    private const string SkipPrefix = "Leaves out the collections that begin with this text, of up to 200 characters.";
     private const string StateOnly = "id db collection state version";
 
     /// <summary>The definition in the request, and empty lists. Released clients require both.</summary>
@@ -84,10 +86,15 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         string db,
         string collection,
         [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
-        [FromQuery, Description(Paging.Cursor)] string? cursor)
+        [FromQuery, Description(Paging.Cursor)] string? cursor,
+        [FromQuery(Name = "id_prefix"), Description(IdPrefix)] string? idPrefix)
     {
-        var page = await grains.Schedules(db, collection).ListAsync(Paging.QueryOf(limit, cursor));
-        var schedules = page.Schedules.Select(schedule => new ScheduleResponse(new(db, collection), schedule));
+        var query = Paging.QueryOf(limit, cursor) with { IdPrefix = idPrefix };
+        var page = await grains.Schedules(db, collection).ListAsync(query);
+
+        // The grain of an older node ignores the prefix.
+        var schedules = page.Schedules.Where(schedule => query.Includes(collection, schedule.Spec.Id))
+            .Select(schedule => new ScheduleResponse(new(db, collection), schedule));
         return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);
     }
 
@@ -97,10 +104,14 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     private async Task<ApiResult<SchedulePageResponse>> ListAllAsync(
         string db,
         [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
-        [FromQuery, Description(Paging.Cursor)] string? cursor)
+        [FromQuery, Description(Paging.Cursor)] string? cursor,
+        [FromQuery(Name = "id_prefix"), Description(IdPrefix)] string? idPrefix,
+        [FromQuery(Name = "skip_collection_prefix"), Description(SkipPrefix)] string? skipPrefix)
     {
-        var page = await grains.Schedules(db, collection: "").ListAllAsync(Paging.QueryOf(limit, cursor));
-        var schedules = page.Schedules.Select(schedule => new ScheduleResponse(new(db, schedule.Collection), schedule));
+        var query = Paging.QueryOf(limit, cursor) with { IdPrefix = idPrefix, SkipCollectionPrefix = skipPrefix };
+        var page = await grains.Schedules(db, collection: "").ListAllAsync(query);
+        var schedules = page.Schedules.Where(schedule => query.Includes(schedule.Collection, schedule.Spec.Id))
+            .Select(schedule => new ScheduleResponse(new(db, schedule.Collection), schedule));
         return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);
     }
 

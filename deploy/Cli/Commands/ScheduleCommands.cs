@@ -63,7 +63,7 @@ internal sealed class ScheduleCommands(Session session)
             all.Preview(),
             session.Command("get", "Show a schedule with its next times, newest jobs and skipped times", all.Target,
                 () => session.ShowAsync(new(HttpMethod.Get, all.SchedulePath))),
-            all.List(),
+            ScheduleList.Create(session),
             all.Change("pause", "Stop a schedule until it is resumed. Jobs that are already due go on"),
             all.Change("resume", "End a pause. By default, the latest time that was missed runs now"),
             session.Command("run", "Create an extra job now", [.. all.Target, all._shared.IdempotencyKey],
@@ -156,30 +156,6 @@ internal sealed class ScheduleCommands(Session session)
                 Note(preview, "warning", "Warning: ");
                 return ExitStatus.Done;
             });
-    }
-
-    private Command List()
-    {
-        var collection = new Argument<string?>("collection")
-        {
-            Description = "A collection, such as reports. Default: all",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        string[] columns =
-        [
-            "id", "state", "cron", "every_ms", "time_zone", "next.local", "created_count", "skipped_count",
-            "waiting_for", "description",
-        ];
-        return session.ListCommand(
-            "list",
-            "List the schedules of a database or a collection",
-            [_shared.Database, collection, _shared.Limit],
-            () => session.Get(collection) is { } name
-                ? _shared.ListAsync(ReadAsync(RestPath.Of("schedule", session.Get(_shared.Database), name)), columns)
-                : _shared.ListAsync(
-                    ReadAsync(RestPath.Of("schedule", session.Get(_shared.Database))), ["collection", .. columns]));
-
-        IAsyncEnumerable<JsonElement> ReadAsync(string path) => session.ListAsync(path, "schedules");
     }
 
     private Command Change(string name, string description) => session.Command(

@@ -41,6 +41,12 @@ public sealed class CoverageTests
         ("A worker has nothing left to do for a settled job.", ["LeaseResult.state"]),
     ];
 
+    private static readonly (string Reason, string[] Names)[] ParametersLeftOut =
+    [
+        ("Only the provider of reminders, tm and the console filter schedules.",
+            ["listSchedules id_prefix", "listAllSchedules id_prefix", "listAllSchedules skip_collection_prefix"]),
+    ];
+
     /// <summary>Only concurrent calls send it, so <see cref="Client.GatheringTests"/> do that.</summary>
     private static readonly string[] Gathered = ["gatherCalls"];
 
@@ -67,7 +73,7 @@ public sealed class CoverageTests
 
         await ClientCalls.SendAllAsync(new() { Urls = { "http://node" }, Handler = node, RetryFor = TimeSpan.Zero });
 
-        AssertOnly([], Offered.SelectMany(operation => CompareParameters(operation, node.Sent)));
+        AssertOnly(ParametersLeftOut, Offered.SelectMany(operation => CompareParameters(operation, node.Sent)));
     }
 
     [Fact]

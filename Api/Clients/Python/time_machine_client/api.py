@@ -2410,12 +2410,13 @@ class Api:
         *,
         limit: int | None = None,
         cursor: str | None = None,
+        id_prefix: str | None = None,
     ) -> SchedulePage:
         """List schedules"""
         return cast("SchedulePage", self._send(
             "GET", "/schedule/{db}/{collection}",
             {"db": db, "collection": collection},
-            {"limit": limit, "cursor": cursor},
+            {"limit": limit, "cursor": cursor, "id_prefix": id_prefix},
             {},
             None))
 
@@ -2425,12 +2426,14 @@ class Api:
         *,
         limit: int | None = None,
         cursor: str | None = None,
+        id_prefix: str | None = None,
+        skip_collection_prefix: str | None = None,
     ) -> SchedulePage:
         """List the schedules of all collections"""
         return cast("SchedulePage", self._send(
             "GET", "/schedule/{db}",
             {"db": db},
-            {"limit": limit, "cursor": cursor},
+            {"limit": limit, "cursor": cursor, "id_prefix": id_prefix, "skip_collection_prefix": skip_collection_prefix},
             {},
             None))
 

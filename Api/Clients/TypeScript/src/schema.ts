@@ -6187,6 +6187,8 @@ export interface operations {
                 limit?: number;
                 /** @description The `cursor` of the previous page. */
                 cursor?: string;
+                /** @description Only schedules whose id begins with this text, of up to 200 characters. */
+                id_prefix?: string;
             };
             header?: never;
             path: {
@@ -6340,6 +6342,10 @@ export interface operations {
                 limit?: number;
                 /** @description The `cursor` of the previous page. */
                 cursor?: string;
+                /** @description Only schedules whose id begins with this text, of up to 200 characters. */
+                id_prefix?: string;
+                /** @description Leaves out the collections that begin with this text, of up to 200 characters. */
+                skip_collection_prefix?: string;
             };
             header?: never;
             path: {

@@ -16,16 +16,21 @@ export type HistoryRange = "hour" | "day" | "week";
 export const readHistory = (db: string, range: HistoryRange, route: string | undefined, signal: AbortSignal) =>
   ok(rest.GET("/activity/{db}/history", { params: { path: { db }, query: { range, route } }, signal }));
 
-export const readSchedules = (db: string, size: number, signal?: AbortSignal, start?: string) =>
+interface ScheduleQuery {
+  id_prefix?: string;
+  skip_collection_prefix?: string;
+}
+
+export const readSchedules = (db: string, size: number, signal?: AbortSignal, start?: string, only?: ScheduleQuery) =>
   readPages(size, start, async (limit, cursor) => {
-    const params = { path: { db }, query: { limit: Math.min(limit, pageSizeMax), cursor } };
+    const params = { path: { db }, query: { ...only, limit: Math.min(limit, pageSizeMax), cursor } };
     const page = await ok(rest.GET("/schedule/{db}", { params, signal }));
     return { items: page.schedules, cursor: page.cursor };
   });
 
 /** All searches in a database share this read, so none of them may abort it. */
-export const readSearchedSchedules = (db: string, start?: string) =>
-  cached(["schedules", db, start], () => readSchedules(db, searchedCountMax, undefined, start));
+export const readSearchedSchedules = (db: string, start?: string, only?: ScheduleQuery) =>
+  cached(["schedules", db, start, only], () => readSchedules(db, searchedCountMax, undefined, start, only));
 
 export const readActivity = (db: string, signal: AbortSignal) =>
   ok(rest.GET("/activity/{db}", { params: { path: { db } }, signal }));

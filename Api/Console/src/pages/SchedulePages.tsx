@@ -1,5 +1,5 @@
 import { ifMatch, ok, randomText, rest } from "../api/client";
-import { readSchedules, readSearchedSchedules } from "../api/reads";
+import { readSchedules } from "../api/reads";
 import type { Schedule } from "../api/types";
 import type { PageProps } from "../App";
 import { Badge, Card, Code, Empty, Facts, Heading, Loaded, Name, Note, Pager, StateBadge, Time } from "../parts/basics";
@@ -18,6 +18,7 @@ import { ResponseText } from "./routes/Keeping";
 import { BackfillDialog } from "./schedules/BackfillDialog";
 import { type CheckedSchedule, checkSchedules } from "./schedules/failures";
 import { localText } from "./schedules/Preview";
+import { hasName, isReminder, keyOf, readCandidates, reminderLabel, withoutReminders } from "./schedules/reminders";
 import { ScheduleDialog } from "./schedules/ScheduleDialog";
 
 const pageSize = 1_000;
@@ -40,19 +41,32 @@ const stateBadge = ({ state, waiting_for, failure }: CheckedSchedule) => (
   </span>
 );
 
-export function SchedulesPage({ db, params: { q, cursor: start } }: PageProps) {
+/** A filter finds both kinds. Without one, the list has either the reminders or the other schedules. */
+async function readList(db: string, { q, reminders, cursor: start }: PageProps["params"], signal: AbortSignal) {
+  if (q) {
+    const { items, cursor } = await readCandidates(db, q, signal, start);
+    return { cursor, items: items.filter((one) => hasName(q, one) || matches(q, one.collection, one.route)) };
+  }
+  const { items, cursor } = await readSchedules(db, pageSize, signal, start, reminders ? {} : withoutReminders);
+  return { cursor, items: items.filter((one) => isReminder(one) === Boolean(reminders)) };
+}
+
+export function SchedulesPage({ db, params }: PageProps) {
+  const { q, reminders, cursor: start } = params;
   const list = useLive(async (signal) => {
-    const { items, cursor } = await (q ? readSearchedSchedules(db, start) : readSchedules(db, pageSize, signal, start));
-    const matching = items.filter(({ id, collection, route }) => matches(q, id, collection, route));
-    return { cursor, ...await checkSchedules(matching, signal) };
-  }, [db, q, start], 10_000);
-  const keyOf = ({ collection, id }: Schedule) => `${collection}\n${id}`;
+    const { items, cursor } = await readList(db, params, signal);
+    return { cursor, ...await checkSchedules(items, signal) };
+  }, [db, q, reminders, start], 10_000);
+  const sample = useLive((signal) => readSchedules(db, rowCountMax, signal), [db], 60_000);
+  const hasReminders = sample.value?.items.some(isReminder);
   const found = (list.value?.items ?? [])
     .toSorted((a, b) => Number(!a.failure) - Number(!b.failure) || keyOf(a).localeCompare(keyOf(b)));
   const rows = found.slice(0, rowCountMax);
   return (
     <>
-      <Heading title="Schedules">
+      <Heading title={reminders && !q ? "Reminders" : "Schedules"}>
+        {reminders ? <a href={link("schedules")}>Other schedules</a>
+          : hasReminders && <a href={link("schedules", { reminders: 1 })}>Orleans reminders</a>}
         <ListFilter label="Filter by name or route" text={q} />
         {may("write", db) && (
           <button class="primary" onClick={() => open(<ScheduleDialog db={db} />)}>New schedule</button>
@@ -61,7 +75,7 @@ export function SchedulesPage({ db, params: { q, cursor: start } }: PageProps) {
       <Loaded live={list}>{({ cursor, isPartial }) => (
         <>
           {rows.length > 0 ? <Table label="Schedules" rows={rows} keyOf={keyOf} columns={columns} />
-            : q || cursor ? <Empty>No schedule {(start || cursor) && "on this page "}matches.</Empty>
+            : q || cursor || reminders ? <Empty>No schedule {(start || cursor) && "on this page "}matches.</Empty>
             : <Empty>There are no schedules. A schedule creates a job at each of its times.</Empty>}
           {found.length > rowCountMax && (
             <p class="muted">These are {rowCountMax} of {count(found.length)} schedules. Use the filter.</p>
@@ -78,8 +92,11 @@ const columns: Column<Schedule>[] = [
   {
     title: "Schedule",
     kind: "main",
-    cell: ({ id, collection }) => (
-      <><Name text={id} href={scheduleLink({ collection, id })} /><small><Name text={collection} /></small></>
+    cell: (schedule) => (
+      <>
+        <Name text={reminderLabel(schedule) ?? schedule.id} href={scheduleLink(schedule)} />
+        <small><Name text={schedule.collection} /></small>
+      </>
     ),
   },
   { title: "State", kind: "state", cell: stateBadge },

@@ -12,6 +12,7 @@ import { plural } from "../../text/numbers";
 import { duration, exactDuration, lateMs } from "../../text/times";
 import { routeRows } from "../routes/health";
 import { checkSchedules } from "../schedules/failures";
+import { withoutReminders } from "../schedules/reminders";
 import {
   clusterConcerns, type Concern, limitConcerns, routeConcerns, scheduleConcerns, stateConcerns,
 } from "./concerns";
@@ -39,7 +40,7 @@ export function Attention({ db, activity, states }: Props) {
   const cluster = useLive(async (signal) => (hasScope("cluster:read") ? readCluster(signal) : null), [], 5_000);
   const health = useLive(readHealth, [], 5_000);
   const schedules = useLive(async (signal) => {
-    const page = await readSchedules(db, scheduleCountMax, signal);
+    const page = await readSchedules(db, scheduleCountMax, signal, undefined, withoutReminders);
     const { items, isPartial } = await checkSchedules(page.items, signal);
     return { items, isPartial: isPartial || Boolean(page.cursor) };
   }, [db], 60_000);

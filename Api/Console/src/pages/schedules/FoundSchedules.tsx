@@ -1,22 +1,23 @@
-import { readSearchedSchedules } from "../../api/reads";
 import { Failure, Name, Note } from "../../parts/basics";
-import { matches } from "../../parts/ListFilter";
 import { link, scheduleLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { plural } from "../../text/numbers";
+import { hasName, readCandidates, reminderLabel } from "./reminders";
 
 const namedCountMax = 3;
 
 /** Adds the schedules with a matching name to a search for jobs. */
 export function FoundSchedules({ db, text }: { db: string; text: string }) {
-  const { value, error } = useLive(() => readSearchedSchedules(db), [db], Infinity);
-  const found = value?.items.filter(({ id }) => matches(text, id)) ?? [];
+  const { value, error } = useLive((signal) => readCandidates(db, text, signal), [db, text], Infinity);
+  const found = value?.items.filter((schedule) => hasName(text, schedule)) ?? [];
   if (error) return <Failure error={error}> The schedules were not searched.</Failure>;
   return found.length === 0 && !value?.cursor ? null : (
     <Note tone="busy">
       <div class="buttons">
         <span>The search has found {plural(found.length, "schedule")}{value?.cursor && " so far"}.</span>
-        {found.slice(0, namedCountMax).map((schedule) => <Name text={schedule.id} href={scheduleLink(schedule)} />)}
+        {found.slice(0, namedCountMax).map((schedule) => (
+          <Name text={reminderLabel(schedule) ?? schedule.id} href={scheduleLink(schedule)} />
+        ))}
         {(found.length > namedCountMax || value?.cursor) && <a href={link("schedules", { q: text })}>Show more</a>}
       </div>
     </Note>

@@ -1,0 +1,73 @@
+using System.Text;
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Grains.Interfaces;
+
+namespace TimeMachine.Grains.Routing;
+
+/// <summary>Narrows a list by the prefixes of its query. Keys are sorted, so the list jumps over the rows that it
+/// leaves out, and the vnodes need no filter.</summary>
+internal sealed class ListFilter(PageQuery query, ListRange range)
+{
+    /// <summary>A vnode reads up to this many rows in vain before the list jumps.</summary>
+    private const int RowsMaxForIds = 8;
+    private const int RowsMaxForCollections = 32;
+
+    /// <summary>It sorts after each byte of UTF-8.</summary>
+    private const byte Last = 0xFF;
+
+    /// <summary>Returns the filter of a query; null if the query lists everything.</summary>
+    public static ListFilter? Of(PageQuery query, ListRange range) =>
+        query is { IdPrefix: null, SkipCollectionPrefix: null } ? null : new(query, range);
+
+    /// <summary>Narrows the range that one vnode reads.</summary>
+    public ListRange Narrow(ListRange part)
+    {
+        var first = range.Collection.Length > 0 && query.IdPrefix is { } prefix
+            ? Before(range.Collection, prefix)
+            : default;
+        return part with
+        {
+            After = part.After < first ? first : part.After,
+            RowsMax = query.IdPrefix is null ? RowsMaxForCollections : RowsMaxForIds,
+        };
+    }
+
+    /// <summary>Keeps the matching items of a vnode's page, and moves its end to where the next match can be.</summary>
+    public ListPage<TItem> Apply<TItem>(ListPage<TItem> page)
+        where TItem : class, IListItem =>
+        new([.. page.Items.Where(item => Includes(item.Key))], JumpFrom(page.Next));
+
+    private bool Includes(JobKey key) => query.Includes(key.Collection, key.Id);
+
+    private JobKey JumpFrom(JobKey key)
+    {
+        if (key.IsEmpty || Includes(key))
+        {
+            return key;
+        }
+
+        if (query.IdPrefix is { } prefix && Before(key.Collection, prefix) is var first && key < first)
+        {
+            return first;
+        }
+
+        return range.Collection.Length > 0 ? default : PositionOf(key.Collection, [Last]);
+    }
+
+    /// <summary>Returns a position after all ids that sort before a prefix.</summary>
+    private JobKey Before(string collection, string prefix)
+    {
+        var id = Encoding.UTF8.GetBytes(prefix);
+        id[^1]--;
+        return PositionOf(collection, [.. id, Last]);
+    }
+
+    private JobKey PositionOf(string collection, byte[] id)
+    {
+        byte[] bytes = [.. Encoding.UTF8.GetBytes($"{range.Database}\0{collection}\0"), .. id];
+        var isValid = JobKey.TryDecode(bytes, out var key);
+        Invariant.Require(isValid);
+        return key;
+    }
+}

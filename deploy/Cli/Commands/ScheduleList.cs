@@ -1,0 +1,130 @@
+using System.Text.RegularExpressions;
+
+namespace TimeMachine.Cli.Commands;
+
+/// <summary>The command <c>tm schedule list</c>. Its table shows either the reminders of Orleans or the other
+/// schedules, because there may be millions of reminders.</summary>
+internal sealed partial class ScheduleList(Session session)
+{
+    private const string InvalidRequest = "E001";
+    private const string ReminderCollections = "orleans-reminders:";
+
+    private const string Description = """
+        List the schedules of a database or a collection
+
+          tm schedule list shop --reminders --search order/42
+
+        The table of a database leaves out the reminders of Orleans, unless you search. Other formats have all.
+        """;
+
+    private static readonly string[] Columns =
+    [
+        "id", "state", "cron", "every_ms", "time_zone", "next.local", "created_count", "skipped_count",
+        "waiting_for", "description",
+    ];
+
+    private readonly Symbols _shared = new(session);
+
+    private readonly Argument<string?> _collection = new("collection")
+    {
+        Description = "A collection, such as reports. Default: all",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private readonly Option<bool> _reminders = new("--reminders") { Description = "Only the reminders of Orleans" };
+
+    private readonly Option<string> _search = new("--search")
+    {
+        Description = "Only schedules with this text in their id, or in the grain or name of their reminder",
+        HelpName = "text",
+    };
+
+    private readonly Option<string> _idPrefix = new("--id-prefix")
+    {
+        Description = "Only ids that begin with this text. Unlike --search, it does not read all schedules",
+        HelpName = "text",
+    };
+
+    public static Command Create(Session session)
+    {
+        var list = new ScheduleList(session);
+        Symbol[] filters = [list._reminders, list._search, list._idPrefix];
+        return session.ListCommand(
+            "list",
+            Description,
+            [list._shared.Database, list._collection, .. filters, list._shared.Limit],
+            list.RunAsync);
+    }
+
+    /// <summary>Release 0.2.0 gave each grain a collection.</summary>
+    [GeneratedRegex("^reminders-[0-9a-f]{32}$")]
+    private static partial Regex OlderCollection();
+
+    private static bool IsReminder(JsonElement schedule) => schedule.GetProperty("collection").GetString() is { } name
+        && (name.StartsWith(ReminderCollections, StringComparison.Ordinal) || OlderCollection().IsMatch(name));
+
+    private static IEnumerable<string> NamesOf(JsonElement schedule)
+    {
+        yield return schedule.GetProperty("id").GetString()!;
+        if (IsReminder(schedule) && schedule.GetProperty("meta") is { ValueKind: JsonValueKind.Object } meta)
+        {
+            var reminder = meta.TryGetProperty("reminder", out var inner) ? inner : meta;
+            foreach (var field in (string[])["grain", "name"])
+            {
+                if (reminder.ValueKind == JsonValueKind.Object && reminder.TryGetProperty(field, out var text))
+                {
+                    yield return text.ToString();
+                }
+            }
+        }
+    }
+
+    private async Task<int> RunAsync()
+    {
+        var path = RestPath.Of("schedule", session.Get(_shared.Database));
+        if (session.Get(_collection) is { } collection)
+        {
+            return await _shared.ListAsync(Read(path + RestPath.Of(collection)), Columns);
+        }
+
+        var isNarrowed = session.Get(_reminders) || (session.Get(_search) ?? session.Get(_idPrefix)) is not null;
+        if (isNarrowed || !session.Output.IsTable || session.View.IdField is not null)
+        {
+            return await _shared.ListAsync(Read(path), ["collection", .. Columns]);
+        }
+
+        var status = await _shared.ListAsync(await ReadOthersAsync(path), ["collection", .. Columns]);
+        var first = await session.SendAsync(new(HttpMethod.Get, path));
+        if (first.GetProperty("schedules").EnumerateArray().Any(IsReminder))
+        {
+            session.Note("The reminders of Orleans are left out. Add --reminders to list them.");
+        }
+
+        return status;
+    }
+
+    private IAsyncEnumerable<JsonElement> Read(string path)
+    {
+        var text = session.Get(_search) ?? "";
+        return session.ListAsync(path, "schedules", ("id_prefix", session.Get(_idPrefix)))
+            .Where(schedule => !session.Get(_reminders) || IsReminder(schedule))
+            .Where(schedule => NamesOf(schedule).Any(name => name.Contains(text, StringComparison.OrdinalIgnoreCase)));
+    }
+
+    /// <summary>A node of 0.2.0 refuses the filter, so all its schedules are read.</summary>
+    private async Task<IAsyncEnumerable<JsonElement>> ReadOthersAsync(string path)
+    {
+        (string Name, string? Value) filter = ("skip_collection_prefix", ReminderCollections);
+        try
+        {
+            var probe = new RestRequest(HttpMethod.Get, path + RestPath.QueryOf(filter, ("limit", "1")));
+            await session.Client.SendAsync(probe, session.Token);
+        }
+        catch (TimeMachineException refusal) when (refusal.Code == InvalidRequest)
+        {
+            filter.Value = null;
+        }
+
+        return session.ListAsync(path, "schedules", filter).Where(static schedule => !IsReminder(schedule));
+    }
+}
