@@ -211,7 +211,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
 
         var range = new ListRange(Name.Database, collection) { After = cursor.After };
         var request = new ListSchedules { Range = range, FindsSuccess = hasAlerts, IsOverdueOnly = isOverdueOnly };
-        var page = await new JobLister(vnodes).ReadAsync(request, query.Limit, cursor.VNode);
+        var lister = new JobLister(vnodes, ListFilter.Of(query, range));
+        var page = await lister.ReadAsync(request, query.Limit, cursor.VNode);
         return page.Code != ErrorCode.None ? new SchedulePage { Error = Replies.ErrorOf(page.Code) } : new SchedulePage
         {
             Schedules = [.. page.Items.Select(view => ScheduleForms.ScheduleOf(view, zones, Now, nextCount: 1))],
