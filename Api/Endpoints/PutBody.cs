@@ -90,7 +90,7 @@ public sealed class PutBody
         route.PreferNew = shown.PreferNew;
         route.KeepResponses = shown.KeepResponses;
         route.KeepDelivered = shown.KeepDelivered;
-        route.Hours = applied.Hours is { } hours ? HoursRequest.Of(hours) : null;
+        route.Hours = applied.Hours is { } hours ? HoursSpecRequest.Of(hours) : null;
         route.Headers = null;
         route.Secrets = null;
         route.Authorities = null;

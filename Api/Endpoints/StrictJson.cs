@@ -133,7 +133,7 @@ internal static class StrictJson
     }
 
     private static bool IsPart(Type type) =>
-        type == typeof(LaneSpecRequest) || type == typeof(HoursRequest) || type == typeof(AlertSpecRequest);
+        type == typeof(LaneSpecRequest) || type == typeof(HoursSpecRequest) || type == typeof(AlertSpecRequest);
 
     /// <summary>Like <see cref="ExplainObject"/>, but names the inner field by its path.</summary>
     private static ErrorReply ExplainPart(ReadOnlySpan<byte> json, string name, Type type)
@@ -191,7 +191,7 @@ internal static class StrictJson
         : type == typeof(byte[]) ? "must be a string in base64"
         : type == typeof(List<string>) ? "must be an array of strings"
         : type == typeof(List<RouteHeaderRequest>) ? RouteHeaderRequest.Expected
-        : type == typeof(List<OpeningRangeRequest>) ? OpeningRangeRequest.Expected
+        : type == typeof(List<OpeningRangeSpecRequest>) ? OpeningRangeSpecRequest.Expected
         : type == typeof(List<SettlementRequest>) ? SettlementRequest.Expected
         : type == typeof(List<ProgressRequest>) ? ProgressRequest.Expected
         : "has a value of the wrong type";

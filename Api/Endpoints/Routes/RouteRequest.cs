@@ -73,7 +73,7 @@ internal abstract class RouteRequest
     public bool? Paused { get; set => field = Note(value, RouteFields.IsPaused); }
 
     /// <summary>The opening hours. No attempt begins outside them. Default: always open.</summary>
-    public HoursRequest? Hours { get; set => field = Note(value, RouteFields.Hours); }
+    public HoursSpecRequest? Hours { get; set => field = Note(value, RouteFields.Hours); }
 
     /// <summary>True to send jobs that have just become due before the backlog. Default: false.</summary>
     public bool? PreferNew { get; set => field = Note(value, RouteFields.PrefersNew); }

@@ -28,6 +28,16 @@ class ActivityMinute(TypedDict):
     """All other attempts, including those without a connection."""
 
 
+class AlertSpec(TypedDict):
+    """Reports that a schedule has not succeeded in time, whatever the cause. A run of failures has one alert."""
+    after_ms: 'int'
+    """The alert is sent if neither a time's job nor a later one is delivered within this many milliseconds after
+    the job was due."""
+    route: 'str'
+    """The route that gets the alert. It must exist. 1 to 256 code points, no control characters, not one or two
+    dots alone."""
+
+
 class Attempt(TypedDict):
     """An attempt."""
     n: 'int'
@@ -322,6 +332,24 @@ class DatabaseSpec(TypedDict):
     they can be replayed."""
 
 
+class DelayEstimate(TypedDict):
+    """Estimates the delay that a route's rate and hours cause, if each job needs one attempt. Times are in
+    milliseconds since 1970."""
+    over_rate_from: NotRequired['int | None']
+    """From when jobs wait over a second for the rate. Absent if they never do."""
+    outside_hours: 'int'
+    """The number of jobs that are due while the route is closed."""
+    outside_hours_from: NotRequired['int | None']
+    """When the first of these jobs is due. Absent if there is none."""
+    lateness_max_ms: NotRequired['int | None']
+    """The highest `lateness_ms`, which counts from the opening. Absent if the route is paused, or needs more than a
+    year for its jobs."""
+    wait_max_ms: NotRequired['int | None']
+    """The longest wait of a due job, with closed hours. Absent in the same cases."""
+    backlog_ends_at: NotRequired['int | None']
+    """When the last job that waits over a second is sent. Absent in the same cases, and if no job waits."""
+
+
 class Disk(TypedDict):
     """The disk of one of a node's directories."""
     name: 'Literal["data", "log"]'
@@ -445,6 +473,19 @@ class FilterSpec(TypedDict):
     """Only jobs that finished before this time."""
 
 
+Forecast = TypedDict('Forecast', {
+    'from': 'int',
+    'window_ms': 'int',
+    'step_ms': 'int',
+    'overdue': 'int',
+    'stored': 'list[int]',
+    'coming': 'list[int]',
+    'exact': 'bool',
+    'routes': 'list[RouteForecast]',
+    'routes_omitted': 'int',
+})
+
+
 class GatheredCall(TypedDict):
     """One call of a gathering. Set either `create` or `cancel`."""
     create: NotRequired['JobSpec | None']
@@ -546,6 +587,26 @@ class HistoryPoint(TypedDict):
     """The highest figures among the nodes. Absent if no request was sent."""
 
 
+class Hours(TypedDict):
+    """The local times at which attempts may begin."""
+    time_zone: 'str'
+    """The IANA time zone of the times and dates."""
+    open: 'list[OpeningRange]'
+    """The ranges in which the route is open."""
+    closed_dates: NotRequired['list[str] | None']
+    """Dates that are closed from midnight to midnight. Absent if there are none."""
+
+
+class HoursSpec(TypedDict):
+    """The local times at which attempts may begin."""
+    time_zone: NotRequired['str | None']
+    """The IANA or Windows time zone of the times and dates. Default: `UTC`."""
+    open: 'list[OpeningRangeSpec]'
+    """The ranges in which the route is open. They may overlap."""
+    closed_dates: NotRequired['list[str] | None']
+    """Dates that are closed from midnight to midnight, such as `2027-12-25`."""
+
+
 class Job(TypedDict):
     """A job."""
     id: 'str'
@@ -589,7 +650,10 @@ class Job(TypedDict):
     lateness_ms: NotRequired['int | None']
     """How many milliseconds late the last attempt was sent."""
     next_attempt_at: NotRequired['int | None']
-    """When the next attempt of a waiting job is due, in milliseconds since 1970."""
+    """When the next attempt of a waiting job is due, in milliseconds since 1970. If its route is closed then, this
+    is the next opening."""
+    waits_for_opening: NotRequired['bool | None']
+    """True if `next_attempt_at` is an opening of the route. Absent otherwise."""
     stopped: NotRequired['bool | None']
     """True if the job was deleted during an attempt."""
     webhook_id: NotRequired['str | None']
@@ -923,6 +987,20 @@ class OpenReplica(TypedDict):
     """The size of the rows in memory that wait for its next checkpoint."""
 
 
+OpeningRange = TypedDict('OpeningRange', {
+    'days': 'list[str]',
+    'from': 'str',
+    'to': 'str',
+})
+
+
+OpeningRangeSpec = TypedDict('OpeningRangeSpec', {
+    'days': 'list[str]',
+    'from': 'str',
+    'to': 'str',
+})
+
+
 class Operation(TypedDict):
     """A bulk operation and its progress."""
     id: NotRequired['str | None']
@@ -1239,6 +1317,14 @@ class Route(TypedDict):
     """The highest number of requests per second. Absent if there is no limit."""
     paused: 'bool'
     """True if nothing is sent for now."""
+    hours: NotRequired['Hours | None']
+    """The opening hours. Absent if the route has none."""
+    open_now: NotRequired['bool | None']
+    """Whether the route is within its hours now, even if it is paused. Absent without hours."""
+    opens_at: NotRequired['int | None']
+    """The next opening, in milliseconds since 1970. Absent if the route stays open for a year."""
+    closes_at: NotRequired['int | None']
+    """The next closing, in milliseconds since 1970. Absent if the route stays open for a year."""
     deleting: NotRequired['bool | None']
     """True while the route is being deleted."""
     prefer_new: 'bool'
@@ -1307,6 +1393,24 @@ class RouteEvent(TypedDict):
     """The kind of event."""
 
 
+class RouteForecast(TypedDict):
+    """The forecast for one route."""
+    id: 'str'
+    """The id of the route."""
+    overdue: 'int'
+    """The number of waiting jobs that were due before `from`."""
+    stored: 'list[int]'
+    """For each step, the number of waiting jobs that exist."""
+    coming: 'list[int]'
+    """For each step, the number of jobs that active schedules have not created yet."""
+    paused: 'bool'
+    """True if the route is paused, so that no job is sent."""
+    rate_per_s: NotRequired['int | None']
+    """The highest number of requests per second. Absent if there is no limit."""
+    estimate: 'DelayEstimate'
+    """The effect of the route's rate and hours."""
+
+
 class RouteHeader(TypedDict):
     """A header."""
     name: 'str'
@@ -1362,6 +1466,8 @@ class RoutePatch(TypedDict):
     """The highest number of requests per second in the cluster. Default: no limit."""
     paused: NotRequired['bool | None']
     """True to send nothing for now. Default: false."""
+    hours: NotRequired['HoursSpec | None']
+    """The opening hours. No attempt begins outside them. Default: always open."""
     prefer_new: NotRequired['bool | None']
     """True to send jobs that have just become due before the backlog. Default: false."""
     on_dead: NotRequired['str | None']
@@ -1421,6 +1527,8 @@ class RouteSpec(TypedDict):
     """The highest number of requests per second in the cluster. Default: no limit."""
     paused: NotRequired['bool | None']
     """True to send nothing for now. Default: false."""
+    hours: NotRequired['HoursSpec | None']
+    """The opening hours. No attempt begins outside them. Default: always open."""
     prefer_new: NotRequired['bool | None']
     """True to send jobs that have just become due before the backlog. Default: false."""
     on_dead: NotRequired['str | None']
@@ -1535,6 +1643,15 @@ class Schedule(TypedDict):
     """The delay of each job after its nominal time, in milliseconds."""
     keep_last: 'int'
     """How many finished jobs are kept."""
+    alert: NotRequired['ScheduleAlert | None']
+    """Absent if it sends no alerts."""
+    last_success_at: NotRequired['int | None']
+    """When the job of its newest successful time was delivered, in milliseconds since 1970. Without `alert`, it is
+    known only while that job is kept."""
+    overdue: NotRequired['bool | None']
+    """True from a missed deadline of its `alert` until the next success or a pause. Otherwise absent."""
+    overdue_since: NotRequired['int | None']
+    """The missed deadline, in milliseconds since 1970. Absent unless it is overdue."""
     created_at: 'int'
     """When the schedule was created, in milliseconds since 1970."""
     next: 'list[ScheduleTime]'
@@ -1551,6 +1668,14 @@ class Schedule(TypedDict):
     """Its newest finished jobs, in the order in which they finished."""
     filled: 'list[ScheduleRange]'
     """The 32 newest ranges in which every time has had its job. A backfill leaves them out."""
+
+
+class ScheduleAlert(TypedDict):
+    """When and where a schedule reports that it has not succeeded in time."""
+    after_ms: 'int'
+    """How long after a job is due a success is still in time, in milliseconds."""
+    route: 'str'
+    """The route that gets the alert."""
 
 
 class ScheduleChange(TypedDict):
@@ -1622,6 +1747,15 @@ class ScheduleChange(TypedDict):
     """The delay of each job after its nominal time, in milliseconds."""
     keep_last: NotRequired['int']
     """How many finished jobs are kept."""
+    alert: NotRequired['ScheduleAlert | None']
+    """Absent if it sends no alerts."""
+    last_success_at: NotRequired['int | None']
+    """When the job of its newest successful time was delivered, in milliseconds since 1970. Without `alert`, it is
+    known only while that job is kept."""
+    overdue: NotRequired['bool | None']
+    """True from a missed deadline of its `alert` until the next success or a pause. Otherwise absent."""
+    overdue_since: NotRequired['int | None']
+    """The missed deadline, in milliseconds since 1970. Absent unless it is overdue."""
     created_at: NotRequired['int']
     """When the schedule was created, in milliseconds since 1970."""
     next: NotRequired['list[ScheduleTime]']
@@ -1718,6 +1852,8 @@ class SchedulePatch(TypedDict):
     that their jobs do not arrive together. Default: 0."""
     keep_last: NotRequired['int | None']
     """How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10."""
+    alert: NotRequired['AlertSpec | None']
+    """Sends a job to a route if the schedule has not succeeded in time. Default: no alerts."""
     route: NotRequired['str']
     """The route that its jobs are sent to. 1 to 256 code points, no control characters, not one or two dots
     alone."""
@@ -1837,6 +1973,8 @@ class ScheduleSpec(TypedDict):
     that their jobs do not arrive together. Default: 0."""
     keep_last: NotRequired['int | None']
     """How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10."""
+    alert: NotRequired['AlertSpec | None']
+    """Sends a job to a route if the schedule has not succeeded in time. Default: no alerts."""
     route: 'str'
     """The route that its jobs are sent to. 1 to 256 code points, no control characters, not one or two dots
     alone."""
@@ -1977,8 +2115,8 @@ class WrittenSchedule(TypedDict):
     """A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`,
     `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`,
     `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`,
-    `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `description`, `warning`, `next`, `skipped`,
-    `open_jobs`, `finished_jobs`, `filled`."""
+    `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `alert`, `description`, `warning`, `next`,
+    `skipped`, `open_jobs`, `finished_jobs`, `filled`."""
     id: 'str'
     """The id of the schedule."""
     db: 'str'
@@ -2046,6 +2184,15 @@ class WrittenSchedule(TypedDict):
     """The delay of each job after its nominal time, in milliseconds."""
     keep_last: 'int'
     """How many finished jobs are kept."""
+    alert: NotRequired['ScheduleAlert | None']
+    """Absent if it sends no alerts."""
+    last_success_at: NotRequired['int | None']
+    """When the job of its newest successful time was delivered, in milliseconds since 1970. Without `alert`, it is
+    known only while that job is kept."""
+    overdue: NotRequired['bool | None']
+    """True from a missed deadline of its `alert` until the next success or a pause. Otherwise absent."""
+    overdue_since: NotRequired['int | None']
+    """The missed deadline, in milliseconds since 1970. Absent unless it is overdue."""
     created_at: NotRequired['int']
     """When the schedule was created, in milliseconds since 1970."""
     next: 'list[ScheduleTime]'
@@ -2431,6 +2578,22 @@ class Api:
             {},
             None))
 
+    def get_forecast(
+        self,
+        db: str,
+        *,
+        window_ms: int | None = None,
+        step_ms: int | None = None,
+        route: str | None = None,
+    ) -> Forecast:
+        """Forecast due jobs and their delay"""
+        return cast("Forecast", self._send(
+            "GET", "/count/{db}/forecast",
+            {"db": db},
+            {"window_ms": window_ms, "step_ms": step_ms, "route": route},
+            {},
+            None))
+
     def start_operation(
         self,
         db: str,
@@ -2539,6 +2702,7 @@ class Api:
         *,
         limit: int | None = None,
         cursor: str | None = None,
+        overdue: bool | None = None,
         id_prefix: str | None = None,
         skip_collection_prefix: str | None = None,
     ) -> SchedulePage:
@@ -2546,7 +2710,7 @@ class Api:
         return cast("SchedulePage", self._send(
             "GET", "/schedule/{db}",
             {"db": db},
-            {"limit": limit, "cursor": cursor, "id_prefix": id_prefix, "skip_collection_prefix": skip_collection_prefix},
+            {"limit": limit, "cursor": cursor, "overdue": overdue, "id_prefix": id_prefix, "skip_collection_prefix": skip_collection_prefix},
             {},
             None))
 
@@ -3230,7 +3394,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
     "POST /job/{db}/{collection}/gather": ["results"],
-    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_in_lane", "webhook_id", "worker"],
+    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_for_opening", "waits_in_lane", "webhook_id", "worker"],
     "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],
     "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
@@ -3245,25 +3409,26 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /count/{db}/collections": ["cursor", "groups"],
     "GET /count/{db}/routes": ["cursor", "groups"],
     "GET /count/{db}/lanes": ["lanes"],
+    "GET /count/{db}/forecast": ["coming", "exact", "from", "overdue", "routes", "routes_omitted", "step_ms", "stored", "window_ms"],
     "POST /operation/{db}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "state"],
     "GET /operation/{db}": ["operations"],
     "GET /operation/{db}/{id}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "state"],
     "POST /operation/{db}/{id}/stop": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "state"],
     "POST /schedule/{db}/{collection}/preview": ["description", "time_zone_data", "times", "warning"],
-    "POST /schedule/{db}/{collection}": ["anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "GET /schedule/{db}/{collection}": ["cursor", "schedules"],
     "GET /schedule/{db}": ["cursor", "schedules"],
-    "PUT /schedule/{db}/{collection}/{id}": ["anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "PATCH /schedule/{db}/{collection}/{id}": ["anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "GET /schedule/{db}/{collection}/{id}": ["anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "PUT /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "PATCH /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "GET /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "DELETE /schedule/{db}/{collection}/{id}": ["id"],
-    "POST /schedule/{db}/{collection}/{id}/pause": ["anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "POST /schedule/{db}/{collection}/{id}/resume": ["anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}/{id}/pause": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}/{id}/resume": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "POST /schedule/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
     "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count"],
     "POST /route/{db}": ["version", "warning"],
     "GET /route/{db}": ["cursor", "routes"],
-    "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "concurrency", "db", "deleting", "headers", "keep_delivered", "keep_responses", "lease_ms", "method", "mode", "on_dead", "paused", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
+    "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "closes_at", "concurrency", "db", "deleting", "headers", "hours", "keep_delivered", "keep_responses", "lease_ms", "method", "mode", "on_dead", "open_now", "opens_at", "paused", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
     "PUT /route/{db}/{id}": ["version", "warning"],
     "PATCH /route/{db}/{id}": ["version", "warning"],
     "DELETE /route/{db}/{id}": ["version", "warning"],

@@ -352,6 +352,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/count/{db}/forecast": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Forecast due jobs and their delay
+         * @description Counts the stored jobs and the coming jobs of schedules from now on, by default in 96 steps. For each route, it estimates the delay that its rate and hours cause. With very many jobs or schedules, the counts come from a sample: `exact` is then false. It needs feature level 4.
+         */
+        get: operations["getForecast"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/operation/{db}": {
         parameters: {
             query?: never;
@@ -663,7 +683,7 @@ export interface paths {
         put?: never;
         /**
          * Send a test request
-         * @description Sends one request to the recipient immediately, signed like those of jobs. It ignores the limits and the pause of the route, and affects no job. A route can be tested once a second.
+         * @description Sends one request to the recipient immediately, signed like those of jobs. It ignores the limits, hours and pause of the route, and affects no job. A route can be tested once a second.
          */
         post: operations["testRoute"];
         delete?: never;
@@ -1310,6 +1330,20 @@ export interface components {
              */
             failed: number;
         };
+        /** @description Reports that a schedule has not succeeded in time, whatever the cause. A run of failures has one alert. */
+        AlertSpec: {
+            /**
+             * Format: int64
+             * @description The alert is sent if neither a time's job nor a later one is delivered within this many milliseconds after the job was due.
+             * @example 1800000
+             */
+            after_ms: number;
+            /**
+             * @description The route that gets the alert. It must exist. 1 to 256 code points, no control characters, not one or two dots alone.
+             * @example hook
+             */
+            route: string;
+        };
         /** @description An attempt. */
         Attempt: {
             /**
@@ -1826,6 +1860,39 @@ export interface components {
             /** @description True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that they can be replayed. */
             keep_delivered?: boolean | null;
         };
+        /** @description Estimates the delay that a route's rate and hours cause, if each job needs one attempt. Times are in milliseconds since 1970. */
+        DelayEstimate: {
+            /**
+             * Format: int64
+             * @description From when jobs wait over a second for the rate. Absent if they never do.
+             */
+            over_rate_from?: number | null;
+            /**
+             * Format: int64
+             * @description The number of jobs that are due while the route is closed.
+             */
+            outside_hours: number;
+            /**
+             * Format: int64
+             * @description When the first of these jobs is due. Absent if there is none.
+             */
+            outside_hours_from?: number | null;
+            /**
+             * Format: int64
+             * @description The highest `lateness_ms`, which counts from the opening. Absent if the route is paused, or needs more than a year for its jobs.
+             */
+            lateness_max_ms?: number | null;
+            /**
+             * Format: int64
+             * @description The longest wait of a due job, with closed hours. Absent in the same cases.
+             */
+            wait_max_ms?: number | null;
+            /**
+             * Format: int64
+             * @description When the last job that waits over a second is sent. Absent in the same cases, and if no job waits.
+             */
+            backlog_ends_at?: number | null;
+        };
         /** @description The disk of one of a node's directories. */
         Disk: {
             /**
@@ -1998,6 +2065,42 @@ export interface components {
             /** @description Only jobs that finished before this time. */
             finished_to?: (number | null) | string;
         };
+        /** @description When jobs are due, and how long they will wait. The counts include all routes, or the chosen one. */
+        Forecast: {
+            /**
+             * Format: int64
+             * @description The start of the first step, in milliseconds since 1970.
+             */
+            from: number;
+            /**
+             * Format: int64
+             * @description The length of the window, in milliseconds.
+             */
+            window_ms: number;
+            /**
+             * Format: int64
+             * @description The width of a step, in milliseconds. The last one may be shorter.
+             */
+            step_ms: number;
+            /**
+             * Format: int64
+             * @description The number of waiting jobs that were due before `from`.
+             */
+            overdue: number;
+            /** @description For each step, the number of waiting jobs that exist. */
+            stored: number[];
+            /** @description For each step, the number of jobs that active schedules have not created yet. */
+            coming: number[];
+            /** @description False if the counts are extrapolated from a sample. */
+            exact: boolean;
+            /** @description The routes that have jobs in the window, ordered by id. */
+            routes: components["schemas"]["RouteForecast"][];
+            /**
+             * Format: int64
+             * @description The number of routes that count only in the totals, because there are too many.
+             */
+            routes_omitted: number;
+        };
         /** @description One call of a gathering. Set either `create` or `cancel`. */
         GatheredCall: {
             /** @description The job to create. */
@@ -2146,6 +2249,30 @@ export interface components {
             /** @description The highest figures among the nodes. Absent if no request was sent. */
             lateness?: components["schemas"]["Lateness"] | null;
         };
+        /** @description The local times at which attempts may begin. */
+        Hours: {
+            /**
+             * @description The IANA time zone of the times and dates.
+             * @example Europe/Berlin
+             */
+            time_zone: string;
+            /** @description The ranges in which the route is open. */
+            open: components["schemas"]["OpeningRange"][];
+            /** @description Dates that are closed from midnight to midnight. Absent if there are none. */
+            closed_dates?: string[] | null;
+        };
+        /** @description The local times at which attempts may begin. */
+        HoursSpec: {
+            /**
+             * @description The IANA or Windows time zone of the times and dates. Default: `UTC`.
+             * @example Europe/Berlin
+             */
+            time_zone?: string | null;
+            /** @description The ranges in which the route is open. They may overlap. */
+            open: components["schemas"]["OpeningRangeSpec"][];
+            /** @description Dates that are closed from midnight to midnight, such as `2027-12-25`. */
+            closed_dates?: string[] | null;
+        };
         /** @description A job. */
         Job: {
             /**
@@ -2234,9 +2361,11 @@ export interface components {
             lateness_ms?: number | null;
             /**
              * Format: int64
-             * @description When the next attempt of a waiting job is due, in milliseconds since 1970.
+             * @description When the next attempt of a waiting job is due, in milliseconds since 1970. If its route is closed then, this is the next opening.
              */
             next_attempt_at?: number | null;
+            /** @description True if `next_attempt_at` is an opening of the route. Absent otherwise. */
+            waits_for_opening?: boolean | null;
             /** @description True if the job was deleted during an attempt. */
             stopped?: boolean | null;
             /** @description The `webhook-id` of all attempts of this version. Absent in lists and searches. */
@@ -2783,6 +2912,36 @@ export interface components {
              */
             memory_bytes: number;
         };
+        /** @description A range of local time in which a route is open each week. */
+        OpeningRange: {
+            /** @description The days on which the range begins: `mon` to `sun`. */
+            days: string[];
+            /**
+             * @description The start.
+             * @example 09:00
+             */
+            from: string;
+            /**
+             * @description The exclusive end. A time before `from` is on the next day.
+             * @example 17:00
+             */
+            to: string;
+        };
+        /** @description A range of local time in which a route is open each week. */
+        OpeningRangeSpec: {
+            /** @description The days on which the range begins: `mon`, `tue`, `wed`, `thu`, `fri`, `sat` or `sun`. */
+            days: string[];
+            /**
+             * @description The start: `00:00` to `23:59`.
+             * @example 09:00
+             */
+            from: string;
+            /**
+             * @description The exclusive end, up to `24:00`. A time before `from` is on the next day.
+             * @example 17:00
+             */
+            to: string;
+        };
         /** @description A bulk operation and its progress. */
         Operation: {
             /**
@@ -3294,6 +3453,20 @@ export interface components {
             rate_per_s?: number | null;
             /** @description True if nothing is sent for now. */
             paused: boolean;
+            /** @description The opening hours. Absent if the route has none. */
+            hours?: components["schemas"]["Hours"] | null;
+            /** @description Whether the route is within its hours now, even if it is paused. Absent without hours. */
+            open_now?: boolean | null;
+            /**
+             * Format: int64
+             * @description The next opening, in milliseconds since 1970. Absent if the route stays open for a year.
+             */
+            opens_at?: number | null;
+            /**
+             * Format: int64
+             * @description The next closing, in milliseconds since 1970. Absent if the route stays open for a year.
+             */
+            closes_at?: number | null;
             /** @description True while the route is being deleted. */
             deleting?: boolean | null;
             /** @description True if jobs that have just become due are sent before the backlog. */
@@ -3401,6 +3574,29 @@ export interface components {
              */
             kind: "created" | "changed" | "paused" | "resumed" | "held" | "released";
         };
+        /** @description The forecast for one route. */
+        RouteForecast: {
+            /** @description The id of the route. */
+            id: string;
+            /**
+             * Format: int64
+             * @description The number of waiting jobs that were due before `from`.
+             */
+            overdue: number;
+            /** @description For each step, the number of waiting jobs that exist. */
+            stored: number[];
+            /** @description For each step, the number of jobs that active schedules have not created yet. */
+            coming: number[];
+            /** @description True if the route is paused, so that no job is sent. */
+            paused: boolean;
+            /**
+             * Format: int64
+             * @description The highest number of requests per second. Absent if there is no limit.
+             */
+            rate_per_s?: number | null;
+            /** @description The effect of the route's rate and hours. */
+            estimate: components["schemas"]["DelayEstimate"];
+        };
         /** @description A header. */
         RouteHeader: {
             /**
@@ -3500,6 +3696,8 @@ export interface components {
             rate_per_s?: number | null;
             /** @description True to send nothing for now. Default: false. */
             paused?: boolean | null;
+            /** @description The opening hours. No attempt begins outside them. Default: always open. */
+            hours?: components["schemas"]["HoursSpec"] | null;
             /** @description True to send jobs that have just become due before the backlog. Default: false. */
             prefer_new?: boolean | null;
             /** @description The id of another route of the database. It gets a notification job for each job that becomes dead or unknown. Default: none. 1 to 256 code points, no control characters, not one or two dots alone. */
@@ -3594,6 +3792,8 @@ export interface components {
             rate_per_s?: number | null;
             /** @description True to send nothing for now. Default: false. */
             paused?: boolean | null;
+            /** @description The opening hours. No attempt begins outside them. Default: always open. */
+            hours?: components["schemas"]["HoursSpec"] | null;
             /** @description True to send jobs that have just become due before the backlog. Default: false. */
             prefer_new?: boolean | null;
             /** @description The id of another route of the database. It gets a notification job for each job that becomes dead or unknown. Default: none. 1 to 256 code points, no control characters, not one or two dots alone. */
@@ -3787,6 +3987,20 @@ export interface components {
              * @description How many finished jobs are kept.
              */
             keep_last: number;
+            /** @description Absent if it sends no alerts. */
+            alert?: components["schemas"]["ScheduleAlert"] | null;
+            /**
+             * Format: int64
+             * @description When the job of its newest successful time was delivered, in milliseconds since 1970. Without `alert`, it is known only while that job is kept.
+             */
+            last_success_at?: number | null;
+            /** @description True from a missed deadline of its `alert` until the next success or a pause. Otherwise absent. */
+            overdue?: boolean | null;
+            /**
+             * Format: int64
+             * @description The missed deadline, in milliseconds since 1970. Absent unless it is overdue.
+             */
+            overdue_since?: number | null;
             /**
              * Format: int64
              * @description When the schedule was created, in milliseconds since 1970.
@@ -3812,6 +4026,20 @@ export interface components {
             finished_jobs: components["schemas"]["ScheduleJob"][];
             /** @description The 32 newest ranges in which every time has had its job. A backfill leaves them out. */
             filled: components["schemas"]["ScheduleRange"][];
+        };
+        /** @description When and where a schedule reports that it has not succeeded in time. */
+        ScheduleAlert: {
+            /**
+             * Format: int64
+             * @description How long after a job is due a success is still in time, in milliseconds.
+             * @example 1800000
+             */
+            after_ms: number;
+            /**
+             * @description The route that gets the alert.
+             * @example hook
+             */
+            route: string;
         };
         /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`. */
         ScheduleChange: {
@@ -3962,6 +4190,20 @@ export interface components {
              * @description How many finished jobs are kept.
              */
             keep_last?: number;
+            /** @description Absent if it sends no alerts. */
+            alert?: components["schemas"]["ScheduleAlert"] | null;
+            /**
+             * Format: int64
+             * @description When the job of its newest successful time was delivered, in milliseconds since 1970. Without `alert`, it is known only while that job is kept.
+             */
+            last_success_at?: number | null;
+            /** @description True from a missed deadline of its `alert` until the next success or a pause. Otherwise absent. */
+            overdue?: boolean | null;
+            /**
+             * Format: int64
+             * @description The missed deadline, in milliseconds since 1970. Absent unless it is overdue.
+             */
+            overdue_since?: number | null;
             /**
              * Format: int64
              * @description When the schedule was created, in milliseconds since 1970.
@@ -4110,6 +4352,8 @@ export interface components {
              * @description How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10.
              */
             keep_last?: number | null;
+            /** @description Sends a job to a route if the schedule has not succeeded in time. Default: no alerts. */
+            alert?: components["schemas"]["AlertSpec"] | null;
             /**
              * @description The route that its jobs are sent to. 1 to 256 code points, no control characters, not one or two dots alone.
              * @example hook
@@ -4306,6 +4550,8 @@ export interface components {
              * @description How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10.
              */
             keep_last?: number | null;
+            /** @description Sends a job to a route if the schedule has not succeeded in time. Default: no alerts. */
+            alert?: components["schemas"]["AlertSpec"] | null;
             /**
              * @description The route that its jobs are sent to. 1 to 256 code points, no control characters, not one or two dots alone.
              * @example hook
@@ -4498,7 +4744,7 @@ export interface components {
             /** @description The replicas. */
             replicas: components["schemas"]["Replica"][];
         };
-        /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`, `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
+        /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`, `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `alert`, `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
         WrittenSchedule: {
             /**
              * @description The id of the schedule.
@@ -4647,6 +4893,20 @@ export interface components {
              * @description How many finished jobs are kept.
              */
             keep_last: number;
+            /** @description Absent if it sends no alerts. */
+            alert?: components["schemas"]["ScheduleAlert"] | null;
+            /**
+             * Format: int64
+             * @description When the job of its newest successful time was delivered, in milliseconds since 1970. Without `alert`, it is known only while that job is kept.
+             */
+            last_success_at?: number | null;
+            /** @description True from a missed deadline of its `alert` until the next success or a pause. Otherwise absent. */
+            overdue?: boolean | null;
+            /**
+             * Format: int64
+             * @description The missed deadline, in milliseconds since 1970. Absent unless it is overdue.
+             */
+            overdue_since?: number | null;
             /**
              * Format: int64
              * @description When the schedule was created, in milliseconds since 1970.
@@ -6185,6 +6445,67 @@ export interface operations {
             };
         };
     };
+    getForecast: {
+        parameters: {
+            query?: {
+                /** @description The length of the window, in milliseconds. Default: 24 hours. */
+                window_ms?: number;
+                /** @description The width of a step, in milliseconds. At most 1,440 steps. */
+                step_ms?: number;
+                /** @description Only the jobs of this route. */
+                route?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Forecast"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E010 Route not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     listOperations: {
         parameters: {
             query?: never;
@@ -6645,6 +6966,8 @@ export interface operations {
                 limit?: number;
                 /** @description The `cursor` of the previous page. */
                 cursor?: string;
+                /** @description True to list only overdue schedules. The others are not read. */
+                overdue?: boolean;
                 /** @description Only schedules whose id begins with this text, of up to 200 characters. */
                 id_prefix?: string;
                 /** @description Leaves out the collections that begin with this text, of up to 200 characters. */

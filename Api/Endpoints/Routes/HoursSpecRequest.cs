@@ -2,7 +2,7 @@ namespace TimeMachine.Api.Endpoints.Routes;
 
 /// <summary>The local times at which attempts may begin.</summary>
 [DisplayName("hours")]
-internal sealed class HoursRequest
+internal sealed class HoursSpecRequest
 {
     /// <summary>The IANA or Windows time zone of the times and dates. Default: <c>UTC</c>.</summary>
     /// <example>Europe/Berlin</example>
@@ -10,16 +10,16 @@ internal sealed class HoursRequest
 
     /// <summary>The ranges in which the route is open. They may overlap.</summary>
     [Required, MaxLength(HoursRules.RangesMax)]
-    public List<OpeningRangeRequest?>? Open { get; set; }
+    public List<OpeningRangeSpecRequest?>? Open { get; set; }
 
     /// <summary>Dates that are closed from midnight to midnight, such as <c>2027-12-25</c>.</summary>
     [MaxLength(HoursRules.ClosedDatesMax)]
     public List<string>? ClosedDates { get; set; }
 
-    public static HoursRequest Of(OpeningHours hours) => new()
+    public static HoursSpecRequest Of(OpeningHours hours) => new()
     {
         TimeZone = hours.TimeZone,
-        Open = [.. hours.Open.Select(OpeningRangeRequest.Of)],
+        Open = [.. hours.Open.Select(OpeningRangeSpecRequest.Of)],
         ClosedDates = hours.ClosedDates.IsEmpty ? null : [.. hours.ClosedDates],
     };
 

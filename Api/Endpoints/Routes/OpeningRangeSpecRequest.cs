@@ -1,7 +1,7 @@
 namespace TimeMachine.Api.Endpoints.Routes;
 
 /// <summary>A range of local time in which a route is open each week.</summary>
-internal sealed class OpeningRangeRequest
+internal sealed class OpeningRangeSpecRequest
 {
     public const string Expected = """must be a list like [{"days":["mon","tue"],"from":"09:00","to":"17:00"}]""";
 
@@ -20,7 +20,7 @@ internal sealed class OpeningRangeRequest
     [Required]
     public string? To { get; set; }
 
-    public static OpeningRangeRequest Of(OpeningRange range) =>
+    public static OpeningRangeSpecRequest Of(OpeningRange range) =>
         new() { Days = [.. range.Days], From = range.From, To = range.To };
 
     public OpeningRange ToRange() => new([.. Days ?? []], From ?? "", To ?? "");
