@@ -84,6 +84,8 @@ public sealed partial class DocumentTests
     [InlineData("docs/orleans.md")]
     [InlineData("docs/clients.md")]
     [InlineData("docs/job-types.md")]
+    [InlineData("docs/aspire.md")]
+    [InlineData("Api/Clients/Aspire/README.md")]
     [InlineData("docs/workers.md")]
     public void The_code_of_a_guide_is_from_a_tested_file(string guide)
     {

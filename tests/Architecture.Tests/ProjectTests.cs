@@ -1,11 +1,16 @@
+using System.Xml.Linq;
+
 namespace TimeMachine.Architecture.Tests;
 
 public sealed class ProjectTests
 {
+    private const string AspireSample = "docs/samples/aspire/";
+
     public static TheoryData<string> ProductProjects => [.. ProjectArrows.Allowed.Keys];
 
-    // The other project files only forward a deprecated command, and build nothing.
+    // The Aspire sample is built from packed packages. A project with MovedTo only forwards a deprecated command.
     private static IEnumerable<string> Projects => Repository.Files(".csproj")
+        .Where(path => !path.StartsWith(AspireSample, StringComparison.Ordinal))
         .Where(path => !Repository.Text(path).Contains("<MovedTo>", StringComparison.Ordinal));
 
     [Fact]
@@ -27,6 +32,15 @@ public sealed class ProjectTests
             .Where(path => !File.Exists(path));
 
         Assert.Empty(missing);
+    }
+
+    [Fact]
+    public void The_Aspire_sample_names_the_version_of_the_packages()
+    {
+        var version = XDocument.Parse(Repository.Text("Directory.Build.props")).Descendants("Version").Single();
+        var sample = XDocument.Parse(Repository.Text(AspireSample + "Directory.Build.props"));
+
+        Assert.Equal(version.Value, sample.Descendants("TimeMachineVersion").Single().Value);
     }
 
     [Fact]
