@@ -25,6 +25,8 @@ public sealed record JobContent
     /// </summary>
     private const int LaneFlag = 0x04;
 
+    private const int RankFlag = 0x08;
+
     /// <summary>The content of requests that write no job.</summary>
     public static JobContent None { get; } = new();
 
@@ -60,6 +62,9 @@ public sealed record JobContent
 
     /// <summary>The limits of the job's lane, which is that of its collection and clustering key.</summary>
     public LaneTerms Lane { get; init; }
+
+    /// <summary>For a job with a lane: its version before bulk operations moved it; otherwise none.</summary>
+    public CommandNumber LaneRank { get; init; }
 
     /// <summary>The lowest feature level at which other nodes can read this content.</summary>
     public FeatureLevel LevelNeeded => FeatureLevel.First
@@ -141,8 +146,7 @@ public sealed record JobContent
         writer.U8((byte)(flags | (Tags.IsEmpty ? 0 : TagsFlag)));
         if (Lane.IsSet)
         {
-            writer.U8((byte)((byte)Mode | LaneFlag));
-            Lane.Write(writer);
+            WriteLane(writer);
         }
 
         if (!Trace.IsNone)
@@ -181,10 +185,10 @@ public sealed record JobContent
         var flags = reader.U8();
         var mode = (DeliveryMode)(flags & ModeBits);
         var lane = default(LaneTerms);
+        var laneRank = CommandNumber.None;
         if ((flags & ModeBits) == ModeBits)
         {
-            mode = (DeliveryMode)(reader.Closed(LaneFlag, LaneFlag | (byte)DeliveryMode.AtMostOnce) & ModeBits);
-            lane = LaneTerms.Read(ref reader);
+            mode = ReadLane(ref reader, out lane, out laneRank);
         }
 
         var trace = (flags & TraceFlag) == 0 ? default : TraceContext.Read(ref reader);
@@ -208,6 +212,7 @@ public sealed record JobContent
             OriginVNode = origin,
             Progress = progress,
             Lane = lane,
+            LaneRank = laneRank,
         };
     }
 
@@ -223,9 +228,37 @@ public sealed record JobContent
             OriginVNode = options.OriginVNode,
             Progress = options.Progress,
             Lane = options.Lane,
+            LaneRank = options.LaneRank,
             Meta = meta,
             ExpireAfterMs = expireAfterMs,
         };
+
+    private static DeliveryMode ReadLane(ref ByteReader reader, out LaneTerms lane, out CommandNumber rank)
+    {
+        var flags = reader.U8();
+        var mode = (DeliveryMode)(flags & ModeBits);
+        lane = LaneTerms.Read(ref reader);
+        rank = (flags & RankFlag) == 0 ? CommandNumber.None : reader.Number();
+        if (mode > DeliveryMode.AtMostOnce || flags != LaneFlagsOf(mode, rank))
+        {
+            reader.Fail();
+        }
+
+        return mode;
+    }
+
+    private static int LaneFlagsOf(DeliveryMode mode, CommandNumber rank) =>
+        (byte)mode | LaneFlag | (rank == CommandNumber.None ? 0 : RankFlag);
+
+    private void WriteLane(ByteWriter writer)
+    {
+        writer.U8((byte)LaneFlagsOf(Mode, LaneRank));
+        Lane.Write(writer);
+        if (LaneRank != CommandNumber.None)
+        {
+            writer.VarI64(LaneRank.Value);
+        }
+    }
 
     internal readonly record struct Options(
         DeliveryMode Mode, TraceContext Trace, UnixMs Nominal, JobTags Tags, string? TraceState = null)
@@ -235,5 +268,7 @@ public sealed record JobContent
         public string? Progress { get; init; }
 
         public LaneTerms Lane { get; init; }
+
+        public CommandNumber LaneRank { get; init; }
     }
 }

@@ -61,6 +61,28 @@ public sealed class FlowTests : IAsyncLifetime
         Assert.Empty((await SendAsync("GET", "/count/shop/lanes"))["lanes"]!.AsArray());
     }
 
+    [Theory]
+    [InlineData("""{"action":"move","by_ms":5,"all":true}""")]
+    [InlineData("""{"action":"run","all":true}""")]
+    public async Task A_bulk_operation_keeps_the_order_of_a_lane(string operation)
+    {
+        string[] ids = ["{k}january", "{k}february", "{k}march", "{k}april"];
+        foreach (var id in ids)
+        {
+            await SendAsync("PUT", $"{Jobs}/{id}", """{"route":"tasks","trigger_time":1,"lane":{}}""");
+        }
+
+        await SendAsync("POST", "/operation/shop", operation);
+        await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(10));
+
+        foreach (var id in ids)
+        {
+            var job = Assert.Single(await PullAsync())!;
+            Assert.Equal(id, (string?)job["id"]);
+            await SettleAsync(job, "done");
+        }
+    }
+
     [Fact]
     public async Task The_jobs_of_a_lane_wait_only_once_for_their_deleted_route()
     {

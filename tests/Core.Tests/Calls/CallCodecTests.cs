@@ -2,6 +2,7 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Forecasts;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Tests.Node;
@@ -57,6 +58,7 @@ public sealed class CallCodecTests
         },
         new ListLanes("d", Limit: 5),
         new JobRequest { Kind = JobRequestKind.Debounce, Key = Key, Content = Content, WaitMaxMs = 9 },
+        new ForecastVNode(new() { Database = "d", From = new(1), WindowMs = 60_000, StepMs = 1_000, Routes = [Route] }),
     ];
 
     private static readonly JobView Job = new()
@@ -96,6 +98,7 @@ public sealed class CallCodecTests
                 new LeaseView(LeaseStatus.Cancelled, LeaseMs: 5),
                 new ListPage<LaneView>([Lane], default),
                 Job with { IsParked = true, Blocker = Key, Successor = (new CommandNumber(8), new UnixMs(9)) },
+                new VNodeForecast([[new DueRun(new UnixMs(1), new UnixMs(2), Count: 3)]], [[]], IsExact: true),
             ];
             var refusal = new JobAnswer(ErrorCode.TooLate, new CommandNumber(5), JobState.Retrying)
             {

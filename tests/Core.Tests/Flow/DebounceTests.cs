@@ -148,6 +148,18 @@ public sealed class DebounceTests
     }
 
     [Fact]
+    public void A_request_does_not_expire_because_the_longest_wait_has_ended_before_it()
+    {
+        _vnode.Debounce("first", waitMaxMs: 1_000);
+        _vnode.Now += 600_000;
+        var last = _vnode.DebounceOf("last", delayMs: 1_000, waitMaxMs: 1_000);
+
+        _vnode.Apply(last with { Content = last.Content with { ExpireAfterMs = 2_000 } });
+
+        Assert.Equal(ErrorCode.None, _vnode.Apply(_vnode.ClaimOf("a")).Code);
+    }
+
+    [Fact]
     public void A_successor_must_have_the_route_of_its_job()
     {
         _vnode.Apply(_vnode.CreateOf("a", route: AVnode.OtherRoute));

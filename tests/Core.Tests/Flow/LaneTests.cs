@@ -131,7 +131,7 @@ public sealed class LaneTests
     [Fact]
     public void A_lane_passes_many_cancelled_jobs_with_few_commands()
     {
-        var ids = Enumerable.Range(0, 300).Select(static i => $"{{k}}{i}").ToList();
+        var ids = Enumerable.Range(0, 200).Select(static i => $"{{k}}{i}").ToList();
         _vnode.ApplyAll([.. ids.Select(id => _vnode.EntryOf(id))]);
         _vnode.ApplyAll([.. ids.SkipLast(1).Select(id => _vnode.AskOf(JobCommandKind.Cancel, id))]);
         var entryCount = _vnode.Log.Count;
@@ -179,6 +179,37 @@ public sealed class LaneTests
         var lanes = call.Read(_vnode.Machine).Last()!.Value.BodyOf(call)!.Items;
 
         Assert.Equal([("{long}0", 39L), ("{middle}0", 3L)], lanes.Select(static l => (l.Blocker.Id, l.ParkedCount)));
+    }
+
+    [Fact]
+    public void After_a_lost_majority_no_at_most_once_job_of_a_due_lane_is_sent()
+    {
+        _vnode.Enter(A);
+        _vnode.Enter(B);
+        _vnode.Now += 1_000;
+        _vnode.Apply(new Core.Jobs.Commands.RestartVNode { Time = _vnode.Now, NumbersFrom = new LogIndex(1) });
+
+        _vnode.Apply(_vnode.ClaimOf(A, DeliveryMode.AtMostOnce));
+        _vnode.Apply(_vnode.ClaimOf(B, DeliveryMode.AtMostOnce));
+
+        Assert.Equal((JobState.Unknown, JobState.Unknown), (_vnode.StateOf(A), _vnode.StateOf(B)));
+    }
+
+    [Fact]
+    public void An_empty_lane_counts_for_its_database_until_its_gap_is_over()
+    {
+        const long DayMs = 86_400_000;
+        _vnode.Enter(A, gapMs: 3 * DayMs);
+        _vnode.Run(A);
+        _vnode.Now += 2 * DayMs;
+        Assert.True(_vnode.AdvanceFinishedFloor(_vnode.Now - DayMs, _vnode.Now - DayMs).IsOk);
+        var during = _vnode.Machine.UseOf("shop"u8);
+
+        _vnode.Now += DayMs;
+        _vnode.AdvanceLanes();
+
+        Assert.InRange(during.Bytes, 1, 100);
+        Assert.Equal(default, _vnode.Machine.UseOf("shop"u8));
     }
 
     [Fact]

@@ -18,6 +18,7 @@ public sealed class JobContentTests
         OriginVNode = 3,
         Progress = "[1]",
         Lane = new(Concurrency: 1),
+        LaneRank = new(8),
     };
 
     [Fact]

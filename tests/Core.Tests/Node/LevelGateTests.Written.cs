@@ -82,7 +82,7 @@ public sealed partial class LevelGateTests
         VNodeQuery: Kind Filter After AfterName Limit StepMs
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
         JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1 OriginVNode=4 Progress=4
-          Lane=4
+          Lane=4 LaneRank
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         KeyedCall: Key RequestId

@@ -157,7 +157,9 @@ public sealed record AdvanceOperation : JobCommand
     private bool Change(ApplyContext vnode, OperationSpec spec, OperationItem item, JobRow row) => spec.Action switch
     {
         BulkAction.Cancel => Run(vnode, new CancelJob { Key = item.Key }, row),
-        BulkAction.Run => item.MayWake && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
+
+        // All jobs of a step would get one trigger time, and a lane would lose its order.
+        BulkAction.Run => item.MayWake && !IsQueuedInLane(row) && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
         BulkAction.Redrive => item.MayWake && Run(vnode, new RedriveJob { Key = item.Key }, row),
         BulkAction.Replay => item.MayWake && Run(vnode, Reschedule<ReplayJob>(item.Key), row),
 
@@ -172,7 +174,9 @@ public sealed record AdvanceOperation : JobCommand
     /// <summary>The trigger times give the order of a lane, and its first job may be due later than the others.
     /// </summary>
     private static UnixMs MovedTimeOf(JobRow row, OperationSpec spec) =>
-        (row.IsInLane ? row.TriggerTime : row.Due) + spec.ByMs;
+        (IsQueuedInLane(row) ? row.TriggerTime : row.Due) + spec.ByMs;
+
+    private static bool IsQueuedInLane(JobRow row) => row is { IsInLane: true, State: JobState.Scheduled };
 
     private T Reschedule<T>(JobKey key)
         where T : RescheduleJob, new() =>

@@ -37,6 +37,7 @@ public abstract record RescheduleJob : ClientCommand
     private protected JobAnswer WriteVersion(ApplyContext vnode, JobRow row, UnixMs triggerTime)
     {
         var answer = NewVersion(vnode, row, triggerTime);
+        var content = row.Content.Lane.IsSet ? row.Content with { LaneRank = LaneRankOf(row) } : row.Content;
         if (row.IsUnfinished)
         {
             vnode.EmitDisarmed(Key, row);
@@ -61,7 +62,7 @@ public abstract record RescheduleJob : ClientCommand
             Debounce = null,
 
             // Many replayed jobs may queue up at once. If one expired there, it would lose its meta unsent.
-            Content = row.IsUnfinished ? row.Content.WithProgress(null) : row.Content with { ExpireAfterMs = 0 },
+            Content = row.IsUnfinished ? content.WithProgress(null) : content with { ExpireAfterMs = 0 },
             Requests = Remember(vnode, row, answer),
         });
         if (vnode.Rules >= FeatureLevel.FollowMoves)
@@ -74,4 +75,7 @@ public abstract record RescheduleJob : ClientCommand
 
     private protected CommandNumber NewestRevision(JobRow row) =>
         row.RouteRevision > RouteRevision ? row.RouteRevision : RouteRevision;
+
+    /// <summary>A bulk operation gives one version to many jobs, so each keeps its old rank.</summary>
+    private CommandNumber LaneRankOf(JobRow row) => KnownRow is null ? CommandNumber.None : row.LaneRank;
 }

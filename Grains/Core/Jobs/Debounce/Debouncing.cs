@@ -11,7 +11,7 @@ internal static class Debouncing
     /// the next claim will succeed.</summary>
     public static void PinIfDue(ApplyContext vnode, JobKey key, JobRow? row)
     {
-        if (row is { State: JobState.Scheduled, Debounce: { IsPinned: false } state }
+        if (row is { State: JobState.Scheduled, IsParked: false, Debounce: { IsPinned: false } state }
             && row.Due <= vnode.Time + vnode.Options.ClaimLeadMs && !vnode.Jobs.IsClaimed(key))
         {
             vnode.Jobs.Put(key, row, row with { Debounce = state with { IsPinned = true } });

@@ -10,8 +10,8 @@ internal static class LanePlanner
     private const int LanesMax = 32;
     private const int UsualRows = 2 * LaneRow.ListedMax;
 
-    /// <summary>The page for passing the tombstones of cancelled jobs.</summary>
-    private const int RowsMax = 1_024;
+    /// <summary>The page for passing the tombstones of cancelled jobs. A round ends after this many rows.</summary>
+    private const int RowsMax = 256;
 
     /// <summary>Plans a round. The result must be discarded if the probe has missed.</summary>
     /// <param name="vnode">The leader's state.</param>
@@ -24,19 +24,26 @@ internal static class LanePlanner
         hasMore = lanes.Refills.Read(long.MaxValue, LanesMax, keys);
         hasMore |= lanes.Removals.Read(time.Value, LanesMax, keys);
         var commands = new List<AdvanceLane>(keys.Count);
+        var rowCount = 0;
         foreach (var key in keys)
         {
+            if (rowCount >= RowsMax)
+            {
+                hasMore = true;
+                break;
+            }
+
             if (lanes.Peek(key) is { } lane)
             {
                 var command = new AdvanceLane { Time = time, Key = key, Step = lane.Step };
-                commands.Add(lane.NeedsRefill ? WithFound(vnode, lane, command) : command);
+                commands.Add(lane.NeedsRefill ? WithFound(vnode, lane, command, ref rowCount) : command);
             }
         }
 
         return commands;
     }
 
-    private static AdvanceLane WithFound(ApplyContext vnode, LaneRow lane, AdvanceLane command)
+    private static AdvanceLane WithFound(ApplyContext vnode, LaneRow lane, AdvanceLane command, ref int rowCount)
     {
         var rows = ReadUnlisted(vnode, lane, UsualRows);
         if (rows.Count == UsualRows && rows.TrueForAll(static row => row.IsDeleted))
@@ -44,6 +51,7 @@ internal static class LanePlanner
             rows = ReadUnlisted(vnode, lane, RowsMax);
         }
 
+        rowCount += rows.Count;
         var found = new List<LanePosition>();
         var end = lane.Frontier;
         for (var i = 0; i < rows.Count && found.Count < LaneRow.ListedMax; i++)

@@ -2,10 +2,11 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs.Lanes;
 
-/// <summary>A job's position in the order of its lane. The id decides only between restored jobs.</summary>
+/// <summary>A job's position in the order of its lane. The version is its <see cref="JobRow.LaneRank"/>. The id
+/// decides only between restored jobs.</summary>
 public readonly record struct LanePosition(UnixMs TriggerTime, CommandNumber Version, JobKey Job)
 {
-    internal static LanePosition Of(JobKey job, JobRow row) => new(row.TriggerTime, row.Version, job);
+    internal static LanePosition Of(JobKey job, JobRow row) => new(row.TriggerTime, row.LaneRank, job);
 
     internal static LanePosition Min(in LanePosition left, LanePosition? right) =>
         right is { } other && other.Precedes(left) ? other : left;

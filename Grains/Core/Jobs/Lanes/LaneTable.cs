@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Jobs.Lanes;
 /// <summary>Reads and writes the rows of a vnode's lanes, with their indexes and totals. A command changes a lane in
 /// memory, and the row is written when the command ends.</summary>
 /// <remarks>Format: docs/formats/lanes.md.</remarks>
-internal sealed class LaneTable(IRowStore store, RowProbe probe)
+internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts databases)
 {
     public static readonly byte[] TotalsKey = [RowSpace.Meta, (byte)'l'];
     private const byte TotalsVersion = 1;
@@ -144,6 +144,11 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe)
         ParkedCount += next.ParkedCount - old.ParkedCount;
         Refills.Move(lane.Key, old.RefillRank, next.RefillRank);
         Removals.Move(lane.Key, old.RemovalRank, next.RemovalRank);
+        if (next.GapBytes != old.GapBytes)
+        {
+            databases.Add(lane.Key, new DatabaseUse(0, next.GapBytes - old.GapBytes));
+        }
+
         MoveSize(lane.Key, LaneKeys.SizeClassOf(old.ParkedCount), LaneKeys.SizeClassOf(next.ParkedCount));
     }
 
@@ -163,10 +168,17 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe)
     /// <summary>The part of the totals and indexes that belongs to one stored lane.</summary>
     private readonly record struct Footprint(UInt128 Hash, long ParkedCount, long RefillRank, long RemovalRank)
     {
+        /// <summary>The size of an empty lane's rows. They count for the database, as they may outlast its jobs.
+        /// </summary>
+        public long GapBytes { get; private init; }
+
         public static Footprint Of(LaneRow lane, ReadOnlySpan<byte> value) => new(
             JobTable.HashOf(lane.Key, value),
             lane.ParkedCount,
             lane.NeedsRefill ? lane.Step.Value : 0,
-            lane.IsEmpty ? lane.GapEnd.Value : 0);
+            lane.IsEmpty ? lane.GapEnd.Value : 0)
+        {
+            GapBytes = lane.IsEmpty ? (2 * lane.Key.Bytes.Length) + value.Length : 0,
+        };
     }
 }

@@ -36,7 +36,7 @@ internal sealed class DatabaseCounts
         {
             var bytes = Drop(counts.Done, doneFloor) + Drop(counts.Kept, keptFloor);
             counts.Use += new DatabaseUse(0, -bytes);
-            if (counts.Use.Jobs == 0 && counts.Done.Count == 0 && counts.Kept.Count == 0)
+            if (counts.Use == default && counts.Done.Count == 0 && counts.Kept.Count == 0)
             {
                 _databases.Remove(name);
             }

@@ -63,6 +63,9 @@ internal sealed record JobRow
     /// <summary>The version that a client has written last.</summary>
     public CommandNumber NewestVersion => Successor?.Version ?? Version;
 
+    /// <summary>Orders the jobs of a lane that have the same trigger time.</summary>
+    public CommandNumber LaneRank => Content.LaneRank == CommandNumber.None ? Version : Content.LaneRank;
+
     public bool IsInLane => Content.Lane.IsSet && IsUnfinished;
 
     /// <summary>The time from which the retention counts. It differs from <see cref="EndedAt"/> if the database has

@@ -38,7 +38,7 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
 
     public OperationTable Operations => field ??= new OperationTable(store, Probe);
 
-    public LaneTable Lanes => field ??= new(store, Probe);
+    public LaneTable Lanes => field ??= new(store, Probe, Databases);
 
     public LaneMembers LaneMembers => field ??= new(store, Lanes);
 

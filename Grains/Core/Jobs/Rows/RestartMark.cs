@@ -11,7 +11,7 @@ internal readonly record struct RestartMark(CommandNumber Number, UnixMs Time, l
     /// <summary>Returns whether the lost entries may have had a claim for a waiting job. They may also have created
     /// the job of a schedule, which the schedule then creates again.</summary>
     public bool MayHaveSent(JobRow row) =>
-        Number != CommandNumber.None && row.Due < Time && (row.Version < Number || row.Content.Nominal != default);
+        Number != CommandNumber.None && WasDue(row) && (row.Version < Number || row.Content.Nominal != default);
 
     public static RestartMark Read(ref ByteReader reader) =>
         reader.AtEnd ? default : new RestartMark(reader.Number(), reader.Time(), reader.VarI64());
@@ -26,4 +26,8 @@ internal readonly record struct RestartMark(CommandNumber Number, UnixMs Time, l
             writer.VarI64(PositionsAhead);
         }
     }
+
+    /// <summary>The job of a lane is due anew when it gets a place, but the lost entries may have given it one.
+    /// </summary>
+    private bool WasDue(JobRow row) => (row.IsInLane && row.AttemptCount == 0 ? row.TriggerTime : row.Due) < Time;
 }

@@ -98,7 +98,20 @@ public sealed record DebounceJob : WriteJob
     {
         var since = unsent?.Debounce is { UnsentSince.Value: > 0 } earlier ? earlier.UnsentSince : Time;
         var triggerTime = WaitMaxMs is { } waitMs && since + waitMs < TriggerTime ? since + waitMs : TriggerTime;
-        return RowOf(vnode, triggerTime) with { Debounce = new DebounceState { UnsentSince = since } };
+        return RowOf(vnode, triggerTime) with
+        {
+            Content = ContentAt(triggerTime),
+            Debounce = new DebounceState { UnsentSince = since },
+        };
+    }
+
+    /// <summary>The longest wait may have ended long ago. The new content must not expire for that.</summary>
+    private JobContent ContentAt(UnixMs triggerTime)
+    {
+        var passedMs = (TriggerTime < Time ? TriggerTime : Time) - triggerTime;
+        return Content.ExpireAfterMs > 0 && passedMs > 0
+            ? Content with { ExpireAfterMs = Math.Min(Content.ExpireAfterMs + passedMs, JobRow.TimeMsMax) }
+            : Content;
     }
 
     /// <summary>A debounced id is a busy one. So it forgets its oldest idempotency keys instead of refusing requests,
