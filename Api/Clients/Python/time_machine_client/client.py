@@ -9,18 +9,19 @@ from functools import partial
 from typing import Any, Literal, TypeAlias, TypedDict, Unpack, cast
 
 from .api import (
-    Activity, Api, BatchResult, Count, Group, Histogram, History, Job, JobChange, JobMove, JobSpec, JobState, Operation,
-    RouteChange, RouteSpec,
+    Activity, Api, BatchResult, Count, Forecast, Group, Histogram, History, Job, JobChange, JobMove, JobSpec, JobState,
+    LaneSummary, Operation, RouteChange, RouteSpec, Schedule,
 )
 from .connections import Connections, proxies_of
 from .errors import BatchError, TimeMachineError
 from .events import ChangeEvent, follow
+from .lanes import LaneArgument, spec_of
 from .operations import Operations
 from .responses import items_of, unless
 from .retries import Retries
 from .routes import Routes
 from .schedules import Schedules
-from .values import EventFilter, Fields, JobSearch, ms_of, query_of, to_rest
+from .values import EventFilter, Fields, JobSearch, ms_of, query_of
 from .worker import Handler, Middleware, RouteCalls, Source, WorkArguments, WorkerRun, WorkOptions
 
 CancelOutcome: TypeAlias = Literal["won", "stopped", "delivered", "already_cancelled", "expired", "erased", "not_found"]
@@ -41,6 +42,7 @@ class JobOptions(TypedDict, total=False):
     tags: dict[str, str] | None
     mode: Mode | None
     expire_after: timedelta | None
+    lane: LaneArgument | None
 
 
 class TimeMachine:
@@ -99,21 +101,23 @@ class TimeMachine:
         tags: dict[str, str] | None = None,
         mode: Mode | None = None,
         expire_after: timedelta | None = None,
+        lane: LaneArgument | None = None,
     ) -> JobChange:
         """Creates a job. Succeeds without a change if the same job is waiting. Fails with E003 if the id is taken."""
-        job = _job_of(meta, route, id, {"after": after, "at": at, "tags": tags, "mode": mode, "expire_after": expire_after})
+        job = _job_of(meta, route, id, {
+            "after": after, "at": at, "tags": tags, "mode": mode, "expire_after": expire_after, "lane": lane})
         return self._gathered.create_job(self.database, collection, job)
 
     def schedule_many(self, collection: str, jobs: Sequence[JobSpec | Fields]) -> list[BatchResult]:
         """Creates up to 10,000 jobs. Raises a BatchError with all results if some have failed."""
-        results = self.api.create_jobs(self.database, collection, [to_rest(job) for job in jobs])["results"]
+        results = self.api.create_jobs(self.database, collection, [spec_of(job) for job in jobs])["results"]
         if any(result.get("code") for result in results):
             raise BatchError(results)
         return results
 
     def replace(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> JobChange:
         """Creates a job, or replaces one that was not sent yet or is finished. Fails with E005 after an attempt."""
-        return self.api.put_job(self.database, collection, id, _job_of(meta, route, id, options))
+        return self._put(self.api, collection, _job_of(meta, route, id, options))
 
     def set(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> SetOutcome:
         """Creates the job, or replaces it unless an attempt is running."""
@@ -122,7 +126,7 @@ class TimeMachine:
         while True:
             try_count += 1
             try:
-                change = api.put_job(self.database, collection, id, job, if_match=version)
+                change = self._put(api, collection, job, if_match=version)
                 if change.get("earlier_attempts"):
                     return "replaced_after_attempt"
                 return "created" if change["created"] else "replaced"
@@ -132,6 +136,22 @@ class TimeMachine:
                 if error.code not in ("E004", "E005") or try_count == SET_TRIES_MAX:
                     raise
                 version = f'"{error.details["version"]}"' if error.code == "E005" else None
+
+    def debounce(
+        self, collection: str, meta: Any, *, route: str, id: str, wait_max: timedelta | None = None,
+        **options: Unpack[JobOptions],
+    ) -> JobChange:
+        """Creates the job, or replaces it in any state. An attempt with this content or a newer one follows, but not
+        during another attempt of the id. It is due at most `wait_max` after the first call that is still unsent."""
+        job = _job_of(meta, route, id, options)
+        return self._put(self.api, collection, job, debounce=True, wait_max_ms=_optional_ms_of(wait_max))
+
+    def throttle(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> JobChange:
+        """Works like debounce, but further calls do not postpone the job. So it runs once in each period `after`."""
+        period = options.get("after")
+        if period is None:
+            raise ValueError("A throttled job needs after.")
+        return self.debounce(collection, meta, route=route, id=id, wait_max=max(period, timedelta()), **options)
 
     def get(self, collection: str, id: str) -> Job | None:
         """Reads a job; None if none has this id."""
@@ -158,6 +178,10 @@ class TimeMachine:
     def run(self, collection: str, id: str) -> JobChange:
         """Makes a waiting job due now."""
         return self.api.run_job(self.database, collection, id)
+
+    def give_up(self, collection: str, id: str) -> JobChange:
+        """Makes a retrying job dead, which frees its place in a lane. It keeps its meta for a redrive."""
+        return self.api.give_up_job(self.database, collection, id)
 
     def redrive(self, collection: str, id: str) -> JobChange:
         """Sends a dead or unknown job again."""
@@ -204,6 +228,21 @@ class TimeMachine:
     def count_by_route(self) -> Iterator[Group]:
         """Counts the jobs of each route that has some."""
         return items_of("groups", self.api.count_by_route, self.database)
+
+    def list_lanes(self, limit: int | None = None) -> list[LaneSummary]:
+        """Lists the longest lanes, each with the job that blocks it: by default 20, and at most 100."""
+        return self.api.list_lanes(self.database, limit=limit)["lanes"]
+
+    def get_forecast(
+        self, *, window: timedelta | None = None, step: timedelta | None = None, route: str | None = None
+    ) -> Forecast:
+        """Counts the stored and coming jobs, by default of the next day, and estimates the delay on each route."""
+        return self.api.get_forecast(
+            self.database, window_ms=_optional_ms_of(window), step_ms=_optional_ms_of(step), route=route)
+
+    def list_overdue_schedules(self) -> Iterator[Schedule]:
+        """Lists the schedules of all collections that have missed the deadline of their alert."""
+        return items_of("schedules", self.api.list_all_schedules, self.database, overdue=True)
 
     def get_event_cursor(self) -> str:
         """Returns the current position in the events. Take it before you load jobs, so that you miss no change."""
@@ -280,6 +319,9 @@ class TimeMachine:
         as after SIGTERM. With `embedded`, it leaves the signals to the application."""
         await self._worker_of(route, handler, WorkOptions(**options)).run_async()
 
+    def _put(self, api: Api, collection: str, job: JobSpec, **options: Any) -> JobChange:
+        return api.put_job(self.database, collection, cast(str, job["id"]), job, **options)
+
     def _worker_of(self, route: str, handler: Handler, options: WorkOptions) -> WorkerRun:
         name = options.name or f"{socket.gethostname()}-{os.getpid()}"
         source = Source(self.database, route, name, self._authorization, self._retries.try_timeout)
@@ -289,9 +331,14 @@ class TimeMachine:
 def _job_of(meta: Any, route: str, id: str | None, options: JobOptions) -> JobSpec:
     if unknown := options.keys() - JobOptions.__annotations__.keys():
         raise TypeError(f"A job has no argument {min(unknown)}.")
-    return cast(JobSpec, to_rest({
+    return spec_of({
         "id": id, "route": route, "meta": meta, "tags": options.get("tags"), "mode": options.get("mode"),
-        "expire_after_ms": options.get("expire_after"), **_time_of(options.get("after"), options.get("at"))}))
+        "expire_after_ms": options.get("expire_after"), "lane": options.get("lane"),
+        **_time_of(options.get("after"), options.get("at"))})
+
+
+def _optional_ms_of(duration: timedelta | None) -> int | None:
+    return None if duration is None else ms_of(duration)
 
 
 def _time_of(after: timedelta | None, at: datetime | None) -> JobMove:

@@ -4,6 +4,7 @@ import { follow, type ChangeEvent, type EventFilter } from './events.js';
 import type { RunningHandler, WorkOptions } from './handler.js';
 import { Workers, type Health } from './health.js';
 import { stringifyExact, withExactJson } from './json.js';
+import { specOf, type NewJob } from './lanes.js';
 import { Operations } from './operations.js';
 import { dataOf, dataUnless, itemsOf } from './responses.js';
 import { Retries, type Options } from './retries.js';
@@ -16,6 +17,7 @@ export type Job = Schemas['Job'];
 export type JobSpec = Schemas['JobSpec'];
 export type JobChange = Schemas['JobChange'];
 export type JobFilter = Omit<NonNullable<operations['listJobs']['parameters']['query']>, 'limit' | 'cursor'>;
+export type ForecastOptions = NonNullable<operations['getForecast']['parameters']['query']>;
 
 /** The result of a cancel. Only 'won' guarantees that the recipient never gets the job. */
 export type CancelOutcome = 'won' | 'stopped' | 'delivered' | 'already_cancelled' | 'expired' | 'erased' | 'not_found';
@@ -56,29 +58,29 @@ export class TimeMachine {
   }
 
   /** Creates a job. Succeeds without a change if the same job is waiting. Fails with E003 if the id is taken. */
-  async schedule(collection: string, job: WithDates<JobSpec>): Promise<JobChange> {
+  async schedule(collection: string, job: NewJob): Promise<JobChange> {
     const params = { path: { db: this.#db, collection } };
     // openapi-fetch copies mayGather to the request, where Retries reads it.
-    const request = { params, body: toRest<JobSpec>(job), mayGather: true };
+    const request = { params, body: specOf(job), mayGather: true };
     return (await this.api.POST('/job/{db}/{collection}', request)).data!;
   }
 
   /** Creates up to 10,000 jobs. Throws a BatchError with all results if some have failed. */
-  async scheduleMany(collection: string, jobs: WithDates<JobSpec>[]): Promise<Schemas['BatchResult'][]> {
+  async scheduleMany(collection: string, jobs: NewJob[]): Promise<Schemas['BatchResult'][]> {
     const params = { path: { db: this.#db, collection } };
-    const body = jobs.map(toRest<JobSpec>);
+    const body = jobs.map(specOf);
     const { results } = (await this.api.POST('/job/{db}/{collection}/batch', { params, body })).data!;
     if (results.some((result) => result.code)) throw new BatchError(results);
     return results;
   }
 
   /** Creates a job, or replaces one that was not sent yet or is finished. Fails with E005 if an attempt has begun. */
-  async replace(collection: string, job: WithDates<JobSpec> & { id: string }): Promise<JobChange> {
+  async replace(collection: string, job: NewJob & { id: string }): Promise<JobChange> {
     return this.#put(collection, job);
   }
 
   /** Creates the job, or replaces it unless an attempt is running. */
-  async set(collection: string, job: WithDates<JobSpec> & { id: string }): Promise<SetOutcome> {
+  async set(collection: string, job: NewJob & { id: string }): Promise<SetOutcome> {
     for (let tryCount = 1, version: number | null | undefined; ; tryCount++) {
       try {
         // openapi-fetch copies isSet to the request, where Retries reads it.
@@ -92,6 +94,20 @@ export class TimeMachine {
         version = error.code === 'E005' ? error.details.version : undefined;
       }
     }
+  }
+
+  /**
+   * Creates the job, or replaces it in any state. An attempt with this content or a newer one follows, but not during
+   * another attempt of the id. It is due at most `waitMaxMs` after the first call that is still unsent.
+   */
+  async debounce(collection: string, job: NewJob & { id: string }, waitMaxMs?: number): Promise<JobChange> {
+    return this.#put(collection, job, {}, toRest<object>({ debounce: true, wait_max_ms: waitMaxMs }));
+  }
+
+  /** Works like debounce, but further calls do not postpone the job. So it runs once in each `delay_ms`. */
+  async throttle(collection: string, job: NewJob & { id: string; delay_ms: number }): Promise<JobChange> {
+    if (job.delay_ms == null) throw new TypeError('A throttled job needs delay_ms.');
+    return this.debounce(collection, job, job.delay_ms);
   }
 
   /** Reads a job; undefined if none has this id. */
@@ -129,6 +145,11 @@ export class TimeMachine {
   /** Makes a waiting job due now. */
   run(collection: string, id: string): Promise<JobChange> {
     return dataOf(this.api.POST('/job/{db}/{collection}/{id}/run', this.#job(collection, id)));
+  }
+
+  /** Makes a retrying job dead, which frees its place in a lane. It keeps its meta for a redrive. */
+  giveUp(collection: string, id: string): Promise<JobChange> {
+    return dataOf(this.api.POST('/job/{db}/{collection}/{id}/give-up', this.#job(collection, id)));
   }
 
   /** Sends a dead or unknown job again. */
@@ -186,6 +207,21 @@ export class TimeMachine {
     return itemsOf((page) => this.api.GET('/count/{db}/routes', this.#query(page)), (page) => page.groups);
   }
 
+  /** Lists the longest lanes, each with the job that blocks it: by default 20, and at most 100. */
+  async listLanes(limit?: number): Promise<Schemas['LaneSummary'][]> {
+    return (await dataOf(this.api.GET('/count/{db}/lanes', this.#query({ limit })))).lanes;
+  }
+
+  /** Counts the stored and coming jobs, by default of the next day, and estimates the delay on each route. */
+  async getForecast(options: ForecastOptions = {}): Promise<Schemas['Forecast']> {
+    return dataOf(this.api.GET('/count/{db}/forecast', this.#query(toRest<ForecastOptions>(options))));
+  }
+
+  /** Lists the schedules of all collections that have missed the deadline of their alert. */
+  listOverdueSchedules(): AsyncGenerator<Schemas['Schedule']> {
+    return itemsOf((page) => this.api.GET('/schedule/{db}', this.#query({ ...page, overdue: true })), (page) => page.schedules);
+  }
+
   /** Returns the current position in the events. Take it before you load jobs, so that you miss no change. */
   async getEventCursor(): Promise<string> {
     return (await this.#readEvents({})).cursor;
@@ -241,8 +277,9 @@ export class TimeMachine {
     return this.#workers.health;
   }
 
-  #put(collection: string, job: WithDates<JobSpec> & { id: string }, options = {}): Promise<JobChange> {
-    const request = { ...this.#job(collection, job.id), ...options, body: toRest<JobSpec>(job) };
+  #put(collection: string, job: NewJob & { id: string }, options = {}, query = {}): Promise<JobChange> {
+    const body = specOf(job);
+    const request = { params: { ...this.#job(collection, body.id!).params, query }, ...options, body };
     return dataOf(this.api.PUT('/job/{db}/{collection}/{id}', request));
   }
 

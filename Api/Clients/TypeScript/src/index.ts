@@ -1,10 +1,11 @@
 export { TimeMachine, type CancelOutcome, type Job, type JobChange, type JobFilter, type JobSpec } from './client.js';
-export type { SetOutcome } from './client.js';
+export type { ForecastOptions, SetOutcome } from './client.js';
 export { BatchError, Decline, GiveUp, Postpone, RetryLater, TimeMachineError, WebhookError } from './errors.js';
 export type { ChangeEvent, EventFilter } from './events.js';
 export type { Handler, Middleware, RunningHandler, RunningJob, WorkerJob, WorkOptions } from './handler.js';
 export type { Health, HealthStatus, WorkerHealth } from './health.js';
 export { jobContext, type JobContext } from './job-context.js';
+export { laneId, type NewJob } from './lanes.js';
 export type { BulkChange, Operations } from './operations.js';
 export { handleWebhook, type WebhookReply } from './recipient.js';
 export type { Options } from './retries.js';

@@ -46,6 +46,7 @@ function valueOf(name: string, value: unknown): unknown {
   if (name === 'tags' && typeof value === 'object' && !Array.isArray(value)) {
     return Object.fromEntries(Object.entries(value).map(([tag, text]) => [tag, encodeTag(text)]));
   }
+  if (name === 'alert' && typeof value === 'object') return toRest<object>(value);
   if (name === 'secrets' && Array.isArray(value)) return value.map((secret) => normalizeSecret(secret) ?? secret);
   return name.endsWith('_ms') && typeof value === 'number' ? Math.ceil(value) : value;
 }

@@ -1,0 +1,69 @@
+import json
+import unittest
+from datetime import timedelta
+from unittest import mock
+from urllib.parse import unquote
+
+from time_machine_client import TimeMachine, lane_id
+
+SOON = timedelta(milliseconds=5)
+
+
+class FlowTests(unittest.TestCase):
+    def setUp(self):
+        self.lines, self.bodies = [], []
+        for module in ("retries", "gatherer"):
+            self.enterContext(mock.patch(f"time_machine_client.{module}.try_once", self.accept))
+        self.client = TimeMachine("http://127.0.0.1:9")
+
+    def accept(self, _url, request, _connections):
+        self.lines.append(f"{request.method} {unquote(request.target)}")
+        body = json.loads(request.body or "[]")
+        self.bodies += body if isinstance(body, list) else [body]
+        return {"created": True, "results": [], "lanes": [], "schedules": [], "cursor": None}
+
+    def test_an_id_gets_the_key_of_its_lane_unless_its_first_braces_have_one(self):
+        self.assertEqual(
+            [lane_id("k", id) for id in ("a", "{k}a", "a{k}", "{other}a", "{}a{k}", "a{", "}a{", "")],
+            ["{k}a", "{k}a", "a{k}", "{other}a", "{k}{}a{k}", "{k}a{", "{k}}a{", ""])
+
+    def test_each_way_to_write_a_job_takes_the_key_as_one_argument(self):
+        self.client.schedule_many("c", [{"id": "a", "lane": "k", "route": "hook", "delay_ms": 5}])
+        for name in ("schedule", "set", "replace", "debounce", "throttle"):
+            getattr(self.client, name)("c", 1, route="hook", id="a", lane="k", after=SOON)
+
+        self.assertEqual([(body["id"], body["lane"]) for body in self.bodies], [("{k}a", {"key": "k"})] * 6)
+        self.assertEqual(self.lines[2:], [
+            "PUT /job/default/c/{k}a",
+            "PUT /job/default/c/{k}a",
+            "PUT /job/default/c/{k}a?debounce=true",
+            "PUT /job/default/c/{k}a?debounce=true&wait_max_ms=5"])
+
+    def test_a_lane_keeps_its_limits_an_empty_key_is_left_to_the_node_and_no_lane_means_no_field(self):
+        for lane in ({"key": "k", "gap_ms": SOON}, {"concurrency": 2}, "", None):
+            self.client.schedule("c", 1, route="hook", lane=lane, after=SOON)
+
+        self.assertEqual(
+            [body.get("lane", "absent") for body in self.bodies],
+            [{"key": "k", "gap_ms": 5}, {"concurrency": 2}, {"key": ""}, "absent"])
+
+    def test_a_key_that_is_a_number_and_a_throttle_without_a_delay_are_refused_before_any_request(self):
+        with self.assertRaisesRegex(TypeError, "key of a lane"):
+            self.client.schedule("c", 1, route="hook", lane=7, after=SOON)
+        with self.assertRaisesRegex(ValueError, "needs after"):
+            self.client.throttle("c", 1, route="hook", id="a")
+        self.assertEqual(self.lines, [])
+
+    def test_the_other_operations_of_flow_control_send_their_parameters(self):
+        self.client.debounce("c", 1, route="hook", id="a", after=SOON, wait_max=timedelta())
+        self.client.give_up("c", "a")
+        self.client.list_lanes(3)
+        self.client.get_forecast(window=timedelta(seconds=2), step=timedelta(seconds=1), route="hook")
+        list(self.client.list_overdue_schedules())
+
+        self.assertEqual(self.lines, [
+            "PUT /job/default/c/a?debounce=true&wait_max_ms=0",
+            "POST /job/default/c/a/give-up",
+            "GET /count/default/lanes?limit=3",
+            "GET /count/default/forecast?window_ms=2000&step_ms=1000&route=hook",
+            "GET /schedule/default?limit=1000&overdue=true"])

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { laneId, TimeMachine } from '../dist/index.js';
+
+const job = { route: 'hook', delay_ms: 5 };
+
+/** Returns a client whose node accepts everything, and the requests that it has sent. */
+function connect(options) {
+  const seen = [];
+  const fetch = async (url, { method, body }) => {
+    seen.push({ line: `${method} ${decodeURIComponent(url.slice('http://a'.length))}`, body: JSON.parse(body) });
+    if (!url.endsWith('/gather')) return Response.json({ version: 1, results: [], lanes: [], schedules: [], routes: [] });
+    return new Response(JSON.parse(body).map((_, index) => `{"index":${index},"status":201,"body":{}}\n`).join(''));
+  };
+  return [new TimeMachine({ urls: 'http://a', fetch, ...options }), seen];
+}
+
+test('an id gets the key of its lane, unless its first braces have one', () => {
+  const ids = ['a', '{k}a', 'a{k}', '{other}a', '{}a{k}', 'a{', '}a{', ''];
+  assert.deepEqual(
+    ids.map((id) => laneId('k', id)),
+    ['{k}a', '{k}a', 'a{k}', '{other}a', '{k}{}a{k}', '{k}a{', '{k}}a{', '']);
+});
+
+test('each way to write a job takes the key as one argument', async () => {
+  const [client, seen] = connect();
+  const given = { ...job, id: 'a', lane: 'k' };
+  await client.schedule('c', given);
+  await client.scheduleMany('c', [given]);
+  for (const method of ['set', 'replace', 'debounce', 'throttle']) await client[method]('c', given);
+
+  assert.deepEqual(seen.flatMap(({ body }) => body), Array(6).fill({ ...job, id: '{k}a', lane: { key: 'k' } }));
+  assert.deepEqual(seen.slice(2).map(({ line }) => line), [
+    'PUT /job/default/c/{k}a',
+    'PUT /job/default/c/{k}a',
+    'PUT /job/default/c/{k}a?debounce=true',
+    'PUT /job/default/c/{k}a?debounce=true&wait_max_ms=5',
+  ]);
+});
+
+test('gathered calls keep their lanes', async () => {
+  const [client, seen] = connect({ gather: true });
+  await Promise.all(['x', 'y', 'z'].map((lane) => client.schedule('c', { ...job, id: 'a', lane })));
+
+  const sent = seen.flatMap(({ body }) => body).map((call) => call.create ?? call);
+  assert.deepEqual(sent.map(({ id, lane }) => `${id} ${lane.key}`).sort(), ['{x}a x', '{y}a y', '{z}a z']);
+  assert.ok(seen.some(({ line }) => line.endsWith('/gather')));
+});
+
+test('a lane keeps its limits, an empty key is left to the node, and no lane means no field', async () => {
+  const [client, seen] = connect();
+  await client.scheduleMany('c', [{ key: 'k', gap_ms: 0.5 }, { concurrency: 2 }, '', null].map((lane) => ({ ...job, lane })));
+
+  assert.deepEqual(
+    seen[0].body.map(({ lane }) => lane), [{ key: 'k', gap_ms: 1 }, { concurrency: 2 }, { key: '' }, undefined]);
+});
+
+test('a key that is a number and a throttle without a delay are refused before any request', async () => {
+  const [client, seen] = connect();
+  await assert.rejects(client.schedule('c', { ...job, lane: 7 }), /key of a lane/);
+  await assert.rejects(client.throttle('c', { id: 'a', route: 'hook', trigger_time: 1 }), /delay_ms/);
+  assert.deepEqual(seen, []);
+});
+
+test('the other operations of flow control send their parameters in whole milliseconds', async () => {
+  const [client, seen] = connect();
+  await client.debounce('c', { ...job, id: 'a' }, 0);
+  await client.giveUp('c', 'a');
+  await client.listLanes(3);
+  await client.getForecast({ window_ms: 1_000.5, route: 'hook' });
+  await client.listOverdueSchedules().next();
+  await client.schedules('c').patch('s', { alert: { after_ms: 1_000.5, route: 'hook' } });
+
+  assert.deepEqual(seen.slice(0, -1).map(({ line }) => line), [
+    'PUT /job/default/c/a?debounce=true&wait_max_ms=0',
+    'POST /job/default/c/a/give-up',
+    'GET /count/default/lanes?limit=3',
+    'GET /count/default/forecast?window_ms=1001&route=hook',
+    'GET /schedule/default?limit=1000&overdue=true',
+  ]);
+  assert.deepEqual(seen.at(-1).body, { alert: { after_ms: 1_001, route: 'hook' } });
+});
