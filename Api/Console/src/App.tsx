@@ -5,6 +5,7 @@ import { CollectionsPage } from "./pages/CollectionsPage";
 import { JobPage } from "./pages/jobs/JobPage";
 import { JobsPage } from "./pages/jobs/JobsPage";
 import { KeysPage } from "./pages/KeysPage";
+import { LanesPage } from "./pages/lanes/LanesPage";
 import { NowPage } from "./pages/now/NowPage";
 import { OperationPage, OperationsPage } from "./pages/OperationPages";
 import { RoutePage } from "./pages/routes/RoutePage";
@@ -30,7 +31,7 @@ export interface PageProps {
 const pages = new Map<string, ComponentType<PageProps>>(Object.entries({
   now: NowPage, jobs: JobsPage, job: JobPage, routes: RoutesPage, route: RoutePage, schedules: SchedulesPage,
   schedule: SchedulePage, operations: OperationsPage, operation: OperationPage, cluster: ClusterPage, keys: KeysPage,
-  collections: CollectionsPage,
+  collections: CollectionsPage, lanes: LanesPage,
 }));
 
 export const App = () => (useStore(caller) ? <Console /> : <SignIn />);

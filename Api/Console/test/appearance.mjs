@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { findingsOf } from "./accessibility.mjs";
 import { bulk, button, link, region, show } from "./browser.mjs";
-import { cluster, createJobs, recipient, scenario, screenshot, waitForState } from "./scenario.mjs";
+import {
+  cluster, createBlockedLane, createClosedRoute, createJobs, recipient, scenario, screenshot, waitForState,
+} from "./scenario.mjs";
 import { longName } from "./shop.mjs";
 
 const phone = { width: 390, height: 664 };
@@ -22,6 +24,9 @@ async function createPages(db) {
   await waitForState(db, "dead", 2);
   await waitForState(db, "delivered", 1);
   const { id } = await cluster.send("POST", `/operation/${db}`, { action: "cancel", filter: { route: "none" } });
+  const flow = { db: `${db}-flow` };
+  await createBlockedLane(flow.db, longName);
+  await createClosedRoute(flow.db);
   const named = { collection: longName, id: longName };
   return [
     ["now"], ["collections"], ["operations"], ["operation", { id }], ["cluster"],
@@ -33,6 +38,10 @@ async function createPages(db) {
     ["route", named, ["Test", "Edit", "Pause", "Delete"]],
     ["schedules", {}, ["New schedule"]],
     ["schedule", named, ["Edit", "Run now", "Backfill", "Delete"]],
+    ["now", flow],
+    ["lanes", flow, [`Give up {${longName}}first`]],
+    ["job", { ...flow, collection: "invoices", id: `{${longName}}second` }, ["Edit"]],
+    ["route", { ...flow, id: "office" }, ["Edit"]],
     ["keys", {}, ["New key", "Revoke checkout"]],
   ];
 }

@@ -5,4 +5,5 @@ import "./workers.mjs";
 import "./reminders.mjs";
 import "./reasons.mjs";
 import "./edits.mjs";
+import "./flow.mjs";
 import "./appearance.mjs";

@@ -63,6 +63,25 @@ export async function createDeadJobs(db, count) {
   await waitForState(db, "dead", count, "route=fax");
 }
 
+/** Creates a lane whose first job has failed, and waits ten minutes for its next attempt. */
+export async function createBlockedLane(db, key) {
+  const pause = { backoff_initial_ms: 600_000, backoff_max_ms: 600_000 };
+  await cluster.send("PUT", `/route/${db}/refusing`, { webhook_url: `${recipient.url}/refuse`, ...pause });
+  await cluster.send("PUT", `/route/${db}/hook`, { webhook_url: `${recipient.url}/${db}` });
+  await cluster.send("POST", `/job/${db}/invoices/batch`, [["first", "refusing"], ["second", "hook"]]
+    .map(([id, route]) => ({ id: `{${key}}${id}`, route, delay_ms: 0, lane: {} })));
+  await waitForState(db, "retrying", 1, "route=refusing");
+}
+
+/** Creates the route `office`, which opens in three days, with a job that has long been due. Returns the route. */
+export async function createClosedRoute(db) {
+  const day = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3).toLowerCase();
+  const hours = { open: [{ days: [day], from: "09:00", to: "17:00" }] };
+  await cluster.send("PUT", `/route/${db}/office`, { type: "pull", hours });
+  await cluster.send("PUT", `/job/${db}/letters/old`, { route: "office", trigger_time: Date.UTC(2020, 0) });
+  return cluster.send("GET", `/route/${db}/office`);
+}
+
 export async function waitForState(db, state, count, query) {
   const deadline = AbortSignal.timeout(patienceMs);
   while ((await statesOf(db, query))[state] < count) deadline.throwIfAborted();

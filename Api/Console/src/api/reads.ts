@@ -1,6 +1,6 @@
 // The reads that several pages share.
 import { cached } from "../state/cache";
-import { ok, okOrNull, rest } from "./client";
+import { ok, okIfSupported, okOrNull, rest } from "./client";
 import type { ClusterHealth, JobQuery, States } from "./types";
 
 const pageSizeMax = 1_000;
@@ -31,6 +31,13 @@ export const readSchedules = (db: string, size: number, signal?: AbortSignal, st
 /** All searches in a database share this read, so none of them may abort it. */
 export const readSearchedSchedules = (db: string, start?: string, only?: ScheduleQuery) =>
   cached(["schedules", db, start, only], () => readSchedules(db, searchedCountMax, undefined, start, only));
+
+export const readOverdueSchedules = (db: string, signal: AbortSignal) =>
+  readPages(pageSizeMax, undefined, async (limit, cursor) => {
+    const params = { path: { db }, query: { overdue: true, limit, cursor } };
+    const page = await okIfSupported(rest.GET("/schedule/{db}", { params, signal }));
+    return { items: page?.schedules ?? [], cursor: page?.cursor };
+  });
 
 export const readActivity = (db: string, signal: AbortSignal) =>
   ok(rest.GET("/activity/{db}", { params: { path: { db } }, signal }));

@@ -15,6 +15,7 @@ import { count } from "../text/numbers";
 import { longReason } from "../text/reasons";
 import { absolute, duration } from "../text/times";
 import { ResponseText } from "./routes/Keeping";
+import { overdueText } from "./schedules/alert";
 import { BackfillDialog } from "./schedules/BackfillDialog";
 import { type CheckedSchedule, checkSchedules } from "./schedules/failures";
 import { localText } from "./schedules/Preview";
@@ -33,13 +34,16 @@ const timing = ({ cron, dialect, description }: Schedule) =>
 
 const waits = { clock: "the clock", route: "its route", job: "a job" };
 
-const stateBadge = ({ state, waiting_for, failure }: CheckedSchedule) => (
+const stateBadge = ({ state, waiting_for, failure, overdue }: CheckedSchedule) => (
   <span class="badges">
     {waiting_for ? <Badge tone="warn">waits for {waits[waiting_for]}</Badge>
-      : !(failure && state === "active") && <Badge tone={tones[state]}>{state}</Badge>}{" "}
+      : !((failure || overdue) && state === "active") && <Badge tone={tones[state]}>{state}</Badge>}{" "}
     {failure && <Badge tone="bad">failing</Badge>}
+    {overdue && <Badge tone="bad">overdue</Badge>}
   </span>
 );
+
+const rankOf = ({ failure, overdue }: CheckedSchedule) => (failure || overdue ? 0 : 1);
 
 /** A filter finds both kinds. Without one, the list has either the reminders or the other schedules. */
 async function readList(db: string, { q, reminders, cursor: start }: PageProps["params"], signal: AbortSignal) {
@@ -60,7 +64,7 @@ export function SchedulesPage({ db, params }: PageProps) {
   const sample = useLive((signal) => readSchedules(db, rowCountMax, signal), [db], 60_000);
   const hasReminders = sample.value?.items.some(isReminder);
   const found = (list.value?.items ?? [])
-    .toSorted((a, b) => Number(!a.failure) - Number(!b.failure) || keyOf(a).localeCompare(keyOf(b)));
+    .toSorted((a, b) => rankOf(a) - rankOf(b) || keyOf(a).localeCompare(keyOf(b)));
   const rows = found.slice(0, rowCountMax);
   return (
     <>
@@ -132,6 +136,7 @@ export function SchedulePage({ db, params: { collection = "", id = "" } }: PageP
       </Heading>
       <Loaded live={live}>{({ schedule, meta }) => (
         <>
+          {schedule.overdue && <Note tone="bad"><strong>It is overdue.</strong> {overdueText(schedule)}</Note>}
           <FailureNote schedule={schedule} />
           <div class="columns">
             <Card title="Settings"><Settings schedule={schedule} /></Card>
@@ -229,6 +234,13 @@ const Settings = ({ schedule }: { schedule: Schedule }) => (
     "Time zone": schedule.time_zone,
     Collection: <Name text={schedule.collection} href={link("jobs", { collection: schedule.collection })} />,
     Route: <Name text={schedule.route} href={routeLink(schedule.route)} />,
+    "Last success": schedule.last_success_at ? <Time at={schedule.last_success_at} withDate /> : "none is known",
+    Alert: schedule.alert && (
+      <>
+        after {duration(schedule.alert.after_ms)} without a success, to{" "}
+        <a href={routeLink(schedule.alert.route)}>{schedule.alert.route}</a>
+      </>
+    ),
     Starts: schedule.start_at && absolute(schedule.start_at),
     Ends: schedule.end_at && absolute(schedule.end_at),
     "Excluded days": schedule.exclude_dates?.join(", "),

@@ -140,6 +140,15 @@ export function NameField({ db, name, initial }: { db: string; name: "collection
   );
 }
 
+const zones = [...new Set(["UTC", ...Intl.supportedValuesOf("timeZone")])];
+
+export const ZoneField = ({ label, name, initial }: Record<"label" | "name" | "initial", string>) => (
+  <>
+    <Field label={label} name={name} list="zones" placeholder="UTC" defaultValue={initial} />
+    <datalist id="zones">{zones.map((zone) => <option value={zone} />)}</datalist>
+  </>
+);
+
 export function MetaField({ initial = "{}", rows }: { initial?: string; rows: number }) {
   const id = useId();
   const [typed, setTyped] = useState(initial);

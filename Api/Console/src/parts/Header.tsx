@@ -1,5 +1,5 @@
 import {
-  Activity, CalendarClock, Folders, Globe, KeyRound, Layers, ListChecks, Search, Server, Webhook,
+  Activity, CalendarClock, Folders, Globe, KeyRound, Layers, ListChecks, Rows3, Search, Server, Webhook,
 } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
 import { baseUrl } from "../api/client";
@@ -16,6 +16,7 @@ export const sections = [
   { title: "Jobs", key: "j", Icon: ListChecks },
   { title: "Routes", key: "r", Icon: Webhook },
   { title: "Schedules", key: "s", Icon: CalendarClock },
+  { title: "Lanes", key: "a", Icon: Rows3 },
   { title: "Collections", key: "l", Icon: Folders },
   { title: "Operations", key: "o", Icon: Layers },
   { title: "Cluster", key: "c", Icon: Server, isOfCluster: true },

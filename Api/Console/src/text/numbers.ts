@@ -5,6 +5,9 @@ export const plural = (value: number, noun: string) => `${count(value)} ${noun}$
 /** Marks a count that ran out of time as a lower bound. */
 export const atLeast = (value: number, isExact: boolean) => `${isExact ? "" : "≥ "}${count(value)}`;
 
+/** Marks a count that was estimated from a sample. */
+export const about = (value: number, isExact: boolean) => `${isExact ? "" : "≈ "}${count(value)}`;
+
 export const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);
 
 export function bytes(value: number): string {

@@ -1,12 +1,13 @@
 import { readActivity, readRoute } from "../../api/reads";
 import type { Job } from "../../api/types";
 import { Note, stateTones, Time } from "../../parts/basics";
-import { routeLink } from "../../state/address";
+import { jobLink, routeLink } from "../../state/address";
 import { now } from "../../state/clock";
 import { useLive } from "../../state/live";
 import { plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
-import { duration, lateMs, minute } from "../../text/times";
+import { absolute, duration, lateMs, minute } from "../../text/times";
+import { shortened } from "../../text/visible";
 import { lacksWorker } from "../routes/health";
 import { ResponseText } from "../routes/Keeping";
 import { isOverdue } from "./pace";
@@ -21,13 +22,26 @@ export function Diagnosis({ job }: { job: Job }) {
   const last = job.attempts?.at(-1);
   const hasFailed = last?.error != null;
   const wasBlocked = job.state === "expired" && job.attempt_count === 0;
+  const namesRoute = hasFailed || obstacle || wasBlocked || job.waits_for_opening;
   return (
     <Note tone={isLate || obstacle ? "warn" : stateTones[job.state]}>
       <strong>{headline(job, isLate)}</strong> {hasFailed && longReason(last)} {obstacle}{" "}
-      {wasBlocked && blockedText}{" "}
-      {(hasFailed || obstacle || wasBlocked) && <a href={routeLink(job.route)}>Show the route</a>}
+      {wasBlocked && blockedText} <FlowReasons job={job} />{" "}
+      {namesRoute && <a href={routeLink(job.route)}>Show the route</a>}
       {hasFailed && <ResponseText db={job.db} route={job.route} outcome={last} />}
     </Note>
+  );
+}
+
+function FlowReasons({ job }: { job: Job }) {
+  const blocker = job.blocked_by && <a href={jobLink({ ...job, id: job.blocked_by })}>{shortened(job.blocked_by)}</a>;
+  const sending = job.waits_in_lane ? "It opens" : "It will be sent";
+  return (
+    <>
+      {job.waits_in_lane && <>It waits in its lane{blocker && <>, behind {blocker}</>}. </>}
+      {job.waits_for_opening && `Its route is closed. ${sending} at ${absolute(job.next_attempt_at!)}. `}
+      {job.successor && "A newer version replaces it when the attempt has ended."}
+    </>
   );
 }
 
@@ -36,12 +50,14 @@ function headline(job: Job, isLate: boolean) {
   const attempts = plural(job.attempt_count, "attempt");
   switch (job.state) {
     case "scheduled":
-      return job.trigger_time < now() - lateMs
+      if (job.waits_in_lane || job.waits_for_opening) return "Not sent yet.";
+      return job.trigger_time < now() - lateMs && (isLate || !job.lane)
         ? <>Not sent, although it was due <Time at={job.trigger_time} />.</>
         : <>Not sent yet: it is due {due}.</>;
     case "claimed":
       return "An attempt is under way.";
     case "retrying":
+      if (job.waits_in_lane) return "Not delivered so far.";
       return <>Not delivered so far. The next attempt {isLate ? "was" : "is"} due {due}.</>;
     case "delivered":
       return job.last_status ? `Delivered. The recipient responded with status ${job.last_status}.` : "Delivered.";

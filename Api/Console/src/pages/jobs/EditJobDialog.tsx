@@ -7,6 +7,8 @@ import { shownZone } from "../../state/clock";
 import { parseTags, tagsText } from "../../text/filter";
 import { checkedMeta, withRawMeta } from "../../text/json";
 import { absolute, parseTime } from "../../text/times";
+import { LaneFields } from "../lanes/LaneFields";
+import { keyOfId, laneOf, laneTextsOf } from "../lanes/lanes";
 
 /** The ids of a schedule's jobs are reserved, so these jobs cannot be replaced. */
 export const isEditable = (job: Job) => (job.state === "scheduled" || job.state === "retrying") && !job.nominal_time;
@@ -14,7 +16,9 @@ export const isEditable = (job: Job) => (job.state === "scheduled" || job.state 
 /** Replaces a waiting job. Every field that the user has not edited is sent back as it was read. */
 export function EditJobDialog({ job, meta }: { job: Job; meta?: string }) {
   const keyOf = useIdempotencyKey();
-  const shown = { route: job.route, time: absolute(job.trigger_time), tags: tagsText(job.tags), meta };
+  const laneKey = keyOfId(job.id);
+  const laneTexts = laneKey ? laneTextsOf(job.lane) : {};
+  const shown = { route: job.route, time: absolute(job.trigger_time), tags: tagsText(job.tags), meta, ...laneTexts };
   const submit = async (values: FormValues) => {
     // Even an equal replacement could give the job a new webhook-id.
     if (Object.entries(shown).every(([name, text]) => values[name] === text)) return "Nothing was changed.";
@@ -24,6 +28,7 @@ export function EditJobDialog({ job, meta }: { job: Job; meta?: string }) {
       route,
       trigger_time: time === shown.time ? job.trigger_time : parseTime(time),
       tags: tags === shown.tags ? job.tags : tags ? parseTags(tags) : undefined,
+      lane: laneOf(values),
       meta: undefined,
     };
     const text = withRawMeta(body, checkedMeta(meta));
@@ -48,6 +53,7 @@ export function EditJobDialog({ job, meta }: { job: Job; meta?: string }) {
           hint="Examples: now, +15m, 2030-01-31 18:00." />
       </div>
       <Field label="Tags" name="tags" defaultValue={shown.tags} placeholder="name=value" />
+      {laneKey && <LaneFields lane={job.lane} hint="The key in the id's braces. An edited job enters its lane anew." />}
       <MetaField initial={meta} rows={8} />
     </Dialog>
   );

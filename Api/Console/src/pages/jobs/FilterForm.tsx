@@ -10,7 +10,7 @@ import {
   type Filter, filterLabels, filterNames, isTime, parseTags, textOf, timeNames, timeValue,
 } from "../../text/filter";
 import { midnight } from "../../text/times";
-import { overdueFilter } from "../now/Attention";
+import { overdueFilter } from "../now/late";
 
 /** The texts that the user has typed, but not submitted. Each change of the address discards them. */
 export function useEdits(params: Params): [Filter, (edits: Filter) => void] {

@@ -109,7 +109,12 @@ export const Tags = ({ job }: { job: Job }) => (
 );
 
 export const JobBadges = ({ job }: { job: Job }) => (
-  <span class="badges"><StateBadge state={job.state} />{isOverdue(job) && <> <Badge tone="warn">late</Badge></>}</span>
+  <span class="badges">
+    <StateBadge state={job.state} />
+    {isOverdue(job) && <> <Badge tone="warn">late</Badge></>}
+    {job.waits_in_lane && <> <Badge tone="plain">waits in lane</Badge></>}
+    {job.waits_for_opening && <> <Badge tone="plain">waits for opening</Badge></>}
+  </span>
 );
 
 function resultOf({ attempts, attempt_count, last_status }: Job) {

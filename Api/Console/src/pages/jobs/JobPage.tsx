@@ -11,6 +11,8 @@ import { curl } from "../../text/curl";
 import { indent, rawField, withRawMeta } from "../../text/json";
 import { count } from "../../text/numbers";
 import { duration } from "../../text/times";
+import { GiveUpDialog } from "../lanes/GiveUpDialog";
+import { laneLink, limitsText } from "../lanes/lanes";
 import { KeepHint } from "../routes/Keeping";
 import { ActionDialog } from "./ActionDialog";
 import { actions, fits, rules } from "./actions";
@@ -55,6 +57,9 @@ const JobButtons = ({ job, meta }: Found) => (
   <>
     {isEditable(job) && <button onClick={() => open(<EditJobDialog job={job} meta={meta} />)}>Edit</button>}
     <button onClick={() => open(<NewJobDialog db={job.db} original={job} meta={meta} />)}>Copy as new</button>
+    {job.lane && job.state === "retrying" && (
+      <button onClick={() => open(<GiveUpDialog {...job} />)}>Give up</button>
+    )}
     {actions.filter((action) => fits(action, job)).map((action) => (
       <button key={action} class={rules[action].destroys ? "destroys" : undefined}
         onClick={() => open(<ActionDialog action={action} jobs={[job]} />)}>{rules[action].verb}</button>
@@ -74,6 +79,9 @@ function Details({ job, meta, progress }: Found) {
           <Facts facts={{
             Collection: <Name text={job.collection} href={link("jobs", { collection: job.collection })} />,
             Route: <Name text={job.route} href={routeLink(job.route)} />,
+            Lane: job.lane && (
+              <><Name text={job.lane.key} href={laneLink(job.collection, job.lane.key)} />{limitsText(job.lane)}</>
+            ),
             Worker: job.worker && <Name text={job.worker} />,
             Reason: job.reason && <Name text={job.reason} href={link("jobs", { reason: job.reason })} />,
             Schedule: schedule && <Name text={schedule} href={scheduleLink({ ...job, id: schedule })} />,
@@ -84,6 +92,9 @@ function Details({ job, meta, progress }: Found) {
             Mode: job.mode?.replaceAll("_", " "),
             Expires: job.expire_after_ms && `${duration(job.expire_after_ms)} after its trigger time (expire_after_ms)`,
             Version: job.version,
+            Successor: job.successor && (
+              <>version {job.successor.version}, due <Time at={job.successor.trigger_time} withDate /></>
+            ),
           }} />
           {progress && <><h3>Progress</h3><Code label="the progress" text={indent(progress)} /></>}
           {job.webhook_id && <><h3>webhook-id</h3><Code label="the webhook-id" text={job.webhook_id} /></>}
@@ -111,9 +122,9 @@ function Meta({ job, meta }: Found) {
 }
 
 function Commands({ job, meta }: Found) {
-  const { db, collection, id, trigger_time, route, tags, mode, expire_after_ms } = job;
+  const { db, collection, id, trigger_time, route, tags, mode, expire_after_ms, lane } = job;
   const path = ["job", db, collection, id];
-  const body = meta && withRawMeta({ trigger_time, route, tags, mode, expire_after_ms }, meta);
+  const body = meta && withRawMeta({ trigger_time, route, tags, mode, expire_after_ms, lane }, meta);
   return (
     <Card title="With curl">
       <h3>Read</h3>

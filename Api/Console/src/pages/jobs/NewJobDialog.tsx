@@ -7,13 +7,18 @@ import { shownZone } from "../../state/clock";
 import { parseTags, tagsText } from "../../text/filter";
 import { checkedMeta, withRawMeta } from "../../text/json";
 import { isRelative, parseDuration, parseTime } from "../../text/times";
+import { LaneFields } from "../lanes/LaneFields";
+import { keyOfId, laneOf } from "../lanes/lanes";
 
 /** Creates a job. The form begins with the content of `original`, if there is one. */
 export function NewJobDialog({ db, original, meta = "{}" }: { db: string; original?: Job; meta?: string }) {
   const keyOf = useIdempotencyKey();
-  const submit = async ({ collection = "", id, route = "", time = "", tags, meta = "" }: FormValues) => {
+  const submit = async (values: FormValues) => {
+    const { collection = "", id, route = "", time = "", tags, meta = "" } = values;
+    const lane = laneOf(values);
     const body = {
-      id: id || undefined,
+      id: lane && id && !keyOfId(id) ? `{${lane.key}}${id}` : id || undefined,
+      lane,
       route,
       ...(isRelative(time)
         ? { delay_ms: time === "now" ? 0 : Math.max(0, parseDuration(time)) }
@@ -43,6 +48,7 @@ export function NewJobDialog({ db, original, meta = "{}" }: { db: string; origin
           hint="Examples: now, +15m, 2030-01-31 18:00." />
         <Field label="Tags" name="tags" defaultValue={tagsText(original?.tags)} placeholder="name=value" />
       </div>
+      <LaneFields lane={original?.lane} hint="Its key is put before the id, in braces." />
       <MetaField initial={meta} rows={8} />
     </Dialog>
   );

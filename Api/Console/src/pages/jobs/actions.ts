@@ -89,7 +89,7 @@ export function countsOf(all: Outcome[]): string {
 /** Changes the version of a job that the user has seen. */
 export async function act(action: Action, job: Job, triggerTime?: number): Promise<Outcome> {
   const path = { db: job.db, collection: job.collection, id: job.id };
-  const params = { path, header: ifMatch(job.version) };
+  const params = { path, header: ifMatch(job.successor?.version ?? job.version) };
   switch (action) {
     case "redrive":
       await ok(rest.POST("/job/{db}/{collection}/{id}/redrive", { params }));

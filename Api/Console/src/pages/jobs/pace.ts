@@ -5,7 +5,9 @@ import { lateMs } from "../../text/times";
 const paceMsMin = 1_000;
 const paceMsMax = 15_000;
 
-export const isOverdue = ({ next_attempt_at }: Job) => next_attempt_at != null && next_attempt_at < now() - lateMs;
+/** The lateness of a job in a lane counts from when it gets a place. */
+export const isOverdue = ({ next_attempt_at, waits_in_lane }: Job) =>
+  !waits_in_lane && next_attempt_at != null && next_attempt_at < now() - lateMs;
 
 /** Returns the pause before a job is read again. It is short only if the job is likely to change soon. */
 export function paceMs({ state, next_attempt_at }: Job): number {

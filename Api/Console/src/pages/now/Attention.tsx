@@ -1,6 +1,6 @@
 import { ok, rest } from "../../api/client";
 import {
-  countByRoute, countJobs, readCluster, readHealth, readPages, readRoutes, readSchedules,
+  countByRoute, countJobs, readCluster, readHealth, readOverdueSchedules, readPages, readRoutes, readSchedules,
 } from "../../api/reads";
 import type { Activity, States } from "../../api/types";
 import { Card, Excerpt, Failure, Note } from "../../parts/basics";
@@ -9,18 +9,17 @@ import { type Live, useLive } from "../../state/live";
 import { hasScope } from "../../state/session";
 import { queryOf } from "../../text/filter";
 import { plural } from "../../text/numbers";
-import { duration, exactDuration, lateMs } from "../../text/times";
+import { duration, lateMs } from "../../text/times";
 import { routeRows } from "../routes/health";
 import { checkSchedules } from "../schedules/failures";
 import { withoutReminders } from "../schedules/reminders";
 import {
   clusterConcerns, type Concern, limitConcerns, routeConcerns, scheduleConcerns, stateConcerns,
 } from "./concerns";
+import { closedRoutesOf, countLate, overdueFilter } from "./late";
 
 const namedCountMax = 5;
 const scheduleCountMax = 1_000;
-
-export const overdueFilter = { state: "scheduled,retrying", due_to: `-${exactDuration(lateMs)}` };
 
 const expiredFilter = { state: "expired", finished_from: "-1h" };
 
@@ -33,7 +32,6 @@ interface Props {
 export function Attention({ db, activity, states }: Props) {
   const routes = useLive((signal) => readRoutes(db, signal), [db], 10_000);
   const byRoute = useLive((signal) => countByRoute(db, signal), [db], 5_000);
-  const overdue = useLive((signal) => countJobs(db, queryOf(overdueFilter), signal), [db], 5_000);
   const expired = useLive((signal) => countJobs(db, queryOf(expiredFilter), signal), [db], 10_000);
   const params = { path: { db } };
   const limits = useLive((signal) => ok(rest.GET("/database/{db}", { params, signal })), [db], 30_000);
@@ -44,8 +42,11 @@ export function Attention({ db, activity, states }: Props) {
     const { items, isPartial } = await checkSchedules(page.items, signal);
     return { items, isPartial: isPartial || Boolean(page.cursor) };
   }, [db], 60_000);
+  const missed = useLive((signal) => readOverdueSchedules(db, signal), [db], 10_000);
 
   const rows = routeRows(routes.value?.routes, activity.value?.routes, byRoute.value);
+  const closed = routes.value && byRoute.value && closedRoutesOf(rows);
+  const overdue = useLive(async (signal) => closed && countLate(db, closed, signal), [db, closed], 5_000);
 
   // A job has its reason for as long as it is stored, whereas the activity covers only an hour.
   const queries = rows.filter(({ states }) => states?.retrying || states?.dead).slice(0, namedCountMax)
@@ -61,9 +62,10 @@ export function Attention({ db, activity, states }: Props) {
   const concerns: Concern[] = [
     ...(health.value ? clusterConcerns(health.value, cluster.value) : []),
     ...firstOf(routeConcerns(rows, Boolean(overdue.value?.total), failedJobs.value), "route"),
-    ...firstOf(scheduleConcerns(schedules.value?.items ?? []), "schedule"),
+    ...firstOf(scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? []), "schedule"),
     ...(states.value ? stateConcerns(states.value.states) : []),
     ...(overdue.value?.total ? [lateJobs(overdue.value)] : []),
+    ...(overdue.value === null ? [uncounted()] : []),
     ...(expired.value?.total ? [expiredJobs(expired.value)] : []),
     ...(limits.value ? limitConcerns(limits.value) : []),
     ...(activity.value?.complete === false ? [incomplete()] : []),
@@ -71,7 +73,7 @@ export function Attention({ db, activity, states }: Props) {
 
   // The absence of concerns is good news only if every check has a result.
   const checks: Live<unknown>[] =
-    [activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, failedJobs];
+    [activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, missed, failedJobs];
   const error = checks.find((check) => check.error)?.error;
   return (
     <>
@@ -106,7 +108,7 @@ export const Concerns = ({ concerns }: { concerns: Concern[] }) => (
   </ul>
 );
 
-function firstOf(concerns: Concern[], noun: "route" | "schedule"): Concern[] {
+export function firstOf(concerns: Concern[], noun: "route" | "schedule"): Concern[] {
   if (concerns.length <= namedCountMax) return concerns;
   const title = `${plural(concerns.length - namedCountMax, `more ${noun}`)} with problems`;
   return [...concerns.slice(0, namedCountMax), { tone: "warn", title, href: link(`${noun}s`) }];
@@ -115,7 +117,15 @@ function firstOf(concerns: Concern[], noun: "route" | "schedule"): Concern[] {
 const lateJobs = ({ total, exact }: { total: number; exact: boolean }): Concern => ({
   tone: "warn",
   title: `${exact ? "" : "At least "}${plural(total, "late job")}`,
-  detail: `Due for more than ${duration(lateMs)}. The route may be paused, held, at its limit or without a worker.`,
+  detail: `Due for more than ${duration(lateMs)}. The route may be paused, held, at its limit or without a worker, `
+    + "or the jobs may wait in a lane.",
+  href: link("jobs", overdueFilter),
+});
+
+const uncounted = (): Concern => ({
+  tone: "warn",
+  title: "The late jobs were not counted",
+  detail: "Too many routes are closed, or too many jobs wait for an opening.",
   href: link("jobs", overdueFilter),
 });
 

@@ -1,45 +1,51 @@
-import { ok, rest } from "../../api/client";
 import { Bars } from "../../parts/Bars";
 import { Card, Loaded, type Parent } from "../../parts/basics";
+import type { Series } from "../../parts/plot";
 import { link } from "../../state/address";
-import { now } from "../../state/clock";
-import { useLive } from "../../state/live";
-import { atLeast, sum } from "../../text/numbers";
-import { hour, second } from "../../text/times";
+import type { Live } from "../../state/live";
+import { about, atLeast, sum } from "../../text/numbers";
+import type { Due } from "./due";
 
-interface Props extends Parent {
-  db: string;
-  title: string;
-  stepMs: number;
-  stepCount: number;
-  everyMs: number;
+const jobsLink = (from: number, to: number) =>
+  link("jobs", { state: "scheduled,claimed,retrying", due_from: from, due_to: to });
+
+export const DueChart = ({ title, due, children }: Parent & { title: string; due: Live<Due> }) => (
+  <Card title={title} aside={<>{children}{due.value && <Total {...due.value} />}</>}>
+    <Loaded live={due}>{(value) => (
+      <>
+        {/* A plot keeps the series with which it was created. */}
+        <Bars key={Boolean(value.coming)} label={title} empty={value.exact ? "No job is due." : ""} unit="count"
+          from={value.from} stepMs={value.step_ms} linkOf={jobsLink} series={seriesOf(value)} />
+        <Legend {...value} />
+      </>
+    )}</Loaded>
+  </Card>
+);
+
+const Total = ({ from, step_ms, stored, coming, exact }: Due) => (
+  <a class="total" href={jobsLink(from, from + stored.length * step_ms)}>
+    {coming ? about(sum(stored) + sum(coming), exact) : atLeast(sum(stored), exact)}
+  </a>
+);
+
+function seriesOf({ stored, coming, exact }: Due): Series[] {
+  if (!coming) return [{ name: exact ? "due" : "or more due", colour: "busy", values: stored }];
+  const mark = exact ? "" : " (estimated)";
+  return [
+    { name: `stored${mark}`, colour: "busy", values: stored },
+    { name: `from schedules${mark}`, colour: "pale", values: coming },
+  ];
 }
 
-const unfinished = "scheduled,claimed,retrying";
-
-export function DueChart({ db, title, stepMs, stepCount, everyMs, children }: Props) {
-  const due = useLive((signal) => {
-    // The cluster has counters for whole hours. Other steps make it read the jobs, so they can begin now.
-    const unitMs = stepMs < hour ? second : hour;
-    const from = Math.floor(now() / unitMs) * unitMs;
-    const query = { due_from: String(from), due_to: String(from + stepCount * stepMs), step_ms: stepMs };
-    return ok(rest.GET("/count/{db}/due", { params: { path: { db }, query }, signal }));
-  }, [db, stepMs], everyMs);
-  const jobsLink = (from: number, to: number) => link("jobs", { state: unfinished, due_from: from, due_to: to });
-  const total = due.value && (
-    <a class="total" href={jobsLink(due.value.from, due.value.from + stepCount * stepMs)}>
-      {atLeast(sum(due.value.counts), due.value.exact)}
-    </a>
-  );
-  return (
-    <Card title={title} aside={<>{children}{total}</>}>
-      <Loaded live={due}>{({ from, counts, exact }) => (
-        <>
-          <Bars label={title} empty={exact ? "No job is due." : ""} unit="count" from={from} stepMs={stepMs}
-            linkOf={jobsLink} series={[{ name: exact ? "due" : "or more due", colour: "busy", values: counts }]} />
-          {!exact && <small>There were too many jobs to count in time. The bars are incomplete.</small>}
-        </>
-      )}</Loaded>
-    </Card>
-  );
-}
+const Legend = ({ stored, coming, exact }: Due) => coming ? (
+  <small class="legend">
+    <span class="swatch busy">{about(sum(stored), exact)} stored</span>{" "}
+    <span class="swatch pale">{about(sum(coming), exact)} from schedules</span>{" "}
+    {!exact && <span>Estimated from a sample.</span>}
+  </small>
+) : (
+  <small>
+    Jobs that schedules have not created yet are left out.
+    {!exact && " There were too many jobs to count in time. The bars are incomplete."}
+  </small>
+);

@@ -6,16 +6,21 @@ import { StateTiles } from "../../parts/Tiles";
 import { useLive } from "../../state/live";
 import { hour, minute, second } from "../../text/times";
 import { Attention } from "./Attention";
+import { Delays } from "./Delays";
+import { useDue } from "./due";
 import { DueChart } from "./DueChart";
 import { OtherDatabases } from "./OtherDatabases";
 
-const laterSteps = { day: { stepMs: hour, stepCount: 25 }, week: { stepMs: 4 * hour, stepCount: 43 } };
+const laterSteps = { day: { stepMs: hour, stepCount: 24 }, week: { stepMs: 4 * hour, stepCount: 42 } };
 
 export function NowPage({ db, params }: PageProps) {
   const history = useHistory(db, params);
   const ahead = params.ahead === "week" ? "week" : "day";
   const activity = useLive((signal) => readActivity(db, signal), [db], 2_000);
   const counts = useLive((signal) => countJobs(db, {}, signal), [db], 2_000);
+  const nextMinute = useDue(db, { stepMs: second, stepCount: 60 }, 2_000);
+  const nextHour = useDue(db, { stepMs: minute, stepCount: 60 }, 10_000);
+  const later = useDue(db, laterSteps[ahead], 30_000);
   return (
     <>
       <Heading title={`Now in the database ${db}`} />
@@ -23,12 +28,13 @@ export function NowPage({ db, params }: PageProps) {
       <OtherDatabases db={db} />
       <Loaded live={counts}>{({ states }) => <StateTiles states={states} />}</Loaded>
       <div class="columns three">
-        <DueChart db={db} title="Due in the next minute" stepMs={second} stepCount={60} everyMs={2_000} />
-        <DueChart db={db} title="Due in the next hour" stepMs={minute} stepCount={60} everyMs={10_000} />
-        <DueChart db={db} title={`Due within a ${ahead}`} {...laterSteps[ahead]} everyMs={5_000}>
+        <DueChart title="Due in the next minute" due={nextMinute} />
+        <DueChart title="Due in the next hour" due={nextHour} />
+        <DueChart title={`Due within a ${ahead}`} due={later}>
           <Ranges label="Future range" name="ahead" options={Object.keys(laterSteps)} chosen={ahead} />
         </DueChart>
       </div>
+      {later.value && <Delays range={ahead} due={later.value} />}
       <HistoryCharts {...history} lastHour={activity.value?.lateness} />
     </>
   );

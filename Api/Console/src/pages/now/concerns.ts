@@ -1,11 +1,12 @@
 // Decides what needs attention. The thresholds are those of deploy/monitoring/alerts.yml.
-import type { Cluster, ClusterHealth, ClusterNode, Database, Job, States } from "../../api/types";
+import type { Cluster, ClusterHealth, ClusterNode, Database, Job, Schedule, States } from "../../api/types";
 import { jobLink, link, routeLink, scheduleLink } from "../../state/address";
 import { bytes, count, plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
 import { duration } from "../../text/times";
 import { shortened } from "../../text/visible";
 import { healthOf, lacksWorker, type RouteRow } from "../routes/health";
+import { overdueText } from "../schedules/alert";
 import type { CheckedSchedule } from "../schedules/failures";
 
 export const skewMsMax = 500;
@@ -49,8 +50,21 @@ export function routeConcerns(rows: RouteRow[], hasLateJobs: boolean, failedJobs
   });
 }
 
+/** Overdue schedules come first. One that is also failing is listed once, with its failure. */
+export function scheduleConcerns(schedules: CheckedSchedule[], overdue: Schedule[]): Concern[] {
+  const failing = new Map(failureConcerns(schedules).map((concern) => [concern.href, concern]));
+  const missed = overdue.map((schedule): Concern => {
+    const href = scheduleLink(schedule);
+    const { detail = "", message } = failing.get(href) ?? {};
+    const title = `Schedule ${shortened(schedule.id)} is overdue`;
+    failing.delete(href);
+    return { tone: "bad", title, detail: `${overdueText(schedule)} ${detail}`, message, href };
+  });
+  return [...missed, ...failing.values()];
+}
+
 /** A paused schedule is left out, because somebody has already dealt with it. */
-export const scheduleConcerns = (schedules: CheckedSchedule[]): Concern[] =>
+const failureConcerns = (schedules: CheckedSchedule[]): Concern[] =>
   schedules.flatMap(({ failure, ...schedule }) => !failure || schedule.state === "paused" ? [] : {
     tone: "bad",
     title: `Schedule ${shortened(schedule.id)} is failing`,

@@ -4,6 +4,8 @@ import type { Route, RoutePatch } from "../../api/types";
 import { Check, Choice, Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
 import { exactDuration, parseDuration } from "../../text/times";
+import { hoursChangeOf } from "./hours";
+import { HoursFields } from "./OpeningHours";
 
 const webhookNumbers = [
   { name: "concurrency", label: "Open requests, at most", empty: "no limit" },
@@ -34,7 +36,8 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
   const [isPull, setIsPull] = useState(route?.type === "pull");
   const submit = async (values: FormValues) => {
     // A pull route refuses the fields of a webhook.
-    const body = { ...settingsOf(values, isPull), ...(isPull ? {} : webhookOf(values, route)) };
+    const webhook = isPull ? {} : webhookOf(values, route);
+    const body = { ...settingsOf(values, isPull), ...hoursChangeOf(values, route?.hours), ...webhook };
     const type = isPull ? "pull" : "REST";
     const { id, warning } = await ok(route
       ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: route.id }, header: ifMatch(route.version) }, body })
@@ -70,6 +73,7 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
         <Field label="Route to notify of dead jobs" name="on_dead" placeholder="none"
           defaultValue={route?.on_dead ?? ""} />
       </div>
+      <HoursFields hours={route?.hours} />
       <Check name="prefer_new" isOn={route?.prefer_new}>After an interruption, send the newest jobs first</Check>
       {!isPull && (
         <Check name="keep_responses" isOn={route?.keep_responses}>

@@ -18,6 +18,7 @@ import { BulkDialog } from "../jobs/BulkDialog";
 import { DeleteRouteDialog } from "./DeleteRouteDialog";
 import { healthOf, lacksWorker } from "./health";
 import { ResponseText } from "./Keeping";
+import { ClosedNote, HoursCard } from "./OpeningHours";
 import { RouteDialog } from "./RouteDialog";
 import { RecentAttempts, RouteChanges } from "./RouteLog";
 
@@ -43,6 +44,7 @@ export function RoutePage({ db, params }: PageProps) {
       {all.error && <Failure error={all.error}> The health of the route is not up to date.</Failure>}
       {route.value === null && <Note tone="bad">This route does not exist. Jobs that name it cannot be sent.</Note>}
       {route.value?.paused && <Note tone="warn">The route is paused. Its jobs wait until you resume it.</Note>}
+      {route.value?.open_now === false && <ClosedNote route={route.value} />}
       {lacksWorker(route.value, activity) && (
         <Note tone="warn">No worker is connected. The jobs of this route wait until a worker fetches them.</Note>
       )}
@@ -71,6 +73,7 @@ export function RoutePage({ db, params }: PageProps) {
           </Card>
           <div class="stack">
             {value.type === "pull" && activity && <Card title="Workers"><Workers activity={activity} /></Card>}
+            {value.hours && <HoursCard route={value} />}
             <Card title="Settings"><Settings route={value} isPull={value.type === "pull"} /></Card>
             <Card title="Changes">{history.live.value && <RouteChanges {...history.live.value} />}</Card>
           </div>

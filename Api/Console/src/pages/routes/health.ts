@@ -5,9 +5,9 @@ import { minute } from "../../text/times";
 
 const recentMs = 10 * minute;
 
-/** False while the activity is unknown. */
+/** False while the activity is unknown. A closed route needs no worker. */
 export const lacksWorker = (route?: Route | null, activity?: RouteActivity) =>
-  route?.type === "pull" && activity !== undefined && !activity.workers?.length;
+  route?.type === "pull" && route.open_now !== false && activity !== undefined && !activity.workers?.length;
 
 /** Sums up a route in one word. `rank` sorts the routes that need attention first. */
 export function healthOf(route?: Route | null, activity?: RouteActivity): { word: string; tone: Tone; rank: number } {
@@ -20,6 +20,7 @@ export function healthOf(route?: Route | null, activity?: RouteActivity): { word
   // The figures cover an hour. A repaired route must not count as failing for that long.
   const isFailing = succeeded === 0 ? hasFailedLately : failed > succeeded && error && error.at > now() - minute;
   if (isFailing) return { word: "failing", tone: "bad", rank: 1 };
+  if (route?.open_now === false) return { word: "closed", tone: "plain", rank: 4 };
   if (lacksWorker(route, activity)) return { word: "no worker", tone: "warn", rank: 2 };
   if (hasFailedLately) return { word: "recent errors", tone: "warn", rank: 3 };
   if (succeeded > 0) return { word: "healthy", tone: "good", rank: 4 };

@@ -2,17 +2,16 @@ import { useState } from "preact/hooks";
 import { ifMatch, ok, rest } from "../../api/client";
 import { useIdempotencyKey } from "../../api/idempotency";
 import type { Schedule } from "../../api/types";
-import { Check, Choice, Dialog, Field, type FormValues, MetaField, NameField } from "../../parts/Dialog";
+import { Check, Choice, Dialog, Field, type FormValues, MetaField, NameField, ZoneField } from "../../parts/Dialog";
 import { go, scheduleLink } from "../../state/address";
 import { shownZone } from "../../state/clock";
 import { checkedMeta, withRawMeta } from "../../text/json";
+import { alertChangeOf, alertTextsOf } from "./alert";
 import { changesOf, type FieldName, type Kind, kindOf, textOf } from "./fields";
 import { Preview } from "./Preview";
 
 const kindTitles: Record<Kind, string> =
   { cron: "Cron", every_ms: "Fixed interval", interval: "Calendar interval", dates: "List of dates" };
-
-const zones = [...new Set(["UTC", ...Intl.supportedValuesOf("timeZone")])];
 
 /** Edits a schedule, or creates one if there is none. */
 export function ScheduleDialog({ db, schedule, meta }: { db: string; schedule?: Schedule; meta?: string }) {
@@ -21,7 +20,7 @@ export function ScheduleDialog({ db, schedule, meta }: { db: string; schedule?: 
   const [typed, setTyped] = useState<FormValues>();
   const submit = async (values: FormValues) => {
     const [collection, id] = schedule ? [schedule.collection, schedule.id] : [values.collection!, values.id!];
-    const body = { id, ...changesOf(values, schedule) };
+    const body = { id, ...changesOf(values, schedule), ...alertChangeOf(values, schedule) };
     const text = values.meta === meta ? JSON.stringify(body) : withRawMeta(body, checkedMeta(values.meta!));
     const [path, header, bodySerializer] = [{ db, collection, id }, keyOf(collection + text), () => text];
     if (schedule) {
@@ -45,9 +44,7 @@ export function ScheduleDialog({ db, schedule, meta }: { db: string; schedule?: 
       <div class="fields">
         <Choice label="Timing" name="kind" options={Object.keys(kindTitles)} titles={kindTitles} initial={kind}
           onChange={(chosen) => setKind(chosen as Kind)} />
-        <Field label="Time zone" name="time_zone" list="zones" placeholder="UTC"
-          defaultValue={schedule?.time_zone ?? shownZone()} />
-        <datalist id="zones">{zones.map((zone) => <option value={zone} />)}</datalist>
+        <ZoneField label="Time zone" name="time_zone" initial={schedule?.time_zone ?? shownZone()} />
       </div>
       <div class="fields" key={kind}><Timing kind={kind} schedule={schedule} /></div>
       {typed && <Preview db={db} values={typed} schedule={schedule} />}
@@ -98,6 +95,7 @@ function Timing({ kind, schedule }: { kind: Kind; schedule?: Schedule }) {
 
 function Options({ schedule, countsFromStart }: { schedule?: Schedule; countsFromStart: boolean }) {
   const { field, choice } = inputsOf(schedule);
+  const alert = alertTextsOf(schedule);
   return (
     <details>
       <summary>More settings</summary>
@@ -116,6 +114,9 @@ function Options({ schedule, countsFromStart }: { schedule?: Schedule; countsFro
         <Choice label="Mode" {...choice("mode", "", "at_least_once", "at_most_once")}
           titles={{ "": "route's default" }} />
         <Field label="Jobs expire after" {...field("expire_after_ms")} placeholder="never" />
+        <Field label="Alert if no success within" name="alert_after" defaultValue={alert.alert_after}
+          placeholder="no alert" hint="It counts from when a job is due." />
+        <Field label="Send the alert to" name="alert_route" defaultValue={alert.alert_route} placeholder="a route" />
       </div>
       <Check name="pause_with_route" isOn={schedule?.pause_with_route}>Create no jobs while the route is paused</Check>
     </details>

@@ -1,0 +1,19 @@
+import { ok, rest } from "../../api/client";
+import { useIdempotencyKey } from "../../api/idempotency";
+import { Dialog } from "../../parts/Dialog";
+
+/** The node refuses the request unless the job still waits for another attempt. */
+export function GiveUpDialog({ db, collection, id }: Record<"db" | "collection" | "id", string>) {
+  const keyOf = useIdempotencyKey();
+  const submit = async () => {
+    const params = { path: { db, collection, id }, header: keyOf(id) };
+    await ok(rest.POST("/job/{db}/{collection}/{id}/give-up", { params }));
+    return "The job is dead, and its place in the lane is free.";
+  };
+  return (
+    <Dialog title={`Give up the job ${id}`} confirm="Give up" isDangerous onSubmit={submit}>
+      <p>The job becomes dead, and the next job of its lane can begin without it. No route is notified.</p>
+      <p>It keeps its meta. You can redrive it later, but other jobs of its lane may have run by then.</p>
+    </Dialog>
+  );
+}

@@ -1,0 +1,75 @@
+import { okIfSupported, rest } from "../../api/client";
+import type { LaneSummary } from "../../api/types";
+import type { PageProps } from "../../App";
+import { Empty, Heading, Loaded, Name, StateBadge, Time } from "../../parts/basics";
+import { open } from "../../parts/Dialog";
+import { type Column, Table } from "../../parts/Table";
+import { jobLink } from "../../state/address";
+import { useLive } from "../../state/live";
+import { may } from "../../state/session";
+import { count, plural } from "../../text/numbers";
+import { GiveUpDialog } from "./GiveUpDialog";
+import { laneLink, limitsText } from "./lanes";
+
+const rowCountMax = 100;
+
+export function LanesPage({ db }: PageProps) {
+  const params = { path: { db }, query: { limit: rowCountMax } };
+  const live = useLive((signal) => okIfSupported(rest.GET("/count/{db}/lanes", { params, signal })), [db], 5_000);
+  const remedy: Column<LaneSummary> = { title: "To free it", cell: (lane) => <Remedy db={db} lane={lane} /> };
+  return (
+    <>
+      <Heading title="Lanes" />
+      <Loaded live={live}>{(value) => {
+        if (!value) return <Empty>Lanes are available when all nodes support feature level 4.</Empty>;
+        if (value.lanes.length === 0) return <Empty>No job waits in a lane.</Empty>;
+        return (
+          <>
+            <Table label="Lanes" rows={value.lanes} columns={[...columns, remedy]}
+              keyOf={({ collection, key }) => `${collection}\n${key}`} />
+            <p class="muted">The longest lanes come first, up to {rowCountMax}. Waiting jobs may not be due yet.</p>
+          </>
+        );
+      }}</Loaded>
+    </>
+  );
+}
+
+const columns: Column<LaneSummary>[] = [
+  {
+    title: "Lane",
+    kind: "main",
+    cell: (lane) => (
+      <>
+        <Name text={lane.key} href={laneLink(lane.collection, lane.key)} />
+        <small><Name text={lane.collection} /></small>
+      </>
+    ),
+  },
+  { title: "Waiting", kind: "number", cell: (lane) => count(lane.waiting_count) },
+  { title: "Limit", kind: "minor", cell: limitsText },
+  {
+    title: "Blocked by",
+    cell: ({ collection, blocker }) => blocker && (
+      <>
+        <Name text={blocker.id} href={jobLink({ collection, id: blocker.id })} />
+        <small>
+          {plural(blocker.attempt_count, "attempt")}
+          {blocker.next_attempt_at && <>, due <Time at={blocker.next_attempt_at} /></>}
+        </small>
+      </>
+    ),
+  },
+  { title: "State", kind: "state", cell: ({ blocker }) => blocker && <StateBadge state={blocker.state} /> },
+];
+
+function Remedy({ db, lane: { collection, blocker } }: { db: string; lane: LaneSummary }) {
+  if (!blocker) return <>The next job is about to begin.</>;
+  if (blocker.state === "claimed") return <>Wait for the attempt to end. To prevent another one, cancel the job.</>;
+  if (blocker.state !== "retrying") return <>The job is unsent. Open it to see why, and to run or cancel it.</>;
+  if (!may("write", db)) return <>A key with the scope write can give the job up.</>;
+  return (
+    <button aria-label={`Give up ${blocker.id}`}
+      onClick={() => open(<GiveUpDialog db={db} collection={collection} id={blocker.id} />)}>Give up</button>
+  );
+}

@@ -1,0 +1,47 @@
+import type { RouteForecast } from "../../api/types";
+import { Card } from "../../parts/basics";
+import { routeLink } from "../../state/address";
+import { count, plural } from "../../text/numbers";
+import { absolute, duration } from "../../text/times";
+import { shortened } from "../../text/visible";
+import { Concerns, firstOf } from "./Attention";
+import type { Concern } from "./concerns";
+import type { Due } from "./due";
+
+/** Lists the routes whose rate or hours will delay jobs. A paused route already needs attention. */
+export function Delays({ range, due: { routes = [], routes_omitted, exact } }: { range: string; due: Due }) {
+  const delayed = routes
+    .filter(({ paused, estimate }) => !paused && (estimate.over_rate_from != null || estimate.outside_hours > 0))
+    .sort((a, b) => latenessOf(b) - latenessOf(a));
+  return delayed.length === 0 ? null : (
+    <Card title={`Expected delays within a ${range}`}>
+      <small>
+        These are estimates{exact ? "" : " from a sample"}. They assume one attempt for each job.
+        {routes_omitted ? ` They leave out ${plural(routes_omitted, "route")}.` : ""}
+      </small>
+      <Concerns concerns={firstOf(delayed.map(concernOf), "route")} />
+    </Card>
+  );
+}
+
+const latenessOf = ({ estimate }: RouteForecast) => estimate.lateness_max_ms ?? Number.MAX_SAFE_INTEGER;
+
+function concernOf({ id, rate_per_s, estimate }: RouteForecast): Concern {
+  const { over_rate_from, outside_hours, outside_hours_from, lateness_max_ms, wait_max_ms, backlog_ends_at } = estimate;
+  const rate = count(rate_per_s ?? 0);
+  const sentences = [
+    over_rate_from && `From ${absolute(over_rate_from)}, jobs will wait for its limit of ${rate} a second.`,
+    over_rate_from && lateness_max_ms && `They will be up to ${duration(lateness_max_ms)} late.`,
+    outside_hours_from
+      && `From ${absolute(outside_hours_from)}, ${plural(outside_hours, "job")} will wait for an opening.`,
+    outside_hours_from && wait_max_ms && `The longest wait is ${duration(wait_max_ms)}.`,
+    backlog_ends_at && `The last delayed job will be sent at ${absolute(backlog_ends_at)}.`,
+    wait_max_ms == null && "The route needs more than a year for its jobs.",
+  ];
+  return {
+    tone: "warn",
+    title: `Route ${shortened(id)} ${over_rate_from ? "will exceed its rate" : "has jobs outside its hours"}`,
+    detail: sentences.filter(Boolean).join(" "),
+    href: routeLink(id),
+  };
+}
