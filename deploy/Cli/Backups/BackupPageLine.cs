@@ -18,6 +18,9 @@ internal sealed record BackupPageLine(
     private const int RecordsMax = 4_096;
     private const byte DataVersion = 1;
 
+    /// <summary>The version of a page in which a route has opening hours.</summary>
+    private const byte HoursVersion = 2;
+
     /// <summary>In the order of their numbers in the data, from 1.</summary>
     public static IReadOnlyList<string> Kinds { get; } = ["jobs", "routes", "databases", "keys", "schedules"];
 
@@ -48,7 +51,8 @@ internal sealed record BackupPageLine(
     {
         var kind = (byte)(Kinds.TakeWhile(other => other != Kind).Count() + 1);
         byte[] count = Count < 0x80 ? [(byte)Count] : [(byte)(Count | 0x80), (byte)(Count >> 7)];
-        return data.StartsWith([DataVersion, kind, .. count]);
+        return data.StartsWith([DataVersion, kind, .. count])
+            || (Kind == "routes" && data.StartsWith([HoursVersion, kind, .. count]));
     }
 
     private static bool HasChecksum(ReadOnlySpan<byte> data)
