@@ -57,9 +57,10 @@ internal static class Tm
         schedules.Add(new ScheduleImport(session).Create());
         Command[] commands =
         [
-            JobCommands.Create(session), schedules, RouteCommands.Create(session),
+            JobCommands.Create(session), schedules, RouteCommands.Create(session), LaneCommands.Create(session),
             ApplyCommand.Create(session), new ExportCommand(session).Create(),
             WorkCommand.Create(session), OperationCommands.Create(session), .. ActivityCommands.Create(session),
+            new ForecastCommand(session).Create(),
             DatabaseCommands.Create(session), KeyCommands.Create(session), BackupCommands.Create(session),
             ClusterCommands.Create(session), .. LocalCommands.Create(session), NodeCommands.Create(session),
             ProfileCommands.Create(session), CompletionCommand.Create(session),

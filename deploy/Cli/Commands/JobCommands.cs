@@ -10,6 +10,7 @@ internal sealed class JobCommands(Session session)
         """;
 
     private readonly Symbols _shared = new(session);
+    private readonly LaneOptions _lane = new(session);
     private readonly Argument<string> _collection = new("collection") { Description = "A collection, such as orders" };
     private readonly Argument<string> _id = new("id") { Description = "The job's id" };
     private readonly Field[] _when =
@@ -41,7 +42,7 @@ internal sealed class JobCommands(Session session)
             "Schedule, find, change and cancel jobs",
             [
                 jobs.CreateJob(), jobs.Get(), jobs.List(), .. new JobSearches(session, jobs._shared).Create(),
-                jobs.Move(), jobs.Replace(), .. jobs.Selection.Actions(),
+                jobs.Move(), jobs.Replace(), .. jobs.Selection.Actions(), jobs.GiveUp(),
                 new JobImport(session, jobs._shared, jobs._collection).Create(),
             ]);
     }
@@ -55,33 +56,62 @@ internal sealed class JobCommands(Session session)
             Schedule a job
 
               tm job create shop orders --id order-42 --route hook --in 15m --meta '{"order":42}'
+              tm job create shop invoices --id january --lane customer-7 --route hook --in 0s
 
             {{Times}}
             """,
-            [_shared.Database, _collection, id, .. _when, .. _content, _shared.IdempotencyKey],
-            () => session.ShowAsync(new(HttpMethod.Post, CollectionPath, BodyOf([id, .. _content], hasMeta: true))
+            [_shared.Database, _collection, id, .. _when, .. _content, .. _lane.Fields, _shared.IdempotencyKey],
+            () =>
             {
-                Options = _shared.Change,
-            }));
+                var body = ReadJob();
+                if (session.Get(id) is [var given])
+                {
+                    body["id"] = Values.Quoted(_lane.FullIdOf(given));
+                }
+
+                var request = new RestRequest(HttpMethod.Post, CollectionPath, Field.ObjectOf(body));
+                return session.ShowAsync(request with { Options = _shared.Change });
+            });
     }
 
     private Command Replace()
     {
         var ifWaiting = new Option<bool>("--if-waiting") { Description = "Refuses a job that is finished or missing" };
+        var debounce = new Option<bool>("--debounce")
+        {
+            Description = "Also replaces a running job. The new one then follows its attempt",
+        };
+        var waitMax = Field.Duration(
+            "--wait-max", "wait_max_ms", "With --debounce: the longest delay after the first request that is unsent");
         return session.Command(
             "replace",
-            $"Schedule a job, and replace a waiting or finished one with the same id\n\n{Times}",
+            $"""
+            Schedule a job, and replace a waiting or finished one with the same id
+
+              tm job replace shop index document-9 --route hook --in 5s --debounce --wait-max 1m
+
+            {Times}
+            """,
             [
-                _shared.Database, _collection, _id, .. _when, .. _content, ifWaiting, _shared.IfVersion,
-                _shared.IdempotencyKey,
+                _shared.Database, _collection, _id, .. _when, .. _content, .. _lane.Fields, ifWaiting, debounce,
+                waitMax, _shared.IfVersion, _shared.IdempotencyKey,
             ],
             () =>
             {
-                var path = JobPath + (session.Get(ifWaiting) ? "?if_waiting=true" : "");
-                var body = BodyOf(_content, hasMeta: true);
+                var path = CollectionPath + RestPath.Of(_lane.FullIdOf(session.Get(_id))) + RestPath.QueryOf(
+                    ("if_waiting", session.Get(ifWaiting) ? "true" : null),
+                    ("debounce", session.Get(debounce) ? "true" : null),
+                    ("wait_max_ms", waitMax.JsonIn(session)));
+                var body = Field.ObjectOf(ReadJob());
                 return session.ShowAsync(new(HttpMethod.Put, path, body) { Options = _shared.Change });
             });
     }
+
+    private Command GiveUp() => session.Command(
+        "give-up",
+        "Make a job dead that waits for another attempt. That frees its place in a lane, and it can be redriven",
+        [_shared.Database, _collection, _id, _shared.IfVersion, _shared.IdempotencyKey],
+        () => session.ShowAsync(new(HttpMethod.Post, JobPath + "/give-up") { Options = _shared.Change }));
 
     private Command Get() => session.Command(
         "get",
@@ -91,6 +121,7 @@ internal sealed class JobCommands(Session session)
         {
             var job = await session.SendAsync(new(HttpMethod.Get, JobPath));
             session.Output.WriteObject(job);
+            NoteWaits(job);
             if (job.TryGetProperty("next_attempt_at", out _)
                 && Cells.LastErrorOf(job)?.Split(':')[0] is "connect" or "dns" or "proxy" or "target_forbidden")
             {
@@ -103,6 +134,24 @@ internal sealed class JobCommands(Session session)
 
             return ExitStatus.Done;
         });
+
+    private void NoteWaits(JsonElement job)
+    {
+        if (job.TryGetProperty("blocked_by", out var blocker))
+        {
+            session.Note($"The job waits in its lane behind {blocker}. 'tm job give-up' ends a job that fails.");
+        }
+
+        if (job.TryGetProperty("waits_for_opening", out _))
+        {
+            session.Note("The job waits for the opening hours of its route, and loses no attempts.");
+        }
+
+        if (job.TryGetProperty("successor", out _))
+        {
+            session.Note("A debounced request replaces the job when its attempt has ended.");
+        }
+    }
 
     private Command List()
     {
@@ -138,7 +187,7 @@ internal sealed class JobCommands(Session session)
             [.. _when, by],
             path => by.JsonIn(session) is { } ms
                 ? ShiftAsync(path, long.Parse(ms, CultureInfo.InvariantCulture))
-                : MoveAsync(path, BodyOf([], hasMeta: false), _shared.Change),
+                : MoveAsync(path, Field.ObjectOf(ReadTime()), _shared.Change),
             () => Field.Read(session, _when).Count == 0 && by.JsonIn(session) is not null
                 ? Field.Read(session, [by])
                 : throw new FormatException("To move jobs by a filter, use --by, such as --by 1h."));
@@ -164,19 +213,14 @@ internal sealed class JobCommands(Session session)
     private Task<int> MoveAsync(string path, string body, ChangeOptions options) =>
         session.ShowAsync(new(HttpMethod.Post, path + "/move", body) { Options = options });
 
-    private string BodyOf(Field[] fields, bool hasMeta)
+    private Dictionary<string, string> ReadTime() => Field.Read(session, _when) is { Count: 1 } time
+        ? time
+        : throw new FormatException("Give either --in or --at, such as --in 15m or --at 2030-01-31T18:00Z.");
+
+    private Dictionary<string, string> ReadJob()
     {
-        if (Field.Read(session, _when).Count != 1)
-        {
-            throw new FormatException("Give either --in or --at, such as --in 15m or --at 2030-01-31T18:00Z.");
-        }
-
-        var body = Field.Read(session, [.. _when, .. fields]);
-        if (hasMeta)
-        {
-            body.TryAdd("meta", "{}");
-        }
-
-        return Field.ObjectOf(body);
+        var body = ReadTime().Concat(Field.Read(session, [.. _content, .. _lane.Fields])).ToDictionary();
+        body.TryAdd("meta", "{}");
+        return Field.Nest(body);
     }
 }

@@ -18,6 +18,7 @@ internal sealed class RouteCommands(Session session)
         Description = "Workers pull the jobs, for example with 'tm work'. Replaces --webhook-url",
     };
 
+    private readonly HoursOptions _hours = new();
     private readonly Field[] _settings =
     [
         Field.List(
@@ -77,7 +78,7 @@ internal sealed class RouteCommands(Session session)
 
     private Command Set()
     {
-        Field[] fields = [Address(), .. _settings];
+        Field[] fields = [Address(), .. _settings, .. _hours.Fields];
         return session.Command(
             "set",
             """
@@ -85,6 +86,7 @@ internal sealed class RouteCommands(Session session)
 
               tm route set shop hook --webhook-url https://shop.example/hook --secret whsec_...
               tm route set shop reports --pull --timeout 6h
+              tm route set shop calls --pull --open 'mon-fri 09:00-17:00' --zone Europe/Berlin --closed 2030-12-25
 
             Settings that you leave out get their defaults. Secrets, headers, certificates and a pause are kept.
             """,
@@ -94,7 +96,7 @@ internal sealed class RouteCommands(Session session)
 
     private Command CreateRoute()
     {
-        Field[] fields = [Address(), .. _settings];
+        Field[] fields = [Address(), .. _settings, .. _hours.Fields];
         return session.Command(
             "create",
             "Create a route. Fails if a different one has this id",
@@ -105,7 +107,7 @@ internal sealed class RouteCommands(Session session)
 
     private Dictionary<string, string> ReadRoute(Field[] fields)
     {
-        var body = Field.Read(session, fields);
+        var body = Field.Nest(Field.Read(session, fields));
         if (session.Get(_pull) == body.ContainsKey("webhook_url"))
         {
             throw new FormatException("Either --webhook-url or --pull is required, but not both.");
@@ -121,23 +123,21 @@ internal sealed class RouteCommands(Session session)
 
     private Command Update()
     {
-        Field[] fields = [Address(), .. _settings];
-        var reset = Symbols.Reset(_settings);
+        Field[] fields = [Address(), .. _settings, .. _hours.Fields];
+        var patch = new Patch(session, fields, optional: [.. _settings, .. _hours.Optional]);
         return session.Command(
             "update",
-            "Change some settings of a route, and keep the others",
-            [_shared.Database, _id, .. fields, reset, _shared.IfVersion],
-            () =>
-            {
-                var body = Field.Read(session, fields);
-                foreach (var field in _settings.Where(field => session.Get(reset)!.Contains(field.Name[2..])))
-                {
-                    body.TryAdd(field.JsonName, "null");
-                }
+            """
+            Change some settings of a route, and keep the others
 
-                return body.Count > 0
-                    ? ChangeAsync(HttpMethod.Patch, Path, Field.ObjectOf(body))
-                    : throw new FormatException("Give a setting to change. See 'tm route update --help'.");
+            --open and --closed replace the whole list. '--reset hours' removes the opening hours.
+            """,
+            [_shared.Database, _id, .. fields, patch.Reset, _shared.IfVersion],
+            async () =>
+            {
+                var request = await patch.RequestAsync(Path, _shared.Change)
+                    ?? throw new FormatException("Give a setting to change. See 'tm route update --help'.");
+                return await session.ShowAsync(request with { ExtraTime = ExtraTime });
             });
     }
 
@@ -153,7 +153,7 @@ internal sealed class RouteCommands(Session session)
         [_shared.Database, _shared.Limit],
         () => _shared.ListAsync(
             session.ListAsync(Routes, "routes"),
-            "id", "webhook_url", "paused", "mode", "concurrency", "rate_per_s", "type"));
+            "id", "webhook_url", "paused", "mode", "concurrency", "rate_per_s", "type", "open_now"));
 
     private Command Test()
     {

@@ -29,6 +29,7 @@ internal sealed class ScheduleCommands(Session session)
     ];
 
     private readonly Field _route = Route().AsRequired();
+    private readonly Field[] _alert = AlertOptions.Create();
     private readonly Field[] _content =
     [
         Field.Json("--meta", "meta", "The body of each webhook. Default: {}"),
@@ -83,8 +84,8 @@ internal sealed class ScheduleCommands(Session session)
 
         {{Timing}}
         """,
-        [.. Target, .. _timing, _route, .. _content, _shared.IdempotencyKey],
-        () => WriteAsync(HttpMethod.Post, CollectionPath, Body()));
+        [.. Target, .. _timing, _route, .. _content, .. _alert, _shared.IdempotencyKey],
+        () => WriteAsync(new(HttpMethod.Post, CollectionPath, Body()) { Options = _shared.Change }));
 
     private Command Set() => session.Command(
         "set",
@@ -94,14 +95,14 @@ internal sealed class ScheduleCommands(Session session)
         Options that you leave out return to their defaults, including --zone and --meta. 'update' keeps them.
         {Timing}
         """,
-        [.. Target, .. _timing, _route, .. _content, _shared.IfVersion, _shared.IdempotencyKey],
-        () => WriteAsync(HttpMethod.Put, SchedulePath, Body()));
+        [.. Target, .. _timing, _route, .. _content, .. _alert, _shared.IfVersion, _shared.IdempotencyKey],
+        () => WriteAsync(new(HttpMethod.Put, SchedulePath, Body()) { Options = _shared.Change }));
 
     private Command Update()
     {
         Field[] optional = [.. _timing, .. _content];
-        Field[] fields = [.. optional, Route()];
-        var reset = Symbols.Reset(optional);
+        Field[] fields = [.. optional, .. _alert, Route()];
+        var patch = new Patch(session, fields, optional);
         return session.Command(
             "update",
             """
@@ -110,20 +111,11 @@ internal sealed class ScheduleCommands(Session session)
               tm schedule update shop reports daily --cron '0 10 * * MON-FRI' --reset end
 
             Another kind of timing replaces the old one. --tag, --date and --exclude replace the whole list.
+            '--reset alert' removes the alert.
             """,
-            [.. Target, .. fields, reset, _shared.IfVersion, _shared.IdempotencyKey],
-            () =>
-            {
-                var body = Field.Read(session, fields);
-                foreach (var field in optional.Where(field => session.Get(reset)!.Contains(field.Name[2..])))
-                {
-                    body.TryAdd(field.JsonName, field.JsonName == "meta" ? "{}" : "null");
-                }
-
-                return body.Count > 0
-                    ? WriteAsync(HttpMethod.Patch, SchedulePath, Field.ObjectOf(body))
-                    : throw new FormatException("Give a setting to change. See 'tm schedule update --help'.");
-            });
+            [.. Target, .. fields, patch.Reset, _shared.IfVersion, _shared.IdempotencyKey],
+            async () => await WriteAsync(await patch.RequestAsync(SchedulePath, _shared.Change)
+                ?? throw new FormatException("Give a setting to change. See 'tm schedule update --help'.")));
     }
 
     private Command Preview()
@@ -180,9 +172,9 @@ internal sealed class ScheduleCommands(Session session)
                 Post("backfill") with { Json = Field.BodyOf(session, range), ExtraTime = TimeSpan.FromMinutes(2) }));
     }
 
-    private async Task<int> WriteAsync(HttpMethod method, string path, string body)
+    private async Task<int> WriteAsync(RestRequest request)
     {
-        var schedule = await session.SendAsync(new(method, path, body) { Options = _shared.Change });
+        var schedule = await session.SendAsync(request);
         session.Output.WriteObject(schedule);
         Note(schedule, "warning", "Warning: ");
         return ExitStatus.Done;
@@ -196,7 +188,7 @@ internal sealed class ScheduleCommands(Session session)
     private string Body()
     {
         CheckTiming();
-        var body = Field.Read(session, [.. _timing, _route, .. _content]);
+        var body = Field.Nest(Field.Read(session, [.. _timing, _route, .. _content, .. _alert]));
         body.TryAdd("meta", "{}");
         body.Add("id", Values.Quoted(session.Get(_id)));
         return Field.ObjectOf(body);

@@ -13,6 +13,7 @@ internal sealed partial class ScheduleList(Session session)
         List the schedules of a database or a collection
 
           tm schedule list shop --reminders --search order/42
+          tm schedule list shop --overdue
 
         The table of a database leaves out the reminders of Orleans, unless you search. Other formats have all.
         """;
@@ -20,8 +21,11 @@ internal sealed partial class ScheduleList(Session session)
     private static readonly string[] Columns =
     [
         "id", "state", "cron", "every_ms", "time_zone", "next.local", "created_count", "skipped_count",
-        "waiting_for", "description",
+        "waiting_for", "description", "last_success_at", "overdue",
     ];
+
+    private static readonly string[] OverdueColumns =
+        ["collection", "id", "overdue_since", "last_success_at", "route", "alert.route", "next.local"];
 
     private readonly Symbols _shared = new(session);
 
@@ -32,6 +36,11 @@ internal sealed partial class ScheduleList(Session session)
     };
 
     private readonly Option<bool> _reminders = new("--reminders") { Description = "Only the reminders of Orleans" };
+
+    private readonly Option<bool> _overdue = new("--overdue")
+    {
+        Description = "Only schedules that have not succeeded within their --alert-after",
+    };
 
     private readonly Option<string> _search = new("--search")
     {
@@ -48,7 +57,7 @@ internal sealed partial class ScheduleList(Session session)
     public static Command Create(Session session)
     {
         var list = new ScheduleList(session);
-        Symbol[] filters = [list._reminders, list._search, list._idPrefix];
+        Symbol[] filters = [list._reminders, list._overdue, list._search, list._idPrefix];
         return session.ListCommand(
             "list",
             Description,
@@ -82,6 +91,11 @@ internal sealed partial class ScheduleList(Session session)
     private async Task<int> RunAsync()
     {
         var path = RestPath.Of("schedule", session.Get(_shared.Database));
+        if (session.Get(_overdue))
+        {
+            return await _shared.ListAsync(Read(path).Where(IsInCollection), OverdueColumns);
+        }
+
         if (session.Get(_collection) is { } collection)
         {
             return await _shared.ListAsync(Read(path + RestPath.Of(collection)), Columns);
@@ -103,10 +117,15 @@ internal sealed partial class ScheduleList(Session session)
         return status;
     }
 
+    /// <summary>Only the list of a whole database can select overdue schedules.</summary>
+    private bool IsInCollection(JsonElement schedule) =>
+        session.Get(_collection) is not { } collection || schedule.GetProperty("collection").ValueEquals(collection);
+
     private IAsyncEnumerable<JsonElement> Read(string path)
     {
         var text = session.Get(_search) ?? "";
-        return session.ListAsync(path, "schedules", ("id_prefix", session.Get(_idPrefix)))
+        var overdue = session.Get(_overdue) ? "true" : null;
+        return session.ListAsync(path, "schedules", ("id_prefix", session.Get(_idPrefix)), ("overdue", overdue))
             .Where(schedule => !session.Get(_reminders) || IsReminder(schedule))
             .Where(schedule => NamesOf(schedule).Any(name => name.Contains(text, StringComparison.OrdinalIgnoreCase)));
     }

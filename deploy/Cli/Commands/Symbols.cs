@@ -33,12 +33,14 @@ internal sealed class Symbols(Session session)
         return group;
     }
 
-    /// <summary>Creates the option that resets fields. Its values are the names of their options.</summary>
-    public static Option<string[]> Reset(IEnumerable<Field> fields) => new Option<string[]>("--reset")
-    {
-        Description = "Resets a setting to its default. Name it like its option, without the dashes",
-        HelpName = "setting",
-    }.AcceptOnlyFromAmong([.. fields.Select(static field => field.Name[2..])]);
+    /// <summary>Creates the option that resets fields. Its values are the names of their options, and of nested
+    /// objects such as <c>hours</c>.</summary>
+    public static Option<string[]> Reset(IEnumerable<Field> fields, params IEnumerable<string> parents) =>
+        new Option<string[]>("--reset")
+        {
+            Description = "Resets a setting to its default. Name it like its option, without the dashes",
+            HelpName = "setting",
+        }.AcceptOnlyFromAmong([.. fields.Select(static field => field.Name[2..]), .. parents]);
 
     /// <summary>Prints a list, up to its limit.</summary>
     public async Task<int> ListAsync(IAsyncEnumerable<JsonElement> items, params string[] columns)

@@ -95,7 +95,19 @@ internal sealed record Definition(Scope Scope, string Id, Dictionary<string, str
             : null;
 
     /// <summary>The route that is notified of this route's dead jobs; null for none.</summary>
-    public string? OnDead => Fields.GetValueOrDefault("on_dead") is ['"', ..] json ? JsonText.TextOf(json) : null;
+    public string? OnDead => TextOf("on_dead");
+
+    /// <summary>The route that gets this schedule's alerts; null for none.</summary>
+    public string? AlertRoute => TextOf("alert", "route");
+
+    /// <summary>Returns the text of a field; null if it has none.</summary>
+    public string? TextOf(string name) =>
+        Fields.GetValueOrDefault(name) is ['"', ..] json ? JsonText.TextOf(json) : null;
+
+    /// <summary>Returns the text of a part of a nested object; null if it has none.</summary>
+    public string? TextOf(string parent, string part) => Fields.GetValueOrDefault(parent) is ['{', ..] json
+        ? (this with { Fields = JsonText.FieldsOf(json) }).TextOf(part)
+        : null;
 
     public bool Notifies(Definition route) => Scope == route.Scope && OnDead == route.Id;
 

@@ -57,11 +57,16 @@ internal sealed record Difference(string Field, string? From, string? To)
         ("tags", _) => SetOf(JsonText.Parse(json).EnumerateObject().Select(static tag => $"{tag.Name}={tag.Value}")),
         ("dates" or "exclude_dates", _) => SetOf(JsonText.Parse(json).EnumerateArray().Select(LocalTimeOf)),
         ("anchor_local", _) => LocalTimeOf(JsonText.Parse(json)),
-        ("time_zone", _) => Zones.IdOf(JsonText.TextOf(json)) ?? JsonText.TextOf(json).Trim().ToUpperInvariant(),
+        ("time_zone", _) => ZoneOf(json),
+        ("hours", _) => SetOf(JsonText.FieldsOf(json).Select(static part =>
+            $"{part.Key}={(part.Key == "time_zone" ? ZoneOf(part.Value) : Rewrite(part.Value))}")),
         ("cron", _) => string.Join(' ', JsonText.TextOf(json).Split().Where(static part => part.Length > 0))
             .Replace(", ", ",", StringComparison.Ordinal),
         _ => Rewrite(json),
     };
+
+    private static string ZoneOf(string json) =>
+        Zones.IdOf(JsonText.TextOf(json)) ?? JsonText.TextOf(json).Trim().ToUpperInvariant();
 
     private static string LocalTimeOf(JsonElement text) =>
         DateTime.TryParse($"{text}", CultureInfo.InvariantCulture, out var time) ? $"{time:O}" : $"{text}";

@@ -26,6 +26,14 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
             }
         }
 
+        foreach (var (scope, all) in _current)
+        {
+            if (scope.Kind == Kind.Route && all.Values.Any(IsDeleted))
+            {
+                await CheckOtherAlertsAsync(scope);
+            }
+        }
+
         // A route may have to stay, and then so does the one that it notifies.
         var existing = _current.Values.SelectMany(static all => all.Values).ToList();
         var notified = existing.Select(static one => (one.Scope, one.OnDead)).ToHashSet();
@@ -75,26 +83,46 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
             session.Note(current is null ? $"{wanted.Name} gets no {name}: a list has no credentials." : null);
         }
 
-        CheckRoute(change, "route", isRequired: change.Differences.Count > 0);
-        CheckRoute(change, "on_dead", isRequired: false);
+        if (change.Affects("hours") && wanted.TextOf("hours", "time_zone") is { } zone && Zones.IdOf(zone) is null)
+        {
+            throw wanted.Refuse($"hours.time_zone must be a time zone, such as Europe/Berlin, but is '{zone}'.");
+        }
+
+        CheckRoute(wanted, wanted.TextOf("route"), isRequired: change.Differences.Count > 0);
+        CheckRoute(wanted, wanted.AlertRoute, isRequired: change.Differences.Count > 0);
+        CheckRoute(wanted, wanted.OnDead, isRequired: false);
         return change;
     }
 
-    private void CheckRoute(Change change, string field, bool isRequired)
+    private void CheckRoute(Definition user, string? id, bool isRequired)
     {
-        var routes = RoutesOf(change.Subject.Scope);
-        if (change.Subject.Fields.GetValueOrDefault(field) is not (['"', ..] and var json)
-            || file.Contains(routes, JsonText.TextOf(json)))
+        var routes = RoutesOf(user.Scope);
+        if (id is null || file.Contains(routes, id))
         {
             return;
         }
 
-        var route = _current[routes].GetValueOrDefault(JsonText.TextOf(json));
+        var route = _current[routes].GetValueOrDefault(id);
         if (route is null ? isRequired : IsDeleted(route))
         {
-            throw change.Subject.Refuse(route is null
-                ? $"The database {routes.Database} has no route {json}."
-                : $"It needs the route {json}, which --prune would delete.");
+            throw user.Refuse(route is null
+                ? $"The database {routes.Database} has no route {JsonText.Quote(id)}."
+                : $"It needs the route {JsonText.Quote(id)}, which --prune would delete.");
+        }
+    }
+
+    /// <summary>A node deletes a route that gets only alerts. Schedules outside the file would then lose them.
+    /// </summary>
+    private async Task CheckOtherAlertsAsync(Scope routes)
+    {
+        var schedules = session.ListAsync(new Scope(Kind.Schedule, routes.Database).Path, "schedules");
+        await foreach (var schedule in schedules.Select(static item => Definition.Of(item)))
+        {
+            if (!file.Scopes.Contains(schedule.Scope) && schedule.AlertRoute is { } id
+                && _current[routes].TryGetValue(id, out var route) && IsDeleted(route))
+            {
+                problems.Add($"{schedule.Name}: Its alerts go to {route.Name}, which --prune would delete.");
+            }
         }
     }
 

@@ -20,6 +20,7 @@ internal sealed class ScheduleImport(Session session)
     private readonly Field _mode = Field.Choice(
         "--mode", "mode", "Default: at_most_once, because cron repeats no command", "at_most_once", "at_least_once");
 
+    private readonly Field[] _alert = AlertOptions.Create();
     private readonly Option<string> _zone = new("--zone")
     {
         Description = "The time zone of the crontab's machine, such as Europe/Berlin. CRON_TZ overrides it",
@@ -40,7 +41,10 @@ internal sealed class ScheduleImport(Session session)
 
         The cluster runs no commands. The route's recipient or worker gets each one as {"command":"..."}.
         """,
-        [_shared.Database, _collection, _path, _route, _mode, _zone, _kind, _encoding, _onError, .. _run.Options],
+        [
+            _shared.Database, _collection, _path, _route, _mode, .. _alert, _zone, _kind, _encoding, _onError,
+            .. _run.Options,
+        ],
         RunAsync);
 
     private async Task<int> RunAsync()
@@ -95,6 +99,7 @@ internal sealed class ScheduleImport(Session session)
 
         var crontab = new Crontab(session.Get(_zone), session.Get(_kind) is { } kind ? kind == "system" : null);
         var (lines, chars) = (new List<Definition>(), 0L);
+        var alert = Field.Nest(Field.Read(session, _alert)).GetValueOrDefault("alert");
         using var reader = file.Read();
         foreach (var (number, line) in reader.Lines())
         {
@@ -102,6 +107,11 @@ internal sealed class ScheduleImport(Session session)
             {
                 entry.Fields["route"] = _route.JsonIn(session)!;
                 entry.Fields["mode"] = _mode.JsonIn(session) ?? JsonText.Quote("at_most_once");
+                if (alert is not null)
+                {
+                    entry.Fields["alert"] = alert;
+                }
+
                 entry.Fields.Remove("id", out var id);
                 lines.Add(new Definition(scope, JsonText.TextOf(id!), entry.Fields, entry.Place));
                 chars = DefinitionSet.AddSize(chars, lines[^1]);

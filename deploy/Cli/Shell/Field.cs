@@ -12,7 +12,8 @@ internal sealed class Field : Option<string[]>
         CustomParser = static result => [.. result.Tokens.Select(static token => token.Value)];
     }
 
-    /// <summary>The field's name in the REST interface.</summary>
+    /// <summary>The field's name in the REST interface. A part of a nested object has a dot, as in <c>lane.key</c>.
+    /// </summary>
     public string JsonName { get; }
 
     public static Field Text(string name, string json, string helpName, string help) =>
@@ -105,6 +106,24 @@ internal sealed class Field : Option<string[]>
     public static Dictionary<string, string> Read(Session session, IEnumerable<Field> fields) => fields
         .Select(field => (field.JsonName, Json: field.JsonIn(session))).Where(static field => field.Json is not null)
         .ToDictionary(static field => field.JsonName, static field => field.Json!);
+
+    /// <summary>Returns the name before the dot; null if the field is not a part of a nested object.</summary>
+    public static string? ParentOf(string name) => name.Split('.', 2) is [var parent, _] ? parent : null;
+
+    /// <summary>Joins the parts of each nested object, without those that are null. It is null if they all are.
+    /// </summary>
+    public static Dictionary<string, string> Nest(Dictionary<string, string> fields)
+    {
+        var nested = fields.Where(static one => ParentOf(one.Key) is null).ToDictionary();
+        foreach (var group in fields.Where(one => !nested.ContainsKey(one.Key)).ToLookup(one => ParentOf(one.Key)!))
+        {
+            var parts = group.Where(static part => part.Value != "null")
+                .ToDictionary(part => part.Key[(group.Key.Length + 1)..], static part => part.Value);
+            nested[group.Key] = parts.Count == 0 ? "null" : ObjectOf(parts);
+        }
+
+        return nested;
+    }
 
     /// <summary>Joins fields to an object. Their text is kept, so that a meta arrives byte for byte.</summary>
     public static string ObjectOf(IEnumerable<KeyValuePair<string, string>> fields) =>

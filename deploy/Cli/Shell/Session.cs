@@ -138,7 +138,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
         {
             ("job" or "route" or "database", _) => ["version", "cursor", "ms"],
             ("schedule", _) => ["version", "cursor", "times", "status"],
-            ("count", _) => ["exact", "cursor"],
+            ("count", _) => ["exact", "cursor", "lanes"],
             ("operation", _) => ["action", "operations"],
             ("activity", _) => ["minutes", "points"],
             ("key" or "whoami", true) => ["scopes", "keys"],

@@ -14,7 +14,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         --webhook-url http://127.0.0.1:9/ --secret whsec_dHV0b3JpYWwtc2VjcmV0LTI0LWJ5dGVz --header 'A: b' --method PUT
         --mode at_least_once --timeout 5s --attempts-max 3 --give-up-after 1d --backoff-initial 1s --backoff-max 1m
         --concurrency 5 --rate 9 --paused true --prefer-new true --authorities '' --client-certificate ''
-        --on-dead alerts --keep-responses --keep-delivered false
+        --on-dead alerts --keep-responses --keep-delivered false --open 'mon-fri 09:00-17:00' --zone UTC
+        --closed 2090-01-01
         """;
 
     private const string Filter = """
@@ -26,7 +27,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     private const string Calendar = "--interval 2 --unit weeks --anchor-local 2090-01-02T09:00";
     private const string Policies =
         "--exclude 2090-01-01 --missed all --missed-window 1h --overlap wait --jitter 1s --keep-last 3 --tag a=1"
-        + " --pause-with-route true";
+        + " --pause-with-route true --alert-after 1h --alert-route hook";
 
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
     /// or are for backups with very high offsets. No command makes concurrent calls that could be gathered.
@@ -56,6 +57,9 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, $"job create shop c --id a --in 1h --tag a=1 {Job}"), (0, $"job create shop c --at +1h {Job}"),
         (0, $"job replace shop c a --in 2h --tag a=1 {Job}"), (0, $"job replace shop c a --at +2h {Job}"),
         (0, "job move shop c a --in 3h"), (0, "job move shop c a --at 2090-01-01T00:00+01:00"),
+        (0, $"job create shop c --in 1h --lane k --lane-concurrency 2 {Job}"), (1, "job give-up shop c a"),
+        (0, $"job replace shop c b --in 1h --lane l --lane-gap 1s --debounce --wait-max 2h {Job}"),
+        (0, "lane list shop"), (0, "forecast shop --route hook --window 2h --step 1h"),
         (0, "job get shop c a"), (0, "job list shop c --state scheduled --route hook --from -1d --to +1d"),
         (0, "job import shop c ~/jobs.ndjson"), (0, "job list shop c --limit 1500"), (0, "job run shop c a"),
         (1, "job redrive shop c a"), (1, "job replay shop c a"), (0, "job cancel shop c a"),
@@ -81,7 +85,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, "schedule preview --date 2090-01-01T09:00 --db shop"),
         (0, "schedule get shop c a"), (0, "schedule list shop c"), (0, "schedule pause shop c a"),
         (0, "schedule resume shop c a"), (0, "schedule run shop c a"), (0, "schedule list shop"),
-        (0, "schedule list shop c --id-prefix a"), (0, "schedule list shop --id-prefix a"),
+        (0, "schedule list shop c --id-prefix a"), (0, "schedule list shop --id-prefix a --overdue"),
         (0, "schedule backfill shop c a --from -1d --to -1h"), (0, "schedule delete shop c a"),
         (0, """
             database set shop --routes-max 9 --jobs-max 9999 --job-bytes-max 99999999 --claims-max 9

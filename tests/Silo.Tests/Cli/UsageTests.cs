@@ -42,6 +42,8 @@ public sealed class UsageTests : IDisposable
     [InlineData("work shop r --postpone-on 75 --postpone-for 2d -- true", "'2d' is longer than a day.")]
     [InlineData("work shop r --probe-address 127.0.0.1 -- true", "--probe-address needs --probe-port.")]
     [InlineData("route update shop r --header 'A: ${NONE}'", "--header: needs the variable NONE")]
+    [InlineData("route set shop r --pull --open 9-17", "--open: '9-17' is not a range of hours.")]
+    [InlineData("route set shop r --pull --open 'mo-fr 09:00-17:00'", "--open: 'mo' is not a day.")]
     [InlineData("demo --jobs 0", "Allowed: 1 to 10,000.")]
     public async Task A_mistake_is_explained_before_anything_is_sent(string line, string explanation)
     {

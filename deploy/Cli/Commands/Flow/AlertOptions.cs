@@ -1,0 +1,11 @@
+namespace TimeMachine.Cli.Commands;
+
+/// <summary>The options that give a schedule an alert.</summary>
+internal static class AlertOptions
+{
+    public static Field[] Create() =>
+    [
+        Field.Duration("--alert-after", "alert.after_ms", "Sends an alert if a due job is not delivered in this time"),
+        Field.Text("--alert-route", "alert.route", "id", "The route that gets the alert"),
+    ];
+}

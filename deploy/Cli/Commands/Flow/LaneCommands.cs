@@ -1,0 +1,103 @@
+namespace TimeMachine.Cli.Commands;
+
+internal sealed class LaneCommands(Session session)
+{
+    private const int ListedMax = Grains.Interfaces.Limits.LanesListedMax;
+
+    private static readonly string[] Columns =
+    [
+        "collection", "key", "waiting_count", "holder_count", "concurrency", "blocker.id", "blocker.state",
+        "blocker.attempt_count", "blocker.next_attempt_at",
+    ];
+
+    private readonly Symbols _shared = new(session);
+    private readonly Argument<string> _collection = new("collection") { Description = "A collection, such as orders" };
+    private readonly Argument<string> _key = new("key") { Description = "The lane's key, such as customer-7" };
+    private readonly Option<int> _limit = Values.Count("--limit", "The most lanes to show", 20, 1, ListedMax);
+
+    public static Command Create(Session session)
+    {
+        var lanes = new LaneCommands(session);
+        return Symbols.Group("lane", "Find and free lanes in which jobs wait", lanes.List(), lanes.Free());
+    }
+
+    private Command List() => session.ListCommand(
+        "list",
+        "List the longest lanes of a database, each with the job that blocks it",
+        [_shared.Database, _limit],
+        async () =>
+        {
+            await session.Output.WriteListAsync(await ReadAsync(session.Get(_limit)), Columns);
+            return ExitStatus.Done;
+        },
+        idField: "key");
+
+    private Command Free() => session.Command(
+        "free",
+        """
+        Give up the failing job that blocks a lane, so that the next one runs
+
+          tm lane free shop orders customer-7
+
+        The job becomes dead. 'tm job redrive' sends it again.
+        """,
+        [_shared.Database, _collection, _key, _shared.DryRun],
+        FreeAsync);
+
+    private async Task<int> FreeAsync()
+    {
+        var id = FailingJobOf(await FindAsync());
+        var path = RestPath.Of("job", session.Get(_shared.Database), session.Get(_collection), id);
+        if (session.Get(_shared.DryRun))
+        {
+            await session.ShowAsync(new(HttpMethod.Get, path));
+            session.Note("Dry run: without --dry-run, this job would be given up.");
+            return ExitStatus.Done;
+        }
+
+        await session.ShowAsync(new(HttpMethod.Post, path + "/give-up"));
+        session.Note($"The job {id} is dead, and its place is free. 'tm job redrive' sends it again.");
+        return ExitStatus.Done;
+    }
+
+    private async Task<JsonElement> FindAsync()
+    {
+        foreach (var lane in (await ReadAsync(ListedMax)).EnumerateArray())
+        {
+            if (lane.GetProperty("collection").ValueEquals(session.Get(_collection))
+                && lane.GetProperty("key").ValueEquals(session.Get(_key)))
+            {
+                return lane;
+            }
+        }
+
+        throw new InvalidDataException(
+            $"No job waits in this lane, or it is not among the {ListedMax} longest. "
+            + "'tm job get' shows the job that blocks another, and 'tm job give-up' ends it.");
+    }
+
+    private static string FailingJobOf(JsonElement lane)
+    {
+        if (!lane.TryGetProperty("blocker", out var blocker))
+        {
+            throw new InvalidDataException("No job blocks the lane at this moment. Nothing was changed.");
+        }
+
+        var id = blocker.GetProperty("id").GetString()!;
+        return blocker.GetProperty("state").GetString() switch
+        {
+            "claimed" => throw new InvalidDataException(
+                $"The job {id} is running, and keeps its place until its attempt ends. Nothing was changed."),
+            "scheduled" when blocker.GetProperty("attempt_count").GetInt32() == 0 => throw new InvalidDataException(
+                $"The job {id} is in front, and has not failed. 'tm job cancel' ends it. Nothing was changed."),
+            _ => id,
+        };
+    }
+
+    private async Task<JsonElement> ReadAsync(int limit)
+    {
+        var path = RestPath.Of("count", session.Get(_shared.Database), "lanes");
+        var response = await session.SendAsync(new(HttpMethod.Get, path + RestPath.QueryOf(("limit", $"{limit}"))));
+        return response.GetProperty("lanes");
+    }
+}
