@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [seeds, mutants, chaos, upgrade, workers, clients, reminders]
+        part: [seeds, mutants, chaos, upgrade, workers, clients, reminders, aspire]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -1,4 +1,5 @@
 using TimeMachine.Chaos.Imports;
+using TimeMachine.Chaos.Lanes;
 using TimeMachine.Chaos.Links;
 using TimeMachine.Chaos.Memory;
 using TimeMachine.Chaos.Routines;
@@ -40,6 +41,9 @@ internal static class Runs
                     cluster => new DescriptorsRun(options, cluster, output).RunAsync()),
             [BackupRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new BackupRun(
+                    options, cluster, options.FirstPort + PortsOfCluster, output).RunAsync()),
+            [LanesRun.Name] = static (options, output) =>
+                AloneAsync(options, cluster => new LanesRun(
                     options, cluster, options.FirstPort + PortsOfCluster, output).RunAsync()),
             [LostMajorityRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new LostMajorityRun(options, cluster, output).RunAsync()),

@@ -13,7 +13,7 @@ internal sealed record LoadOptions
                                 triggers-1000 triggers-5000 triggers-10000 bulk
                  only if named: triggers-RATE peak kill overload herd pending bulk-tags search
                                 schedules-second schedules-minute schedules-herd schedules-stored
-                                workers workers-backlog workers-empty
+                                workers workers-backlog workers-empty lanes-backlog lanes-herd lanes-keys
                                 webhooks-backlog client client-512 cold steady idle-1024 size
                  other systems: bullmq bullmq-512 bullmq-backlog pg-boss pg-boss-512 pg-boss-backlog etcd
                  with goals:    bar, or some of its rows: bar-client bar-client-512 bar-rest bar-cold bar-workers

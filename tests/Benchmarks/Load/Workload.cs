@@ -43,6 +43,14 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
         new("peak", TriggerWorkloads.PeakAsync),
         new("herd", TriggerWorkloads.HerdAsync),
         new("kill", TriggerWorkloads.KillAsync) { NeedsOwnCluster = true },
+        new("lanes-backlog", LaneWorkloads.BacklogAsync),
+        new("lanes-herd", LaneWorkloads.HerdAsync) { NewCluster = static nodes => nodes, EndsCluster = true },
+        new("lanes-keys", LaneWorkloads.KeysAsync)
+        {
+            NeedsWarmUp = false,
+            NewCluster = LaneWorkloads.SmallNode,
+            EndsCluster = true,
+        },
         new("workers", WorkerWorkloads.SteadyAsync),
         new("workers-backlog", WorkerWorkloads.BacklogAsync),
         new("workers-empty", WorkerWorkloads.EmptyBacklogAsync),
