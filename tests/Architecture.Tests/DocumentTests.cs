@@ -86,6 +86,7 @@ public sealed partial class DocumentTests
     [InlineData("docs/job-types.md")]
     [InlineData("docs/aspire.md")]
     [InlineData("Api/Clients/Aspire/README.md")]
+    [InlineData("docs/flow.md")]
     [InlineData("docs/workers.md")]
     public void The_code_of_a_guide_is_from_a_tested_file(string guide)
     {

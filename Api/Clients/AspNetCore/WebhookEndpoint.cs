@@ -46,7 +46,7 @@ internal sealed partial class WebhookEndpoint(
         {
             await RespondAsync(http, JobResult.Done).ConfigureAwait(false);
         }
-        else if (types.Find(collection) is { } type)
+        else if (types.Find(collection, context.JobId) is { } type)
         {
             await HandleOrReportAsync(type, http, context, body).ConfigureAwait(false);
         }

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace TimeMachine.Client;
 
 public sealed partial class TimeMachineClient
@@ -36,6 +38,36 @@ public sealed partial class TimeMachineClient
             static page => (page.Schedules, page.Cursor),
             cancellationToken);
 
+    /// <summary>Lists the schedules of all collections that have missed the deadline of their alert.</summary>
+    public IAsyncEnumerable<Schedule> ListOverdueSchedulesAsync(
+        string? database = null, CancellationToken cancellationToken = default) =>
+        this.ReadPagesAsync(
+            PathOf("schedule", database) + "?overdue=true",
+            ClientJson.Default.SchedulePage,
+            static page => (page.Schedules, page.Cursor),
+            cancellationToken);
+
+    /// <summary>Lists 1 to 100 of the lanes in which the most jobs wait, with the longest first.</summary>
+    public async Task<IReadOnlyList<WaitingLane>> ListLanesAsync(
+        int limit = 20, string? database = null, CancellationToken cancellationToken = default)
+    {
+        var target = $"{PathOf("count", database)}/lanes?limit={limit.ToString(CultureInfo.InvariantCulture)}";
+        var list = await GetAsync(target, ClientJson.Default.WaitingLaneList, cancellationToken).ConfigureAwait(false);
+        return list.Lanes;
+    }
+
+    /// <summary>Counts the coming jobs, including those of schedules, and estimates the delay on each route.</summary>
+    public Task<JobForecast> GetForecastAsync(
+        ForecastOptions? options = null, string? database = null, CancellationToken cancellationToken = default)
+    {
+        var query = RestPath.QueryOf(
+            ("window_ms", DurationConverter.TextOf(options?.Window)),
+            ("step_ms", DurationConverter.TextOf(options?.Step)),
+            ("route", options?.Route));
+        var target = $"{PathOf("count", database)}/forecast{query}";
+        return GetAsync(target, ClientJson.Default.JobForecast, cancellationToken);
+    }
+
     /// <summary>Counts the jobs that match a filter.</summary>
     public Task<JobCount> CountAsync(
         JobSearch? filter = null, string? database = null, CancellationToken cancellationToken = default) =>
@@ -47,7 +79,7 @@ public sealed partial class TimeMachineClient
         JobSearch filter, TimeSpan step, string? database = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(filter);
-        var query = filter.ToQuery(("step_ms", JsonSerializer.Serialize(step, ClientJson.Default.TimeSpan)));
+        var query = filter.ToQuery(("step_ms", DurationConverter.TextOf(step)));
         return GetAsync($"{PathOf("count", database)}/due{query}", ClientJson.Default.DueCounts, cancellationToken);
     }
 

@@ -26,9 +26,27 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
     /// <returns>The job's id; a new one if <paramref name="id"/> is null.</returns>
     /// <exception cref="ArgumentException">The cluster would refuse the id, time, size or tags, or a column is too
     /// short for the job.</exception>
-    public string Schedule<T>(T job, DateTimeOffset at, string? id = null)
+    public string Schedule<T>(T job, DateTimeOffset at, string? id = null) =>
+        Schedule(job, new NewJobOptions { Id = id, At = at });
+
+    /// <summary>Schedules a job with tags or a lane. A delay counts from now, by this application's clock.</summary>
+    /// <returns>The job's full id; a new one if the options have none.</returns>
+    /// <exception cref="ArgumentException">The options have a mode or an expiry, the cluster would refuse the job, or a
+    /// column is too short for it.</exception>
+    public string Schedule<T>(T job, NewJobOptions options)
     {
-        var spec = Specs.Create(job, new NewJobOptions { Id = id, At = at });
+        ArgumentNullException.ThrowIfNull(options);
+        if (options is not { Mode: null, ExpireAfter: null })
+        {
+            throw new ArgumentException("An outbox cannot store Mode or ExpireAfter.", nameof(options));
+        }
+
+        if (options.At is null)
+        {
+            options = options with { At = time.GetUtcNow() + (options.After ?? TimeSpan.Zero), After = null };
+        }
+
+        var spec = Specs.Create(job, options);
         if (spec is not { TriggerTime: { } due, Delay: null, Mode: null, ExpireAfter: null })
         {
             throw new InvalidOperationException(
@@ -36,20 +54,20 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
         }
 
         // The cluster's refusal would come after the commit, when the caller cannot react any more.
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(due, time.GetUtcNow() + AheadMax, nameof(at));
-        ArgumentOutOfRangeException.ThrowIfLessThan(due, Earliest, nameof(at));
+        RequireInRange(due);
         if (System.Text.Encoding.UTF8.GetByteCount(spec.Meta) > MetaBytesMax)
         {
             throw new ArgumentException("The job is larger than 256 KiB as JSON.", nameof(job));
         }
 
+        var id = spec.Id ?? Guid.CreateVersion7().ToString("N");
         return Add(new OutboxEntry
         {
-            Collection = types.Of<T>().Collection,
-            JobId = spec.Id ?? Guid.CreateVersion7().ToString("N"),
+            Collection = types.Of<T>().CollectionOf(id),
+            JobId = spec.Lane?.IdOf(id) ?? id,
             Route = spec.Route,
             Meta = spec.Meta,
-            Tags = OutboxTags.Format(spec.Tags),
+            Tags = OutboxLanes.Join(OutboxTags.Format(spec.Tags), spec.Lane),
             TriggerTimeMs = due.AddTicks(TimeSpan.TicksPerMillisecond - 1).ToUnixTimeMilliseconds(),
             TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null,
         });
@@ -58,7 +76,14 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
     /// <summary>Cancels a job. The cancel reaches the cluster after the commit, so it can be too late. The job's
     /// handler must check whether the job is still wanted.</summary>
     /// <exception cref="ArgumentException">The cluster would refuse the id.</exception>
-    public void Cancel<T>(string id) => Add(new OutboxEntry { Collection = types.Of<T>().Collection, JobId = id });
+    public void Cancel<T>(string id) =>
+        Add(new OutboxEntry { Collection = types.Of<T>().CollectionOf(id), JobId = id });
+
+    private void RequireInRange(DateTimeOffset at)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(at, time.GetUtcNow() + AheadMax);
+        ArgumentOutOfRangeException.ThrowIfLessThan(at, Earliest);
+    }
 
     private string Add(OutboxEntry entry)
     {

@@ -23,7 +23,8 @@ public class OutboxEntry
     /// <summary>The job's meta as JSON; null for a cancel.</summary>
     public string? Meta { get; init; }
 
-    /// <summary>The job's tags, such as <c>customer=7,region=eu</c>; null for none.</summary>
+    /// <summary>The job's tags, such as <c>customer=7,region=eu</c>, and the limits of its lane; null for none.
+    /// </summary>
     public string? Tags { get; init; }
 
     /// <summary>When the job is due, in ms since 1970; null for a cancel.</summary>

@@ -110,12 +110,14 @@ public sealed class OutboxRelay<TContext>(
     {
         var jobs = client.Jobs(entry.Collection);
         var options = new ChangeOptions { TraceParent = entry.TraceParent };
+        var (tags, lane) = OutboxLanes.Split(entry);
         var job = new JobSpec
         {
             Id = entry.JobId,
             Route = entry.Route!,
             Meta = entry.Meta!,
-            Tags = OutboxTags.Parse(entry.Tags),
+            Tags = OutboxTags.Parse(tags),
+            Lane = lane,
             TriggerTime = DateTimeOffset.FromUnixTimeMilliseconds(entry.TriggerTimeMs!.Value),
         };
         try

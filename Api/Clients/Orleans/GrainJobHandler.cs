@@ -21,6 +21,7 @@ internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler
         var attempt = new GrainJobAttempt(context.JobId, context.WebhookId, context.Attempt, context.TriggerTime)
         {
             NominalTime = context.NominalTime,
+            Fence = context.Fence,
             StoredTags = context.Tags.Count == 0 ? null : context.Tags.ToDictionary(),
             TraceParent = Activity.Current?.Id,
             TraceState = Activity.Current?.TraceStateString,

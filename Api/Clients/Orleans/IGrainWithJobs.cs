@@ -36,6 +36,11 @@ public sealed record GrainJobAttempt(string JobId, string WebhookId, int Number,
         init => StoredTags = value.ToDictionary();
     }
 
+    /// <summary>Of two attempts of a job or a lane, the later one has the higher number. It is 0 if a silo of the
+    /// release 0.2.0 has pulled the job.</summary>
+    [Id(4)]
+    public long Fence { get; init; }
+
     [Id(1)]
     internal Dictionary<string, string>? StoredTags { get; init; }
 

@@ -15,6 +15,9 @@ internal static class ClientCalls
         ["runJob"] = (null, typeof(JobChange)),
         ["redriveJob"] = (null, typeof(JobChange)),
         ["replayJob"] = (null, typeof(JobChange)),
+        ["giveUpJob"] = (null, typeof(JobChange)),
+        ["listLanes"] = (null, typeof(WaitingLaneList)),
+        ["getForecast"] = (null, typeof(JobForecast)),
         ["searchJobs"] = (null, typeof(JobPage)),
         ["countJobs"] = (null, typeof(JobCount)),
         ["countDueJobs"] = (null, typeof(DueCounts)),
@@ -95,6 +98,8 @@ internal static class ClientCalls
         await jobs.GetAsync("a");
         await jobs.PutAsync(job, Conditions);
         await jobs.PutIfWaitingAsync(job);
+        await jobs.DebounceAsync(job, waitMax: Hour);
+        await jobs.GiveUpAsync("a", Conditions);
         await jobs.CancelAsync("a", Conditions);
         await jobs.MoveAsync("a", Hour, Conditions);
         await jobs.RunAsync("a", Conditions);
@@ -149,6 +154,9 @@ internal static class ClientCalls
         await client.CountByCollectionAsync().ToListAsync();
         await client.CountByRouteAsync().ToListAsync();
         await client.ListSchedulesAsync().ToListAsync();
+        await client.ListOverdueSchedulesAsync().ToListAsync();
+        await client.ListLanesAsync();
+        await client.GetForecastAsync(new() { Window = Hour, Step = Hour, Route = "r" });
         await client.GetActivityAsync();
         await client.GetHistoryAsync(route: "r");
         await client.EventsAsync(EventFilter, cursor: "a").FirstAsync();

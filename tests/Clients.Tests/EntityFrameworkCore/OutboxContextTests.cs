@@ -20,7 +20,8 @@ public sealed class OutboxContextTests : IAsyncLifetime
     {
         await _connection.OpenAsync();
         _app = await TestApplication.StartAsync(builder => builder
-            .AddJob<PaymentTimeout>("timeouts", "shop").AddOutbox<ShopDb>(pollEvery: Timeout.InfiniteTimeSpan)
+            .AddJob<PaymentTimeout>("timeouts", "shop").ShareLanes<PaymentTimeout>("customers")
+            .AddJob<string>("notes", "shop").AddOutbox<ShopDb>(pollEvery: Timeout.InfiniteTimeSpan)
             .Services.AddPooledDbContextFactory<ShopDb>(db => db.UseSqlite(_connection))
             .AddScoped(_ => Contexts.CreateDbContext()).AddSingleton<ILogger<JobOutbox<ShopDb>>>(_log));
         await using var db = await Contexts.CreateDbContextAsync();
@@ -44,6 +45,45 @@ public sealed class OutboxContextTests : IAsyncLifetime
         await _app.Services.GetRequiredService<OutboxRelay<ShopDb>>().FlushAsync();
 
         Assert.NotNull(await _app.Jobs.GetAsync<PaymentTimeout>("order-42"));
+    }
+
+    [Fact]
+    public async Task A_job_keeps_its_lane_and_its_tags_and_a_cancel_finds_it()
+    {
+        await using var db = await Contexts.CreateDbContextAsync();
+        var (outbox, relay) = (Outboxes.For(db), _app.Services.GetRequiredService<OutboxRelay<ShopDb>>());
+        var lane = new JobLane("a,{b") { Concurrency = 1, Gap = TimeSpan.FromSeconds(2) };
+        var tags = new Dictionary<string, string> { ["region"] = "eu" };
+
+        var id = outbox.Schedule(new PaymentTimeout(1), new NewJobOptions { Id = "1", Lane = lane, Tags = tags });
+        var noteId = outbox.Schedule("note", new NewJobOptions { Lane = lane });
+        await db.SaveChangesAsync();
+        await relay.FlushAsync();
+        var job = (await _app.Jobs.GetAsync<PaymentTimeout>(id))!.Details;
+        outbox.Cancel<PaymentTimeout>(id);
+        await db.SaveChangesAsync();
+        await relay.FlushAsync();
+
+        Assert.Equal(("customers", lane, "eu"), (job.Collection, job.Lane, job.Tags!["region"]));
+        Assert.Equal(JobState.Cancelled, (await _app.Jobs.GetAsync<PaymentTimeout>(id))!.Details.State);
+        Assert.Equal(lane, (await _app.Jobs.GetAsync<string>(noteId))!.Details.Lane);
+    }
+
+    [Theory]
+    [InlineData(0, 0, "Lane.Concurrency")]
+    [InlineData(65, 0, "Lane.Concurrency")]
+    [InlineData(1, 31, "Lane.Gap")]
+    [InlineData(2, 1, "Lane.Gap")]
+    public async Task A_lane_with_bad_limits_is_refused_before_the_commit(int concurrency, int gapDays, string name)
+    {
+        await using var db = await Contexts.CreateDbContextAsync();
+        var lane = new JobLane("k") { Concurrency = concurrency, Gap = TimeSpan.FromDays(gapDays) };
+
+        var error = Assert.Throws<ArgumentException>(
+            () => Outboxes.For(db).Schedule("note", new NewJobOptions { Lane = lane }));
+
+        Assert.StartsWith(name, error.Message, StringComparison.Ordinal);
+        Assert.Equal(0, await db.SaveChangesAsync());
     }
 
     [Fact]

@@ -69,8 +69,24 @@ public sealed record Job
     [JsonPropertyName("stopped")]
     public bool IsStopped { get; init; }
 
-    /// <summary>When a waiting job is due next; otherwise null.</summary>
+    /// <summary>When a waiting job is due next, or the opening of its route after that; otherwise null.</summary>
     public DateTimeOffset? NextAttemptAt { get; init; }
+
+    /// <summary>Whether <see cref="NextAttemptAt"/> is an opening of its route.</summary>
+    public bool WaitsForOpening { get; init; }
+
+    /// <summary>Its lane; null if it has none.</summary>
+    public JobLane? Lane { get; init; }
+
+    /// <summary>Whether it waits for a place in its lane. It may then be sent after <see cref="NextAttemptAt"/>.
+    /// </summary>
+    public bool WaitsInLane { get; init; }
+
+    /// <summary>If it waits in its lane, the id of the job in front. It is null in lists and searches.</summary>
+    public string? BlockedBy { get; init; }
+
+    /// <summary>The debounced version that follows the present attempt; null if there is none.</summary>
+    public NextVersion? Successor { get; init; }
 
     /// <summary>The last progress that a worker has stored, as JSON; null if there is none.</summary>
     [JsonConverter(typeof(RawJsonConverter))]
@@ -83,6 +99,11 @@ public sealed record Job
     /// </summary>
     public string? Reason { get; init; }
 }
+
+/// <summary>A debounced version that replaces its job when the present attempt has ended.</summary>
+/// <param name="Version">While it exists, <see cref="ChangeOptions.IfVersion"/> must name this version.</param>
+/// <param name="TriggerTime">When it is due.</param>
+public sealed record NextVersion(long Version, DateTimeOffset TriggerTime);
 
 /// <summary>One attempt to deliver a job.</summary>
 /// <param name="Number">Counts from 1.</param>

@@ -30,6 +30,12 @@ public sealed record JobSpec
     /// <summary>Up to 8 tags by which searches and bulk operations find the job; null for none. Commas and control
     /// characters in a value are stored percent-encoded.</summary>
     public IReadOnlyDictionary<string, string>? Tags { get; init; }
+
+    /// <summary>The job's lane, such as <c>"customer-7"</c>; null for none. The key becomes a part of the id: see
+    /// <see cref="JobLane.IdOf"/>.</summary>
+    public JobLane? Lane { get; init; }
+
+    internal string? FullId => Lane is null || Id is null ? Id : Lane.IdOf(Id);
 }
 
 /// <summary>How often a recipient may get a job.</summary>

@@ -23,7 +23,7 @@ public sealed class JobsClient
     public Task<JobChange> CreateAsync(
         JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(
-            new(HttpMethod.Post, _path, JsonOf(job)) { Options = options, NeedsRoute = true, Target = Of(job.Id) },
+            new(HttpMethod.Post, _path, JsonOf(job)) { Options = options, NeedsRoute = true, Target = Of(job) },
             cancellationToken);
 
     /// <summary>Creates a job, or replaces one that was not sent yet or is finished. The job must have an id. Fails
@@ -41,6 +41,25 @@ public sealed class JobsClient
     {
         var request = PutOf(job, options);
         return ChangeAsync(request with { Path = request.Path + "?if_waiting=true" }, cancellationToken);
+    }
+
+    /// <summary>Creates the job, or replaces it in any state. An attempt with this content or a newer one follows, and
+    /// never during another attempt of the id. The job must have an id.</summary>
+    /// <param name="job">The job. During an attempt, it must have the route of the running one.</param>
+    /// <param name="waitMax">The job is due at most this long after the first request that is still unsent. If it
+    /// equals the delay, the id is throttled. Null sets no limit.</param>
+    /// <param name="options">The conditions of the change.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    public Task<JobChange> DebounceAsync(
+        JobSpec job,
+        TimeSpan? waitMax = null,
+        ChangeOptions? options = null,
+        CancellationToken cancellationToken = default)
+    {
+        var request = PutOf(job, options);
+        var query = RestPath.QueryOf(("debounce", "true"), ("wait_max_ms", DurationConverter.TextOf(waitMax)));
+        return ChangeAsync(request with { Path = request.Path + query }, cancellationToken);
     }
 
     /// <summary>Creates the job, or replaces it unless an attempt is running. The job must have an id.</summary>
@@ -129,6 +148,12 @@ public sealed class JobsClient
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(new(HttpMethod.Post, PathOf(id) + "/run") { Options = options }, cancellationToken);
 
+    /// <summary>Makes a job dead that waits for another attempt, which frees its place in a lane. It can be redriven
+    /// later.</summary>
+    public Task<JobChange> GiveUpAsync(
+        string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        ChangeAsync(new(HttpMethod.Post, PathOf(id) + "/give-up") { Options = options }, cancellationToken);
+
     /// <summary>Sends a dead or unknown job again, with the same <c>webhook-id</c>.</summary>
     public Task<JobChange> RedriveAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -152,17 +177,21 @@ public sealed class JobsClient
 
     private JobTarget Of(string? id) => _target with { Id = id };
 
+    /// <summary>A lane's key decides the vnode, even if the cluster chooses the rest of the id.</summary>
+    private JobTarget Of(JobSpec job) => Of(job.FullId ?? job.Lane?.IdOf("new"));
+
     private string PathOf(string id) => _path + RestPath.Of(id);
 
     private static string JsonOf(JobSpec job)
     {
         // The serializer would replace an invalid character, and so change the id.
         _ = job.Id is null || RestPath.IsName(job.Id) ? null : RestPath.Of(job.Id);
-        return JsonSerializer.Serialize(job, ClientJson.Default.JobSpec);
+        var sent = job.Lane is null ? job : job with { Id = job.FullId };
+        return JsonSerializer.Serialize(sent, ClientJson.Default.JobSpec);
     }
 
     private RestRequest PutOf(JobSpec job, ChangeOptions? options) =>
-        new(HttpMethod.Put, PathOf(job?.Id!), JsonOf(job!)) { Options = options, NeedsRoute = true };
+        new(HttpMethod.Put, PathOf(job?.FullId!), JsonOf(job!)) { Options = options, NeedsRoute = true };
 
     private static CancelOutcome? OutcomeOf(RequestError error) => (error.Code, error.Details?.State) switch
     {

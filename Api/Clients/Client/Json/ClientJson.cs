@@ -11,7 +11,7 @@ namespace TimeMachine.Client;
     Converters =
     [
         typeof(TimeConverter), typeof(DurationConverter), typeof(TagsConverter), typeof(StoredRouteConverter),
-        typeof(SnakeCaseConverter<JobState>),
+        typeof(SnakeCaseConverter<JobState>), typeof(DayConverter),
     ])]
 [JsonSerializable(typeof(ActivitySummary))]
 [JsonSerializable(typeof(AttemptHistory))]
@@ -30,6 +30,7 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(GroupCountPage))]
 [JsonSerializable(typeof(JobChange))]
 [JsonSerializable(typeof(JobCount))]
+[JsonSerializable(typeof(JobForecast))]
 [JsonSerializable(typeof(JobMove))]
 [JsonSerializable(typeof(JobPage))]
 [JsonSerializable(typeof(JobSpec))]
@@ -52,4 +53,5 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(ScheduleTimes))]
 [JsonSerializable(typeof(SettleBody))]
 [JsonSerializable(typeof(StoredRoutePage))]
+[JsonSerializable(typeof(WaitingLaneList))]
 internal sealed partial class ClientJson : JsonSerializerContext;

@@ -19,6 +19,9 @@ internal sealed class StoredRouteConverter : JsonConverter<StoredRoute>
             Database = head.Db,
             Authorities = head.Authorities,
             ClientCertificate = head.ClientCertificate,
+            IsOpenNow = head.OpenNow,
+            OpensAt = head.OpensAt,
+            ClosesAt = head.ClosesAt,
         };
     }
 
@@ -29,6 +32,9 @@ internal sealed class StoredRouteConverter : JsonConverter<StoredRoute>
             Db = value.Database,
             Authorities = value.Authorities,
             ClientCertificate = value.ClientCertificate,
+            OpenNow = value.IsOpenNow,
+            OpensAt = value.OpensAt,
+            ClosesAt = value.ClosesAt,
         };
         var json = value.Spec.ToJson();
         foreach (var (name, field) in JsonSerializer.SerializeToNode(head, ClientJson.Default.RouteHead)!.AsObject())

@@ -74,6 +74,9 @@ public sealed record RouteSpec
     [JsonPropertyName("paused")]
     public bool? IsPaused { get; init; }
 
+    /// <summary>The opening hours. No attempt begins outside them. Default: always open.</summary>
+    public OpenHours? Hours { get; init; }
+
     /// <summary>The HTTP method of the webhooks: <c>POST</c>, <c>PUT</c> or <c>PATCH</c>.</summary>
     public string? Method { get; init; }
 

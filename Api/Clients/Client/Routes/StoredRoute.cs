@@ -16,6 +16,15 @@ public sealed record StoredRoute(string Id, long Version, RouteSpec Spec, int Se
 
     /// <summary>The certificate that it shows to the recipient; null if it has none.</summary>
     public RouteCertificate? ClientCertificate { get; init; }
+
+    /// <summary>Whether it is within its hours now, even if it is paused; null if it has no hours.</summary>
+    public bool? IsOpenNow { get; init; }
+
+    /// <summary>Its next opening; null if it has no hours, or stays open for a year.</summary>
+    public DateTimeOffset? OpensAt { get; init; }
+
+    /// <summary>Its next closing; null if it has no hours, or stays open for a year.</summary>
+    public DateTimeOffset? ClosesAt { get; init; }
 }
 
 /// <summary>The subject and the expiry of a certificate that a route stores.</summary>
@@ -42,6 +51,9 @@ internal sealed record RouteHead(
     bool Deleting = false,
     string? Db = null,
     IReadOnlyList<RouteCertificate>? Authorities = null,
-    RouteCertificate? ClientCertificate = null);
+    RouteCertificate? ClientCertificate = null,
+    bool? OpenNow = null,
+    DateTimeOffset? OpensAt = null,
+    DateTimeOffset? ClosesAt = null);
 
 internal sealed record StoredRoutePage(IReadOnlyList<StoredRoute> Routes, string? Cursor);

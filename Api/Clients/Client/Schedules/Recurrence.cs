@@ -30,7 +30,16 @@ public record Recurrence : ScheduleTiming
 
     /// <summary>Up to 8 tags that each job gets; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Tags { get; init; }
+
+    /// <summary>Reports that the schedule has not succeeded in time; null for no alerts.</summary>
+    public OverdueAlert? Alert { get; init; }
 }
+
+/// <summary>Creates one job if neither a time's job nor a later one is delivered before a deadline.</summary>
+/// <param name="After">The time from when a job is due to its deadline: at least a second.</param>
+/// <param name="Route">The id of the route that gets the alert. An alert is in the schedule's collection, but is not of
+/// its job type. So do not use a route that leads to the handler of that type.</param>
+public sealed record OverdueAlert([property: JsonPropertyName("after_ms")] TimeSpan After, string Route);
 
 /// <summary>Which of the times that passed during a pause or an outage get a job.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<MissedPolicy>))]

@@ -55,6 +55,17 @@ public sealed record Schedule : ScheduleSpec
     /// <summary>Why an active schedule creates no jobs now: <c>clock</c>, <c>route</c> or <c>job</c>. Otherwise null.
     /// </summary>
     public string? WaitingFor { get; init; }
+
+    /// <summary>When the job of its newest successful time was delivered. Without <see cref="Recurrence.Alert"/>, it is
+    /// known only while that job is kept.</summary>
+    public DateTimeOffset? LastSuccessAt { get; init; }
+
+    /// <summary>Whether it has missed the deadline of its alert, and has not succeeded since.</summary>
+    [JsonPropertyName("overdue")]
+    public bool IsOverdue { get; init; }
+
+    /// <summary>The missed deadline; null unless it is overdue.</summary>
+    public DateTimeOffset? OverdueSince { get; init; }
 }
 
 /// <summary>The states of a schedule.</summary>

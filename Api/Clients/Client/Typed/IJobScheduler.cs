@@ -96,7 +96,8 @@ public interface IJobScheduler
     /// <summary>Sends a delivered job again. Fails with E007 unless its route or its database has kept it.</summary>
     public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken = default) => throw Missing();
 
-    /// <summary>Finds jobs of a type. The type's collection replaces that of the filter.</summary>
+    /// <summary>Finds jobs of a type. The type's collection replaces that of the filter. Its jobs in shared lanes
+    /// follow the others.</summary>
     public IAsyncEnumerable<Job<T>> SearchAsync<T>(
         JobSearch? filter = null, CancellationToken cancellationToken = default) => throw Missing();
 
@@ -108,9 +109,36 @@ public interface IJobScheduler
     public Task<BulkProgress> CancelAllAsync(string tag, string value, CancellationToken cancellationToken = default) =>
         throw Missing();
 
-    /// <summary>Works like <see cref="CancelAllAsync"/>, but cancels only the jobs of one type.</summary>
+    /// <summary>Works like <see cref="CancelAllAsync"/>, but cancels only the jobs of one type. If the type shares
+    /// lanes, it runs two operations, and returns the second with the counts of both.</summary>
     public Task<BulkProgress> CancelAllAsync<T>(
         string tag, string value, CancellationToken cancellationToken = default) => throw Missing();
+
+    /// <summary>Returns the full id of a job that is scheduled with a lane. The methods that take only an id need it.
+    /// It is also the id that scheduling returns, and that the handler gets. No request is sent.</summary>
+    /// <exception cref="ArgumentException">The key is invalid, or the id has another key in braces.</exception>
+    public string IdOf<T>(JobLane lane, string id) => throw Missing();
+
+    /// <summary>Creates the job, or replaces it in any state. An attempt with this object or a newer one follows, and
+    /// never during another attempt of the id. So a handler can schedule its own id again.</summary>
+    /// <param name="job">The object that the handler gets.</param>
+    /// <param name="after">The time from this call until the job is due.</param>
+    /// <param name="id">The job's id.</param>
+    /// <param name="waitMax">The job is due at most this long after the first call that is still unsent. If it equals
+    /// <paramref name="after"/>, the job runs once in each such period. Null sets no limit.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<JobChange> DebounceAsync<T>(
+        T job, TimeSpan after, string id, TimeSpan? waitMax = null, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
+    /// <summary>Debounces a job with further settings, which must have an id. The rules are those of the overload with
+    /// a delay.</summary>
+    public Task<JobChange> DebounceAsync<T>(
+        T job, NewJobOptions options, TimeSpan? waitMax = null, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
+    /// <inheritdoc cref="JobsClient.GiveUpAsync"/>
+    public Task<JobChange> GiveUpAsync<T>(string id, CancellationToken cancellationToken = default) => throw Missing();
 
     private NotSupportedException Missing([CallerMemberName] string member = "") =>
         new($"{GetType().Name} does not implement {nameof(IJobScheduler)}.{member}.");
@@ -120,4 +148,8 @@ public interface IJobScheduler
 /// <param name="Data">The object that the handler gets.</param>
 /// <param name="At">When the job is due.</param>
 /// <param name="Id">Null lets the cluster choose an id.</param>
-public sealed record NewJob<T>(T Data, DateTimeOffset At, string? Id = null);
+public sealed record NewJob<T>(T Data, DateTimeOffset At, string? Id = null)
+{
+    /// <inheritdoc cref="NewJobOptions.Lane"/>
+    public JobLane? Lane { get; init; }
+}

@@ -6,7 +6,8 @@ namespace TimeMachine.Client;
 public interface ISchedulingMiddleware
 {
     /// <summary>Returns the job to store. If it throws, the caller gets the exception, and nothing is stored.</summary>
-    /// <param name="job">The job so far. For a recurring schedule, it has no time.</param>
+    /// <param name="job">The job so far. For a recurring schedule, it has no time, and must not get a lane. A
+    /// lane's key is added to the id after the last middleware.</param>
     /// <param name="data">The object that is being scheduled.</param>
     public JobSpec Prepare(JobSpec job, object data);
 }

@@ -28,7 +28,8 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
 
     public Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
         IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken) => Of<T>().CreateManyAsync(
-        [.. jobs.Select(job => specs.Create(job.Data, new() { Id = job.Id, At = job.At }))], cancellationToken);
+        [.. jobs.Select(job => specs.Create(job.Data, new() { Id = job.Id, At = job.At, Lane = job.Lane }))],
+        cancellationToken);
 
     public Task<JobChange> ReplaceAsync<T>(T job, TimeSpan after, string id, CancellationToken cancellationToken) =>
         ReplaceAsync(job, new NewJobOptions { Id = id, After = after }, cancellationToken);
@@ -76,16 +77,38 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         Of<T>().ChangeAsync(id, jobs => jobs.ReplayAsync(id, null, cancellationToken), cancellationToken);
 
     public IAsyncEnumerable<Job<T>> SearchAsync<T>(JobSearch? filter, CancellationToken cancellationToken) =>
-        Of<T>().ReadAsync(client.SearchAsync(Within<T>(filter), null, cancellationToken));
+        Of<T>().ReadAsync(Searches<T>().FindAsync(filter, cancellationToken));
 
     public Task<JobCount> CountAsync<T>(JobSearch? filter, CancellationToken cancellationToken) =>
-        client.CountAsync(Within<T>(filter), null, cancellationToken);
+        Searches<T>().CountAsync(filter, cancellationToken);
 
     public Task<BulkProgress> CancelAllAsync(string tag, string value, CancellationToken cancellationToken) =>
         client.CancelAllAsync(tag, value, null, null, cancellationToken);
 
     public Task<BulkProgress> CancelAllAsync<T>(string tag, string value, CancellationToken cancellationToken) =>
-        client.CancelAllAsync(tag, value, types.Of<T>().Collection, null, cancellationToken);
+        Searches<T>().CancelAsync(JobSearch.ByTag(tag, value), cancellationToken);
+
+    public string IdOf<T>(JobLane lane, string id)
+    {
+        ArgumentNullException.ThrowIfNull(lane);
+        return types.Of<T>().Shared?.IdOf(lane, id) ?? lane.IdOf(id);
+    }
+
+    public Task<JobChange> DebounceAsync<T>(
+        T job, TimeSpan after, string id, TimeSpan? waitMax, CancellationToken cancellationToken) =>
+        DebounceAsync(job, new NewJobOptions { Id = id, After = after }, waitMax, cancellationToken);
+
+    public Task<JobChange> DebounceAsync<T>(
+        T job, NewJobOptions options, TimeSpan? waitMax, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(options?.Id);
+        var spec = specs.Create(job, options);
+        return Of<T>().ChangeAsync(
+            spec.Id, jobs => jobs.DebounceAsync(spec, waitMax, null, cancellationToken), cancellationToken);
+    }
+
+    public Task<JobChange> GiveUpAsync<T>(string id, CancellationToken cancellationToken) =>
+        Of<T>().ChangeAsync(id, jobs => jobs.GiveUpAsync(id, null, cancellationToken), cancellationToken);
 
     public Task<Schedule> RepeatAsync<T>(
         T job, Recurrence recurrence, string id, CancellationToken cancellationToken) =>
@@ -101,5 +124,5 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
 
     private StoredJobs<T> Of<T>() => new(client, types.Of<T>());
 
-    private JobSearch Within<T>(JobSearch? filter) => (filter ?? new()) with { Collection = types.Of<T>().Collection };
+    private TypeSearches Searches<T>() => new(client, types.Of<T>());
 }

@@ -4,8 +4,10 @@ namespace TimeMachine.Client;
 /// <see cref="IJobScheduler"/> and of an outbox is built here. It is a transient service.</summary>
 public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddleware> middleware)
 {
-    /// <summary>Returns the job for an object, without storing it.</summary>
-    /// <exception cref="ArgumentException">The options have both a delay and a time.</exception>
+    /// <summary>Returns the job for an object, without storing it. It belongs into the collection that
+    /// <see cref="JobType.CollectionOf"/> returns for its id.</summary>
+    /// <exception cref="ArgumentException">The options have both a delay and a time, or the id does not fit the lane.
+    /// </exception>
     /// <exception cref="InvalidOperationException">The type is not registered.</exception>
     public JobSpec Create<T>(T job, NewJobOptions options)
     {
@@ -15,15 +17,18 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
             throw new ArgumentException("Set either After or At, but not both.", nameof(options));
         }
 
-        var spec = types.Of<T>().SpecOf(job).WithTags(options.Tags) with
+        var type = types.Of<T>();
+        var spec = type.SpecOf(job).WithTags(options.Tags) with
         {
             Id = options.Id,
             TriggerTime = options.At,
             Delay = options.At is null ? NotNegative(options.After ?? TimeSpan.Zero) : null,
             Mode = options.Mode,
             ExpireAfter = options.ExpireAfter,
+            Lane = options.Lane,
         };
-        return Prepare(spec, job!);
+        var prepared = Prepare(spec, job!);
+        return type.Shared?.Place(prepared) ?? prepared with { Id = prepared.FullId };
     }
 
     /// <summary>Returns a schedule that sends the object. It does not get the tags of the type.</summary>
@@ -37,6 +42,11 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
             ExpireAfter = recurrence.ExpireAfter,
         };
         var spec = Prepare(first, job!);
+        if (spec.Lane is not null)
+        {
+            throw new InvalidOperationException("A middleware has set Lane for a schedule. Use Recurrence.Overlap.");
+        }
+
         return new ScheduleSpec(recurrence)
         {
             Id = spec.Id!,

@@ -62,6 +62,7 @@ public sealed class JobType<T> : JobType
         {
             Losses = Losses,
             FormerCollections = [.. formers.Select(static former => former.Name)],
+            Shared = services.GetServices<SharedLanes>().FirstOrDefault(static lanes => lanes.DataType == typeof(T)),
             Format = FormatOf?.Invoke(services, report) ?? new JobFormat<T>(Json, report),
         };
     }

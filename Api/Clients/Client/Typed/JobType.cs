@@ -21,6 +21,14 @@ public abstract class JobType
     /// <summary>The collections that may still have waiting jobs of this type.</summary>
     internal IReadOnlyList<string> FormerCollections { get; private protected init; } = [];
 
+    /// <summary>Where its jobs with lanes are stored; null if they are in its own collection.</summary>
+    internal SharedLanes? Shared { get; private protected init; }
+
+    /// <summary>Returns the collection for the job with this full id. It differs from <see cref="Collection"/> only
+    /// for a job in a shared lane: see <see cref="TimeMachineBuilder.ShareLanes"/>.</summary>
+    public string CollectionOf(string? id) =>
+        id is not null && Shared is { } shared && shared.Has(id) ? shared.Collection : Collection;
+
     /// <summary>Calls generic code with the type as its argument, without reflection.</summary>
     public abstract TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor);
 

@@ -5,6 +5,7 @@ public sealed class JobTypes
 {
     private readonly Dictionary<Type, JobType> _byType;
     private readonly Dictionary<string, JobType> _byCollection;
+    private readonly ILookup<string, JobType> _bySharedCollection;
 
     internal JobTypes(IEnumerable<JobType> types)
     {
@@ -13,6 +14,8 @@ public sealed class JobTypes
         _byCollection = All
             .SelectMany(static type => type.FormerCollections.Prepend(type.Collection).Select(name => (name, type)))
             .ToDictionary(StringComparer.Ordinal);
+        _bySharedCollection = All.Where(static type => type.Shared is not null)
+            .ToLookup(static type => type.Shared!.Collection, StringComparer.Ordinal);
     }
 
     /// <summary>All types, in the order of their registration.</summary>
@@ -26,4 +29,13 @@ public sealed class JobTypes
 
     /// <summary>Returns the type of a current or former collection; null if there is none.</summary>
     public JobType? Find(string collection) => _byCollection.GetValueOrDefault(collection);
+
+    /// <summary>Returns the type of a job, even in a collection of shared lanes; null if there is none.</summary>
+    public JobType? Find(string collection, string jobId) =>
+        Find(collection) ?? _bySharedCollection[collection].FirstOrDefault(type => type.Shared!.Has(jobId));
+
+    /// <summary>Explains why <see cref="Find(string, string)"/> has returned null.</summary>
+    internal string WhyUnknown(string collection) => _bySharedCollection.Contains(collection)
+        ? $"The id names no job type that shares the lanes of the collection '{collection}'."
+        : $"No job type has the collection '{collection}'.";
 }

@@ -15,6 +15,10 @@ public sealed record NewJobOptions
     /// <summary>Tags beside those of the job's type. If both have a tag, this value is used.</summary>
     public IReadOnlyDictionary<string, string>? Tags { get; init; }
 
+    /// <summary>The job's lane, such as <c>"customer-7"</c>; null for none. The key becomes a part of the id: see
+    /// <see cref="IJobScheduler.IdOf"/>. A job that replaces this one must name the lane again.</summary>
+    public JobLane? Lane { get; init; }
+
     /// <inheritdoc cref="JobSpec.Mode"/>
     public DeliveryMode? Mode { get; init; }
 

@@ -3,19 +3,17 @@ using System.Net;
 namespace TimeMachine.Client;
 
 /// <summary>The stored jobs of one type. They may be in a former collection, have the plain meta of an earlier release,
-/// or share their collection with another service.</summary>
+/// share their collection with another service, or share a lane with other types.</summary>
 internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
 {
-    private JobsClient Current => client.Jobs(type.Collection);
-
-    private IEnumerable<JobsClient> Collections =>
+    private IEnumerable<JobsClient> OwnCollections =>
         type.FormerCollections.Prepend(type.Collection).Select(name => client.Jobs(name));
 
     public async Task<JobChange> CreateAsync(JobSpec job, CancellationToken token)
     {
         var jobs = job.Id is not null && type.FormerCollections.Count > 0
             ? (await FindAsync(job.Id, token).ConfigureAwait(false)).Jobs
-            : Current;
+            : HomeOf(job.Id);
         try
         {
             return await jobs.CreateAsync(job, null, token).ConfigureAwait(false);
@@ -28,25 +26,22 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
 
     public async Task<IReadOnlyList<JobChange>> CreateManyAsync(List<JobSpec> jobs, CancellationToken token)
     {
-        try
+        var results = new BatchResult[jobs.Count];
+        foreach (var group in jobs.Index().GroupBy(job => type.CollectionOf(job.Item.Id)))
         {
-            return await Current.CreateManyAsync(jobs, token).ConfigureAwait(false);
-        }
-        catch (JobBatchException failure)
-        {
-            var results = failure.Results.ToList();
-            for (var i = 0; i < results.Count; i++)
+            var specs = group.Select(static job => job.Item);
+            var sent = await TryCreateManyAsync(client.Jobs(group.Key), specs, token).ConfigureAwait(false);
+            foreach (var (job, result) in group.Zip(sent))
             {
-                if (FindPlainTwin(jobs[i], results[i].Error) is { } plain)
-                {
-                    results[i] = await TryCreateAsync(plain, token).ConfigureAwait(false);
-                }
+                results[job.Index] = FindPlainTwin(job.Item, result.Error) is { } plain
+                    ? await TryCreateAsync(plain, token).ConfigureAwait(false)
+                    : result;
             }
-
-            return results.Exists(static result => result.Error is not null)
-                ? throw new JobBatchException(results)
-                : results.ConvertAll(static result => result.Job!);
         }
+
+        return Array.Exists(results, static result => result.Error is not null)
+            ? throw new JobBatchException(results)
+            : Array.ConvertAll(results, static result => result.Job!);
     }
 
     public async Task<Job<T>?> GetAsync(string id, CancellationToken token) =>
@@ -83,14 +78,25 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
         return await schedules.PutAsync(schedule, null, token).ConfigureAwait(false);
     }
 
-    public IAsyncEnumerable<Job<T>> ListAsync(JobFilter? filter, CancellationToken token) =>
-        ReadAsync(Collections.ToAsyncEnumerable().SelectMany(jobs => jobs.ListAsync(filter, token)));
+    public IAsyncEnumerable<Job<T>> ListAsync(JobFilter? filter, CancellationToken token)
+    {
+        var jobs = OwnCollections.ToAsyncEnumerable().SelectMany(own => own.ListAsync(filter, token));
+        if (type.Shared is { } shared)
+        {
+            var ofAllTypes = client.Jobs(shared.Collection).ListAsync(filter, token);
+            jobs = jobs.Concat(ofAllTypes.Where(job => shared.Has(job.Id)));
+        }
+
+        return ReadAsync(jobs);
+    }
 
     public IAsyncEnumerable<Job<T>> ReadAsync(IAsyncEnumerable<Job> jobs) => jobs.Where(IsOwn).Select(Typed);
 
     /// <summary>A job that does not fit its type must not end a list, in which an operator looks for it.</summary>
     private Job<T> Typed(Job job) =>
         new(job.Meta is null ? default : type.Format.Read(job.Meta, requireFit: false), job);
+
+    private JobsClient HomeOf(string? id) => client.Jobs(type.CollectionOf(id));
 
     private bool IsOwn(Job job) => type.Format.FindOtherOwner(job.Meta) is null;
 
@@ -111,11 +117,25 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
             ? job with { Meta = plain }
             : null;
 
+    private static async Task<IEnumerable<BatchResult>> TryCreateManyAsync(
+        JobsClient collection, IEnumerable<JobSpec> jobs, CancellationToken token)
+    {
+        try
+        {
+            var changes = await collection.CreateManyAsync(jobs, token).ConfigureAwait(false);
+            return changes.Select(static change => new BatchResult(change, null));
+        }
+        catch (JobBatchException failure)
+        {
+            return failure.Results;
+        }
+    }
+
     private async Task<BatchResult> TryCreateAsync(JobSpec job, CancellationToken token)
     {
         try
         {
-            return new BatchResult(await Current.CreateAsync(job, null, token).ConfigureAwait(false), null);
+            return new BatchResult(await HomeOf(job.Id).CreateAsync(job, null, token).ConfigureAwait(false), null);
         }
         catch (TimeMachineException failure)
         {
@@ -131,14 +151,16 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
             return await FindAsync(id, token).ConfigureAwait(false);
         }
 
+        var home = HomeOf(id);
         return type.Format.Owner is null
-            ? (Current, null)
-            : (Current, await IfAllowedAsync(() => Current.GetAsync(id, token)).ConfigureAwait(false));
+            ? (home, null)
+            : (home, await IfAllowedAsync(() => home.GetAsync(id, token)).ConfigureAwait(false));
     }
 
     private async Task<(JobsClient Jobs, Job? Job)> FindAsync(string id, CancellationToken token)
     {
-        foreach (var jobs in Collections)
+        var collections = type.CollectionOf(id) == type.Collection ? OwnCollections : [HomeOf(id)];
+        foreach (var jobs in collections)
         {
             if (await jobs.GetAsync(id, token).ConfigureAwait(false) is { } job)
             {
@@ -146,7 +168,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
             }
         }
 
-        return (Current, null);
+        return (HomeOf(id), null);
     }
 
     /// <summary>A key without the scope <c>read</c> can still change jobs. Their owner is then not checked.</summary>

@@ -17,6 +17,32 @@ public sealed partial class TimeMachineBuilder
         return this;
     }
 
+    /// <summary>Lets a job type share its lanes with other types: jobs with the same key then wait for each other.
+    /// Only its jobs with a lane are stored in the shared collection. They get the tag <c>job-type</c>, and ids like
+    /// <c>{customer-7}invoices:3</c>, where <c>invoices</c> is the type's own collection.</summary>
+    /// <param name="collection">The same name for all these types. It must not be the collection of a type.</param>
+    /// <exception cref="ArgumentException">A type has that collection, this type already shares its lanes, or its own
+    /// collection has a colon.</exception>
+    /// <exception cref="InvalidOperationException">The type is not registered yet.</exception>
+    public TimeMachineBuilder ShareLanes<T>(string collection)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(collection);
+        var name = new JobTypes(Registered<JobType>()).Of<T>().Collection;
+        if (name.Contains(SharedLanes.Separator, StringComparison.Ordinal))
+        {
+            throw new ArgumentException($"The collection '{name}' has a colon, so its type cannot share lanes.");
+        }
+
+        if (Registered<SharedLanes>().Any(static lanes => lanes.DataType == typeof(T)))
+        {
+            throw new ArgumentException($"{typeof(T).Name} already shares its lanes.");
+        }
+
+        RequireNoOwner(collection, dataType: null);
+        Services.AddSingleton(new SharedLanes(typeof(T), name, collection));
+        return this;
+    }
+
     /// <summary>Turns the warnings about jobs that would lose data into exceptions. It applies to all types, also to
     /// those that are registered later.</summary>
     /// <exception cref="ArgumentException">A type has <see cref="JobType.Losses"/>.</exception>
@@ -51,6 +77,16 @@ public sealed partial class TimeMachineBuilder
     }
 
     private void RequireFree(string collection, Type? dataType)
+    {
+        if (Registered<SharedLanes>().Any(lanes => lanes.Collection == collection))
+        {
+            throw new ArgumentException($"The collection '{collection}' is already registered for shared lanes.");
+        }
+
+        RequireNoOwner(collection, dataType);
+    }
+
+    private void RequireNoOwner(string collection, Type? dataType)
     {
         var taken = Registered<JobType>().Select(static type => (type.DataType, Name: type.Collection))
             .Concat(Registered<FormerCollection>().Select(static former => (former.DataType, former.Name)))

@@ -20,9 +20,9 @@ internal static class TypedHandlers
             }
         }
 
-        return (job, token) => types.Find(job.Collection) is { } type
+        return (job, token) => types.Find(job.Collection, job.Id) is { } type
             ? type.Accept(new TypedCall(job, token))
-            : Task.FromResult(JobResult.Decline.Because($"No job type has the collection '{job.Collection}'."));
+            : Task.FromResult(JobResult.Decline.Because(types.WhyUnknown(job.Collection)));
     }
 
     private static string NoHandlerOf(JobType type) => $"No IJobHandler<{type.DataType.Name}> is registered.";

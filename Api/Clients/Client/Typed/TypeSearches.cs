@@ -1,0 +1,47 @@
+namespace TimeMachine.Client;
+
+/// <summary>Searches the jobs of one type: first in its own collection, and then in that of its shared lanes.</summary>
+internal sealed class TypeSearches(TimeMachineClient client, JobType type)
+{
+    public IAsyncEnumerable<Job> FindAsync(JobSearch? filter, CancellationToken token)
+    {
+        var own = client.SearchAsync(Own(filter), null, token);
+        return Shared(filter) is { } shared ? own.Concat(client.SearchAsync(shared, null, token)) : own;
+    }
+
+    public async Task<JobCount> CountAsync(JobSearch? filter, CancellationToken token)
+    {
+        var own = await client.CountAsync(Own(filter), null, token).ConfigureAwait(false);
+        if (Shared(filter) is not { } shared)
+        {
+            return own;
+        }
+
+        var other = await client.CountAsync(shared, null, token).ConfigureAwait(false);
+        var states = own.States.Concat(other.States).GroupBy(static count => count.Key, static count => count.Value)
+            .ToDictionary(static state => state.Key, static state => state.Sum());
+        return new JobCount(own.Total + other.Total, states, own.IsExact && other.IsExact);
+    }
+
+    public async Task<BulkProgress> CancelAsync(JobSearch filter, CancellationToken token)
+    {
+        var operations = client.Operations();
+        var own = await operations.RunAsync(new(BulkAction.Cancel, Own(filter)), token).ConfigureAwait(false);
+        if (Shared(filter) is not { } shared)
+        {
+            return own;
+        }
+
+        var other = await operations.RunAsync(new(BulkAction.Cancel, shared), token).ConfigureAwait(false);
+        return other with
+        {
+            Expected = own.Expected + other.Expected,
+            Changed = own.Changed + other.Changed,
+            Skipped = own.Skipped + other.Skipped,
+        };
+    }
+
+    private JobSearch Own(JobSearch? filter) => (filter ?? new()) with { Collection = type.Collection };
+
+    private JobSearch? Shared(JobSearch? filter) => type.Shared?.Select(filter ?? new());
+}
