@@ -33,6 +33,7 @@ internal sealed class JobChecks(Problems problems, DateTimeOffset now)
             DelayMs = (long?)job.Delay?.TotalMilliseconds,
             ExpireAfterMs = (long?)job.ExpireAfter?.TotalMilliseconds,
             Tags = job.Tags,
+            Lane = job.Lane is { } lane ? SpecOf(lane) : null,
         };
         if (JobRules.Check(spec, now.ToUnixTimeMilliseconds()) is { } refusal)
         {
@@ -67,6 +68,9 @@ internal sealed class JobChecks(Problems problems, DateTimeOffset now)
             }
         }
     }
+
+    private static Grains.Interfaces.LaneSpec SpecOf(JobLane lane) =>
+        new() { Key = lane.Key, Concurrency = lane.Concurrency ?? 1, GapMs = (long?)lane.Gap?.TotalMilliseconds ?? 0 };
 
     private bool IsRepeated(string id)
     {

@@ -7,7 +7,7 @@ namespace TimeMachine.Cli.Imports;
 internal sealed class JobFile(TextFile file, Func<StrictReader, IEnumerable<Entry>> read)
 {
     private static readonly string Advice =
-        $"The fields are: {string.Join(", ", JobReader.Fields)}, meta.NAME and tags.NAME. "
+        $"The fields are: {string.Join(", ", JobReader.Fields.Concat(LaneReader.Parts))}, meta.NAME and tags.NAME. "
         + "Assign a column with --column 'TITLE=FIELD', or leave it out with --ignore-column TITLE.";
 
     public bool IsJsonLines { get; private init; }

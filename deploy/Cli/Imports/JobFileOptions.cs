@@ -68,7 +68,9 @@ internal sealed class JobFileOptions(Session session)
             : throw new FormatException($"--column: '{text}' names no field. Write it like 'Due date=trigger_time'.");
 
     /// <summary>The name after the dot belongs to the user's data, so it keeps its letter case.</summary>
-    private static string? NamedBy(string title) => title.Split('.', 2) is [var group, { Length: > 0 } name]
-        ? group.ToLowerInvariant() is ("meta" or "tags") and var known ? $"{known}.{name}" : null
-        : Array.Find(JobReader.Fields, field => CsvTable.AreAlike(field, title));
+    private static string? NamedBy(string title) =>
+        title.Split('.', 2) is [var group, { Length: > 0 } name]
+        && group.ToLowerInvariant() is ("meta" or "tags") and var known
+            ? $"{known}.{name}"
+            : JobReader.Fields.Concat(LaneReader.Parts).FirstOrDefault(field => CsvTable.AreAlike(field, title));
 }

@@ -33,8 +33,8 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
           id;route;trigger_time;meta.order;tags.customer
           order-44;hook;31.01.2030 19:00;44;7
 
-        Further fields are mode, expire_after_ms and tags. Nothing is sent if the file has an error. In JSON Lines,
-        an unknown route, a repeated id or a value out of range fails only its line, unless you add --on-error stop.
+        Further fields are mode, expire_after_ms, tags and lane. Nothing is sent if the file has an error. In JSON
+        Lines, an unknown route, a repeated id or a value out of range fails only its line, without --on-error stop.
         If all jobs have ids, you can repeat the import without creating a job twice.
         """,
         [shared.Database, collection, .. _options.Symbols, _replace, _onError, shared.DryRun],

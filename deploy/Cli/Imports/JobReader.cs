@@ -8,7 +8,7 @@ namespace TimeMachine.Cli.Imports;
 internal sealed partial class JobReader(Entry entry, WrittenTimes times, string? defaultRoute, bool isJsonLine)
 {
     public static readonly string[] Fields =
-        ["id", "trigger_time", "delay_ms", "route", "meta", "mode", "expire_after_ms", "tags"];
+        ["id", "trigger_time", "delay_ms", "route", "meta", "mode", "expire_after_ms", "tags", "lane"];
 
     /// <summary>1979. A smaller number has another unit, or is a date such as 203001311900.</summary>
     private const long TimeMsMin = 300_000_000_000;
@@ -25,9 +25,12 @@ internal sealed partial class JobReader(Entry entry, WrittenTimes times, string?
             return null;
         }
 
+        var id = entry.Get("id", IdOf);
+        var lane = LaneReader.Read(entry, id);
         var job = new JobSpec
         {
-            Id = entry.Get("id", IdOf),
+            Id = id is null || lane is null ? id : lane.IdOf(id),
+            Lane = lane,
             Route = entry.Get("route", TextOf) ?? defaultRoute
                 ?? throw entry.Refuse("route", "is missing. Give it in the file, or add --route."),
             Meta = ReadMeta(),
