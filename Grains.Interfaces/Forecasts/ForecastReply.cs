@@ -22,7 +22,7 @@ public sealed record ForecastReply : Reply
 
     /// <summary>The jobs of all routes together, or of the chosen route.</summary>
     [Id(3)]
-    public DueCounts Total { get; init; } = new();
+    public ForecastCounts Total { get; init; } = new();
 
     /// <summary>The routes that have jobs in the window, ordered by id.</summary>
     [Id(4)]

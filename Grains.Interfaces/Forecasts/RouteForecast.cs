@@ -12,7 +12,7 @@ public sealed record RouteForecast
 
     /// <summary>The route's jobs.</summary>
     [Id(1)]
-    public required DueCounts Due { get; init; }
+    public required ForecastCounts Due { get; init; }
 
     /// <summary>Whether the route is paused, so that no job is sent.</summary>
     [Id(2)]

@@ -67,12 +67,17 @@ internal sealed class Forecaster(string database, RouteTable table, int vnodeCou
             .OrderBy(static route => route.Key),
     ];
 
-    private static DueCounts CountsOf(ForecastQuery query, IEnumerable<DueRun> stored, IEnumerable<DueRun> coming)
+    private static ForecastCounts CountsOf(ForecastQuery query, IEnumerable<DueRun> stored, IEnumerable<DueRun> coming)
     {
         var overdueCount = 0L;
         var storedCounts = CountSteps(stored);
         var comingCounts = CountSteps(coming);
-        return new DueCounts { OverdueCount = overdueCount, Stored = [.. storedCounts], Coming = [.. comingCounts] };
+        return new ForecastCounts
+        {
+            OverdueCount = overdueCount,
+            Stored = [.. storedCounts],
+            Coming = [.. comingCounts],
+        };
 
         long[] CountSteps(IEnumerable<DueRun> runs)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using TimeMachine.Orleans;
 
 namespace TimeMachine.Clients.Tests.Silos;
@@ -40,6 +41,24 @@ public sealed class GrainServiceTests
         await Assert.ThrowsAsync<InvalidOperationException>(() => other.Jobs.SetAsync(job, Hour, "a"));
         await Assert.ThrowsAsync<TimeMachineException>(() => other.Jobs.ScheduleAsync(job, Hour, "a"));
         Assert.Equal(created.Version, (await own.Jobs.GetAsync<GrainJob<Snooze>>("a"))!.Details.Version);
+    }
+
+    [Fact]
+    public async Task Another_service_cannot_declare_the_same_schedule()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        var job = new GrainJob<Snooze>("alarm/a", new Snooze("a"));
+        await using var own = await ParcelSilo.StartAsync(
+            server, "shop-a", builder => builder.AddGrainJob<Snooze>("snoozes").AddSchedule(job, "0 9 * * *", "daily"));
+        var services = new ServiceCollection();
+        services.AddTimeMachine(_ => { }).AddGrainJob<Snooze>("snoozes", new() { ServiceId = "shop-b" })
+            .AddSchedule(job, "0 9 * * *", "daily").AddWorker(GrainJobs.Route);
+        server.AddTo(services);
+        await using var other = services.BuildServiceProvider();
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => server.ConnectWorkersAsync(other));
+
+        Assert.Contains("belongs to the service 'shop-a'", refusal.Message);
     }
 
     [Fact]

@@ -89,6 +89,19 @@ public sealed class StoredDataTests
     }
 
     [Fact]
+    public async Task A_job_that_does_not_fit_is_listed_but_not_read_by_its_id()
+    {
+        await using var app = await TestApplication.StartAsync(builder => builder.AddJob<Renamed>("jobs", "work"));
+        await app.Cluster.Client.Routes().PutAsync("later", RouteSpec.ForWorkers);
+        var old = new JobSpec { Id = "a", Route = "later", Meta = """{"order":42}""", Delay = TimeSpan.FromDays(1) };
+
+        await app.Cluster.Client.Jobs("jobs").CreateAsync(old);
+
+        await Assert.ThrowsAsync<System.Text.Json.JsonException>(() => app.Jobs.GetAsync<Renamed>("a"));
+        Assert.Equal(1, await app.Jobs.ListAsync<Renamed>().CountAsync());
+    }
+
+    [Fact]
     public void A_former_collection_belongs_to_one_type()
     {
         var builder = new ServiceCollection().AddTimeMachine(_ => { }).AddJob<Refund>("a", "work");

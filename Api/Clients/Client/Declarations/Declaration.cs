@@ -14,6 +14,9 @@ internal sealed record Declaration(
     /// <summary>Returns the declaration to apply, if its meta depends on the application's services.</summary>
     public Func<JobTypes, Declaration>? WithTypes { get; init; }
 
+    /// <summary>Runs first, and throws if the declaration must not be applied.</summary>
+    public Func<TimeMachineClient, CancellationToken, Task>? CheckAsync { get; init; }
+
     public static Declaration OfRoute(string id, RouteSpec route)
     {
         var path = RestPath.Of(id);
@@ -80,6 +83,11 @@ internal sealed record Declaration(
     /// act at once.</summary>
     private async Task CreateOrPatchAsync(TimeMachineClient client, TimeMachineOptions options, CancellationToken token)
     {
+        if (CheckAsync is not null)
+        {
+            await CheckAsync(client, token).ConfigureAwait(false);
+        }
+
         var (path, create, patch) = RequestsOf(options);
 
         // A large rollout would use up a schedule's 64 keys a minute. Both requests are safe to repeat without a key.

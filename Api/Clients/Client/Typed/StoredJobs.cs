@@ -45,7 +45,9 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
     }
 
     public async Task<Job<T>?> GetAsync(string id, CancellationToken token) =>
-        (await FindAsync(id, token).ConfigureAwait(false)).Job is { } job && IsOwn(job) ? Typed(job) : null;
+        (await FindAsync(id, token).ConfigureAwait(false)).Job is { } job && IsOwn(job)
+            ? Typed(job, requireFit: true)
+            : null;
 
     public async Task<CancelOutcome> CancelAsync(string id, CancellationToken token)
     {
@@ -68,14 +70,19 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
     /// <exception cref="InvalidOperationException">The schedule belongs to another service.</exception>
     public async Task<Schedule> RepeatAsync(ScheduleSpec schedule, CancellationToken token)
     {
-        var schedules = client.Schedules(type.Collection);
+        await RequireOwnScheduleAsync(schedule.Id, token).ConfigureAwait(false);
+        return await client.Schedules(type.Collection).PutAsync(schedule, null, token).ConfigureAwait(false);
+    }
+
+    /// <exception cref="InvalidOperationException">The schedule belongs to another service.</exception>
+    public async Task RequireOwnScheduleAsync(string id, CancellationToken token)
+    {
         if (type.Format.Owner is not null)
         {
-            var stored = await IfAllowedAsync(() => schedules.GetAsync(schedule.Id, token)).ConfigureAwait(false);
-            RequireOwn(schedule.Id, stored?.Meta);
+            var schedules = client.Schedules(type.Collection);
+            var stored = await IfAllowedAsync(() => schedules.GetAsync(id, token)).ConfigureAwait(false);
+            RequireOwn(id, stored?.Meta);
         }
-
-        return await schedules.PutAsync(schedule, null, token).ConfigureAwait(false);
     }
 
     public IAsyncEnumerable<Job<T>> ListAsync(JobFilter? filter, CancellationToken token)
@@ -90,11 +97,12 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
         return ReadAsync(jobs);
     }
 
-    public IAsyncEnumerable<Job<T>> ReadAsync(IAsyncEnumerable<Job> jobs) => jobs.Where(IsOwn).Select(Typed);
-
     /// <summary>A job that does not fit its type must not end a list, in which an operator looks for it.</summary>
-    private Job<T> Typed(Job job) =>
-        new(job.Meta is null ? default : type.Format.Read(job.Meta, requireFit: false), job);
+    public IAsyncEnumerable<Job<T>> ReadAsync(IAsyncEnumerable<Job> jobs) =>
+        jobs.Where(IsOwn).Select(job => Typed(job, requireFit: false));
+
+    private Job<T> Typed(Job job, bool requireFit) =>
+        new(job.Meta is null ? default : type.Format.Read(job.Meta, requireFit), job);
 
     private JobsClient HomeOf(string? id) => client.Jobs(type.CollectionOf(id));
 

@@ -56,7 +56,11 @@ public sealed partial class TimeMachineBuilder
         });
 
         Declaration WithFinalMeta(JobTypes types) =>
-            Declaration.OfSchedule(type.Collection, schedule with { Meta = types.Of<T>().Format.Write(job) });
+            Declaration.OfSchedule(type.Collection, schedule with { Meta = types.Of<T>().Format.Write(job) }) with
+            {
+                CheckAsync = (client, token) =>
+                    new StoredJobs<T>(client, types.Of<T>()).RequireOwnScheduleAsync(id, token),
+            };
     }
 
     private TimeMachineBuilder Declare(Declaration declaration)

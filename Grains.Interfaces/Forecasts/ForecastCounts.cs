@@ -6,7 +6,7 @@ namespace TimeMachine.Grains.Interfaces;
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.due-counts")]
-public sealed record DueCounts
+public sealed record ForecastCounts
 {
     /// <summary>The waiting jobs that were due before the window.</summary>
     [Id(0)]
