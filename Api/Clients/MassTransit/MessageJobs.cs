@@ -8,7 +8,7 @@ namespace TimeMachine.MassTransit;
 /// <remarks>It calls the cluster directly. If it sent commands through a queue, a cancel could overtake its message.
 /// </remarks>
 internal sealed partial class MessageJobs(
-    IBus bus, IServiceProvider? scope, ConsumeContext? consuming, IJobScheduler jobs, ILogger log)
+    IBus bus, IServiceProvider? scope, ConsumeContext? consuming, ScopedJobs jobs, ILogger log)
     : IScheduleMessageProvider
 {
     /// <summary>The pauses double from 20 ms, and add up to 10 s.</summary>
@@ -42,7 +42,8 @@ internal sealed partial class MessageJobs(
     /// </summary>
     public async Task CancelScheduledSend(Guid tokenId, CancellationToken cancellationToken)
     {
-        var outcome = await jobs.CancelMessageAsync(tokenId, cancellationToken).ConfigureAwait(false);
+        var outcome = await jobs.UseAsync(scheduler => scheduler.CancelMessageAsync(tokenId, cancellationToken))
+            .ConfigureAwait(false);
         if (outcome is CancelOutcome.Stopped or CancelOutcome.Delivered)
         {
             LogTooLate(log, tokenId, outcome);
@@ -62,7 +63,8 @@ internal sealed partial class MessageJobs(
         {
             try
             {
-                await jobs.ReplaceAsync(message, at, IdOf(token), cancellation).ConfigureAwait(false);
+                await jobs.UseAsync(scheduler => scheduler.ReplaceAsync(message, at, IdOf(token), cancellation))
+                    .ConfigureAwait(false);
                 return;
             }
             catch (TimeMachineException refusal)

@@ -36,7 +36,7 @@ public static class MessageSchedulerExtensions
         bus.AddPrePipeSpecification(new global::MassTransit.Configuration.DelegatePipeSpecification<ConsumeContext>(
             context => context.GetOrAddPayload<MessageSchedulerContext>(
                 () => new ConsumeMessageSchedulerContext(
-                    context, consuming => SchedulerOf(services, scope: null, consuming)))));
+                    context, consuming => SchedulerOf(services, ScopeOf(consuming), consuming)))));
     }
 
     /// <summary>Cancels a scheduled message, and returns whether that was in time. MassTransit's own methods cancel it
@@ -51,10 +51,15 @@ public static class MessageSchedulerExtensions
         return jobs.CancelAsync<StoredMessage>(MessageJobs.IdOf(tokenId), cancellationToken);
     }
 
+    /// <summary>Returns null outside a consumer, for example in the filter of a scheduled redelivery.</summary>
+    private static IServiceProvider? ScopeOf(ConsumeContext consuming) =>
+        consuming.TryGetPayload(out IServiceScope? scope) ? scope.ServiceProvider : null;
+
     private static MessageScheduler SchedulerOf(
         IServiceProvider services, IServiceProvider? scope, ConsumeContext? consuming)
     {
-        var (bus, jobs) = (services.GetRequiredService<IBus>(), services.GetRequiredService<IJobScheduler>());
+        var bus = services.GetRequiredService<IBus>();
+        var jobs = new ScopedJobs(scope?.GetRequiredService<IJobScheduler>(), services);
         var log = services.GetRequiredService<ILogger<MessageJobs>>();
         return new MessageScheduler(new MessageJobs(bus, scope, consuming, jobs, log), bus.Topology);
     }

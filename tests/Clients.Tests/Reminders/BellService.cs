@@ -9,9 +9,11 @@ namespace TimeMachine.Clients.Tests.Reminders;
 
 /// <summary>An Orleans cluster whose reminders follow the clock of a test server. Its first silo runs the ticks.
 /// </summary>
-internal sealed class BellService(InProcessTestCluster silos, Ticks ticks) : IAsyncDisposable
+internal sealed class BellService(InProcessTestCluster silos, Ticks ticks, WatchedClock clock) : IAsyncDisposable
 {
     public Ticks Ticks => ticks;
+
+    public WatchedClock Clock => clock;
 
     public IServiceProvider Services => silos.Silos[0].ServiceProvider;
 
@@ -25,6 +27,7 @@ internal sealed class BellService(InProcessTestCluster silos, Ticks ticks) : IAs
         TimeMachineTestServer server, string service, params Action<ISiloBuilder>[] providers)
     {
         var ticks = new Ticks();
+        var clock = new WatchedClock(server.Time);
         var pending = new Queue<Action<ISiloBuilder>>(providers);
         var builder = new InProcessTestClusterBuilder(1) { Options = { ConfigureFileLogging = false } };
         builder.Options.ServiceId = service;
@@ -36,11 +39,11 @@ internal sealed class BellService(InProcessTestCluster silos, Ticks ticks) : IAs
 
             // The silo's own timers need the real clock.
             silo.Services.AddSingleton(ticks).Replace(ServiceDescriptor.Singleton(TimeProvider.System))
-                .AddKeyedSingleton<TimeProvider>(ReminderTimeProviderNames.Reminders, server.Time);
+                .AddKeyedSingleton<TimeProvider>(ReminderTimeProviderNames.Reminders, clock);
         });
         var silos = builder.Build();
         await silos.DeployAsync();
-        var started = new BellService(silos, ticks);
+        var started = new BellService(silos, ticks, clock);
         while (pending.Count > 0)
         {
             await silos.StartAdditionalSiloAsync();

@@ -1,4 +1,3 @@
-using Orleans.Configuration;
 using TimeMachine.Orleans;
 
 namespace TimeMachine.Clients.Tests.Reminders;
@@ -33,16 +32,22 @@ public sealed class ReminderContractTests
         await using var server = await TimeMachineTestServer.StartAsync();
         await using var shop = await StartAsync(server, isOurs);
         var bell = shop.Bell("a");
-        await bell.SetAsync("once", Hour / 60, TimeSpan.MaxValue);
+        var due = TimeSpan.FromSeconds(47);
+        var ticked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        shop.Ticks.During = () => Task.FromResult(ticked.TrySetResult());
+        await bell.SetAsync("once", due, TimeSpan.MaxValue);
         await bell.SetAsync("never", TimeSpan.FromDays(365_000), Hour);
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => bell.SetAsync("no", TimeSpan.MaxValue, Hour));
 
-        // Orleans sets its timers in the background, so it may miss a step of the clock.
-        while (shop.Ticks.IsEmpty)
+        // Orleans sets its timers in the background, and skips a tick whose time has passed by then.
+        if (!isOurs)
         {
-            await server.AdvanceAsync(Hour / 600);
-            Assert.Equal(["never", "once"], await bell.ListAsync());
+            await shop.Clock.WaitForTimerAsync(due);
         }
+
+        await server.AdvanceAsync(due);
+        await ticked.Task.WaitAsync(TimeSpan.FromMinutes(5));
+        Assert.Equal(["never", "once"], await bell.ListAsync());
 
         await server.AdvanceAsync(3 * Hour);
         Assert.Equal(TimeSpan.MaxValue, Assert.Single(shop.Ticks).Status.Period);
@@ -52,14 +57,14 @@ public sealed class ReminderContractTests
     public async Task A_tick_that_outlasts_the_response_timeout_runs_once()
     {
         await using var server = await TimeMachineTestServer.StartAsync();
-        await using var shop = await BellService.StartAsync(server, "shop", static silo => silo
-            .UseTimeMachineReminders()
-            .Configure<SiloMessagingOptions>(static options => options.ResponseTimeout = TimeSpan.FromSeconds(1)));
+        await using var shop = await BellService.StartAsync(server);
+        await shop.Bell("a").SetAsync("slow", Hour, 24 * Hour);
 
         // The grain is busy with its tick, so a later call of it times out.
         shop.Ticks.During = () => Assert.ThrowsAsync<TimeoutException>(() => Task.Run(shop.Bell("a").ListAsync));
-        await shop.Registry.RegisterOrUpdateReminder(BellService.IdOf("a"), "slow", Hour, 24 * Hour);
+        SetResponseTimeout(shop, TimeSpan.FromSeconds(1));
         await server.AdvanceAsync(Hour + TimeSpan.FromSeconds(10));
+        SetResponseTimeout(shop, Hour);
 
         Assert.Equal(["a: slow"], shop.Ticks.Texts);
         var schedule = await server.Client.Schedules("orleans-reminders:shop").GetAsync("bell:a:slow");
@@ -131,6 +136,13 @@ public sealed class ReminderContractTests
         Assert.Empty(await bank.Bell("a").ListAsync());
         Assert.Empty(bank.Ticks);
         Assert.Equal(["a: x"], shop.Ticks.Texts);
+    }
+
+    /// <summary>Orleans' public option would also limit the calls of the silo's start.</summary>
+    private static void SetResponseTimeout(BellService shop, TimeSpan timeout)
+    {
+        var runtime = Type.GetType("Orleans.Runtime.IRuntimeClient, Orleans.Core", throwOnError: true)!;
+        runtime.GetMethod("SetResponseTimeout")!.Invoke(shop.Services.GetRequiredService(runtime), [timeout]);
     }
 
     private static Task<BellService> StartAsync(TimeMachineTestServer server, bool isOurs) => BellService.StartAsync(

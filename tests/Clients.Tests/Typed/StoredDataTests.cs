@@ -60,11 +60,12 @@ public sealed class StoredDataTests
     }
 
     [Fact]
-    public async Task An_unknown_value_that_cannot_be_the_missing_member_is_no_rename()
+    public async Task A_renamed_member_with_another_type_fails_the_attempt_too()
     {
-        var (arrived, _) = await DeliverAsync<Grown>("""{"order":42,"source":"the shop"}""");
+        var (arrived, job) = await DeliverAsync<Grown>("""{"order":42,"source":"the shop"}""");
 
-        Assert.Equal(new Grown(42, 0, Note: null), arrived);
+        Assert.Null(arrived);
+        Assert.Equal(JobState.Retrying, job.State);
     }
 
     [Fact]

@@ -5,7 +5,8 @@ namespace TimeMachine.Orleans;
 
 /// <summary>The reminders in the table of Orleans' own provider. Without such a provider, there are none.</summary>
 /// <remarks>Changes go through the silo that runs the reminder's timer. It would notice a change of the table only
-/// minutes later.</remarks>
+/// minutes later. That silo is called only if the table has a row, because during a deployment it may lack Orleans'
+/// provider.</remarks>
 internal sealed class OrleansReminders(IServiceProvider services) : GrainServiceClient<IReminderService>(services)
 {
     private readonly IReminderTable? _table = services.GetService<IReminderTable>();
@@ -22,23 +23,32 @@ internal sealed class OrleansReminders(IServiceProvider services) : GrainService
         [.. (await _table!.ReadRows(0, 0, token).ConfigureAwait(false)).Reminders.Select(ReminderMeta.Of)];
 
     public async Task<IGrainReminder?> GetAsync(GrainId grain, string name, CancellationToken token) =>
-        HasTable ? await GetGrainService(grain).GetReminder(grain, name, token).ConfigureAwait(false) : null;
+        await FindAsync(grain, name, token).ConfigureAwait(false) is null
+            ? null
+            : await GetGrainService(grain).GetReminder(grain, name, token).ConfigureAwait(false);
 
     public async Task<List<IGrainReminder>> ListAsync(GrainId grain, CancellationToken token) =>
-        HasTable ? await GetGrainService(grain).GetReminders(grain, token).ConfigureAwait(false) : [];
+        _table is not null && await _table.ReadRows(grain, token).ConfigureAwait(false) is { Reminders.Count: > 0 }
+            ? await GetGrainService(grain).GetReminders(grain, token).ConfigureAwait(false)
+            : [];
 
     public Task<IGrainReminder> RegisterAsync(ReminderMeta meta, TimeSpan dueTime, CancellationToken token) =>
         GetGrainService(meta.GrainId).RegisterOrUpdateReminder(meta.GrainId, meta.Name, dueTime, meta.Period, token);
 
     /// <exception cref="ReminderException">Orleans' handle is outdated.</exception>
-    public Task UnregisterAsync(GrainId grain, IGrainReminder handle, CancellationToken token) =>
-        GetGrainService(grain).UnregisterReminder(handle, token);
+    public async Task UnregisterAsync(GrainId grain, IGrainReminder handle, CancellationToken token)
+    {
+        if (await FindAsync(grain, handle.ReminderName, token).ConfigureAwait(false) is not null)
+        {
+            await GetGrainService(grain).UnregisterReminder(handle, token).ConfigureAwait(false);
+        }
+    }
 
     public async Task RemoveAsync(GrainId grain, string name, CancellationToken token)
     {
         if (await GetAsync(grain, name, token).ConfigureAwait(false) is { } handle)
         {
-            await UnregisterAsync(grain, handle, token).ConfigureAwait(false);
+            await GetGrainService(grain).UnregisterReminder(handle, token).ConfigureAwait(false);
         }
     }
 

@@ -23,13 +23,14 @@ internal sealed class ReminderHosts(IClusterManifestProvider cluster)
             .OfType<GrainProperties>();
     }
 
-    /// <summary>Marks the grain classes in this silo's manifest, which Orleans sends to all other silos.</summary>
+    /// <summary>Marks all grain classes in this silo's manifest, which Orleans sends to all other silos. A class that
+    /// no longer implements <see cref="IRemindable"/> may still have reminders.</summary>
     /// <param name="isActive">Returns false if a provider that was registered later has replaced this one.</param>
     internal sealed class Marker(Func<bool> isActive) : IGrainPropertiesProvider
     {
         public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
         {
-            if (grainClass.IsAssignableTo(typeof(IRemindable)) && isActive())
+            if (isActive())
             {
                 properties[Property] = "1";
             }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization.Metadata;
 
 namespace TimeMachine.Client;
@@ -7,6 +8,8 @@ namespace TimeMachine.Client;
 /// </summary>
 internal static class DerivedValues
 {
+    private const string MayBeTrimmed = "A collection that trimming has changed is only not checked.";
+
     /// <summary>The value must have been serialized, which proves that it has no cycle.</summary>
     public static void Check(object? value, JsonTypeInfo? contract, JobDataReport report)
     {
@@ -21,13 +24,31 @@ internal static class DerivedValues
         }
         else if (Contracts.Of(contract.ElementType, contract.Options) is { Kind: not JsonTypeInfoKind.None } element)
         {
-            // A sequence that is not a collection may not allow a second enumeration.
-            foreach (var item in (value as IDictionary)?.Values ?? value as ICollection ?? Array.Empty<object>())
+            foreach (var item in ItemsOf(value, contract))
             {
                 Check(item, element, report);
             }
         }
     }
+
+    /// <summary>A sequence that is not a collection may not allow a second enumeration, so it has no items here.
+    /// </summary>
+    private static IEnumerable ItemsOf(object value, JsonTypeInfo contract) => value switch
+    {
+        IDictionary dictionary => dictionary.Values,
+        IEnumerable pairs when contract.Kind == JsonTypeInfoKind.Dictionary => pairs.Cast<object>().Select(ValueOf),
+        IEnumerable items when items is ICollection || IsGenericCollection(items) => items,
+        _ => Array.Empty<object>(),
+    };
+
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = MayBeTrimmed)]
+    private static object? ValueOf(object pair) => pair.GetType().GetProperty("Value")?.GetValue(pair);
+
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = MayBeTrimmed)]
+    private static bool IsGenericCollection(object value) => value.GetType().GetInterfaces()
+        .Where(static type => type.IsGenericType)
+        .Select(static type => type.GetGenericTypeDefinition())
+        .Any(static type => type == typeof(ICollection<>) || type == typeof(IReadOnlyCollection<>));
 
     private static void CheckObject(object value, JsonTypeInfo contract, JobDataReport report)
     {

@@ -8,6 +8,8 @@ internal sealed partial class JobDataReport(string collection, ILogger? log, boo
 {
     private readonly ConcurrentDictionary<string, bool> _causes = new();
 
+    public bool RefusesLosses => refusesLosses;
+
     /// <exception cref="InvalidOperationException">The application refuses such jobs.</exception>
     public void OnLoss(string text)
     {

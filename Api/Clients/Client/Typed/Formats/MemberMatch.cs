@@ -32,8 +32,10 @@ internal sealed class MemberMatch
     /// alone is only an added or a removed member.</summary>
     /// <param name="discriminator">The name of the member that holds the object's type; null for none.</param>
     /// <param name="report">Gets a rename that is only possible.</param>
-    /// <exception cref="JsonException">The unknown value would fit a missing member that is not optional.</exception>
-    public void RequireFit(string? discriminator, JobDataReport report)
+    /// <param name="read">Reads the object without this check.</param>
+    /// <exception cref="JsonException">The missing member is not optional, or the application refuses losses.
+    /// </exception>
+    public void RequireFit(string? discriminator, JobDataReport report, Func<object?> read)
     {
         if (_unknown.Count == 0 || _contract.Properties.Any(static member => member.IsExtensionData))
         {
@@ -43,13 +45,13 @@ internal sealed class MemberMatch
         var strays = _unknown.Where(stray => stray.Key != discriminator && IsData(stray.Key, stray.Value)).ToList();
         foreach (var member in _missing.Where(member => strays.Count > 0 && Contracts.IsAssigned(member)))
         {
-            var fitting = IsOptional(member) ? null : strays.Find(stray => Fits(stray.Value, member)).Key;
-            if (fitting is not null)
+            var text = Describe(member, strays[0].Key);
+            if (report.RefusesLosses || !OptionalMembers.IsOptional(member, _contract, read))
             {
-                throw new JsonException(Describe(member, fitting));
+                throw new JsonException(text);
             }
 
-            report.Warn($"{_contract.Type}.{member.Name}", Describe(member, strays[0].Key));
+            report.Warn($"{_contract.Type}.{member.Name}", text);
         }
     }
 
@@ -68,25 +70,6 @@ internal sealed class MemberMatch
         && !name.StartsWith('$')
         && !_contract.Type.GetCustomAttributes<RemovedMemberAttribute>()
             .Any(gone => Contracts.AreAlike(gone.Name, name));
-
-    /// <summary>A member is also optional if the serializer itself may leave it out.</summary>
-    private static bool IsOptional(JsonPropertyInfo member) =>
-        member.IsSetNullable
-        || member.AssociatedParameter is { HasDefaultValue: true }
-        || member.ShouldSerialize is not null
-        || member.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault;
-
-    private static bool Fits(JsonElement value, JsonPropertyInfo member)
-    {
-        try
-        {
-            return Contracts.Of(member) is not { } contract || value.Deserialize(contract) is not null;
-        }
-        catch (Exception error) when (error is JsonException or NotSupportedException)
-        {
-            return false;
-        }
-    }
 
     private string Describe(JsonPropertyInfo member, string stray) =>
         $"The stored job lacks '{member.Name}' of {Contracts.NameOf(_contract.Type)}, and has the unknown member "

@@ -28,6 +28,15 @@ internal sealed class StoredJson(Utf8JsonWriter writer, JobDataReport? report)
             : JsonSerializer.Deserialize(meta, contract);
     }
 
+    private static object? ReadUnchecked(JsonElement stored, JsonTypeInfo contract)
+    {
+        var renamed = new ArrayBufferWriter<byte>();
+        using var writer = new Utf8JsonWriter(renamed);
+        new StoredJson(writer, report: null).CopyObject(stored, contract);
+        writer.Flush();
+        return JsonSerializer.Deserialize(renamed.WrittenSpan, contract);
+    }
+
     private void Copy(JsonElement value, JsonTypeInfo? contract)
     {
         switch (contract?.Kind, value.ValueKind)
@@ -77,7 +86,7 @@ internal sealed class StoredJson(Utf8JsonWriter writer, JobDataReport? report)
         var match = new MemberMatch(stored, Contracts.Of(derived?.DerivedType, contract.Options) ?? contract);
         if (report is not null)
         {
-            match.RequireFit(discriminator, report);
+            match.RequireFit(discriminator, report, () => ReadUnchecked(stored, contract));
         }
 
         writer.WriteStartObject();
