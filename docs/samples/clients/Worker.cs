@@ -1,4 +1,3 @@
-using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 
 var builder = Host.CreateApplicationBuilder(args);
@@ -14,11 +13,12 @@ await host.RunAsync();
 
 record PaymentTimeout(int Order);
 
-class CancelOrder : IJobHandler<PaymentTimeout>
+class CancelOrder : JobHandler<PaymentTimeout>
 {
-    public async Task<JobResult> HandleAsync(PaymentTimeout job, WebhookContext context, CancellationToken token)
+    public override async Task<JobOutcome> HandleAsync(
+        PaymentTimeout job, AttemptContext context, CancellationToken token)
     {
         await Console.Out.WriteLineAsync($"order {job.Order} was not paid");
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 }

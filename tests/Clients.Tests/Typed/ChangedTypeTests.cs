@@ -14,6 +14,7 @@ public sealed partial class ChangedTypeTests
         Assert.Contains("lacks 'orderId'", Assert.Throws<JsonException>(() => TypeOf<ById>().Read(WithExtra)).Message);
         Assert.Throws<JsonException>(() => TypeOf<Unannotated>().Read("""{"mail":"a@example.com"}"""));
         Assert.Throws<JsonException>(() => TypeOf<Checked>().Read("""{"label":"a"}"""));
+        Assert.Throws<JsonException>(() => TypeOf<Blank>().Read("""{"mail":"a@example.com"}"""));
     }
 
     [Fact]
@@ -83,6 +84,11 @@ public sealed partial class ChangedTypeTests
     private sealed record ById(Guid OrderId);
 
     private sealed record Noted(int Order, string? Note);
+
+    private sealed record Blank
+    {
+        public string Address { get; init; } = "";
+    }
 
     private sealed record Settings
     {

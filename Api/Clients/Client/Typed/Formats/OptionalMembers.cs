@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -35,7 +36,7 @@ internal static class OptionalMembers
         {
             // A generated contract overwrites the initial value of an init-only property.
             var sample = member.AssociatedParameter is { IsMemberInitializer: true } ? Construct(owner) : read();
-            return sample is not null && member.Get?.Invoke(sample) is { } value && !IsZero(value);
+            return sample is not null && member.Get?.Invoke(sample) is { } value && !IsBlank(value);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -47,6 +48,9 @@ internal static class OptionalMembers
     private static object? Construct(JsonTypeInfo owner) => owner.ConstructorAttributeProvider is ConstructorInfo known
         ? known.Invoke(new object?[known.GetParameters().Length])
         : null;
+
+    /// <summary>An empty text or list usually only silences the compiler's warning about null.</summary>
+    private static bool IsBlank(object value) => value is "" or ICollection { Count: 0 } || IsZero(value);
 
     [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "An object of this value type exists.")]
     private static bool IsZero(object value) =>
