@@ -15,6 +15,7 @@ public sealed partial class JobStateMachine
             claim.Key, claim.Version, claim.Number, claim.Attempt, row.Route, claim.Mode, row.Due, claim.IsStopped)
         {
             At = claim.At,
+            TriedSince = row.TriedSinceOr(claim.At),
             FailedCount = row.FailedCount,
             ExpiresAt = row.ExpiresAt,
             Salt = row.Salt,

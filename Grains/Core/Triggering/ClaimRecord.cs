@@ -138,7 +138,7 @@ internal sealed class ClaimRecord
     /// <summary>When the job's previous attempt ended.</summary>
     public UnixMs TriedAt { get; set; }
 
-    /// <inheritdoc cref="JobRow.TriedSince"/>
+    /// <summary>When the time for retries began.</summary>
     public UnixMs TriedSince { get; set; }
 
     /// <summary>The request must be written before this time, which is counted from the proposal.</summary>

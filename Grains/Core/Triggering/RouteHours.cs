@@ -61,5 +61,16 @@ public sealed class RouteHours
         return queue.Hours;
     }
 
-    internal bool IsClosed(RouteKey key, UnixMs time) => Of(key)?.At(time) is { IsOpen: false };
+    /// <summary>Returns whether a route is closed by a group's time, or by this node's own clock if that is later.
+    /// </summary>
+    internal bool IsClosed(RouteKey key, UnixMs time, MonoMs now)
+    {
+        if (Of(key) is not { } hours)
+        {
+            return false;
+        }
+
+        var own = _context.Clock.Own(now);
+        return !hours.At(time).IsOpen || (own > time && !hours.At(own).IsOpen);
+    }
 }

@@ -132,7 +132,7 @@ public sealed record ClaimJob : VersionCommand
             FailedCount = row.FailedCount,
             LapseCount = row.LapseCount,
             TriedAt = row.Attempts.Count == 0 ? default : row.Attempts[^1].At + row.Attempts[^1].DurationMs,
-            TriedSince = row.TriedSince,
+            TriedSince = row.TriedSinceOr(Time),
             Salt = row.Salt,
             Content = row.Content,
         });

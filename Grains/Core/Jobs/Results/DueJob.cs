@@ -31,6 +31,9 @@ public readonly record struct ClaimView(
     /// <summary>When the claim was made.</summary>
     public UnixMs At { get; init; }
 
+    /// <summary>When the time for retries began.</summary>
+    public UnixMs TriedSince { get; init; }
+
     /// <summary>The number of earlier attempts that failed.</summary>
     public int FailedCount { get; init; }
 

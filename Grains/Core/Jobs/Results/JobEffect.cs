@@ -61,7 +61,7 @@ public readonly record struct JobEffect(JobEffectKind Kind, JobKey Key, CommandN
     /// <summary>Claimed: when the previous attempt ended; 0 if there was none.</summary>
     public UnixMs TriedAt { get; init; }
 
-    /// <summary>Claimed: when the time for retries began; 0 if it begins with this attempt.</summary>
+    /// <summary>Claimed: when the time for retries began.</summary>
     public UnixMs TriedSince { get; init; }
 
     /// <summary>Claimed: the random part of the version's <c>webhook-id</c>.</summary>

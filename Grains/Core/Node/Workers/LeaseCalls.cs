@@ -112,7 +112,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
             return null;
         }
 
-        if (claim.AwaitsReceipt && node.Trigger.Hours.IsClosed(claim.Route, time))
+        if (claim.AwaitsReceipt && node.Trigger.Hours.IsClosed(claim.Route, time, now))
         {
             // The route has closed since the job left. It will be released, and waits for the next opening.
             return null;

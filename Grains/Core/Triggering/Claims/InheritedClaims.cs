@@ -108,6 +108,7 @@ internal sealed class InheritedClaims(
         {
             Error = isGone ? AttemptError.RouteDeleted : AttemptError.LeaderLost,
             Due = isGone ? default : group.Clock.Now,
+            ClosedMs = isGone ? 0 : outcomes.ClosedMsOf(claim.Inherited, group.Clock.Now),
         });
     }
 

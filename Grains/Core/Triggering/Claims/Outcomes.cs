@@ -67,6 +67,10 @@ internal sealed class Outcomes(
         Resolve(claim, claim.OutcomeOf(OutcomeKind.Release));
     }
 
+    /// <summary>Returns how long the route of an inherited claim was closed since the job's first attempt.</summary>
+    public long ClosedMsOf(in ClaimView claim, UnixMs time) =>
+        queues.Find(claim.Route)?.Hours?.ClosedMsBetween(claim.TriedSince, time) ?? 0;
+
     /// <summary>Proposes an outcome or forwards it to the new leader. The claim keeps it until it is applied.</summary>
     public void Resolve(ClaimRecord claim, RecordOutcome outcome)
     {
@@ -115,7 +119,7 @@ internal sealed class Outcomes(
     private static long ClosedMsOf(ClaimRecord claim)
     {
         var time = claim.Group.Clock.Now;
-        var isOld = claim.TriedSince != default && time - claim.TriedSince >= claim.Route!.RetryForMs;
+        var isOld = time - claim.TriedSince >= claim.Route!.RetryForMs;
         return isOld && claim.Queue!.Hours is { } hours ? hours.ClosedMsBetween(claim.TriedSince, time) : 0;
     }
 

@@ -37,6 +37,12 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
             return SendAnswer.No;
         }
 
+        if (MayHaveClosed(claim, time))
+        {
+            // After a release, the job would be claimed again until the group's time reaches the closing.
+            return AskAgain(ClockView.RetryMs);
+        }
+
         if (!context.Gate.TryTakeWriteSlot(claim.Route!, context.Now))
         {
             return AskAgain(WriteRetryMs);
@@ -68,6 +74,10 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
         waitMs = claim.Due - time;
         return time >= claim.Due;
     }
+
+    /// <summary>Slow links make the group's time lag, so this node's own clock may see a closing first.</summary>
+    private bool MayHaveClosed(ClaimRecord claim, UnixMs time) => claim.Route!.HasHours
+        && context.Clock.Own(context.Now) is var own && own > time && !claim.Queue!.IsOpenAt(own);
 
     private void Begin(ClaimRecord claim, UnixMs time)
     {

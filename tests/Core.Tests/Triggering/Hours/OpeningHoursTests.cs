@@ -76,6 +76,47 @@ public sealed class OpeningHoursTests
     }
 
     [Fact]
+    public void Closed_time_during_the_first_attempt_does_not_count_either()
+    {
+        var rig = ARig(static route => route with { RetryForMs = 3_000 });
+        rig.Recipient = static _ => (5_000, AttemptResult.Refused(AttemptVerdict.Retry, 500, 5_000));
+        rig.Create("a", Closing - 1_000);
+
+        rig.RunTo(Closing + 6_000);
+
+        Assert.Equal(JobState.Retrying, rig.View("a").State);
+    }
+
+    [Fact]
+    public void An_inherited_job_that_expires_while_its_route_is_closed_is_not_dead()
+    {
+        var rig = ARig(static route => route with { RetryForMs = 10_000 });
+        rig.Recipient = static _ => null;
+        rig.Create("a", Closing - 100, change: static job => job.With(expireAfterMs: 20_000));
+        rig.RunTo(Closing);
+
+        rig.Nodes[0].FrozenUntil = long.MaxValue;
+        rig.Elect(1, isOldToldAtOnce: false);
+        rig.RunTo(Opening + 1_000);
+
+        Assert.Equal(JobState.Expired, rig.View("a").State);
+    }
+
+    [Fact]
+    public void A_leader_keeps_the_closing_by_its_own_clock_if_the_other_clocks_look_late()
+    {
+        var rig = ARig();
+        rig.Nodes[1].SkewMs = -200;
+        rig.Nodes[2].SkewMs = -200;
+        rig.Create("a", Closing - 100);
+
+        rig.RunTo(Opening + 1_000);
+
+        Assert.True(Assert.Single(rig.Arrivals).At >= Opening);
+        Assert.Equal(2, rig.Claims.Count);
+    }
+
+    [Fact]
     public void After_the_opening_lateness_counts_from_there()
     {
         var rig = ARig(static route => route with { IsPaused = true });
