@@ -32,6 +32,9 @@ internal static class Excuses
     public static readonly Counter LaneLateJudged = Judged("lane-late");
     public static readonly Counter LossyLanes = Excused("lane-late", "lossy-links");
 
+    public static readonly Counter HoursJudged = Judged("hours-closed");
+    public static readonly Counter SlowClock = Excused("hours-closed", "slow-clock");
+
     public static readonly Counter CatchUpJudged = Judged("not-caught-up");
     public static readonly Counter ForgottenDisk = Excused("not-caught-up", "forgotten-disk");
 

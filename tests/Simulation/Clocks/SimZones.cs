@@ -38,7 +38,13 @@ public sealed class SimZones : ITimeZones
     public static bool AreMixed(ulong seed) => seed % 3 == 0;
 
     /// <inheritdoc/>
-    public ITimeZone? Find(string id) => id switch { East => _east, West => _west, _ => null };
+    public ITimeZone? Find(string id) => id switch
+    {
+        East => _east,
+        West => _west,
+        RestlessZone.Id => RestlessZone.Instance,
+        _ => null,
+    };
 
     private sealed class Zone((int AtSecond, int OffsetSeconds)[] changes, int baseSeconds) : ITimeZone
     {

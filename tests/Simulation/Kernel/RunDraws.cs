@@ -45,4 +45,7 @@ public sealed class RunDraws(ulong seed)
 
     /// <summary>The alerts of schedules.</summary>
     public Draws Alerts { get; } = new(seed, 684);
+
+    /// <summary>Opening hours, their jobs and workers, and forecasts.</summary>
+    public Draws Hours { get; } = new(seed, 683);
 }

@@ -28,6 +28,7 @@ public static class MutantTable
         .. SearchMutants.All,
         .. WorkerMutants.All,
         .. FlowMutants.All,
+        .. HoursMutants.All,
         .. LatenessMutants.All,
         .. FrontMutants.All,
     ];

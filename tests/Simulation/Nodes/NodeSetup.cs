@@ -104,6 +104,7 @@ public sealed class NodeSetup(
         observer.Jobs.Searches.Count = counter => world.Count(counter);
         AddWorkers(run, plan, observer.Jobs.Leases, versions);
         Flow.FlowSetup.Add(run, plan, observer);
+        Hours.HoursSetup.Add(run, plan, observer, () => HasLevel(nodes, FeatureLevel.Forecasts));
         var driver = new ClusterDriver(run, plan, nodes);
         var health = new GroupHealth(run, nodes);
         clients.ForEach(client => client.Health = health);

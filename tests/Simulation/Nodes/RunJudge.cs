@@ -94,6 +94,7 @@ public sealed class RunJudge : IChecker
         _observer.Jobs.Operations.CheckEnd();
         _observer.Jobs.Leases.CheckEnd();
         _observer.Jobs.Flow.CheckEnd();
+        _observer.Jobs.Hours.CheckEnd();
         world.Count(NodeCounters.Jobs, figures.Jobs);
         CountDuplicates(world);
         _observer.Reach.PublishTo(world.Counters);

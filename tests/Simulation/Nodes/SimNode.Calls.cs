@@ -148,6 +148,10 @@ public sealed partial class SimNode
         {
             _observer.Jobs.Flow.HandedOut(response);
         }
+        else if (poll.Route == Hours.HoursPlan.Pull.Key)
+        {
+            _observer.Jobs.Hours.HandedOut(response);
+        }
         else
         {
             _observer.Jobs.Leases.HandedOut(poll, response);

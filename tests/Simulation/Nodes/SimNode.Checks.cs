@@ -146,7 +146,7 @@ public sealed partial class SimNode
         }
         else if (answer.IsOk && call.Request is KeyedCall write && !_observer.Jobs.TryGetRequest(write.RequestId, out _)
             && !_observer.Jobs.Schedules.WasApplied(write.RequestId) && !WorkPlan.Has(write.Key)
-            && !Flow.FlowPlan.Has(write.Key) && !_run.Swarm.UsesFront)
+            && !Flow.FlowPlan.Has(write.Key) && !Hours.HoursPlan.Has(write.Key) && !_run.Swarm.UsesFront)
         {
             _run.World.Violate(
                 "acknowledged-unapplied", $"node {Id} acknowledges a change of {write.Key}, which no replica applied");

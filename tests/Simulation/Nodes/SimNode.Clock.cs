@@ -95,6 +95,11 @@ public sealed partial class SimNode
             _observer.Jobs.Leases.NoteBadClock();
         }
 
+        if (errorMs - (_run.World.CommonClock.OffsetUs / 1_000) <= -BadMs)
+        {
+            _observer.Jobs.Hours.NoteClockBehind(Id);
+        }
+
         if (AloneForMs > ReadingAgeMs && Math.Abs(core.Clock.AheadOfWallMs) > BadMs)
         {
             _run.World.CommonClock.Hold(_run.World.NowUs - (1_000 * AloneForMs));

@@ -180,6 +180,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             case LoopStep.Advanced:
                 NoteClocks(output);
                 CheckElectionTimers(_core!);
+                _observer.Jobs.Hours.Advanced(_core!, Now);
                 NoteProposals(_core!, output.Engine);
                 ObserveTouched(_core!, output.Engine);
                 break;

@@ -2,6 +2,7 @@ using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Flow;
+using TimeMachine.Simulation.Hours;
 using TimeMachine.Simulation.Workers;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
@@ -14,6 +15,9 @@ public sealed partial class JobChecker
 
     /// <summary>The checker of lanes and debounced jobs, which this checker does not follow either.</summary>
     internal FlowChecker Flow => field ??= new FlowChecker(_options, _violations);
+
+    /// <summary>The checker of the jobs of routes with opening hours.</summary>
+    internal HoursChecker Hours => field ??= new HoursChecker(_options, _violations);
 
     /// <summary>
     /// A vnode's entry of commands was applied: call it only when <c>RaftChecker.Applied</c> says that its index is
@@ -63,6 +67,13 @@ public sealed partial class JobChecker
             {
                 AgeOf(group, flowing.Time.Value);
                 Flow.Committed(group, term, CommandNumber.At(index, i), flowing, output.Answers[i].Answer);
+                continue;
+            }
+
+            if (commands[i] is KeyedCommand timed && HoursPlan.Has(timed.Key))
+            {
+                AgeOf(group, timed.Time.Value);
+                Hours.Attempts.Committed(group, CommandNumber.At(index, i), timed, output.Answers[i].Answer);
                 continue;
             }
 

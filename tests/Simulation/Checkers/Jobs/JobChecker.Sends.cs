@@ -1,4 +1,5 @@
 using TimeMachine.Simulation.Flow;
+using TimeMachine.Simulation.Hours;
 using TimeMachine.Simulation.Recipients;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
@@ -25,6 +26,12 @@ public sealed partial class JobChecker : ISendObserver
         if (info.Key.StartsWith(FlowPlan.Database + "/", StringComparison.Ordinal))
         {
             Flow.SendBegan(send);
+            return;
+        }
+
+        if (info.Key.StartsWith(HoursPlan.Database + "/", StringComparison.Ordinal))
+        {
+            Hours.SendBegan(send);
             return;
         }
 

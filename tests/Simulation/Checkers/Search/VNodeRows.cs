@@ -5,6 +5,7 @@ using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Flow;
+using TimeMachine.Simulation.Hours;
 using TimeMachine.Simulation.Rows;
 using TimeMachine.Simulation.Workers;
 using TimeMachine.Simulation.Workload;
@@ -111,7 +112,7 @@ public sealed class VNodeRows
 
     private void Read(JobKey key)
     {
-        if (key.IsEmpty || WorkPlan.Has(key) || FlowPlan.Has(key) || !_read.Add(key))
+        if (key.IsEmpty || WorkPlan.Has(key) || FlowPlan.Has(key) || HoursPlan.Has(key) || !_read.Add(key))
         {
             return;
         }

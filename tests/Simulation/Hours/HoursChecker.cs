@@ -1,0 +1,139 @@
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Raft;
+using TimeMachine.Simulation.Checkers;
+using TimeMachine.Simulation.Checkers.Jobs;
+using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Recipients;
+
+namespace TimeMachine.Simulation.Hours;
+
+/// <summary>Compares what the nodes send, hand out and report with the <see cref="HoursModel"/> of each route.
+/// </summary>
+/// <remarks>docs/invariants.md lists the rules, whose names begin with <c>hours-</c>.</remarks>
+internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violations)
+{
+    /// <summary>How long a job may travel from its leader to a worker's pull, as docs/routes.md says.</summary>
+    private const long TravelMs = 1_500;
+
+    private const long ReportEveryUs = 1_000_000;
+
+    /// <summary>A node's report may go by a reading of its clocks that differs by this much.</summary>
+    private const long ReportErrorMs = 100;
+
+    private static readonly Counter Refused = Counter.Reach("hours refused below their feature level");
+    private static readonly Counter ClosedReports = Counter.Reach("reports of lateness while a route is closed");
+    private readonly Dictionary<NodeId, long> _reportedUs = [];
+    private readonly Dictionary<NodeId, long> _behindUs = [];
+    private bool _hasLevel;
+
+    /// <summary>Null in a run without opening hours.</summary>
+    public Action<Counter>? Count { get; set; }
+
+    public HoursEdits Edits { get; } = new();
+
+    public HoursAttempts Attempts => field ??= new HoursAttempts(this);
+
+    private long NowUs => violations.NowUs;
+
+    public void EditAnswered(in JobAnswer answer)
+    {
+        Require(_hasLevel || !answer.IsOk, "hours-level", "hours are accepted below their feature level");
+        if (!_hasLevel && answer.Code == ErrorCode.Unavailable)
+        {
+            Count!(Refused);
+        }
+    }
+
+    public void SendBegan(SendRecord send)
+    {
+        var info = send.Info;
+        var hours = Edits.Of(info.TimeoutMs);
+        Attempts.Began(info.Group, info.Claim);
+        Require(hours.IsOpen(info.DueNowMs), "hours-closed", $"{info.Key} is sent at {info.DueNowMs} by the due clock");
+        CheckOpen(hours, info.Node, agoMs: 0, $"{info.Key} is sent");
+    }
+
+    public void HandedOut(PulledJobs response)
+    {
+        foreach (var job in response.Jobs)
+        {
+            CheckOpen(Edits.Of(job.TimeoutMs), job.From, TravelMs, $"{job.Key} is handed out");
+            if (!response.AwaitsReceipts)
+            {
+                Attempts.Began(job.Group, job.Lease.Claim);
+            }
+        }
+    }
+
+    /// <summary>A node's own due clock is behind the good clocks.</summary>
+    public void NoteClockBehind(NodeId node) => _behindUs[node] = NowUs;
+
+    /// <summary>A node has advanced its timers.</summary>
+    public void Advanced(NodeCore core, MonoMs now)
+    {
+        if (Count is null)
+        {
+            return;
+        }
+
+        _hasLevel |= core.Engine.Level >= FeatureLevel.OpeningHours;
+        if (NowUs - _reportedUs.GetValueOrDefault(core.Engine.Self) >= ReportEveryUs)
+        {
+            _reportedUs[core.Engine.Self] = NowUs;
+            CheckReport(core, HoursPlan.Hooks, now);
+            CheckReport(core, HoursPlan.Pull, now);
+        }
+    }
+
+    /// <summary>Checks, long after the faults and the last opening, that no job is overdue.</summary>
+    public void CheckEnd() =>
+        Attempts.CheckEnd(((NowUs + (options.CommonClock?.RangeUs(0).LeastUs ?? 0)) / 1_000) - options.LivenessMs);
+
+    public void Require(bool holds, string rule, string otherwise)
+    {
+        if (!holds)
+        {
+            violations.Add(rule, otherwise);
+        }
+    }
+
+    private static long? LatestDueMsOf(NodeCore core, MonoMs now) => core.Engine.Groups
+        .Where(raft => raft.Role == RaftRole.Leader && raft.Term == core.Trigger.TermOf(raft.Group))
+        .Max(raft => core.TryDueNow(raft.Group, now, out var due) ? due.Value : (long?)null);
+
+    /// <summary>Judges by true time, with the tolerance of the rule <c>early</c> on both sides.</summary>
+    private void CheckOpen(HoursModel hours, NodeId leader, long agoMs, string what)
+    {
+        var (leastUs, mostUs) = options.CommonClock!.RangeUs(1_000 * agoMs);
+        var fromMs = ((NowUs + leastUs - options.ClockErrorUs) / 1_000) - agoMs;
+        var isOpen = hours.IsEverOpen(fromMs, (NowUs + mostUs + options.ClockErrorUs) / 1_000);
+        var isBehind = NowUs - _behindUs.GetValueOrDefault(leader) <= 1_000 * (agoMs + 1);
+        Count!(!isOpen && isBehind ? Excuses.SlowClock : Excuses.HoursJudged);
+        Require(isOpen || isBehind, "hours-closed", $"{what} at {(NowUs + mostUs) / 1_000} by node {leader}");
+    }
+
+    /// <summary>A route can be late only for as long as it has been open.</summary>
+    private void CheckReport(NodeCore core, Route planned, MonoMs now)
+    {
+        if (!core.Routes.TryGet(planned.Key, out var route) || LatestDueMsOf(core, now) is not { } timeMs)
+        {
+            return;
+        }
+
+        Require(core.Engine.Level >= FeatureLevel.OpeningHours, "hours-level", $"node {core.Engine.Self} has {route}");
+        var hours = Edits.Of(route.TimeoutMs);
+        var isOpen = hours.IsEverOpen(timeMs - ReportErrorMs, timeMs + ReportErrorMs);
+        if (!isOpen)
+        {
+            Count!(ClosedReports);
+        }
+
+        if (core.Trigger.FindLate().ByRoute.TryGetValue(route.Key, out var lag))
+        {
+            var wasOpen = hours.IsAlwaysOpen(timeMs - lag.OldestMs + ReportErrorMs, timeMs - ReportErrorMs);
+            Require(isOpen && wasOpen, "hours-late", $"node {core.Engine.Self} reports {lag} for {route} at {timeMs}");
+        }
+    }
+}
