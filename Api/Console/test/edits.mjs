@@ -182,7 +182,7 @@ scenario("Now admits a partial check of schedules, and reports a lost job that w
   await cluster.send("PUT", "/schedule/sampled/reports/a", { route: "hook", dates: ["2090-01-01T00:00"], meta: 1 });
   const stored = await cluster.send("GET", "/schedule/sampled/reports/a");
   const schedules = range(21).map((n) => ({ ...stored, id: `s${n}`, finished_jobs: [{ id: "gone", state: "dead" }] }));
-  await alter(page, /\/schedule\/sampled\?/, () => ({ schedules }));
+  await alter(page, /\/schedule\/sampled\?(?!overdue)/, () => ({ schedules }));
 
   await show(page, "now", { db: "sampled" });
 
