@@ -93,18 +93,18 @@ internal sealed partial class ScheduleList(Session session)
         var path = RestPath.Of("schedule", session.Get(_shared.Database));
         if (session.Get(_overdue))
         {
-            return await _shared.ListAsync(Read(path).Where(IsInCollection), OverdueColumns);
+            return await _shared.ListAsync(ReadAsync(path).Where(IsInCollection), OverdueColumns);
         }
 
         if (session.Get(_collection) is { } collection)
         {
-            return await _shared.ListAsync(Read(path + RestPath.Of(collection)), Columns);
+            return await _shared.ListAsync(ReadAsync(path + RestPath.Of(collection)), Columns);
         }
 
         var isNarrowed = session.Get(_reminders) || (session.Get(_search) ?? session.Get(_idPrefix)) is not null;
         if (isNarrowed || !session.Output.IsTable || session.View.IdField is not null)
         {
-            return await _shared.ListAsync(Read(path), ["collection", .. Columns]);
+            return await _shared.ListAsync(ReadAsync(path), ["collection", .. Columns]);
         }
 
         var status = await _shared.ListAsync(await ReadOthersAsync(path), ["collection", .. Columns]);
@@ -121,7 +121,7 @@ internal sealed partial class ScheduleList(Session session)
     private bool IsInCollection(JsonElement schedule) =>
         session.Get(_collection) is not { } collection || schedule.GetProperty("collection").ValueEquals(collection);
 
-    private IAsyncEnumerable<JsonElement> Read(string path)
+    private IAsyncEnumerable<JsonElement> ReadAsync(string path)
     {
         var text = session.Get(_search) ?? "";
         var overdue = session.Get(_overdue) ? "true" : null;

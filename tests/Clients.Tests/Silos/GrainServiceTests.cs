@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Microsoft.Extensions.DependencyInjection;
 using TimeMachine.Orleans;
 
 namespace TimeMachine.Clients.Tests.Silos;
