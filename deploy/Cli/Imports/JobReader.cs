@@ -25,6 +25,11 @@ internal sealed partial class JobReader(Entry entry, WrittenTimes times, string?
             return null;
         }
 
+        if (entry.Get("successor", static text => text.Length > 0))
+        {
+            throw entry.Refuse("successor", "has newer content than this line. List the job again after its attempt.");
+        }
+
         var id = entry.Get("id", IdOf);
         var lane = LaneReader.Read(entry, id);
         var job = new JobSpec

@@ -28,10 +28,7 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
             var results = await CreateAsync(step.Select(static line => line.Job));
             _sentCount -= step.Count - results.Count;
             var changed = Enumerable.Range(0, results.Count).Where(index => IsReplaced(results[index])).ToHashSet();
-            await Parallel.ForEachAsync(
-                changed,
-                new ParallelOptions { MaxDegreeOfParallelism = ReplacementsAtOnce, CancellationToken = token },
-                async (index, _) => results[index] = await ReplaceAsync(step[index].Job, results[index].Error!));
+            await ReplaceAllAsync([.. step.Select(static line => line.Job)], changed, results);
             foreach (var (index, result) in results.Index())
             {
                 Count(step[index].Place, result, changed.Contains(index));
@@ -91,6 +88,19 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
     private static bool IsWaiting(RequestError? error) => error is { Code: "E003", Details.State: JobState.Scheduled };
 
     private bool IsReplaced(BatchResult result) => replaces && IsWaiting(result.Error);
+
+    /// <summary>A replaced job enters its lane anew, so the jobs of one lane are replaced in their order.</summary>
+    private Task ReplaceAllAsync(List<JobSpec> jobs, HashSet<int> changed, List<BatchResult> results) =>
+        Parallel.ForEachAsync(
+            changed.Order().GroupBy(index => (object?)jobs[index].Lane?.Key ?? index),
+            new ParallelOptions { MaxDegreeOfParallelism = ReplacementsAtOnce, CancellationToken = token },
+            async (indexes, _) =>
+            {
+                foreach (var index in indexes)
+                {
+                    results[index] = await ReplaceAsync(jobs[index], results[index].Error!);
+                }
+            });
 
     private async Task<BatchResult> ReplaceAsync(JobSpec job, RequestError conflict)
     {

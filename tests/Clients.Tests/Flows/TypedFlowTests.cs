@@ -37,6 +37,7 @@ public sealed class TypedFlowTests
             builder.AddJob<Edit>("index", "work").ShareLanes<Edit>("documents").AddHandler<Edit, Repeating>();
             _ = hasWorker ? builder.AddWorker("work") : builder;
         });
+        await Assert.ThrowsAsync<ArgumentException>(() => app.Jobs.DebounceAsync(new Edit(1), TimeSpan.Zero, "{k}a"));
         await app.Jobs.DebounceAsync(new Edit(1), new NewJobOptions { Id = "a", Lane = "k" });
 
         await app.Cluster.AdvanceAsync(5 * Hour);

@@ -45,6 +45,18 @@ public sealed class VNodeForecastTests
     }
 
     [Fact]
+    public void One_frequent_schedule_does_not_stand_for_the_others()
+    {
+        PutSchedule("a", "* * * * *");
+        PutSchedule("b", "0 12 * * *");
+
+        var forecast = Read(Query with { SchedulesMax = 3 });
+
+        Assert.True(forecast.IsExact);
+        Assert.InRange(CountOf(forecast.Coming[0]), 1_440, 1_441);
+    }
+
+    [Fact]
     public void The_first_schedules_stand_for_all()
     {
         _vnode.Create("job", 100 * HourMs);

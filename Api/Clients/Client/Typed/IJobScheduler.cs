@@ -123,7 +123,7 @@ public interface IJobScheduler
     /// never during another attempt of the id. So a handler can schedule its own id again.</summary>
     /// <param name="job">The object that the handler gets.</param>
     /// <param name="after">The time from this call until the job is due.</param>
-    /// <param name="id">The job's id.</param>
+    /// <param name="id">The job's id. One that begins with a key in braces needs the overload with options.</param>
     /// <param name="waitMax">The job is due at most this long after the first call that is still unsent. If it equals
     /// <paramref name="after"/>, the job runs once in each such period. Null sets no limit.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

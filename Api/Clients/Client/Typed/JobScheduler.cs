@@ -96,7 +96,11 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
 
     public Task<JobChange> DebounceAsync<T>(
         T job, TimeSpan after, string id, TimeSpan? waitMax, CancellationToken cancellationToken) =>
-        DebounceAsync(job, new NewJobOptions { Id = id, After = after }, waitMax, cancellationToken);
+        id is ['{', ..]
+            ? throw new ArgumentException(
+                "The id has a key in braces, and the job would leave its lane. Pass NewJobOptions with its Lane.",
+                nameof(id))
+            : DebounceAsync(job, new NewJobOptions { Id = id, After = after }, waitMax, cancellationToken);
 
     public Task<JobChange> DebounceAsync<T>(
         T job, NewJobOptions options, TimeSpan? waitMax, CancellationToken cancellationToken)

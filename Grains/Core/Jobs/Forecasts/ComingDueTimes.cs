@@ -22,11 +22,16 @@ internal sealed class ComingDueTimes(JobStateMachine vnode, ForecastQuery query,
     private int _scheduleCount;
     private long _runCount;
 
+    /// <summary>The runs of the most frequent schedule. They do not count, or it alone could stand for all others.
+    /// </summary>
+    private long _exemptRunCount;
+
     public RouteSlots Slots { get; private set; } = new(query);
 
     public bool IsExact { get; private set; } = true;
 
-    private bool IsSpent => _scheduleCount >= query.SchedulesMax || _runCount >= query.SchedulesMax * RunsPerSchedule;
+    private bool IsSpent =>
+        _scheduleCount >= query.SchedulesMax || _runCount - _exemptRunCount >= query.SchedulesMax * RunsPerSchedule;
 
     /// <summary>Each item stands for a limited amount of work.</summary>
     public IEnumerable<JobAnswer?> Read()
@@ -79,10 +84,13 @@ internal sealed class ComingDueTimes(JobStateMachine vnode, ForecastQuery query,
             }
 
             _scheduleCount++;
+            var runsBefore = _runCount;
             foreach (var piece in AddTimes(schedule.Key, schedule.Row))
             {
                 yield return piece;
             }
+
+            _exemptRunCount = Math.Max(_exemptRunCount, _runCount - runsBefore);
         }
     }
 

@@ -26,6 +26,7 @@ public sealed class LaneImportTests(TutorialNode node) : FileTests(node)
     }
 
     [Theory]
+    [InlineData("""{"delay_ms":1,"successor":{"version":7}}""", "line 1: successor has newer content")]
     [InlineData("""{"delay_ms":1,"lane":7}""", "line 1: lane must be a key")]
     [InlineData("""{"delay_ms":1,"lane":{"gap":1}}""", "line 1: lane may have only key, concurrency and gap_ms")]
     [InlineData("""{"id":"a","delay_ms":1,"lane":{}}""", "line 1: id must have the lane's key in braces")]

@@ -1,3 +1,4 @@
+import { useMemo } from "preact/hooks";
 import { ok, rest } from "../../api/client";
 import { useIdempotencyKey } from "../../api/idempotency";
 import type { Job } from "../../api/types";
@@ -10,9 +11,16 @@ import { isRelative, parseDuration, parseTime } from "../../text/times";
 import { LaneFields } from "../lanes/LaneFields";
 import { keyOfId, laneOf } from "../lanes/lanes";
 
+/** In a lane that .NET types share, the id names the job's type. A copy without that name would block the lane. */
+function typedIdOf(original?: Job): string | undefined {
+  const type = original?.tags?.["job-type"];
+  return original?.lane && type ? `${type}:copy-${Date.now().toString(36)}` : undefined;
+}
+
 /** Creates a job. The form begins with the content of `original`, if there is one. */
 export function NewJobDialog({ db, original, meta = "{}" }: { db: string; original?: Job; meta?: string }) {
   const keyOf = useIdempotencyKey();
+  const copyId = useMemo(() => typedIdOf(original), []);
   const submit = async (values: FormValues) => {
     const { collection = "", id, route = "", time = "", tags, meta = "" } = values;
     const lane = laneOf(values);
@@ -41,7 +49,7 @@ export function NewJobDialog({ db, original, meta = "{}" }: { db: string; origin
       <div class="fields">
         <NameField db={db} name="collection" initial={original?.collection} />
         <NameField db={db} name="route" initial={original?.route} />
-        <Field label="Id" name="id" placeholder="chosen by the cluster" />
+        <Field label="Id" name="id" defaultValue={copyId} placeholder="chosen by the cluster" />
       </div>
       <div class="fields">
         <Field label={`Time (${shownZone()})`} name="time" required defaultValue="now"

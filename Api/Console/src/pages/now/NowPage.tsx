@@ -18,7 +18,7 @@ export function NowPage({ db, params }: PageProps) {
   const ahead = params.ahead === "week" ? "week" : "day";
   const activity = useLive((signal) => readActivity(db, signal), [db], 2_000);
   const counts = useLive((signal) => countJobs(db, {}, signal), [db], 2_000);
-  const nextMinute = useDue(db, { stepMs: second, stepCount: 60 }, 2_000);
+  const nextMinute = useDue(db, { stepMs: second, stepCount: 60 }, 5_000);
   const nextHour = useDue(db, { stepMs: minute, stepCount: 60 }, 10_000);
   const later = useDue(db, laterSteps[ahead], 30_000);
   return (
