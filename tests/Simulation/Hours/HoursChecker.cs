@@ -22,6 +22,8 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
     /// <summary>A node's report may go by a reading of its clocks that differs by this much.</summary>
     private const long ReportErrorMs = 100;
 
+    private const long LagMsMax = 500;
+
     private static readonly Counter Refused = Counter.Reach("hours refused below their feature level");
     private static readonly Counter ClosedReports = Counter.Reach("reports of lateness while a route is closed");
     private readonly Dictionary<NodeId, long> _reportedUs = [];
@@ -124,7 +126,11 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
 
         Require(core.Engine.Level >= FeatureLevel.OpeningHours, "hours-level", $"node {core.Engine.Self} has {route}");
         var hours = Edits.Of(route.TimeoutMs);
-        var isOpen = hours.IsEverOpen(timeMs - ReportErrorMs, timeMs + ReportErrorMs);
+
+        // A due clock lags by up to a heartbeat, so the node's last reading may be nearer to the true time.
+        var trueMs = (NowUs + options.CommonClock!.RangeUs(0).MostUs) / 1_000;
+        var latestMs = Math.Clamp(trueMs, timeMs, timeMs + LagMsMax) + ReportErrorMs;
+        var isOpen = hours.IsEverOpen(timeMs - ReportErrorMs, latestMs);
         if (!isOpen)
         {
             Count!(ClosedReports);
@@ -132,7 +138,7 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
 
         if (core.Trigger.FindLate().ByRoute.TryGetValue(route.Key, out var lag))
         {
-            var wasOpen = hours.IsAlwaysOpen(timeMs - lag.OldestMs + ReportErrorMs, timeMs - ReportErrorMs);
+            var wasOpen = hours.IsAlwaysOpen(latestMs - lag.OldestMs, timeMs - ReportErrorMs);
             Require(isOpen && wasOpen, "hours-late", $"node {core.Engine.Self} reports {lag} for {route} at {timeMs}");
         }
     }
