@@ -102,8 +102,10 @@ internal sealed class DotNetApplication(WebApplication app) : IAsyncDisposable
 
     private static object Invoke(object subject, string name, JsonNode?[] args)
     {
-        const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase;
-        var method = subject.GetType().GetMethod(name.Replace("_", "") + "Async", Public)!;
+        var wanted = name.Replace("_", "") + "Async";
+        var method = subject.GetType().GetMethods(BindingFlags.Public | BindingFlags.Instance)
+            .Where(overload => overload.Name.Equals(wanted, StringComparison.OrdinalIgnoreCase))
+            .MinBy(static overload => overload.GetParameters().Length)!;
         var values = method.GetParameters().Select((parameter, index) =>
             index < args.Length ? args[index].Deserialize(parameter.ParameterType, Json) : Type.Missing);
         return method.Invoke(subject, [.. values])!;
