@@ -27,10 +27,12 @@ pack_files() {
     "$python" -m pip wheel --quiet --no-index --no-build-isolation ./source
 }
 
+use_cache() { export NUGET_PACKAGES=$work/$1/cache NUGET_FALLBACK_PACKAGES=$restored; }
+
 # install_dotnet DIRECTORY PACKAGE...: other packages come from those that the repository has restored.
 install_dotnet() (
     mkdir "$1/dotnet" && cd "$1/dotnet"
-    export NUGET_PACKAGES=$work/$1/cache NUGET_FALLBACK_PACKAGES=$restored
+    use_cache "$1"
     echo "<configuration><packageSources><clear /><add key='ours' value='../packages' />
         <add key='others' value='$restored' /></packageSources></configuration>" > nuget.config
     echo "<Project Sdk='Microsoft.NET.Sdk.Web'><PropertyGroup><TargetFramework>net10.0</TargetFramework>
@@ -62,7 +64,7 @@ new_tests() {
 # One build for all templates. The packages of the templates come from the machine's usual sources.
 install_beside_templates() (
     mkdir templates && cd templates
-    export NUGET_PACKAGES=$work/file/cache NUGET_FALLBACK_PACKAGES=$restored
+    use_cache file
     echo "<configuration><packageSources><add key='ours' value='../file/packages' /></packageSources>
         </configuration>" > nuget.config
     local project name ours=()
