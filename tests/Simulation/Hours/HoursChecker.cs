@@ -24,6 +24,9 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
 
     private const long LagMsMax = 500;
 
+    /// <summary>Clocks are inspected in a node's turns, and a send can begin between two of them.</summary>
+    private const long NotedMsMax = 100;
+
     private static readonly Counter Refused = Counter.Reach("hours refused below their feature level");
     private static readonly Counter ClosedReports = Counter.Reach("reports of lateness while a route is closed");
     private readonly Dictionary<NodeId, long> _reportedUs = [];
@@ -54,7 +57,7 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
         var hours = Edits.Of(info.TimeoutMs);
         Attempts.Began(info.Group, info.Claim);
         Require(hours.IsOpen(info.DueNowMs), "hours-closed", $"{info.Key} is sent at {info.DueNowMs} by the due clock");
-        CheckOpen(hours, info.Node, agoMs: 0, $"{info.Key} is sent");
+        CheckOpen(hours, info.Node, agoMs: 0, $"{info.Key} is sent at {info.DueNowMs} by the due clock, and");
     }
 
     public void HandedOut(PulledJobs response)
@@ -111,7 +114,7 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
         var (leastUs, mostUs) = options.CommonClock!.RangeUs(1_000 * agoMs);
         var fromMs = ((NowUs + leastUs - options.ClockErrorUs) / 1_000) - agoMs;
         var isOpen = hours.IsEverOpen(fromMs, (NowUs + mostUs + options.ClockErrorUs) / 1_000);
-        var isBehind = NowUs - _behindUs.GetValueOrDefault(leader) <= 1_000 * (agoMs + 1);
+        var isBehind = NowUs - _behindUs.GetValueOrDefault(leader) <= 1_000 * (agoMs + NotedMsMax);
         Count!(!isOpen && isBehind ? Excuses.SlowClock : Excuses.HoursJudged);
         Require(isOpen || isBehind, "hours-closed", $"{what} at {(NowUs + mostUs) / 1_000} by node {leader}");
     }
