@@ -21,8 +21,8 @@ public sealed record JobContent
     private const int ProgressFlag = 0x04;
     private const int ModeBits = 0x03;
 
-    /// <summary>In the second byte of flags. That byte follows if all mode bits are set, and then has the mode.
-    /// </summary>
+    /// <summary>This flag is in a second byte, which also holds the mode. That byte follows if all mode bits of the
+    /// first one are set.</summary>
     private const int LaneFlag = 0x04;
 
     private const int RankFlag = 0x08;
