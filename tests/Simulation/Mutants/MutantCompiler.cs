@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace TimeMachine.Simulation.Mutants;
 
-/// <summary>Compiles the sources in memory, unpatched or with one patch; parsed files and references are
-/// shared.</summary>
+/// <summary>Compiles the sources in memory, unpatched, with one bug, or with many behind switches.
+/// Parsed files and references are shared.</summary>
 public sealed class MutantCompiler
 {
     private static readonly CSharpParseOptions Parsing = new(
@@ -56,6 +56,42 @@ public sealed class MutantCompiler
         }
 
         return Errors(changed.SelectMany(tree => patched.GetSemanticModel(tree).GetDiagnostics()));
+    }
+
+    /// <summary>Whether a mutant's patches apply, and <see cref="MutantSwitch"/> can select them.</summary>
+    public bool CanSwitch(Mutant mutant) =>
+        TryPatch(mutant, out _, out _, out _) && ChangesOf(mutant).All(change => change.Place is not null);
+
+    /// <summary>Compiles the sources with each mutant behind the switch of its number.</summary>
+    /// <exception cref="InvalidOperationException">A patch does not compile.</exception>
+    public byte[] CompileSwitched(IEnumerable<(int Number, Mutant Mutant)> mutants)
+    {
+        var bugs =
+            from bug in mutants
+            from file in ChangesOf(bug.Mutant).GroupBy(change => change.Place!.SyntaxTree)
+            from place in file.Select(change => change.Place!).Distinct()
+            group (place, bug.Number, SwitchedPatch.Statements(place, file.Select(change => change.Text))) by file.Key;
+        var patched = _unpatched.AddReferences(MetadataReference.CreateFromFile(GetType().Assembly.Location));
+        foreach (var file in bugs)
+        {
+            var text = SwitchedPatch.Apply(file.Key, file);
+            patched = patched.ReplaceSyntaxTree(file.Key, Parse(file.Key.FilePath, text));
+        }
+
+        return Emit(patched, out var error) ?? throw new InvalidOperationException(error);
+    }
+
+    /// <summary>Locates the patches, without the text that the old and the new one both begin with.</summary>
+    private IEnumerable<(SyntaxNode? Place, TextChange Text)> ChangesOf(Mutant mutant)
+    {
+        foreach (var (file, oldText, newText) in mutant.Patches)
+        {
+            var tree = TryFind(file, out var path, out var error) ? _trees[path] : throw new ArgumentException(error);
+            var at = $"{tree}".IndexOf(oldText, StringComparison.Ordinal);
+            var same = Math.Min(oldText.AsSpan().CommonPrefixLength(newText), oldText.Length - 1);
+            var span = TextSpan.FromBounds(at + same, at + oldText.Length);
+            yield return (SwitchedPatch.PlaceOf(tree.GetRoot(), span), new TextChange(span, newText[same..]));
+        }
     }
 
     private bool TryPatch(

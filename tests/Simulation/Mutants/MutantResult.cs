@@ -3,7 +3,7 @@ namespace TimeMachine.Simulation.Mutants;
 /// <summary>What became of a mutant.</summary>
 /// <param name="Mutant">The deliberate bug.</param>
 /// <param name="Verdict">How it ended.</param>
-/// <param name="SeedsRun">How many seeds it took, or how many found nothing.</param>
+/// <param name="SeedsRun">How many seeds ran with the bug, without those that never reach it.</param>
 /// <param name="Seed">The seed that violated.</param>
 /// <param name="Checker">What saw it; empty if nothing did.</param>
 /// <param name="Text">What was seen, or why the mutant could not be run.</param>

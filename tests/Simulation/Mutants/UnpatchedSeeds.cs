@@ -1,41 +1,20 @@
-using TimeMachine.Simulation.Kernel;
+using System.Collections.Concurrent;
 
 namespace TimeMachine.Simulation.Mutants;
 
-/// <summary>
-/// Knows which seeds violate without any patch: such a seed proves nothing about a mutant. Only seeds that a mutant
-/// failed are asked for, each is run once.
-/// </summary>
-internal sealed class UnpatchedSeeds(Type setupsType)
+/// <summary>Remembers what each seed does without a bug. A seed that fails proves nothing about a mutant.</summary>
+internal sealed class UnpatchedSeeds(Func<ulong, SeedFinding> run)
 {
-    private readonly Lock _gate = new();
-    private readonly Dictionary<ulong, bool> _failsBySeed = [];
-    private WorldMemory _memory = new();
+    private readonly ConcurrentDictionary<ulong, Lazy<SeedFinding>> _findings = [];
 
     /// <summary>How many of the seeds asked for violate.</summary>
-    public int FailedCount
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _failsBySeed.Values.Count(fails => fails);
-            }
-        }
-    }
+    public int FailedCount => _findings.Keys.Count(Fails);
 
     /// <summary>Whether the seed violates without a patch.</summary>
-    public bool Fails(ulong seed)
-    {
-        lock (_gate)
-        {
-            if (!_failsBySeed.TryGetValue(seed, out var fails))
-            {
-                fails = MutantProbe.RunGuarded(seed, MutantProbe.SetupOf(setupsType), ref _memory) is not null;
-                _failsBySeed[seed] = fails;
-            }
+    public bool Fails(ulong seed) => Of(seed).Violation is not null;
 
-            return fails;
-        }
-    }
+    /// <summary>Whether the seed reaches the place of a bug. If not, the bug cannot change its run.</summary>
+    public bool Reaches(ulong seed, int number) => Of(seed).Reached[number];
+
+    private SeedFinding Of(ulong seed) => _findings.GetOrAdd(seed, new Lazy<SeedFinding>(() => run(seed))).Value;
 }

@@ -9,8 +9,8 @@ namespace TimeMachine.Simulation.Runner;
 /// <see cref="ShortSeedsMax"/> seeds.</remarks>
 /// <param name="setups">The assembly that has the setups; it is copied too.</param>
 /// <param name="isShortRun">Whether the copy runs at most <see cref="ShortSeedsMax"/> seeds.</param>
-/// <param name="mutated">An assembly that replaces the one with its name; null for none.</param>
-internal sealed class SimulatorCopy(Assembly setups, bool isShortRun, (string Name, byte[] Image)? mutated = null)
+/// <param name="mutated">Assemblies that replace those with their names; null for none.</param>
+internal sealed class SimulatorCopy(Assembly setups, bool isShortRun, Dictionary<string, byte[]>? mutated = null)
     : AssemblyLoadContext(isCollectible: isShortRun)
 {
     /// <summary>The most seeds of a short run.</summary>
@@ -34,7 +34,7 @@ internal sealed class SimulatorCopy(Assembly setups, bool isShortRun, (string Na
     protected override Assembly? Load(AssemblyName assemblyName)
     {
         var original = Array.Find(_copied, assembly => assembly.GetName().Name == assemblyName.Name);
-        if (mutated is var (name, image) && name == assemblyName.Name)
+        if (mutated?.GetValueOrDefault(assemblyName.Name!) is { } image)
         {
             using var stream = new MemoryStream(image);
             return LoadFromStream(stream);
