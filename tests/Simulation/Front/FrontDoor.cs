@@ -42,6 +42,8 @@ internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup
 
     public FrontGrains Grains { get; }
 
+    public bool LosesResponses { get; set; }
+
     public int Count => _cluster.Plan.Target.VNodeCount;
 
     /// <summary>The highest level that the node has known.</summary>
@@ -108,8 +110,11 @@ internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup
 
     public void OnMessage(in SimMessage message)
     {
-        _router.OnMessage(_host, message);
-        OnTimer();
+        if (!LosesResponses)
+        {
+            _router.OnMessage(_host, message);
+            OnTimer();
+        }
     }
 
     public void OnTimer()

@@ -61,6 +61,13 @@ internal sealed class FrontScript : IChecker
             await new SearchSteps(tenant).ListAsync();
         }
 
+        await new JobSteps(_tenants[0]).CreateUnansweredAsync();
+        await new SearchSteps(_tenants[0]).ListAsync();
+        foreach (var tenant in _tenants)
+        {
+            await new SearchSteps(tenant).FindOnBusyNodesAsync();
+        }
+
         _cluster.World.Stop();
     }
 

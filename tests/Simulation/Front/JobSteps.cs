@@ -22,6 +22,17 @@ internal sealed class JobSteps(Tenant tenant)
         }
     }
 
+    /// <summary>Sends a batch that takes effect, while all responses are lost for longer than its rounds last.
+    /// </summary>
+    public async Task CreateUnansweredAsync()
+    {
+        tenant.Cluster.Doors.ForEach(static door => door.LosesResponses = true);
+        var batch = CreateBatchAsync(30);
+        await tenant.Cluster.PauseAsync(20_000, 40_000);
+        tenant.Cluster.Doors.ForEach(static door => door.LosesResponses = false);
+        await batch;
+    }
+
     /// <summary>Sends more calls at once than the intake may queue.</summary>
     public async Task GatherAsync()
     {

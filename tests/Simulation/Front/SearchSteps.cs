@@ -19,14 +19,22 @@ internal sealed class SearchSteps(Tenant tenant)
         tenant.Cluster.World.Count(Listed);
     }
 
-    public async Task FindAsync()
+    public Task FindAsync() => FindAsync(tenant.DrawSelection(), node => node.Search(tenant.Database));
+
+    public Task FindOnBusyNodesAsync()
     {
-        var (selector, ids) = tenant.DrawSelection();
+        var selector = new JobSelector { Collection = tenant.Orders.Collection, States = [JobStatus.Scheduled] };
+        return FindAsync((selector, [.. tenant.Waiting.Keys]), node => node.BusySearch(tenant.Database));
+    }
+
+    private async Task FindAsync((JobSelector, List<string>) selection, Func<FrontGrains, ISearchGrain> grainOf)
+    {
+        var (selector, ids) = selection;
         var query = new PageQuery { Limit = 1 + tenant.Draws.Index(30) };
         var found = new List<Job>();
         do
         {
-            if (await tenant.TryAsync(node => node.Search(tenant.Database).FindAsync(selector, query)) is not { } page)
+            if (await tenant.TryAsync(node => grainOf(node).FindAsync(selector, query)) is not { } page)
             {
                 return;
             }

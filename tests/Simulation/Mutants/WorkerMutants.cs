@@ -25,8 +25,7 @@ internal static class WorkerMutants
         new("extend-answered-by-an-unconfirmed-leader", "LeaseCalls.cs",
             "node.Reader.Begin(group, waiter) is var refusal and not ErrorCode.None", "ErrorCode.None is var refusal")
         {
-            Also = ("LeaseCalls.cs", "lease is null || lease.IsLapsing", "lease is null"),
-            Rule = Broken,
+            Rule = "lease-unconfirmed",
         },
         new("lease-taken-over-like-a-webhook", "InheritedClaims.cs", " && !view.IsLease)", ")"),
         new("new-leader-forgets-the-leases", "Workers/Leases.cs",

@@ -152,7 +152,6 @@ internal sealed class FailingRowDisk(
 
         public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes)
         {
-            disk.Installs.OnCheckpoint(group, replica);
             if (index == _checkpoint)
             {
                 // The node would count it as failed, and might refuse new jobs as if its disk were full.
@@ -160,10 +159,12 @@ internal sealed class FailingRowDisk(
             }
 
             store.BeginCheckpoint(index, filter, jobBytes);
+            disk.Installs.OnCheckpoint(group, replica);
         }
 
         public void RunCheckpoint()
         {
+            disk.Installs.OnWriting(group, replica);
             disk.MeetMerge(DiskUses.Checkpoint);
             store.RunCheckpoint();
         }

@@ -32,6 +32,11 @@ internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, C
     {
         committed.Observe(node);
         var core = node.Core!;
+        foreach (var raft in core.Engine.Groups)
+        {
+            ProbeNewLeader(raft);
+        }
+
         if (!node.IsStopping && !core.Engine.IsStorageFullOn(core.Self) && core.MayLead(node.Now))
         {
             round.Fit.Add(core.Self);
@@ -210,6 +215,18 @@ internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, C
             && committed.Since(step.Group, round.SinceUs).All(members => members.IsVoter(step.Replica)))
         {
             world.Violate("removed-without-cause", $"{step} removes a planned voter whose disks had no fault");
+        }
+    }
+
+    /// <summary>A leader must refuse changes until it has committed an entry of its term. The keeper's own steps rarely
+    /// arrive so early.</summary>
+    private void ProbeNewLeader(RaftCore raft)
+    {
+        var change = new ConfigurationChange(ConfigurationChangeKind.AddLearner, new(1), new(nodes.Count + 1));
+        if (raft is { Role: RaftRole.Leader, HasCommittedInTerm: false }
+            && raft.ProposeConfiguration(change, out _) == ProposeStatus.Accepted)
+        {
+            world.Violate("membership", $"the leader of group {raft.Group} accepts a change before its first commit");
         }
     }
 }

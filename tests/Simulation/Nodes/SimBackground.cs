@@ -83,6 +83,10 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
         }
     }
 
+    /// <summary>Delays the checkpoints that begin from now on, as a long merge does.</summary>
+    public void HoldCheckpoints(long forUs) =>
+        _checkpoints.EndUs = Math.Max(_checkpoints.EndUs, run.World.NowUs + forUs);
+
     /// <summary>Completes the oldest work of a lane.</summary>
     public void End(BackgroundLane lane) => node.TryRun(() => Complete(lane));
 

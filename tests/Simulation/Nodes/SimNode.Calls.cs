@@ -18,6 +18,8 @@ public sealed partial class SimNode
     private long _wheelMissed;
     private MonoMs _confirmedBy;
 
+    private ExtendChecker Extends => field ??= new(_run.World);
+
     /// <summary>Begins to hand a group's leadership over: no new claims, then the transfer.</summary>
     public bool BeginTransfer(GroupId group, ReplicaId target)
     {
@@ -50,6 +52,7 @@ public sealed partial class SimNode
         _calls.Add(token, call);
         Executed.CountCall(_run.World, call.Request);
         NoteRead(token, call);
+        Extends.OnCall(token, call.Request);
         loop.Call(token, call.Group, call.Request);
     }
 
@@ -132,6 +135,7 @@ public sealed partial class SimNode
         if (_calls.Remove(answer.Token, out var call))
         {
             CheckAnswer(answer.Token, call, answer.Answer);
+            Extends.OnAnswer(answer.Token, _core?.Engine.Find(call.Group), answer.Answer);
             var reply = new ClientAnswer(call, answer.Answer, answer.Leader);
             _run.Network.Send(Host, call.Client, CallLane, [], reply);
         }

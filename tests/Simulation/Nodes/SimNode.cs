@@ -61,6 +61,8 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     /// <inheritdoc cref="SimBackground.WritesSnapshotSlowly"/>
     public bool WritesSnapshotSlowly => _background.WritesSnapshotSlowly;
 
+    internal SimBackground Background => _background;
+
     /// <summary>The machine.</summary>
     public SimHost Host { get; set; } = null!;
 

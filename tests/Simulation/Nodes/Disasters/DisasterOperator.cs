@@ -83,10 +83,24 @@ internal sealed class DisasterOperator : IEventTarget, IChecker
         }
 
         yield return Outages();
+        yield return SnapshotBesideCheckpoint();
         yield return [_cluster.Written(), _cluster.Agreed(), _cluster.Healthy()];
         _cluster.Sql.CheckComplete();
         _cluster.Ledger.IsReading = true;
         yield return [new("all jobs to be read", () => _cluster.Ledger.HasReadAll)];
+    }
+
+    /// <summary>Cuts a node off until it needs snapshots, while one of its checkpoints takes minutes.</summary>
+    private IEnumerable<Wait> SnapshotBesideCheckpoint()
+    {
+        yield return _cluster.Healthy();
+        var node = _cluster.Draws.Pick(_cluster.Members);
+        node.Background.HoldCheckpoints(180_000_000);
+        yield return _cluster.Pause(5_000, 10_000);
+        foreach (var wait in _cluster.Isolate([node], 90_000, 120_000))
+        {
+            yield return wait;
+        }
     }
 
     /// <summary>Freezes a node, keeps one down until it needs snapshots, and kills all.</summary>

@@ -41,7 +41,7 @@ public sealed class DisasterSetup : ISimulationSetup
             FaultsEndUs = 300_000_000,
 
             // The operator ends the run earlier, unless the cluster is stuck.
-            EndUs = 1_200_000_000,
+            EndUs = 1_400_000_000,
         };
     }
 

@@ -66,6 +66,7 @@ internal sealed class SimRecovery(DisasterCluster cluster) : IRecoveryPorts
         var endUs = cluster.World.NowUs + (NodeRecovery.RestartWaitMsMax * 1_000L);
         _orderCount++;
         Ordered?.Invoke(restart.Group);
+        CheckSuperseded(restart);
         var isDone = false;
         while (!isDone && target.Loop == process && cluster.World.NowUs < endUs)
         {
@@ -75,6 +76,14 @@ internal sealed class SimRecovery(DisasterCluster cluster) : IRecoveryPorts
         }
 
         return isDone;
+    }
+
+    private void CheckSuperseded(GroupRestart order)
+    {
+        if (cluster.Nodes.Find(node => node.Core?.Engine.GenerationOf(order.Group) < order.Generation) is { } old)
+        {
+            cluster.World.Violate("restart-early", $"group {order.Group} restarts before {old.Name} has superseded it");
+        }
     }
 
     private async Task<SimNode> ReachAsync(string name)

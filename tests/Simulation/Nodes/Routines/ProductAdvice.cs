@@ -13,6 +13,9 @@ internal sealed class ProductAdvice(SimTasks tasks, ClusterPlan plan, IReadOnlyL
     private readonly SimDrains _complete = new(tasks, plan, nodes);
     private readonly SimDrains _lossy = new(tasks, plan, nodes) { IsLost = () => draws.Chance(1, MissingEvery) };
 
+    /// <summary>Called when a node first says that its new disk has its share.</summary>
+    public required Action<SimNode> Filled { get; init; }
+
     /// <summary>Returns whether the node's <c>/readyz</c> succeeds.</summary>
     public bool IsReady(SimNode node)
     {
@@ -26,7 +29,12 @@ internal sealed class ProductAdvice(SimTasks tasks, ClusterPlan plan, IReadOnlyL
         {
             var reports = Collect(node);
             var own = reports.Of(loop.Core.Self)!;
+            var isNewDisk = own.Tag != filling.FilledTag;
             filling.Observe(plan.ForKeeper, reports, own, OwnReadiness.VotingGroupsOf(loop), loop.Now);
+            if (isNewDisk && filling.IsComplete)
+            {
+                Filled(node);
+            }
         }
 
         return filling.IsComplete && OwnReadiness.ReasonOf(loop).Length == 0;

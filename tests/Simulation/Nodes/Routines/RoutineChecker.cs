@@ -9,6 +9,21 @@ internal sealed class RoutineChecker(
 {
     private readonly HashSet<GroupId> _onceComplete = [];
 
+    /// <summary>Checks that a new disk votes in all its planned vnodes, because the next disk may now be replaced.
+    /// </summary>
+    public void CheckFilled(SimNode node)
+    {
+        var core = node.Core!;
+        foreach (var vnode in Enumerable.Range(0, plan.Target.VNodeCount).Select(static number => new VNodeId(number)))
+        {
+            var votes = core.Engine.Find(GroupId.Of(vnode)) is { } raft && raft.Configuration.IsVoter(raft.Self);
+            if (!votes && plan.Target.IsReplica(vnode, core.Self))
+            {
+                world.Violate("unsafe-step", $"node {core.Self} counts as filled, but has no vote in vnode {vnode}");
+            }
+        }
+    }
+
     /// <summary>Checks that every group keeps a majority of intact voters if the disks of some nodes are lost.
     /// </summary>
     public void CheckLoss(string rule, params SimNode[] lost) => CheckMajorities(rule, lost, static _ => true);

@@ -27,8 +27,8 @@ internal sealed class SimOperator : IEventTarget
     {
         (_run, _plan, _nodes, _driver) = (run, plan, nodes, driver);
         _draws = new Draws(run.Swarm.RoutineSeed, 2);
-        _product = new ProductAdvice(run.Tasks, plan, nodes, _draws);
         _checker = new RoutineChecker(run.World, plan, nodes, committed);
+        _product = new ProductAdvice(run.Tasks, plan, nodes, _draws) { Filled = _checker.CheckFilled };
         _waits = Routine().GetEnumerator();
         run.World.Schedule(PollUs, this, 0);
     }
