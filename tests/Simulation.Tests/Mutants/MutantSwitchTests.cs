@@ -34,6 +34,7 @@ public sealed class MutantSwitchTests
     [
         new("statement", "Price.cs", "sum -= 1;", "sum -= 2;"),
         new("same-statement", "Price.cs", "sum -= 1;", ""),
+        new("after-a-block", "Price.cs", "1;\n        }", "3; } sum++;"),
         new("condition", "Price.cs", "count > 10", "count > 30"),
         new("declaration", "Price.cs", "Fee + Tax", "Fee"),
         new("property", "Price.cs", "Tax => 7", "Tax => 8"),
@@ -69,7 +70,7 @@ public sealed class MutantSwitchTests
 
         Load(Compiler.CompileSwitched(Bugs.Index()))(1);
 
-        Assert.Equal([false, false, true, true, true, true, true, true], reached);
+        Assert.Equal([false, false, true, true, true, true, true, true, true], reached);
     }
 
     [Theory]

@@ -41,7 +41,7 @@ internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode 
 
     public SearchGrain Search(string database) => new(_searches) { Database = database };
 
-    /// <summary>Its searches run out of time, and return short pages.</summary>
+    /// <summary>Makes a grain whose searches run out of time, and return short pages.</summary>
     public SearchGrain BusySearch(string database) => new(new(door, new StallingTime(Time))) { Database = database };
 
     public BulkGrain Bulk(string database) => new(_searches, door, Time) { Database = database };

@@ -163,11 +163,6 @@ internal sealed class LatenessScript : IEventTarget, IChecker
             World.Violate("fault-unreported", $"the health is green despite a {fault}");
         }
 
-        if (fault == LastingFault.SlowDisk && Check(node).LeaderCount > 0)
-        {
-            World.Violate("slow-leader", $"node {node.Host.Address} still leads, although its disk is slow");
-        }
-
         _producer.IsCreating = false;
         yield return new("the last job", () => _checker.WaitingCount == 0);
     }

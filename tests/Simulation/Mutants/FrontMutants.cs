@@ -27,7 +27,10 @@ internal static class FrontMutants
         OfGrains("two-drains-allow-two-stops", "NodeStops.cs", "reports, leaving);",
             "reports, new HashSet<NodeId>());"),
         OfGrains("recovery-supersedes-nothing", "ClusterRecovery.cs",
-            "await cluster.SupersedeAsync(name, generations);", "await Task.CompletedTask;"),
+            "await cluster.SupersedeAsync(name, generations);", "await Task.CompletedTask;") with
+        {
+            Rule = "restart-early",
+        },
         OfGrains("recovery-stores-no-generations", "ClusterRecovery.cs",
             "await cluster.RaiseGenerationsAsync(raised) is { } conflict", "report.Error is { } conflict"),
         OfGrains("edit-sent-to-older-nodes", "CollectionJobs.cs", "vnodes.Count > 0 && vnodes.Level < level",

@@ -47,7 +47,10 @@ internal static class LoopMutants
     private static IEnumerable<Mutant> OfSnapshots =>
     [
         new("snapshot-finished-beside-a-checkpoint", Snapshots,
-            "if (!_running.ContainsKey(snapshot.Group))", "if (snapshot.Last is not null)"),
+            "if (!_running.ContainsKey(snapshot.Group))", "if (snapshot.Last is not null)")
+        {
+            Rule = "checkpoint-in-install",
+        },
         new("snapshot-named-by-a-later-index", "OutgoingSnapshots.cs",
             "var point = snapshot.Point;", "var point = loop.Core.Find(read.Group)!.Point;")
         {

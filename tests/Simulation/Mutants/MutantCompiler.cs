@@ -58,9 +58,9 @@ public sealed class MutantCompiler
         return Errors(changed.SelectMany(tree => patched.GetSemanticModel(tree).GetDiagnostics()));
     }
 
-    /// <summary>Whether a mutant's patches apply, and <see cref="MutantSwitch"/> can select them.</summary>
+    /// <summary>Whether a mutant's patches compile, and <see cref="MutantSwitch"/> can select them.</summary>
     public bool CanSwitch(Mutant mutant) =>
-        TryPatch(mutant, out _, out _, out _) && ChangesOf(mutant).All(change => change.Place is not null);
+        Verify(mutant).Length == 0 && ChangesOf(mutant).All(change => change.Place is not null);
 
     /// <summary>Compiles the sources with each mutant behind the switch of its number.</summary>
     /// <exception cref="InvalidOperationException">A patch does not compile.</exception>

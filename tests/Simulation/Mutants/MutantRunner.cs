@@ -93,7 +93,7 @@ public sealed class MutantRunner(Type setupsType, Action<string> print)
     }
 
     private SeedFinding? RunIfReached(MutantBuild shared, ulong seed, int number) =>
-        _unpatched.Reaches(seed, number) ? shared.Run(seed, number) : null;
+        _unpatched.Reaches(seed, number) && !_unpatched.Fails(seed) ? shared.Run(seed, number) : null;
 
     private MutantResult Search(Mutant mutant, ulong firstSeed, int seedCount, Func<ulong, SeedFinding?> run)
     {
@@ -104,7 +104,7 @@ public sealed class MutantRunner(Type setupsType, Action<string> print)
         {
             var finding = run(seed);
             seedsRun += finding is null ? 0 : 1;
-            if (finding?.Violation is not var (checker, text) || _unpatched.Fails(seed))
+            if (finding?.Violation is not var (checker, text) || (checker != MutantBuild.Hang && _unpatched.Fails(seed)))
             {
                 continue;
             }

@@ -13,7 +13,7 @@ internal static class SwitchedPatch
     /// <returns>Null if the span is outside a body, as a constant is.</returns>
     public static SyntaxNode? PlaceOf(SyntaxNode root, TextSpan span) => root.FindToken(span.Start).Parent!
         .AncestorsAndSelf()
-        .FirstOrDefault(node => IsReplaceable(node) && SpanOf(node).Contains(span));
+        .FirstOrDefault(node => IsReplaceable(node) && Encloses(node, span));
 
     /// <summary>Returns a place's statements, with the changes that lie inside it.</summary>
     public static string Statements(SyntaxNode place, IEnumerable<TextChange> changes)
@@ -53,6 +53,11 @@ internal static class SwitchedPatch
             !node.DescendantNodes().OfType<SingleVariableDesignationSyntax>().Any(),
         _ => false,
     };
+
+    // A patch of a block's brace may add a statement outside the block.
+    private static bool Encloses(SyntaxNode place, TextSpan span) => place is BlockSyntax
+        ? place.SpanStart < span.Start && span.End < place.Span.End
+        : SpanOf(place).Contains(span);
 
     private static TextSpan SpanOf(SyntaxNode place) => place is ArrowExpressionClauseSyntax body
         ? TextSpan.FromBounds(body.ArrowToken.Span.End, body.Parent!.Span.End)

@@ -80,8 +80,7 @@ public sealed record RunnerOptions
     /// <summary>Whether every run has pull routes and workers.</summary>
     public bool HasWorkers { get; init; }
 
-    /// <summary>Whether the unpatched simulator runs only a few seeds. For mutants, it runs those that violate.
-    /// </summary>
+    /// <summary>Whether this simulator runs only a few seeds. Mutants run theirs in other copies.</summary>
     public bool IsShort => RunsMutants || ReplaySeed is not null || SeedCount <= SimulatorCopy.ShortSeedsMax;
 
     /// <summary>Reads the command line.</summary>

@@ -13,7 +13,7 @@ internal sealed class ProductAdvice(SimTasks tasks, ClusterPlan plan, IReadOnlyL
     private readonly SimDrains _complete = new(tasks, plan, nodes);
     private readonly SimDrains _lossy = new(tasks, plan, nodes) { IsLost = () => draws.Chance(1, MissingEvery) };
 
-    /// <summary>Called when a node first says that its new disk has its share.</summary>
+    /// <summary>Called when a new disk first counts as filled.</summary>
     public required Action<SimNode> Filled { get; init; }
 
     /// <summary>Returns whether the node's <c>/readyz</c> succeeds.</summary>
