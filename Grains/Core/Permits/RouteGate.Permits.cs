@@ -28,6 +28,9 @@ public sealed partial class RouteGate
     /// <summary>When the request <see cref="ConfirmedRequest"/> was sent.</summary>
     public MonoMs ConfirmedBy => _confirmedUntil - PermitTiming.ConfirmedMs;
 
+    /// <summary>When the system group's present leader first responded; null if none has.</summary>
+    public MonoMs? GranterSince { get; private set; }
+
     /// <summary>Whether the system group confirmed this node's route table in a request sent in the last 2 s.</summary>
     public bool IsConfirmed(MonoMs now)
     {
@@ -156,6 +159,7 @@ public sealed partial class RouteGate
         OnHeard(response.Sequence);
         if (response.Term != _adopted.Term)
         {
+            GranterSince = now;
             _shared.ForEach(static use => use.GrantedIn = 0);
             _shared.ForEach(Say);
             _isUrgent = true;

@@ -197,6 +197,20 @@ public sealed class PermitGranterTests
         Assert.Equal(0, SlotsOnRecord);
     }
 
+    [Theory]
+    [InlineData(3, 3)]
+    [InlineData(4, 0)]
+    public void Inherited_leases_are_recorded_for_the_next_granter_if_they_fit(int leaseCount, int recorded)
+    {
+        var key = ARoute("pull").Key;
+        Assert.True(_desk.Apply(Put(new() { Key = key, WebhookUrl = "", LeaseMs = 2_000, Concurrency = 3 })).IsOk);
+        _now += 2_000;
+
+        Answer(Request(1) with { Demands = [new PermitDemand(key, leaseCount, 0, 0, 0)] });
+
+        Assert.Equal(recorded, _desk.Machine.Permits.Of(key).Sum(permit => permit.Slots));
+    }
+
     private int SlotsOnRecord => _desk.Machine.Permits.Of(Key).Sum(permit => permit.Slots);
 
     /// <summary>It has slots, in use or not, and wants none.</summary>

@@ -146,6 +146,10 @@ public sealed class FixedBugTests
     public void A_release_outlasts_the_long_election_of_two_slow_disks() => Assert.Empty(ViolationsOf(900955));
 
     [Fact]
+    public void Leases_keep_their_slots_when_their_new_leader_and_the_granter_go() =>
+        Assert.Empty(ViolationsOf(920210));
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));

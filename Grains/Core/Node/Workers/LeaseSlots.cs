@@ -38,9 +38,13 @@ internal sealed class LeaseSlots(RouteGate gate)
         }
     }
 
+    /// <remarks>A new granter lacks the report of the vnode's next leader, which may have failed since. So the wait
+    /// begins again, but it at most doubles.</remarks>
     public void FreeHandedOver(MonoMs now)
     {
-        while (_handedOver.TryPeek(out var first) && first.FreeAt <= now)
+        var isGranterNew = gate.GranterSince is { } since && now - since < PermitTiming.LeaseHandoverMs;
+        var extraMs = isGranterNew ? PermitTiming.LeaseHandoverMs : 0;
+        while (_handedOver.TryPeek(out var first) && first.FreeAt + extraMs <= now)
         {
             gate.RemoveLease(_handedOver.Dequeue().Route, now);
         }

@@ -139,9 +139,10 @@ public sealed partial class PermitGranter
         }
 
         var free = Lower(permits, limit, isPull, now);
+        var recordsLeases = isPull && permits.CountSlots(now) <= limit.Slots;
         foreach (var share in permits.Shares)
         {
-            Raise(share, ref free, now);
+            Raise(share, ref free, recordsLeases ? share.Most(now).Slots : 0, now);
             Tell(share);
         }
 
@@ -210,11 +211,12 @@ public sealed partial class PermitGranter
         return new PermitAmount(isUnknown && isPull ? 0 : free.Slots, rate).AtLeast(default);
     }
 
-    /// <summary>Raises a share towards its target, as far as the free amount allows.</summary>
-    private void Raise(PermitShare share, ref PermitAmount free, MonoMs now)
+    /// <summary>Raises a share towards its target, as far as the free amount allows. The record also covers
+    /// the holder's inherited leases, because the next granter begins with the records alone.</summary>
+    private void Raise(PermitShare share, ref PermitAmount free, int leaseCount, MonoMs now)
     {
         var added = (share.Target - share.Record).AtLeast(default).AtMost(free);
-        var next = share.Record + added;
+        var next = (share.Record + added).AtLeast(new PermitAmount(leaseCount, 0));
         free -= added;
         if (next != share.Applied)
         {

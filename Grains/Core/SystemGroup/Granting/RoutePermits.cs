@@ -68,6 +68,18 @@ internal sealed class RoutePermits(RouteKey key)
         return next;
     }
 
+    /// <summary>Counts the slots that are recorded, or may be in use.</summary>
+    public long CountSlots(MonoMs now)
+    {
+        var count = 0L;
+        foreach (var share in Shares)
+        {
+            count += Math.Max(share.Most(now).Slots, share.Record.Slots);
+        }
+
+        return count;
+    }
+
     /// <summary>Offers no slots while the holders could exceed the limit. That happens when a node inherits leases:
     /// their earlier leader still has a share for them, and must not use it for other jobs.</summary>
     public void WithdrawSlotsAbove(int limit, MonoMs now)
