@@ -28,8 +28,8 @@ public sealed partial class RouteGate
     /// <summary>When the request <see cref="ConfirmedRequest"/> was sent.</summary>
     public MonoMs ConfirmedBy => _confirmedUntil - PermitTiming.ConfirmedMs;
 
-    /// <summary>When the system group's present leader first responded; null if none has.</summary>
-    public MonoMs? GranterSince { get; private set; }
+    /// <summary>When the first response of the newest known term arrived.</summary>
+    public MonoMs GranterSince { get; private set; }
 
     /// <summary>Whether the system group confirmed this node's route table in a request sent in the last 2 s.</summary>
     public bool IsConfirmed(MonoMs now)

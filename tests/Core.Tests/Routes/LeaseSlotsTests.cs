@@ -9,10 +9,12 @@ public sealed class LeaseSlotsTests
     private readonly GateDesk _desk = new();
 
     [Theory]
-    [InlineData(5)]
-    [InlineData(8, 3)]
-    [InlineData(10, 3, 6, 9)]
-    public void A_new_granter_prolongs_the_hold_of_a_handed_over_slot(int heldSeconds, params int[] electedAtSeconds)
+    [InlineData("1111111", 6)]
+    [InlineData("111222222", 8)]
+    [InlineData("11122233344", 10)]
+    [InlineData("11111-22222", 10)]
+    [InlineData("11111------", 10)]
+    public void A_new_or_silent_granter_prolongs_the_hold_of_a_slot(string termBySecond, int heldSeconds)
     {
         var slots = new LeaseSlots(_desk.Gate);
         var lease = ALease();
@@ -27,8 +29,13 @@ public sealed class LeaseSlotsTests
             heldSlots = request.Demands is [var changed] ? changed.HeldSlots : heldSlots;
             Assert.Equal(second < heldSeconds ? 1 : 0, heldSlots);
 
-            var term = new Term(1 + electedAtSeconds.Count(at => at <= second));
-            _desk.Gate.OnResponse(GateDesk.ResponseTo(request, 0) with { Term = term }, _desk.Now);
+            if (termBySecond[second] != '-')
+            {
+                var term = new Term(termBySecond[second] - '0');
+                _desk.Gate.OnResponse(GateDesk.ResponseTo(request, 0) with { Term = term }, _desk.Now);
+                Assert.True(_desk.Gate.IsConfirmed(_desk.Now));
+            }
+
             _desk.Now += 1_000;
         }
     }

@@ -198,9 +198,9 @@ public sealed class PermitGranterTests
     }
 
     [Theory]
-    [InlineData(3, 3)]
-    [InlineData(4, 0)]
-    public void Inherited_leases_are_recorded_for_the_next_granter_if_they_fit(int leaseCount, int recorded)
+    [InlineData(2, 2)]
+    [InlineData(4, 3)]
+    public void Inherited_leases_are_recorded_for_the_next_granter_up_to_the_limit(int leaseCount, int recorded)
     {
         var key = ARoute("pull").Key;
         Assert.True(_desk.Apply(Put(new() { Key = key, WebhookUrl = "", LeaseMs = 2_000, Concurrency = 3 })).IsOk);

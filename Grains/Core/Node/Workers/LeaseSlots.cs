@@ -38,15 +38,19 @@ internal sealed class LeaseSlots(RouteGate gate)
         }
     }
 
-    /// <remarks>A new granter lacks the report of the vnode's next leader, which may have failed since. So the wait
-    /// begins again, but it at most doubles.</remarks>
     public void FreeHandedOver(MonoMs now)
     {
-        var isGranterNew = gate.GranterSince is { } since && now - since < PermitTiming.LeaseHandoverMs;
-        var extraMs = isGranterNew ? PermitTiming.LeaseHandoverMs : 0;
-        while (_handedOver.TryPeek(out var first) && first.FreeAt + extraMs <= now)
+        while (_handedOver.TryPeek(out var first) && MayFree(first.FreeAt, now))
         {
             gate.RemoveLease(_handedOver.Dequeue().Route, now);
         }
+    }
+
+    /// <summary>A new granter lacks the report of the vnode's next leader, which may have failed since. So a slot is
+    /// held for up to twice as long while the granter is new or silent.</summary>
+    private bool MayFree(MonoMs freeAt, MonoMs now)
+    {
+        var isGranterSteady = gate.ConfirmedBy >= freeAt && now - gate.GranterSince >= PermitTiming.LeaseHandoverMs;
+        return isGranterSteady || now - freeAt >= PermitTiming.LeaseHandoverMs;
     }
 }

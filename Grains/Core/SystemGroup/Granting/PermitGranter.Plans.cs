@@ -139,10 +139,10 @@ public sealed partial class PermitGranter
         }
 
         var free = Lower(permits, limit, isPull, now);
-        var recordsLeases = isPull && permits.CountSlots(now) <= limit.Slots;
+        var leaseRoom = isPull ? permits.UnrecordedSlots(limit.Slots) : 0;
         foreach (var share in permits.Shares)
         {
-            Raise(share, ref free, recordsLeases ? share.Most(now).Slots : 0, now);
+            Raise(share, ref free, share.SlotsToRecord(ref leaseRoom, now), now);
             Tell(share);
         }
 
@@ -211,12 +211,11 @@ public sealed partial class PermitGranter
         return new PermitAmount(isUnknown && isPull ? 0 : free.Slots, rate).AtLeast(default);
     }
 
-    /// <summary>Raises a share towards its target, as far as the free amount allows. The record also covers
-    /// the holder's inherited leases, because the next granter begins with the records alone.</summary>
-    private void Raise(PermitShare share, ref PermitAmount free, int leaseCount, MonoMs now)
+    /// <summary>Raises a share towards its target, as far as the free amount allows.</summary>
+    private void Raise(PermitShare share, ref PermitAmount free, int slotsMin, MonoMs now)
     {
         var added = (share.Target - share.Record).AtLeast(default).AtMost(free);
-        var next = (share.Record + added).AtLeast(new PermitAmount(leaseCount, 0));
+        var next = (share.Record + added).AtLeast(new PermitAmount(slotsMin, 0));
         free -= added;
         if (next != share.Applied)
         {

@@ -7,7 +7,8 @@ namespace TimeMachine.Core.SystemGroup;
 /// <summary>Divides route limits among the nodes. Runs on the system group's leader. Not thread-safe.</summary>
 /// <remarks>The applied records are an upper bound of what each holder has. A raise is announced only after its record
 /// is applied. A record is lowered only when its holder reports less or its permit has certainly expired. A new leader
-/// can therefore treat all records as just granted. The work is proportional to the shares that change.</remarks>
+/// can therefore treat all records as just granted. Only inherited leases precede their record.
+/// The work is proportional to the shares that change.</remarks>
 public sealed partial class PermitGranter
 {
     private const int ReadAgainMs = 1_000;

@@ -102,6 +102,15 @@ internal sealed class PermitShare(RoutePermits route, PermitHolder holder)
         return new PermitAmount(slots, rate);
     }
 
+    /// <summary>Returns the recorded slots, plus the inherited leases that fit into the room. The next granter begins
+    /// with the records alone.</summary>
+    public int SlotsToRecord(ref int room, MonoMs now)
+    {
+        var inherited = Math.Clamp(Most(now).Slots - Record.Slots, 0, room);
+        room -= inherited;
+        return Record.Slots + inherited;
+    }
+
     /// <summary>Returns when <see cref="Most"/> next decreases if the holder stays silent.</summary>
     public MonoMs NextFall(MonoMs now)
     {

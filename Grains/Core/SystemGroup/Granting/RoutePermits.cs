@@ -68,16 +68,16 @@ internal sealed class RoutePermits(RouteKey key)
         return next;
     }
 
-    /// <summary>Counts the slots that are recorded, or may be in use.</summary>
-    public long CountSlots(MonoMs now)
+    /// <summary>Returns how many slots of the limit are in no record.</summary>
+    public int UnrecordedSlots(int limit)
     {
-        var count = 0L;
+        var left = limit;
         foreach (var share in Shares)
         {
-            count += Math.Max(share.Most(now).Slots, share.Record.Slots);
+            left -= share.Record.Slots;
         }
 
-        return count;
+        return Math.Max(0, left);
     }
 
     /// <summary>Offers no slots while the holders could exceed the limit. That happens when a node inherits leases:
