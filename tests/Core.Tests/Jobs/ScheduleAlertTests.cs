@@ -140,6 +140,22 @@ public sealed class ScheduleAlertTests
         Assert.Equal(At(70), Row.Watch.OverdueSince);
     }
 
+    [Fact]
+    public void A_successful_run_covers_only_the_missed_times_before_it()
+    {
+        Put(Hourly with { Missed = MissedPolicy.None });
+        _vnode.Now = At(90);
+        Assert.True(_vnode.Apply(new RunSchedule { Key = Key, Time = _vnode.Now }).IsOk);
+        var run = $"{{s}}@{Assert.Single(Row.Open)}";
+        Assert.True(_vnode.Resolve(run, _vnode.Claim(run), OutcomeKind.Complete).IsOk);
+        _vnode.Now = At(200);
+
+        PassUntil(200);
+
+        Assert.Equal([200], AlertMinutes);
+        Assert.Equal(At(130), Row.Watch.OverdueSince);
+    }
+
     [Theory]
     [InlineData(MissedPolicy.Latest, 210)]
     [InlineData(MissedPolicy.None, 250)]

@@ -150,6 +150,9 @@ public sealed class FixedBugTests
         Assert.Empty(ViolationsOf(920210));
 
     [Fact]
+    public void A_time_that_is_missed_after_a_successful_run_gets_its_alert() => Assert.Empty(ViolationsOf(923984));
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));

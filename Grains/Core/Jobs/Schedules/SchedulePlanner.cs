@@ -58,6 +58,12 @@ public sealed class SchedulePlanner(ITimeZones zones)
 
         plan = plan with { Missed = MissedOf(row, delay.DueOf(next.Time), now) };
         var skipped = Skipped(row, timeline, plan.Missed, delay);
+        if (skipped.First <= row.Watch.Succeeded && row.Watch.Succeeded < skipped.Last)
+        {
+            // A step awaits the success of its first time, so the times after a successful run need their own step.
+            skipped = timeline.RunUntil(row.Cursor, row.Watch.Succeeded, SkipStepsMax);
+        }
+
         return skipped.Count > 0
             ? plan with { Skipped = skipped, Next = timeline.Next(skipped.Cursor)?.Time ?? default }
             : plan with { Occurrence = next, Next = timeline.Next(row.Cursor.After(next))?.Time ?? default };
