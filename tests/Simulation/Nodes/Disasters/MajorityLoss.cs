@@ -63,7 +63,7 @@ internal sealed class MajorityLoss(DisasterCluster cluster)
             var asked = new SimRecovery(cluster).Start(confirmation: null);
             yield return new("a report", () => asked.IsCompleted);
             var report = asked.Result;
-            if (report.Confirmation is not null && !_survivors.Exists(node => report.AbsentNodes.Contains(node.Name)))
+            if (report.Confirmation is not null && !cluster.Nodes.Exists(node => IsAwaited(node, report)))
             {
                 foreach (var wait in Confirm(report, isInterrupted: crashesLeft-- > 0))
                 {
@@ -125,6 +125,10 @@ internal sealed class MajorityLoss(DisasterCluster cluster)
             }
         }
     }
+
+    /// <summary>After the first restart of a group, a new disk may have the only copy of new jobs.</summary>
+    private bool IsAwaited(SimNode node, RecoveryReply report) => report.AbsentNodes.Contains(node.Name)
+        && (_survivors.Contains(node) || (!node.IsKeptDown && _unordered.Count < _lost.Count));
 
     private bool IsOldLeader(RaftCore raft) => raft is { Role: RaftRole.Leader, Term.Generation: 0 }
         && _lost.Contains(raft.Group) && !_unordered.Contains(raft.Group);
