@@ -104,7 +104,8 @@ public sealed class MutantRunner(Type setupsType, Action<string> print)
         {
             var finding = run(seed);
             seedsRun += finding is null ? 0 : 1;
-            if (finding?.Violation is not var (checker, text) || (checker != MutantBuild.Hang && _unpatched.Fails(seed)))
+            if (finding?.Violation is not var (checker, text)
+                || (checker != MutantBuild.Hang && _unpatched.Fails(seed)))
             {
                 continue;
             }
