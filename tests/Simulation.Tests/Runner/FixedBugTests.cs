@@ -153,6 +153,9 @@ public sealed class FixedBugTests
     public void A_time_that_is_missed_after_a_successful_run_gets_its_alert() => Assert.Empty(ViolationsOf(923984));
 
     [Fact]
+    public void Progress_at_the_timeout_is_stored_or_refused() => Assert.Empty(ViolationsOf(926478));
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));

@@ -95,6 +95,12 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
             return new JobAnswer(ErrorCode.Overloaded);
         }
 
+        if (view.Status != LeaseStatus.TimedOut && extend.Note?.Sequence > (leases.ClaimOf(lease!).Note?.Sequence ?? 0))
+        {
+            // The lease seemed over when the call came, so its progress was not stored. The next try stores it.
+            return new JobAnswer(ErrorCode.Overloaded);
+        }
+
         if (lease!.BeginsWithReceipt)
         {
             // If this response is lost, the worker needs time to ask another node before it can begin.

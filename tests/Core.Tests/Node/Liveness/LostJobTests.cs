@@ -54,6 +54,22 @@ public sealed class LostJobTests
     }
 
     [Fact]
+    public void Progress_is_not_acknowledged_unstored_when_the_clock_steps_back_over_the_timeout()
+    {
+        var pull = new PullWorld(timeoutMs: 2_000);
+        pull.CreateDue();
+        var job = Assert.Single(pull.Pull(pull.Front));
+        var extend = new ExtendLease { Key = job.Key, Lease = job.Lease, Note = new("w", "1", Sequence: 1) };
+        pull.World.Run(2_000);
+
+        pull.First.Core.Call(999, PullWorld.Group, extend, pull.World.Now, pull.First.Output);
+        pull.World.Nodes.ForEach(static node => node.WallErrorMs = -100);
+
+        Assert.Equal(ErrorCode.Overloaded, pull.World.Answer(999).Code);
+        Assert.Equal(LeaseStatus.Held, Assert.IsType<LeaseView>(pull.Extend(job, extend.Note).Body).Status);
+    }
+
+    [Fact]
     public void A_timely_receipt_may_take_long_to_commit()
     {
         var pull = new PullWorld();

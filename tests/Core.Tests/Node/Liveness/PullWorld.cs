@@ -16,7 +16,8 @@ internal sealed class PullWorld
         DeliveryMode mode = DeliveryMode.AtLeastOnce,
         int leaseMs = 600_000,
         TriggerOptions? limits = null,
-        int concurrency = 0)
+        int concurrency = 0,
+        int timeoutMs = 600_000)
     {
         World = new NodeWorld(limits);
         First = World.AddReplicated(VNode);
@@ -28,7 +29,7 @@ internal sealed class PullWorld
             WebhookUrl = "",
             Mode = mode,
             LeaseMs = leaseMs,
-            TimeoutMs = 600_000,
+            TimeoutMs = timeoutMs,
             AttemptsMax = 1,
             Concurrency = concurrency,
         };
