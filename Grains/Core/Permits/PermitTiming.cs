@@ -22,7 +22,7 @@ public static class PermitTiming
     /// <summary>The cooldown of a rate share that moves between holders: a full second on any clock.</summary>
     public const int RestMs = 1_040;
 
-    /// <summary>How long the leases of a vnode keep their slots after its leader has changed or failed. The next leader
+    /// <summary>The least time that a vnode's leases keep slots after its leader has changed or failed. The next leader
     /// reports them within that time.</summary>
     public const int LeaseHandoverMs = 5_000;
 

@@ -54,7 +54,7 @@ internal sealed class MajorityLoss(DisasterCluster cluster)
         yield return cluster.Pause(0, 40_000);
     }
 
-    /// <summary>The operator confirms no report that names a survivor as absent.</summary>
+    /// <summary>The operator confirms no report that names a node with surviving data as absent.</summary>
     public IEnumerable<Wait> Recover()
     {
         var crashesLeft = _draws.Index(3);
