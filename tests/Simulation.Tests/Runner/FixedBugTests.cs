@@ -114,6 +114,7 @@ public sealed class FixedBugTests
     [Theory]
     [InlineData(1084)]
     [InlineData(1414)]
+    [InlineData(927471)]
     public void The_checkers_allow_a_commit_and_a_change_of_members_between_two_turns(ulong seed)
     {
         var result = SeedRunner.RunOne(seed, new NodeSetup());

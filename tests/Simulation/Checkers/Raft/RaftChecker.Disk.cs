@@ -271,7 +271,7 @@ public sealed partial class RaftChecker
         }
 
         // Without it the majorities of two changes need not overlap: Ongaro, raft-dev 2015-07-10.
-        if (watch.Log.TryGet(watch.State.Commit, out var committed) && committed.Term != entry.Term)
+        if (watch.Log.TryGet(commit, out var committed) && committed.Term != entry.Term)
         {
             violations.Add("membership", $"{watch} begins a change before it has committed an entry of its term");
         }
