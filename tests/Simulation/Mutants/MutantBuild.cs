@@ -8,7 +8,7 @@ namespace TimeMachine.Simulation.Mutants;
 /// <param name="switchCount">The number of bugs that the assemblies have behind switches.</param>
 internal sealed class MutantBuild(Type setupsType, SimulatorCopy copy, int switchCount = 0)
 {
-    /// <summary>The checker's name for a seed that never ends.</summary>
+    /// <summary>The rule that is reported when a seed never ends.</summary>
     public const string Hang = "hang";
 
     private static readonly TimeSpan SeedTimeMax = TimeSpan.FromMinutes(5);

@@ -19,7 +19,7 @@ public static class MutantSwitch
         return number == _selected;
     }
 
-    /// <summary>Selects a bug, and gives the array that notes the bugs whose places are reached.</summary>
+    /// <summary>Selects a bug. The run marks each switch that it reaches in the array.</summary>
     public static void Select(int number, bool[] reached)
     {
         _selected = number;
