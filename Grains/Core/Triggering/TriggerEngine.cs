@@ -257,6 +257,13 @@ public sealed class TriggerEngine
         _queues.OnRouteChanged(route);
     }
 
+    /// <summary>Reads all routes again, because a snapshot does not say which of them have changed.</summary>
+    public void OnRoutesReplaced()
+    {
+        _context.HasNews = true;
+        _queues.OnRoutesReplaced();
+    }
+
     /// <summary>Begins to lead a group whose replica has applied the first entry of its term. <paramref name="state"/>
     /// is the state after that entry; <see cref="OnEffects"/> receives all later changes.</summary>
     public void OnLeading(

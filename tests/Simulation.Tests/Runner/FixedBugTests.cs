@@ -157,6 +157,9 @@ public sealed class FixedBugTests
     public void Progress_at_the_timeout_is_stored_or_refused() => Assert.Empty(ViolationsOf(926478));
 
     [Fact]
+    public void Opening_hours_from_a_snapshot_count_at_once() => Assert.Empty(ViolationsOf(942089));
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));

@@ -25,6 +25,7 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
         if (replica.Machine is SystemStateMachine machine)
         {
             Follow(machine);
+            node.Trigger.OnRoutesReplaced();
         }
     }
 

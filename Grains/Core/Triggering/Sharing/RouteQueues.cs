@@ -51,11 +51,7 @@ internal sealed class RouteQueues(TriggerContext context)
         }
 
         queue = new RouteQueue(route, database, Options);
-        if (context.Routes.TryGet(route, out var settings))
-        {
-            queue.Adopt(settings, context.Routes);
-        }
-
+        ReadSettings(queue);
         _queues.Add(route, queue);
         _queueList.Add(queue);
         return queue;
@@ -137,17 +133,30 @@ internal sealed class RouteQueues(TriggerContext context)
     {
         if (_queues.TryGetValue(route, out var queue))
         {
-            if (context.Routes.TryGet(route, out var settings))
-            {
-                queue.Adopt(settings, context.Routes);
-            }
-
+            ReadSettings(queue);
             Activate(queue);
             Unblock(queue);
             OnSupplied(queue);
         }
 
         ForgetSome();
+    }
+
+    public void OnRoutesReplaced()
+    {
+        foreach (var queue in _queueList)
+        {
+            ReadSettings(queue);
+            Unblock(queue);
+        }
+    }
+
+    private void ReadSettings(RouteQueue queue)
+    {
+        if (context.Routes.TryGet(queue.Key, out var settings))
+        {
+            queue.Adopt(settings, context.Routes);
+        }
     }
 
     /// <summary>Removes the queues of deleted routes. Each call checks only a few queues, so its cost is
