@@ -11,10 +11,11 @@ internal sealed class KnownRoutes(RouteTable routes, RouteGate gate, TriggerEngi
     private readonly List<RouteKey> _raised = [];
 
     /// <summary>Checks that this node knows the route. A create carries the revision of the node's route table, and the
-    /// vnode refuses revisions below its floor.</summary>
+    /// vnode refuses revisions below its floor or the route's fence.</summary>
     public ErrorCode RefusalFor(GroupId group, RouteKey key)
     {
-        if (replicas.Find(group)?.Machine is JobStateMachine jobs && routes.Revision < jobs.RouteFloor)
+        var fences = (replicas.Find(group)?.Machine as JobStateMachine)?.Fences;
+        if (routes.Revision < fences?.Floor)
         {
             return ErrorCode.Unavailable;
         }
@@ -24,7 +25,8 @@ internal sealed class KnownRoutes(RouteTable routes, RouteGate gate, TriggerEngi
             return ErrorCode.RouteNotFound;
         }
 
-        return route.IsDeleting ? ErrorCode.RouteDeleted : ErrorCode.None;
+        var isFenced = fences?.Check(key, routes.Revision) is not null;
+        return route.IsDeleting || isFenced ? ErrorCode.RouteDeleted : ErrorCode.None;
     }
 
     /// <summary>Handles the response of the system group's leader, and wakes the routes whose shares grew.</summary>

@@ -74,6 +74,27 @@ public sealed class ScheduleSwitchTests
         Assert.All(keys, key => Assert.Equal(1, _vnode.Machine.GetSchedule(key)!.Row.CreatedCount));
     }
 
+    [Theory]
+    [InlineData("paused")]
+    [InlineData("replaced")]
+    public void A_route_table_from_before_a_restart_neither_holds_nor_skips_a_time(string oldState)
+    {
+        var routes = new RouteTable();
+        var route = new Route { Key = AVnode.Route, WebhookUrl = "", Revision = new(2) };
+        routes.Put(oldState == "paused" ? route with { IsPaused = true } : route with { Created = new(2) });
+        _vnode.Apply(PutOf("@hourly"));
+        var rounds = new ScheduleRounds(_vnode.Machine, _planner, routes) { AreRoutesUnproven = true };
+        _vnode.Now += HourMs;
+
+        Run(rounds, lostCount: 0);
+        Assert.Equal((false, 0), (Row.IsHeld, Row.HandledCount));
+
+        routes.Put(route with { Revision = new(3) });
+        rounds.AreRoutesUnproven = false;
+        Run(rounds, lostCount: 0);
+        Assert.Equal((1, 0), (Row.CreatedCount, Row.SkippedCount));
+    }
+
     private void Run(ScheduleRounds rounds, int lostCount)
     {
         for (var round = 0; round < 40; round++)

@@ -160,6 +160,9 @@ public sealed class FixedBugTests
     public void Opening_hours_from_a_snapshot_count_at_once() => Assert.Empty(ViolationsOf(942089));
 
     [Fact]
+    public void A_restarted_leader_accepts_jobs_for_a_restored_route() => Assert.Empty(ViolationsOf(950655));
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));

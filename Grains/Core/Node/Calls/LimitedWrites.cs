@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Node;
 
 /// <summary>Reserves room in a database for clients' commands, and holds those that must wait for a verdict. A full
 /// database refuses a command only when it is applied, because it may be a repeat, or may not grow anything.</summary>
-internal sealed class LimitedWrites(NodeContext node)
+internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
 {
     /// <summary>A call that has waited this long is refused as overloaded, in ms. Its router then repeats it.</summary>
     private const int RoomWaitMs = 500;
@@ -43,7 +43,15 @@ internal sealed class LimitedWrites(NodeContext node)
         }
 
         node.Calls.Open();
-        node.Proposer.Add(replica, command, node.Calls.WaiterOf(call.Token) with { Reserved = reserved }, now, output);
+        node.Proposer.Add(replica, command, new Waiter(this, call.Token) { Reserved = reserved }, now, output);
+    }
+
+    /// <summary>A route fence proves only that this node's route table was old: the route may exist again. So the
+    /// router repeats the call.</summary>
+    public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
+    {
+        var isFenced = answer.Code == ErrorCode.RouteDeleted;
+        node.Calls.Answer(token, isFenced ? new JobAnswer(ErrorCode.ProposalLost) : answer, output);
     }
 
     /// <summary>Serves the waiting calls of each database in their order.</summary>

@@ -8,10 +8,12 @@ internal sealed class RestoreWrites(NodeContext node, LimitedWrites limited) : I
 {
     public void Serve(ulong token, GroupId group, KeyedCall call, MonoMs now, NodeOutput output)
     {
+        // With an old route table, a route fence could refuse the block halfway, and its count would be lost.
+        var hasRoutes = node.Gate.IsConfirmed(now);
         var hasTime = node.Clock.TryNow(group, now, out var time);
         var refusal = call.PayloadBytes > JobContent.MetaBytesMax ? ErrorCode.InvalidRequest
             : node.Room.IsFull(group, now) ? ErrorCode.StorageFull
-            : hasTime ? ErrorCode.None
+            : hasTime && hasRoutes ? ErrorCode.None
             : ErrorCode.Overloaded;
         if (refusal != ErrorCode.None)
         {

@@ -56,6 +56,12 @@ internal sealed class ScheduleWrites(NodeContext node, KeyReads reads, RouteWait
             return ErrorCode.StorageFull;
         }
 
+        // With a revision from before the restore of its route, a schedule would count that route as deleted.
+        if (command is RestoreSchedule && !node.Gate.IsConfirmed(now))
+        {
+            return ErrorCode.Overloaded;
+        }
+
         if (command is not (ResumeSchedule or RunSchedule or BackfillSchedule))
         {
             return ErrorCode.None;
@@ -67,6 +73,12 @@ internal sealed class ScheduleWrites(NodeContext node, KeyReads reads, RouteWait
             return found.Code == ErrorCode.ScheduleNotFound ? ErrorCode.None : found.Code;
         }
 
-        return ScheduleRounds.IsRouteDeleted(node.Routes, row) ? ErrorCode.RouteDeleted : ErrorCode.None;
+        if (!ScheduleRounds.IsRouteDeleted(node.Routes, row))
+        {
+            return ErrorCode.None;
+        }
+
+        // A restore may have brought the route back.
+        return node.Gate.IsConfirmed(now) ? ErrorCode.RouteDeleted : ErrorCode.Overloaded;
     }
 }

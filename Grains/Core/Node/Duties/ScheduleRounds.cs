@@ -55,6 +55,10 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>Whether schedules with large metas must wait, as new jobs do.</summary>
     public bool IsMemoryShort { get; set; }
 
+    /// <summary>Whether the route table has not been confirmed since the node started. It may be of any age, so no
+    /// schedule is skipped, held or released because of it.</summary>
+    public bool AreRoutesUnproven { get; set; }
+
     /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
     public bool HasNews => OpenCount == 0 && vnode.NextWake is { } wake && !(_wakeSeen <= wake);
 
@@ -116,6 +120,12 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
             var command = planner.Plan(keys[i], row, time, IsRoutePaused(row));
             command = command with { IsRouteDeleted = IsRouteDeleted(routes, row) };
+            var isHeld = command.ZoneEdition == ScheduleRow.HeldEdition;
+            if (AreRoutesUnproven && (command.IsRouteDeleted || isHeld != row.IsHeld))
+            {
+                continue;
+            }
+
             commands.Add((command, Growth.OfOccurrence(keys[i], row)));
             bytes += row.Definition.Content.Meta.Length;
         }

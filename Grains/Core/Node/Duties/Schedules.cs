@@ -167,6 +167,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
         var rowsMax = Math.Clamp(RotationRows / _led.Count, RoundRowsMin, ScheduleRounds.RowsMax);
         var probe = ((JobStateMachine)replica.Machine).Probe;
         rounds.IsMemoryShort = node.Replicas.Checkpoints.IsShort || replica.Store.IsBehind;
+        rounds.AreRoutesUnproven = node.Gate.LatestConfirmedRequest() == 0;
         rounds.Rows.Begin(probe);
         var planned = rounds.Plan(now, time, rounds.IsHerdHeld ? 1 : rowsMax);
         if (rounds.Rows.End(probe, replica.Group) is { } fetch)
