@@ -159,6 +159,22 @@ public sealed class SimLogDiskTests
     }
 
     [Fact]
+    public void A_flipped_bit_is_still_hidden_when_its_log_comes_back()
+    {
+        Log.TryPrepare(0);
+        SyncOne(0);
+        SyncOne(1);
+        SyncOne(2);
+        Assert.True(Log.TryFlipBit());
+        _world.Right.Crash(CrashKind.DropAll);
+
+        Log.Replace(LogCopy.Empty, fault: this);
+        Log.BringBack();
+
+        Assert.True(Log.HasHiddenFlip);
+    }
+
+    [Fact]
     public void A_bad_sector_is_not_read_until_it_is_written_again()
     {
         Log.TryPrepare(0);

@@ -6,6 +6,7 @@ public sealed partial class SimLogDisk
     private LogCopy? _original;
     private object? _replacedBy;
     private bool _wasTouched;
+    private int[] _originalFlips = [];
 
     /// <summary>Whether the log of the disk's node is elsewhere, and the node has not begun a new one.</summary>
     public bool CanBringBack => _original is not null;
@@ -42,6 +43,7 @@ public sealed partial class SimLogDisk
         if (_original is null)
         {
             (_original, _wasTouched) = (Copy(), IsTouched);
+            _originalFlips = [.. _flipped];
         }
 
         Fill(by);
@@ -55,6 +57,7 @@ public sealed partial class SimLogDisk
         Invariant.Require(_original is not null);
         Unmount();
         Fill(_original);
+        _flipped.UnionWith(_originalFlips);
         (_original, IsReplaced, IsTouched) = (null, false, _wasTouched);
         BackAtUs = _world.NowUs;
         _world.Trace($"node {Address}: the log is back");
