@@ -95,11 +95,11 @@ public sealed partial class Nemesis
         {
             case FaultKind.FlippedBit:
                 var isFlipped = host.LogDisk.TryFlipBit();
-                CrashIf(isFlipped && active.Draws.Chance(3, 4), host, active);
+                CrashIf(isFlipped && ShowsLogDamage(active), host, active);
                 return isFlipped;
             case FaultKind.BadSector:
                 var isBroken = host.LogDisk.TryBreakSector();
-                CrashIf(isBroken && active.Draws.Chance(3, 4), host, active);
+                CrashIf(isBroken && ShowsLogDamage(active), host, active);
                 return isBroken;
             case FaultKind.DamagedCheckpoint:
                 var isDamaged = host.CheckpointDisk.TryDamageOne(_swarm.FirstSnapshotKey);
@@ -111,6 +111,10 @@ public sealed partial class Nemesis
                 return true;
         }
     }
+
+    /// <summary>Hidden damage can also destroy replicas that the node gets later, so no majority may need those.
+    /// </summary>
+    private bool ShowsLogDamage(ActiveFault active) => active.Draws.Chance(3, 4) || _cluster.HasSingleVoter();
 
     private static void CrashIf(bool isWanted, SimHost host, ActiveFault active)
     {

@@ -31,6 +31,9 @@ public sealed partial class ClusterDriver
                 || whole - 1 >= ((settled.VoterCount - 1) / 2) + 1));
 
     /// <inheritdoc/>
+    public bool HasSingleVoter() => _plan.Groups.Any(group => _committed.NewestOf(group) is { VoterCount: 1 });
+
+    /// <inheritdoc/>
     public long LogEpochNoted(int node) => _nodes[node - 1].LogEpochNoted;
 
     /// <inheritdoc/>

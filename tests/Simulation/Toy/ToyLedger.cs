@@ -42,6 +42,8 @@ internal sealed class ToyLedger(SimRun run) : IChecker, IClusterUnderTest
 
     public int LeaderNode() => 1;
 
+    public bool HasSingleVoter() => false;
+
     public bool CanLoseDisk(int node, bool isLeaving = false) => _damaged.Count == 0 && _damaged.Add(node);
 
     public long LogEpochNoted(int node) => 0;
