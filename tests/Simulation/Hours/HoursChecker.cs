@@ -33,6 +33,9 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
     private readonly Dictionary<NodeId, long> _behindUs = [];
     private bool _hasLevel;
 
+    /// <summary>The due clock at the start of this turn. A peer's reading can move it after the timers.</summary>
+    private long? _sampledMs;
+
     /// <summary>Null in a run without opening hours.</summary>
     public Action<Counter>? Count { get; set; }
 
@@ -75,6 +78,10 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
     /// <summary>A node's own due clock is behind the good clocks.</summary>
     public void NoteClockBehind(NodeId node) => _behindUs[node] = NowUs;
 
+    /// <summary>A node has read its clocks, and its timers come next.</summary>
+    public void Sampled(NodeCore core, MonoMs now) =>
+        _sampledMs = Count is not null && IsReportDue(core) ? LatestDueMsOf(core, now) : null;
+
     /// <summary>A node has advanced its timers.</summary>
     public void Advanced(NodeCore core, MonoMs now)
     {
@@ -84,7 +91,7 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
         }
 
         _hasLevel |= core.Engine.Level >= FeatureLevel.OpeningHours;
-        if (NowUs - _reportedUs.GetValueOrDefault(core.Engine.Self) >= ReportEveryUs)
+        if (IsReportDue(core))
         {
             _reportedUs[core.Engine.Self] = NowUs;
             CheckReport(core, HoursPlan.Hooks, now);
@@ -107,6 +114,8 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
     private static long? LatestDueMsOf(NodeCore core, MonoMs now) => core.Engine.Groups
         .Where(raft => raft.Role == RaftRole.Leader && raft.Term == core.Trigger.TermOf(raft.Group))
         .Max(raft => core.TryDueNow(raft.Group, now, out var due) ? due.Value : (long?)null);
+
+    private bool IsReportDue(NodeCore core) => NowUs - _reportedUs.GetValueOrDefault(core.Engine.Self) >= ReportEveryUs;
 
     /// <summary>Judges by true time, with the tolerance of the rule <c>early</c> on both sides.</summary>
     private void CheckOpen(HoursModel hours, NodeId leader, long agoMs, string what)
@@ -144,6 +153,7 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
         if (core.Trigger.FindLate().ByRoute.TryGetValue(route.Key, out var lag))
         {
             var isRight = MayBeLate(hours, lag.OldestMs, timeMs, latestMs)
+                || (_sampledMs is { } sampledMs && MayBeLate(hours, lag.OldestMs, sampledMs, sampledMs))
                 || MayBeLate(hours, lag.OldestMs, trueMs, trueMs)
                 || MayBeLate(hours, lag.OldestMs, leastMs, leastMs);
             Require(isRight, "hours-late", $"node {core.Engine.Self} reports {lag} for {route} at {timeMs}");

@@ -178,6 +178,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             case LoopStep.Sampled:
                 CheckClockStep(_core!);
                 _observer.Jobs.Leases.Concurrency.NoteLeader(_core!, Now);
+                _observer.Jobs.Hours.Sampled(_core!, Now);
                 break;
             case LoopStep.Advanced:
                 NoteClocks(output);
