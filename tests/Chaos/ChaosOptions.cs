@@ -90,8 +90,8 @@ internal sealed record ChaosOptions
     /// <summary>Whether the cluster begins with nodes of an older version.</summary>
     public bool StartsOlder { get; init; }
 
-    /// <summary>The path of an older <c>TimeMachine.Silo.dll</c>, for the run <c>upgrade</c>; null for the present one,
-    /// limited to the first feature level.</summary>
+    /// <summary>The path of an older <c>TimeMachine.Silo.dll</c> to begin with. Without it, the run <c>upgrade</c>
+    /// takes the present one, limited to the first feature level.</summary>
     public string? OlderSilo { get; init; }
 
     /// <summary>A built checkout of an older release, whose workers run beside the webhooks; null for none.</summary>

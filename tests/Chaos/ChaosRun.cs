@@ -22,6 +22,7 @@ internal sealed class ChaosRun(ChaosOptions asked, TextWriter output)
         {
             "sql" => asked with { Seconds = Math.Max(asked.Seconds, asked.SqlSeconds + AroundSqlSeconds) },
             "upgrade" => asked with { StartsOlder = true },
+            "rolling" => asked with { StartsOlder = asked.OlderSilo is not null },
             _ => asked,
         };
         var clock = new RunClock();

@@ -70,13 +70,15 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
             + $"first start of all nodes took {cluster.FirstStartMs} ms)");
     }
 
-    /// <summary>Restarts one node after the other, gracefully.</summary>
+    /// <summary>Restarts one node after the other, gracefully. Older nodes get the present version.</summary>
     private async Task<string> RollAsync()
     {
         var watch = Stopwatch.StartNew();
+        var change = cluster.Nodes.All(static node => node.IsOlder) ? "upgraded" : "restarted";
         foreach (var node in cluster.Nodes.ToList())
         {
             var stoppedMs = ledger.NowMs;
+            node.IsOlder = false;
             await cluster.RestartAsync(node);
             await ChaosCluster.WaitReadyAsync(node);
             Outages.Add((stoppedMs, ledger.NowMs));
@@ -84,7 +86,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         }
 
         return string.Create(
-            CultureInfo.InvariantCulture, $"all nodes restarted within {watch.Elapsed.TotalSeconds:F1} s");
+            CultureInfo.InvariantCulture, $"all nodes {change} within {watch.Elapsed.TotalSeconds:F1} s");
     }
 
     /// <summary>Upgrades one node after the other. The cluster's feature level waits for the last one. Until then a

@@ -10,7 +10,7 @@ const string Usage = """
     Starts a cluster of processes on this machine, puts it under load (1,000 triggers and 500 creates a second), and
       none     does nothing to it
       kill     kills the node with most leaders (kill -9); it is started again
-      rolling  restarts one node after the other, in good order
+      rolling  restarts one node after the other, in good order. With --older-silo, it upgrades from that build
       upgrade  upgrades one node after the other, from a version with a lower feature level
       sql      takes the database of members and plan away for a minute, and kills a node meanwhile
       join     takes a fourth node in and the first one out
