@@ -48,7 +48,7 @@ public sealed record NodeReport
     /// <summary>The running nodes to which the node has no working link.</summary>
     public IReadOnlyList<NodeId> CutFrom { get; init; } = [];
 
-    /// <summary>Whether the syncs of the node's log are so slow that they delay jobs.</summary>
+    /// <summary>Whether a disk of the node is so slow that it delays jobs.</summary>
     public bool IsDiskSlow { get; init; }
 
     /// <summary>The version of the node's time-zone data; empty if it is not reported.</summary>

@@ -246,6 +246,7 @@ public sealed partial class NodeLoop : IDisposable
     {
         foreach (var fetch in _output.Fetches)
         {
+            Core.Fitness.DataDisk.OnFetchBegun(Now);
             new RowLoads(fetch, _background, EndFetch).Begin();
         }
     }
@@ -257,6 +258,7 @@ public sealed partial class NodeLoop : IDisposable
             NoteDiskError(fetch.Group, failure);
         }
 
+        Core.Fitness.DataDisk.OnFetchEnded(Now);
         fetch.End(hasFailed: failure is not null, Now, _output);
         _toApply.Resume(fetch.Group);
     }

@@ -33,8 +33,8 @@ internal static class ClockMutants
             "if (slot.WantsRound && !slot.Core.IsRoundOpen)\n            {",
             "Each answer to a heartbeat causes the next one at once."),
         new("hung-disk-leads-on", "Fitness.cs",
-            "MayLead(now) && _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs;",
-            "MayLead(now);", "Heartbeats need no disk, so the group answers no write."),
+            "&& _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs",
+            "", "Heartbeats need no disk, so the group answers no write."),
         new("election-without-a-pause", "RaftCore.Election.cs",
             "_electionAt = now + _random.Between(_options.ElectionMinMs, _options.ElectionMaxMs);",
             "_electionAt = now + (Role == RaftRole.Follower ? _random.Between(_options.ElectionMinMs, "

@@ -22,7 +22,7 @@ internal static class DelayProblems
 
         if (NamesOf(static report => report.IsDiskSlow) is { Length: > 0 } slow)
         {
-            yield return new("disk_slow", $"The log disks of these nodes are slow: {slow}.");
+            yield return new("disk_slow", $"The disks of these nodes are slow: {slow}.");
         }
 
         if (NamesOf(static report => report.LatenessMs > LatenessMsMax) is { Length: > 0 } late)

@@ -41,6 +41,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// refuse new work until a checkpoint succeeds.</summary>
     public bool IsStuck => _failedCount > 0 && IsOverBudget;
 
+    /// <summary>When a checkpoint last ended.</summary>
+    public MonoMs LastEndedAt { get; private set; }
+
     /// <summary>Whether the log is short of space. Checkpoints are then due sooner, since only they free it.</summary>
     public bool IsLogShort { get; set; }
 
@@ -106,6 +109,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
         progress.IsRunning = false;
         _running--;
+        LastEndedAt = now;
         HasNews = true;
         var isDone = checkpoint > progress.Checkpoint;
         SetFailed(progress, !isDone);

@@ -25,6 +25,7 @@ internal sealed class Fitness : Duty
         _node = node;
         var lastingMs = IntervalsMin * IntervalMs;
         Contacts = new Contacts(node.Self, lastingMs);
+        DataDisk = new DataDiskWatch(node.Replicas.Checkpoints);
         _cut = new Symptom(lastingMs, gapMs: 0, HoldMs);
         _slow = new Symptom(2 * lastingMs, gapMs: 2 * IntervalMs, HoldMs);
         _unconfirmed = new Symptom(lastingMs, gapMs: 0, holdMs: 0);
@@ -32,10 +33,13 @@ internal sealed class Fitness : Duty
 
     public Contacts Contacts { get; }
 
+    public DataDiskWatch DataDisk { get; }
+
     /// <summary>The running nodes to which this node has no working link.</summary>
     public IReadOnlyList<NodeId> CutFrom => _cut.IsLasting ? _cutFrom : [];
 
-    /// <summary>Whether syncs of the log keep taking longer than the shortest election timeout.</summary>
+    /// <summary>Whether syncs of the log keep taking longer than the shortest election timeout, or the data
+    /// disk is stalled.</summary>
     public bool IsDiskSlow => _slow.IsLasting;
 
     /// <summary>Whether a fit node would deliver this node's jobs sooner.</summary>
@@ -43,10 +47,14 @@ internal sealed class Fitness : Duty
 
     private int IntervalMs => _node.Options.Engine.Raft.ElectionMinMs;
 
-    /// <summary>Whether this node's clock and log disk are healthy enough to lead. Heartbeats need no disk, so without
+    /// <summary>Whether this node's clock and disks are healthy enough to lead. Heartbeats need no disk, so without
     /// this check a leader with a hanging disk would keep leading but complete no write.</summary>
+    /// <remarks>A stalled data disk usually leads to handovers. But if it stops the system group's leader, no node has
+    /// confirmed routes, and so none takes leaders.</remarks>
     public bool MayLead(MonoMs now) =>
-        _node.Clock.Due.MayLead(now) && _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs;
+        _node.Clock.Due.MayLead(now)
+        && _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs
+        && !(DataDisk.StopsAllGroups(now) && !_node.Gate.IsConfirmed(now));
 
     /// <summary>Whether this node would pass on a group that it gets. If all nodes are impaired, none does.</summary>
     public bool IsYielding(MonoMs now) => IsImpaired && _peers.Exists(peer => Contacts.TakesLeaders(peer, now));
@@ -55,7 +63,8 @@ internal sealed class Fitness : Duty
     /// </remarks>
     public override void Advance(MonoMs now, NodeOutput output)
     {
-        _slow.Observe(_node.Engine.UnsyncedMs(now) > IntervalMs, now);
+        DataDisk.Advance(now);
+        _slow.Observe(_node.Engine.UnsyncedMs(now) > IntervalMs || DataDisk.IsStalled(now), now);
         if (now >= _nextRound && _node.Engine.Level >= FeatureLevel.Contacts)
         {
             _nextRound = now + IntervalMs;
