@@ -13,8 +13,7 @@ public interface IClusterUnderTest
     /// </param>
     public bool CanLoseDisk(int node, bool isLeaving = false);
 
-    /// <summary>Returns whether a group has one voter. Its majority will need the node that becomes the second.
-    /// </summary>
+    /// <summary>Returns whether any group has only one voter.</summary>
     public bool HasSingleVoter();
 
     /// <summary>Returns the newest log epoch that a node's disk has recorded; 0 if none. A log with only older epochs

@@ -112,8 +112,8 @@ public sealed partial class Nemesis
         }
     }
 
-    /// <summary>Hidden damage can also destroy replicas that the node gets later, so no majority may need those.
-    /// </summary>
+    /// <summary>Hidden damage can also destroy replicas that the node gets later. If the node became the
+    /// second voter of a group, that group would lose its majority.</summary>
     private bool ShowsLogDamage(ActiveFault active) => active.Draws.Chance(3, 4) || _cluster.HasSingleVoter();
 
     private static void CrashIf(bool isWanted, SimHost host, ActiveFault active)

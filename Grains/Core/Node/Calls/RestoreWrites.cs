@@ -8,7 +8,7 @@ internal sealed class RestoreWrites(NodeContext node, LimitedWrites limited) : I
 {
     public void Serve(ulong token, GroupId group, KeyedCall call, MonoMs now, NodeOutput output)
     {
-        // With an old route table, a route fence could refuse the block halfway, and its count would be lost.
+        // With an old route table, a fence could stop the block halfway. Its stored jobs would count as skipped.
         var hasRoutes = node.Gate.IsConfirmed(now);
         var hasTime = node.Clock.TryNow(group, now, out var time);
         var refusal = call.PayloadBytes > JobContent.MetaBytesMax ? ErrorCode.InvalidRequest

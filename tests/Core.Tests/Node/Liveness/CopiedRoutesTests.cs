@@ -2,7 +2,7 @@ using TimeMachine.Core.Catalog;
 
 namespace TimeMachine.Core.Tests.Node;
 
-/// <summary>A node misses the change of a route, and gets it with a whole copy of the system group.</summary>
+/// <summary>A node misses the change of a route, and receives it in a snapshot of the system group.</summary>
 public sealed class CopiedRoutesTests
 {
     [Fact]
