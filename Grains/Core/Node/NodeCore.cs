@@ -46,7 +46,7 @@ public sealed partial class NodeCore
         _leaseSlots = leases.Slots;
         var post = new PullPost(_node);
         _releases = new Releases(_node);
-        _polls = new Polls(_node, post, _releases);
+        _polls = new Polls(_node, post, _releases, Fitness.Contacts);
         _quotas = new Quotas(_node, limitedWrites, Fitness.Contacts);
         _memoryWaits = new MemoryWaits(_node);
         _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases, _memoryWaits);

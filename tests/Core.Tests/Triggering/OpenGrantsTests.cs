@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Tests.Triggering;
 public sealed class OpenGrantsTests
 {
     private static readonly NodeId Leader = new(2);
-    private readonly OpenGrants _grants = new();
+    private readonly OpenGrants _grants = new(new Contacts(new NodeId(1), silenceMs: 900));
     private readonly RoutePolls _route = new(RouteKey.Of("d", "r"), new PullMemory(8 << 20));
 
     [Theory]

@@ -9,7 +9,7 @@ public sealed class PullBytesTests
 {
     private const int Large = 200_000;
     private readonly PullMemory _memory = new(8 << 20);
-    private readonly OpenGrants _grants = new();
+    private readonly OpenGrants _grants = new(new Contacts(new NodeId(1), silenceMs: 900));
 
     [Theory]
     [InlineData(200, 1_000 * 328)]

@@ -166,6 +166,9 @@ public sealed class FixedBugTests
     public void A_hanging_data_disk_does_not_stop_the_groups_of_its_node() => Assert.Empty(ViolationsOf(972236));
 
     [Fact]
+    public void A_job_that_a_short_cut_has_lost_does_not_die() => Assert.Empty(ViolationsOf(982355));
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));

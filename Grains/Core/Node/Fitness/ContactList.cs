@@ -3,7 +3,7 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Core.Node;
 
 /// <summary>The message that each node sends to all others at a fixed interval.</summary>
-/// <param name="Session">Identifies the sender's process.</param>
+/// <param name="Session">Changes when the sender restarts, or may have lost jobs from the receiver.</param>
 /// <param name="TakesLeaders">Whether the sender could lead more groups without delaying their jobs.</param>
 /// <param name="Heard">The nodes whose lists have reached the sender recently.</param>
 /// <remarks>Format: docs/formats/peer-batch.md.</remarks>

@@ -7,6 +7,7 @@ namespace TimeMachine.Core.Node;
 internal sealed class Contacts(NodeId self, int silenceMs)
 {
     private readonly Dictionary<NodeId, Contact> _contacts = [];
+    private readonly Dictionary<NodeId, ulong> _lossCounts = [];
 
     public void Take(NodeId from, ContactList list, MonoMs now)
     {
@@ -14,6 +15,12 @@ internal sealed class Contacts(NodeId self, int silenceMs)
         var isSteady = last?.List.Session == list.Session && list.Heard.Contains(self);
         _contacts[from] = new Contact(list, now, isSteady ? last!.SteadySince : now);
     }
+
+    /// <summary>Notes that jobs from a node may be lost. That node then gets another session in its lists, so it sees
+    /// a break even if the link failed too briefly for silence.</summary>
+    public void NoteLoss(NodeId node) => _lossCounts[node] = LossCountOf(node) + 1;
+
+    public ulong LossCountOf(NodeId node) => _lossCounts.GetValueOrDefault(node);
 
     public bool IsHeard(NodeId node, MonoMs now) => Find(node, now) is not null;
 

@@ -96,10 +96,12 @@ internal sealed class Fitness : Duty
         _unconfirmed.Observe(!_node.Gate.IsConfirmed(now), now);
 
         var heard = _peers.FindAll(peer => Contacts.IsHeard(peer, now));
-        _writer.Clear();
-        new ContactList(_node.Gate.Session, TakesLeaders(now), heard).Write(_writer);
+        var takesLeaders = TakesLeaders(now);
         foreach (var peer in _peers)
         {
+            var session = _node.Gate.Session ^ Contacts.LossCountOf(peer);
+            _writer.Clear();
+            new ContactList(session, takesLeaders, heard).Write(_writer);
             _node.Messenger.Post(peer, NodeMessageKind.Contacts, _writer.WrittenMemory, output);
         }
     }

@@ -2,7 +2,7 @@ namespace TimeMachine.Core.Node;
 
 /// <summary>The slots that this node has granted to leaders. It makes sure that each job of a grant counts once,
 /// although messages may be lost, duplicated and reordered.</summary>
-internal sealed class OpenGrants
+internal sealed class OpenGrants(Contacts contacts)
 {
     /// <summary>How long the jobs of a lapsed grant are still recognized and released, in ms. Later ones could be
     /// duplicates of running jobs, so they are dropped, and their leases lapse.</summary>
@@ -80,13 +80,22 @@ internal sealed class OpenGrants
 
             if (grant.LeftCount > 0)
             {
-                Lower(grant, leftCount: 0);
-                grant.Route.OnSupply(grant.Node, default, now);
+                Lapse(grant, now);
                 return grant.Route;
             }
         }
 
         return null;
+    }
+
+    private void Lapse(OpenGrant grant, MonoMs now)
+    {
+        Lower(grant, leftCount: 0);
+        grant.Route.OnSupply(grant.Node, default, now);
+        if (!grant.Route.SendsReceipts)
+        {
+            contacts.NoteLoss(grant.Node);
+        }
     }
 
     private static void Lower(OpenGrant grant, int leftCount)

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
 
 namespace TimeMachine.Core.Tests.Node;
 
@@ -144,6 +145,26 @@ public sealed class LostJobTests
 
         Assert.Equal(JobState.Retrying, pull.State());
         Assert.Equal(job.TriggerTime, pull.Leader.Core.Trigger.OldestDueOf(NodeWorld.Mail));
+    }
+
+    [Fact]
+    public void A_lapse_is_no_failure_if_a_short_cut_has_lost_the_job_of_a_plain_worker()
+    {
+        var pull = new PullWorld(leaseMs: 1_000);
+        pull.CreateDue();
+        var token = pull.BeginPull(pull.Front, waitMs: 1_000);
+        pull.World.RunUntil(() => pull.First.Core.Trigger.Counters.ClaimsProposed > 0);
+
+        pull.World.IsLost = message => message.From == pull.First.Id && message.To == pull.Front.Id;
+        pull.World.Run(50);
+        pull.World.IsLost = _ => false;
+        Assert.Empty(Assert.IsType<PulledJobs>(pull.World.Answer(token).Body).Jobs);
+        pull.World.Run(3_000);
+        Assert.Equal(JobState.Retrying, pull.State());
+
+        Assert.Single(pull.Pull(pull.Front));
+        pull.World.Run(3_000);
+        Assert.Equal(JobState.Dead, pull.State());
     }
 
     [Fact]
