@@ -45,6 +45,17 @@ public sealed class CommonClock(World world)
     public void Hold(long sinceUs) => _held = (
         _held.AtUs > world.NowUs - FollowUs ? Math.Min(_held.SinceUs, sinceUs) : sinceUs, world.NowUs);
 
+    /// <summary>Notes that a node receives a reading of another's clock. One that was sent before a step forward can
+    /// set a group's due clock back, however long ago that step is.</summary>
+    /// <param name="sentUs">When the reading was sent, in microseconds of true time.</param>
+    public void NoteReading(long sentUs)
+    {
+        if (sentUs < SteppedAtUs && _steps[^2].OffsetUs < OffsetUs)
+        {
+            Hold(SteppedAtUs);
+        }
+    }
+
     /// <summary>Moves the clock forward or back, in microseconds.</summary>
     public void Step(long byUs) => _steps.Add((world.NowUs, OffsetUs + byUs));
 }

@@ -128,6 +128,11 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         else
         {
             var isBatch = message.Lane != MessageLane;
+            if (isBatch)
+            {
+                _run.World.CommonClock.NoteReading(message.SentUs);
+            }
+
             var error = isBatch ? _loop.TakeBatch(message.Bytes) : _loop.TakeMessage(message.Bytes);
             if (error == ErrorCode.None)
             {
