@@ -60,6 +60,7 @@ public sealed class FixedBugTests
         (903103, "the checkers see that a group has come back to a stopping node between two checks"),
         (907080, "no disk is destroyed while an earlier leader's change of members is undecided"),
         (1002488, "the checkers know that a delayed message can bring the time before a step of all clocks"),
+        (1002884, "one damaged snapshot does not look like a missing data directory"),
     ];
 
     /// <summary>Every eighth seed. The variable REGRESSION_SEEDS=all selects the long form.</summary>

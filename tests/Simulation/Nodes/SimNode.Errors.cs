@@ -23,7 +23,7 @@ public sealed partial class SimNode
         }
 
         _deletions.OnLost(replica);
-        _run.World.Trace($"node {Id} lost replica {replica} of group {group}: {loss.Repair}");
+        _run.World.Trace($"node {Id} lost replica {replica} of group {group}: {loss.Repair}, {loss.Reason}");
         if (loss.Repair == ReplicaRepair.FromLog)
         {
             return;

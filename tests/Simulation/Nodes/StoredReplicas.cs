@@ -16,16 +16,15 @@ internal sealed class StoredReplicas(SimHost host, long firstKey)
     /// <summary>Whether the disk has no room.</summary>
     public bool IsFull => host.CheckpointDisk.IsFull;
 
-    /// <summary>Lists the replicas whose snapshots can be read.</summary>
+    /// <summary>Lists the replicas that have snapshots. As on a real disk, a damaged one is not missing.</summary>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List()
     {
         var found = new List<(GroupId, ReplicaId)>();
-        foreach (var key in host.CheckpointDisk.Keys)
+        foreach (var key in host.CheckpointDisk.Keys.Where(key => key >= firstKey))
         {
-            if (key >= firstKey && host.CheckpointDisk.Read(key, out var snapshot) == SnapshotStatus.Ok)
-            {
-                found.Add((new GroupId((int)(key - firstKey)), ((StoredReplica)snapshot!).Replica));
-            }
+            var group = new GroupId((int)(key - firstKey));
+            var isWhole = host.CheckpointDisk.Read(key, out var snapshot) == SnapshotStatus.Ok;
+            found.Add((group, isWhole ? ((StoredReplica)snapshot!).Replica : _owners[group]));
         }
 
         return found;
