@@ -75,6 +75,8 @@ internal sealed class ScheduleModel(GroupId group, JobKey key, ScheduleDefinitio
         var timeline = Timeline.Of(timetable, zones, createdAt)!;
         for (; timeline.Next(cursor) is { } next && next.Time <= until; cursor = cursor.After(next))
         {
+            // A timeline that repeats an occurrence would keep this loop from ending.
+            Invariant.Require(cursor.IsBefore(next));
             yield return next.Time;
         }
     }
