@@ -45,8 +45,8 @@ public sealed class CommonClock(World world)
     public void Hold(long sinceUs) => _held = (
         _held.AtUs > world.NowUs - FollowUs ? Math.Min(_held.SinceUs, sinceUs) : sinceUs, world.NowUs);
 
-    /// <summary>Notes that a node receives a reading of another's clock. One that was sent before a step forward can
-    /// set a group's due clock back, however long ago that step is.</summary>
+    /// <summary>Notes that a node receives a peer's clock reading. If the clocks have stepped forward since it was
+    /// sent, the reading can set a group's due clock back.</summary>
     /// <param name="sentUs">When the reading was sent, in microseconds of true time.</param>
     public void NoteReading(long sentUs)
     {

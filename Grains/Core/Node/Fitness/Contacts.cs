@@ -16,8 +16,8 @@ internal sealed class Contacts(NodeId self, int silenceMs)
         _contacts[from] = new Contact(list, now, isSteady ? last!.SteadySince : now);
     }
 
-    /// <summary>Notes that jobs from a node may be lost. That node then gets another session in its lists, so it sees
-    /// a break even if the link failed too briefly for silence.</summary>
+    /// <summary>Notes that jobs from a node may be lost. Later lists to that node carry a new session, so it detects
+    /// even a brief failure of the link.</summary>
     public void NoteLoss(NodeId node) => _lossCounts[node] = LossCountOf(node) + 1;
 
     public ulong LossCountOf(NodeId node) => _lossCounts.GetValueOrDefault(node);
