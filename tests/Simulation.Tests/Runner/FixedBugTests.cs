@@ -171,6 +171,14 @@ public sealed class FixedBugTests
     public void A_job_that_a_short_cut_has_lost_does_not_die() => Assert.Empty(ViolationsOf(982355));
 
     [Fact]
+    public void Two_full_nodes_do_not_exchange_a_group()
+    {
+        var result = SeedRunner.RunOne(1005137, new NodeSetup(hasSmallLogs: true));
+
+        Assert.Empty(result.Violations);
+    }
+
+    [Fact]
     public void Rows_of_claimed_jobs_count_against_the_limit_of_a_turn()
     {
         var result = SeedRunner.RunOne(30380, new NodeSetup(isMixed: true));
