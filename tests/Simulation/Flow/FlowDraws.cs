@@ -53,7 +53,7 @@ internal sealed class FlowDraws(Draws draws)
     {
         Kind = JobRequestKind.Create,
         Key = NewKey(FlowPlan.CalmLane, "job"),
-        Content = ContentOf(FlowPlan.Hooks.Key, new LaneTerms(1)),
+        Content = ContentOf(FlowPlan.Calm.Key, new LaneTerms(1)),
     });
 
     private void AddLaneJobs(long nowMs, long count)

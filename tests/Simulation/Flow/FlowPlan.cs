@@ -21,6 +21,9 @@ internal static class FlowPlan
 
     public static Route Hooks { get; } = RouteOf("hooks");
 
+    /// <summary>The calm lane's route. Another could still keep the pace that its recipient has requested.</summary>
+    public static Route Calm { get; } = RouteOf("calm");
+
     public static Route Once { get; } = RouteOf("once") with { Mode = DeliveryMode.AtMostOnce };
 
     public static Route Pull { get; } =

@@ -36,7 +36,7 @@ internal sealed class FlowProducer(SimRun run, ClusterPlan plan, FlowChecker che
         Plan(2_000_000, () => Insist(new PutRoute { Route = FlowPlan.Hooks }, then: TellStory));
         Plan(2_000_000, () => Insist(new PutRoute { Route = FlowPlan.Once }));
         Plan(2_000_000, () => Insist(new PutRoute { Route = FlowPlan.Pull }));
-        Plan(run.Swarm.EndUs - CalmBeforeEndUs, () => _stories.CalmJobs().ToList().ForEach(Submit));
+        Plan(run.Swarm.EndUs - CalmBeforeEndUs, () => Insist(new PutRoute { Route = FlowPlan.Calm }, FillCalmLane));
         OnTimer();
     }
 
@@ -90,6 +90,8 @@ internal sealed class FlowProducer(SimRun run, ClusterPlan plan, FlowChecker che
 
         Plan(NowUs + _draws.Between(500_000, 12_000_000), TellStory);
     }
+
+    private void FillCalmLane() => _stories.CalmJobs().ToList().ForEach(Submit);
 
     private void Resume() => Insist(new ResumeRoute { Key = FlowPlan.Hooks.Key }, then: () => _isPausing = false);
 
