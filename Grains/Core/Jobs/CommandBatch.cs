@@ -10,8 +10,11 @@ public sealed class CommandBatch
     /// <summary>The version below <see cref="FeatureLevel.BatchRules"/>.</summary>
     public const byte FirstVersion = 1;
 
+    /// <summary>The version below <see cref="FeatureLevel.LaneOrder"/>.</summary>
+    public const byte SecondVersion = 2;
+
     /// <summary>The newest version.</summary>
-    public const byte Version = 2;
+    public const byte Version = 3;
 
     /// <summary>The most bytes of a batch with more than one command.</summary>
     public const int BytesMax = 64 * 1024;
@@ -42,7 +45,7 @@ public sealed class CommandBatch
     {
         get
         {
-            _writer.PatchAt(0, 1)[0] = Level >= FeatureLevel.BatchRules ? Version : FirstVersion;
+            _writer.PatchAt(0, 1)[0] = VersionAt(Level);
             System.Buffers.Binary.BinaryPrimitives.WriteUInt32LittleEndian(_writer.PatchAt(1, 4), (uint)Count);
             return _writer.Written;
         }
@@ -73,9 +76,21 @@ public sealed class CommandBatch
         Count = 0;
     }
 
-    /// <summary>Returns the level whose rules apply to a valid payload. Levels 0 and 1 have the same rules.</summary>
-    public static FeatureLevel RulesOf(ReadOnlySpan<byte> payload) =>
-        payload[0] == FirstVersion ? FeatureLevel.First : FeatureLevel.BatchRules;
+    /// <summary>Returns the version that a cluster at a level writes.</summary>
+    public static byte VersionAt(FeatureLevel level) => level switch
+    {
+        _ when level >= FeatureLevel.LaneOrder => Version,
+        _ when level >= FeatureLevel.BatchRules => SecondVersion,
+        _ => FirstVersion,
+    };
+
+    /// <summary>Returns the lowest level whose rules apply to a valid payload.</summary>
+    public static FeatureLevel RulesOf(ReadOnlySpan<byte> payload) => payload[0] switch
+    {
+        FirstVersion => FeatureLevel.First,
+        SecondVersion => FeatureLevel.BatchRules,
+        _ => FeatureLevel.LaneOrder,
+    };
 
     /// <summary>Like the other overload, but copies the payload first.</summary>
     public static ErrorCode TryDecode(ReadOnlySpan<byte> payload, out IReadOnlyList<JobCommand> commands) =>
@@ -92,7 +107,7 @@ public sealed class CommandBatch
         }
 
         var reader = new ByteReader(payload.Span);
-        if (reader.U8() is not (FirstVersion or Version))
+        if (reader.U8() is < FirstVersion or > Version)
         {
             return ErrorCode.UnsupportedFormat;
         }

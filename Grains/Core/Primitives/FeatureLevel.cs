@@ -139,8 +139,27 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A bulk operation names who has started it. Below this level the name is dropped.</summary>
     public static readonly FeatureLevel Starters = new(4);
 
+    /// <summary>A lane keeps its order through clock steps, moves and bulk operations, and its gap covers retries.
+    /// Below this level it does neither.</summary>
+    public static readonly FeatureLevel LaneOrder = new(5);
+
+    /// <summary>An operator can set a lane's limits, and a job can leave them as they are. Below this level the first
+    /// is refused, and each job sets the limits.</summary>
+    public static readonly FeatureLevel LaneLimits = new(5);
+
+    /// <summary>A debounce keeps unfinished work and the earliest limit of a wait, and searches see successors. Below
+    /// this level a successor replaces its job after any attempt.</summary>
+    public static readonly FeatureLevel KeptWork = new(5);
+
+    /// <summary>A postponement renews the attempts of a job. Below this level earlier failures still count.</summary>
+    public static readonly FeatureLevel RenewedAttempts = new(5);
+
+    /// <summary>Only open time counts towards a schedule's alert, and an alert can report its end. Below this level
+    /// all time counts, and such a report is refused.</summary>
+    public static readonly FeatureLevel OpenAlerts = new(5);
+
     /// <summary>The highest level that this version reads.</summary>
-    public static readonly FeatureLevel Newest = new(4);
+    public static readonly FeatureLevel Newest = new(5);
 
     /// <summary>Returns the higher of this level and that of a feature, if the feature is used.</summary>
     public FeatureLevel With(FeatureLevel feature, bool isUsed) => isUsed && feature > this ? feature : this;

@@ -159,7 +159,7 @@ public sealed partial class SimNode
         {
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
-                && ((LevelMax.Value < 2 && entry.Payload.Span[0] != CommandBatch.FirstVersion)
+                && ((CommandBatch.RulesOf(entry.Payload.Span) > LevelMax)
                     || commands.Any(IsUnknown) || commands.Any(IsOfFlow)))
             {
                 _run.World.Violate("unknown-kind", $"node {Id} cannot read entry {entry.Index} of group {raft.Group}");
