@@ -11,16 +11,17 @@ SOON = timedelta(milliseconds=5)
 
 class FlowTests(unittest.TestCase):
     def setUp(self):
-        self.lines, self.bodies = [], []
+        self.lines, self.bodies, self.headers = [], [], []
         for module in ("retries", "gatherer"):
             self.enterContext(mock.patch(f"time_machine_client.{module}.try_once", self.accept))
         self.client = TimeMachine("http://127.0.0.1:9")
 
     def accept(self, _url, request, _connections):
         self.lines.append(f"{request.method} {unquote(request.target)}")
+        self.headers.append(request.headers)
         body = json.loads(request.body or "[]")
         self.bodies += body if isinstance(body, list) else [body]
-        return {"created": True, "results": [], "lanes": [], "schedules": [], "cursor": None}
+        return {"created": True, "outcome": "won", "results": [], "lanes": [], "schedules": [], "cursor": None}
 
     def test_an_id_gets_the_key_of_its_lane_unless_its_first_braces_have_one(self):
         self.assertEqual(
@@ -33,11 +34,25 @@ class FlowTests(unittest.TestCase):
             getattr(self.client, name)("c", 1, route="hook", id="a", lane="k", after=SOON)
 
         self.assertEqual([(body["id"], body["lane"]) for body in self.bodies], [("{k}a", {"key": "k"})] * 6)
+        self.assertEqual([headers["Time-Machine-Keep-Limits"] for headers in self.headers], ["true"] * 6)
         self.assertEqual(self.lines[2:], [
             "PUT /job/default/c/{k}a",
             "PUT /job/default/c/{k}a",
             "PUT /job/default/c/{k}a?debounce=true",
             "PUT /job/default/c/{k}a?debounce=true&wait_max_ms=5"])
+
+    def test_each_operation_on_a_job_takes_its_id_with_the_key_of_its_lane(self):
+        for id, lane in [("a", "k"), ("{k}a", {"key": "k"}), ("{k}a", None)]:
+            for name in ("get", "cancel", "run", "give_up", "redrive", "replay"):
+                getattr(self.client, name)("c", id, lane=lane)
+            self.client.move("c", id, lane=lane, after=SOON)
+
+        self.assertEqual([line.split("/")[4] for line in self.lines], ["{k}a"] * 21)
+
+    def test_a_lane_that_the_id_contradicts_is_refused_before_any_request(self):
+        for id, lane in [("{other}a", "k"), ("a", ""), ("a", "k}")]:
+            self.assertRaisesRegex(ValueError, "cannot be in the lane", self.client.cancel, "c", id, lane=lane)
+        self.assertEqual(self.lines, [])
 
     def test_a_lane_keeps_its_limits_an_empty_key_is_left_to_the_node_and_no_lane_means_no_field(self):
         for lane in ({"key": "k", "gap_ms": SOON}, {"concurrency": 2}, "", None):

@@ -15,6 +15,7 @@ from test_node import PATIENCE, REFUSAL, NodeTests, job_of, wait_for
 from time_machine_client import (
     Decline,
     JobLogFilter,
+    Postpone,
     RetryLater,
     TimeMachine,
     TimeMachineError,
@@ -58,6 +59,11 @@ class FailureTests(NodeTests):
 
     def test_a_delay_is_limited_to_a_day(self):
         self.assertEqual(self.report_after(RetryLater(timedelta(days=9)))["delay_ms"], 86_400_000)
+
+    def test_a_postponement_of_a_week_is_cut_and_the_log_says_so(self):
+        with self.assertLogs("time_machine_client") as logs:
+            self.assertEqual(self.report_after(Postpone(timedelta(days=7)))["delay_ms"], 86_400_000)
+        self.assertIn("c/a runs again after a day", "".join(logs.output))
 
     def test_a_retry_without_its_delay_gets_the_backoff(self):
         self.assertNotIn("delay_ms", self.report_after(WithoutDelay()))

@@ -1,7 +1,7 @@
 import os
 from datetime import timedelta
 
-from time_machine_client import TimeMachine, lane_id
+from time_machine_client import TimeMachine
 
 urls = os.getenv("TIME_MACHINE_URLS", "http://127.0.0.1:8001")
 jobs = TimeMachine(urls, os.getenv("TIME_MACHINE_KEY"), "python-flow")
@@ -12,7 +12,7 @@ now = timedelta()
 jobs.schedule("invoices", "invoice for January", route="work", lane="customer-7", after=now)
 jobs.schedule("invoices", "invoice for February", route="work", lane="customer-7", after=now)
 jobs.set("invoices", "invoice for March", route="work", lane="customer-7", id="march", after=now)
-print("cancel:", jobs.cancel("invoices", lane_id("customer-7", "march")))
+print("cancel:", jobs.cancel("invoices", "march", lane="customer-7"))
 for lane in jobs.list_lanes():
     print(f"lane {lane['key']}: {lane['waiting_count']} waiting")
 
@@ -33,4 +33,7 @@ for schedule in jobs.list_overdue_schedules():
 for route in jobs.get_forecast(window=timedelta(days=2), route="office")["routes"]:
     print(f"{route['estimate']['outside_hours']} jobs will wait for {route['id']} to open")
 
-jobs.work("work", lambda job, _cancelled: print("running:", job["meta"], flush=True))
+jobs.work(
+    "work",
+    lambda job, _cancelled: print("running:", job["meta"], flush=True),
+    on_notification=lambda notification: print(f"{notification['type']} in {notification['collection']}", flush=True))

@@ -1,4 +1,4 @@
-import { laneId, TimeMachine } from 'time-machine-client';
+import { TimeMachine } from 'time-machine-client';
 
 const { TIME_MACHINE_URLS: urls = 'http://127.0.0.1:8001', TIME_MACHINE_KEY: apiKey } = process.env;
 const jobs = new TimeMachine({ urls, apiKey, database: 'typescript-flow' });
@@ -9,7 +9,7 @@ const invoice = { route: 'work', lane: 'customer-7', delay_ms: 0 };
 await jobs.schedule('invoices', { ...invoice, meta: 'invoice for January' });
 await jobs.schedule('invoices', { ...invoice, meta: 'invoice for February' });
 await jobs.set('invoices', { ...invoice, id: 'march', meta: 'invoice for March' });
-console.log(`cancel: ${await jobs.cancel('invoices', laneId('customer-7', 'march'))}`);
+console.log(`cancel: ${await jobs.cancel('invoices', { id: 'march', lane: 'customer-7' })}`);
 for (const lane of await jobs.listLanes()) console.log(`lane ${lane.key}: ${lane.waiting_count} waiting`);
 
 // A document is indexed a second after its last edit, and at most a minute after the first.
@@ -28,6 +28,11 @@ for await (const schedule of jobs.listOverdueSchedules()) console.log(`${schedul
 const { routes } = await jobs.getForecast({ window_ms: 2 * 86_400_000, route: 'office' });
 for (const { id, estimate } of routes) console.log(`${estimate.outside_hours} jobs will wait for ${id} to open`);
 
-await jobs.work('work', (job) => {
-  console.log('running:', job.meta);
+await jobs.work('work', {
+  onJob: (job) => {
+    console.log('running:', job.meta);
+  },
+  onNotification: (notification) => {
+    console.log(`${notification.type} in ${notification.collection}`);
+  },
 });

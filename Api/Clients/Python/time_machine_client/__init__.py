@@ -4,6 +4,7 @@ from .client import CancelOutcome, SetOutcome, TimeMachine
 from .errors import BatchError, Decline, GiveUp, Postpone, RetryLater, TimeMachineError, WebhookError
 from .events import ChangeEvent
 from .lanes import lane_id
+from .notifications import DeadJobNotification, JobNotification, ScheduleAlert, notification_of
 from .recipient import WebhookReply, handle_webhook, handle_webhook_async
 from .values import EventFilter, JobSearch
 from .webhooks import Webhook, verify_webhook
@@ -14,5 +15,5 @@ __all__ = [
     "SetOutcome", "TimeMachine", "TimeMachineError", "Webhook", "WebhookError", "WebhookReply", "handle_webhook",
     "handle_webhook_async", "verify_webhook",
     "Decline", "JobLogFilter", "Postpone", "WorkerHealth", "current_job", "report_progress", "worker_health",
-    "lane_id",
+    "DeadJobNotification", "JobNotification", "ScheduleAlert", "lane_id", "notification_of",
 ]

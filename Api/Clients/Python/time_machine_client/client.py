@@ -15,7 +15,7 @@ from .api import (
 from .connections import Connections, proxies_of
 from .errors import BatchError, TimeMachineError
 from .events import ChangeEvent, follow
-from .lanes import LaneArgument, spec_of
+from .lanes import LaneArgument, full_id_of, spec_of
 from .operations import Operations
 from .responses import items_of, unless
 from .retries import Retries
@@ -23,7 +23,7 @@ from .routes import Routes
 from .schedules import Schedules
 from .tokens import TokenCache
 from .values import EventFilter, Fields, JobSearch, ms_of, query_of
-from .worker import Handler, Middleware, RouteCalls, Source, WorkArguments, WorkerRun, WorkOptions
+from .worker import Handler, Middleware, NotificationHandler, RouteCalls, Source, WorkArguments, WorkerRun, WorkOptions
 
 CancelOutcome: TypeAlias = Literal["won", "stopped", "delivered", "already_cancelled", "expired", "erased", "not_found"]
 """The result of a cancel. Only "won" guarantees that the recipient never gets the job."""
@@ -47,7 +47,9 @@ class JobOptions(TypedDict, total=False):
 
 
 class TimeMachine:
-    """A client of a cluster. It is thread-safe. Each call raises a TimeMachineError if it fails for good."""
+    """A client of a cluster. It is thread-safe. Each call raises a TimeMachineError if it fails for good.
+
+    An operation on a job of a lane takes the full id, or the `id` and the `lane` with which the job was written."""
 
     def __init__(
         self,
@@ -159,43 +161,46 @@ class TimeMachine:
             raise ValueError("A throttled job needs after.")
         return self.debounce(collection, meta, route=route, id=id, wait_max=max(period, timedelta()), **options)
 
-    def get(self, collection: str, id: str) -> Job | None:
+    def get(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> Job | None:
         """Reads a job; None if none has this id."""
-        return unless("E002", lambda: self.api.get_job(self.database, collection, id))
+        return unless("E002", lambda: self.api.get_job(self.database, collection, full_id_of(id, lane)))
 
     def list_jobs(self, collection: str, *, state: JobState | None = None, route: str | None = None) -> Iterator[Job]:
         """Lists jobs, in no particular order. Pages are read as the caller proceeds."""
         return items_of("jobs", self.api.list_jobs, self.database, collection, state=state, route=route)
 
-    def cancel(self, collection: str, id: str) -> CancelOutcome:
+    def cancel(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> CancelOutcome:
         """Cancels a job, and returns whether that was in time."""
         try:
-            return self._gathered.delete_job(self.database, collection, id)["outcome"]
+            return self._gathered.delete_job(self.database, collection, full_id_of(id, lane))["outcome"]
         except TimeMachineError as error:
             if error.code not in ("E002", "E006"):
                 raise
             state = "not_found" if error.code == "E002" else error.details["state"]
             return cast(CancelOutcome, "already_cancelled" if state == "cancelled" else state)
 
-    def move(self, collection: str, id: str, *, after: timedelta | None = None, at: datetime | None = None) -> JobChange:
+    def move(
+        self, collection: str, id: str, *, after: timedelta | None = None, at: datetime | None = None,
+        lane: LaneArgument | None = None,
+    ) -> JobChange:
         """Changes the trigger time of a job."""
-        return self.api.move_job(self.database, collection, id, _time_of(after, at))
+        return self.api.move_job(self.database, collection, full_id_of(id, lane), _time_of(after, at))
 
-    def run(self, collection: str, id: str) -> JobChange:
+    def run(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Makes a waiting job due now."""
-        return self.api.run_job(self.database, collection, id)
+        return self.api.run_job(self.database, collection, full_id_of(id, lane))
 
-    def give_up(self, collection: str, id: str) -> JobChange:
+    def give_up(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Makes a retrying job dead, which frees its place in a lane. It keeps its meta for a redrive."""
-        return self.api.give_up_job(self.database, collection, id)
+        return self.api.give_up_job(self.database, collection, full_id_of(id, lane))
 
-    def redrive(self, collection: str, id: str) -> JobChange:
+    def redrive(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Sends a dead or unknown job again."""
-        return self.api.redrive_job(self.database, collection, id)
+        return self.api.redrive_job(self.database, collection, full_id_of(id, lane))
 
-    def replay(self, collection: str, id: str) -> JobChange:
+    def replay(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Sends a delivered job again, as a new version. Fails with E007 unless its route or database has kept it."""
-        return self.api.replay_job(self.database, collection, id)
+        return self.api.replay_job(self.database, collection, full_id_of(id, lane))
 
     def cancel_all(self, tag: str, value: str, collection: str | None = None, timeout: float = math.inf) -> Operation:
         """Cancels the unfinished jobs that have a tag, by default in all collections, and waits until that is done.
@@ -291,7 +296,7 @@ class TimeMachine:
     def work(
         self,
         route: str,
-        handler: Handler,
+        handler: Handler | None = None,
         *,
         slots: int = 16,
         name: str | None = None,
@@ -300,6 +305,7 @@ class TimeMachine:
         embedded: bool = False,
         middleware: Sequence[Middleware] = (),
         lease_process: bool = True,
+        on_notification: NotificationHandler | None = None,
     ) -> None:
         """Runs the jobs of a pull route until the worker is stopped. Needs the scope work.
         A plain handler gets a thread for each job. The jobs of an async handler share one event loop.
@@ -314,13 +320,15 @@ class TimeMachine:
             and tries again.
         :param middleware: Each takes a job, and returns a context manager around its handler. The first is outermost.
         :param lease_process: Whether a child process extends the leases while a handler holds the GIL.
+        :param on_notification: Gets the notifications about dead jobs and the alerts of schedules, instead of the
+            handler. If it is given alone, the worker declines other jobs.
         :raises TimeMachineError: A node has refused a pull for good, for example because of the key.
         :raises RuntimeError: 100 handlers do not end, although they were told to stop.
         """
-        options = WorkOptions(slots, name, stop, stop_within, embedded, middleware, lease_process)
+        options = WorkOptions(slots, name, stop, stop_within, embedded, middleware, lease_process, on_notification)
         self._worker_of(route, handler, options).run()
 
-    async def work_async(self, route: str, handler: Handler, **options: Unpack[WorkArguments]) -> None:
+    async def work_async(self, route: str, handler: Handler | None = None, **options: Unpack[WorkArguments]) -> None:
         """Works like `work`, but runs an async handler on the caller's event loop. If its task is cancelled, it stops
         as after SIGTERM. With `embedded`, it leaves the signals to the application."""
         await self._worker_of(route, handler, WorkOptions(**options)).run_async()
@@ -328,7 +336,7 @@ class TimeMachine:
     def _put(self, api: Api, collection: str, job: JobSpec, **options: Any) -> JobChange:
         return api.put_job(self.database, collection, cast(str, job["id"]), job, **options)
 
-    def _worker_of(self, route: str, handler: Handler, options: WorkOptions) -> WorkerRun:
+    def _worker_of(self, route: str, handler: Handler | None, options: WorkOptions) -> WorkerRun:
         name = options.name or f"{socket.gethostname()}-{os.getpid()}"
         source = Source(self.database, route, name, self._authorization, self._retries.try_timeout)
         return WorkerRun(RouteCalls(source, self._retries.connections, self._retries.tokens), handler, options)

@@ -3,6 +3,9 @@ from typing import Any
 
 from .api import BatchResult
 
+DELAY_MS_MAX = 86_400_000
+"""A node accepts no longer delay from a handler."""
+
 
 class TimeMachineError(Exception):
     """The cluster refused a request, or did not respond in time."""
@@ -48,15 +51,19 @@ class GiveUp(Exception):
 
 
 class RetryLater(Exception):
-    """A handler raises it to choose the delay before the next attempt: at most a day."""
+    """A handler raises it to choose the delay before the next attempt. More than a day is cut, and logged."""
 
     def __init__(self, after: timedelta, message: str = "The handler has asked for a retry.") -> None:
         super().__init__(message)
-        self.delay_ms = min(max(after // timedelta(milliseconds=1), 0), 86_400_000)
+        wanted_ms = after // timedelta(milliseconds=1)
+        self.delay_ms = min(max(wanted_ms, 0), DELAY_MS_MAX)
+        self.is_delay_cut = wanted_ms > DELAY_MS_MAX
+        """Whether the handler has asked for a longer delay than `delay_ms`."""
 
 
 class Postpone(RetryLater):
-    """A worker's handler raises it to continue its job after a delay, from a second to a day. No failure is counted."""
+    """A worker's handler raises it to continue its job after a delay of at least a second. No failure is counted.
+    More than a day is cut, and logged."""
 
     def __init__(self, delay: timedelta, message: str = "The handler has postponed the job.") -> None:
         super().__init__(delay, message)

@@ -1,7 +1,10 @@
 """Describes an error of the application, whose own code may fail."""
+from .errors import DELAY_MS_MAX, RetryLater
+
 ERROR_BYTES_MAX = 1024
 TYPE_BYTES_MAX = 128
 INNER_ERRORS_MAX = 10
+CUT_DELAY = "runs again after a day, because a handler cannot choose a longer delay. To wait longer, schedule a new job."
 
 
 def text_of(error: BaseException, ending: str) -> str:
@@ -57,7 +60,11 @@ def _inner_errors_of(error: BaseException) -> list[BaseException]:
 def delay_of(error: BaseException) -> int | None:
     """A subclass may not have called its base's constructor, or may have set any delay."""
     delay_ms = vars(error).get("delay_ms")
-    return min(max(delay_ms, 0), 86_400_000) if type(delay_ms) is int else None
+    return min(max(delay_ms, 0), DELAY_MS_MAX) if type(delay_ms) is int else None
+
+
+def is_delay_cut(error: BaseException) -> bool:
+    return issubclass(type(error), RetryLater) and vars(error).get("is_delay_cut") is True
 
 
 def cut(text: str, bytes_max: int) -> str:

@@ -12,6 +12,7 @@ from .api import RESPONSE_MARKS
 from .connections import Connections
 from .errors import TimeMachineError
 from .gatherer import Gatherer
+from .node_warnings import Warnings, warns_of_change
 from .tokens import TokenCache
 from .tries import Request, try_once
 from .values import json_of
@@ -41,6 +42,7 @@ class Retries:
             raise ValueError("urls must list addresses like http://localhost:8001.")
         self._node = random.randrange(len(parts))
         self._gatherer = Gatherer(self.urls, self.connections)
+        self._warnings = Warnings()
 
     def send(
         self, method: str, template: str, names: dict[str, str], query: dict[str, Any], headers: dict[str, Any], body: Any,
@@ -49,6 +51,12 @@ class Retries:
         """Sends a request, and returns the body of its response. `template` is its path in the OpenAPI document.
         With `may_gather`, the first try may be gathered. Repeats are sent alone."""
         request = self._request_of(method, template, names, query, headers, body)
+        response = self._send(request, is_set, may_gather)
+        if warns_of_change(method, template):
+            self._warnings.note(response)
+        return response
+
+    def _send(self, request: Request, is_set: bool, may_gather: bool) -> Any:
         try:
             return self._repeat(request, may_gather)
         except TimeMachineError as error:
@@ -123,6 +131,9 @@ class Retries:
         is_change = method != "GET"
         defaults = {"Idempotency-Key": uuid.uuid4().hex if is_change else None, "Accept": "application/json",
                     "Content-Type": None if body is None else "application/json", **self.headers()}
+        if is_change and template.startswith("/job/"):
+            # Without it, a job whose lane names no limits would reset those of the whole lane.
+            defaults["Time-Machine-Keep-Limits"] = "true"
         if any(escape in path for escape in ("%2F", "%5C", "%25")):
             # With this header, a node refuses the request if a proxy has decoded the path into that of another job.
             defaults["Time-Machine-Path"] = path

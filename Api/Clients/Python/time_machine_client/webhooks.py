@@ -10,6 +10,7 @@ from typing import Any, Protocol
 from urllib.parse import unquote
 
 from .errors import WebhookError
+from .notifications import JobNotification, notification_of
 from .values import normalize_secret
 
 AGE_SECONDS_MAX = 300
@@ -40,6 +41,11 @@ class Webhook:
     """The time for which a schedule created the job, however late it arrives."""
     raw_meta: bytes = b""
     """The JSON text of the meta, with all digits of its fractions."""
+
+    @property
+    def notification(self) -> JobNotification | None:
+        """The notification or alert of the cluster that this webhook is; None for a job of the application."""
+        return notification_of({"id": self.job_id, "meta": self.meta})
 
 
 def verify_webhook(secrets: str | Sequence[str], headers: Headers, body: bytes | str) -> Webhook:

@@ -1,10 +1,10 @@
 import createClient, { type Client } from 'openapi-fetch';
 import { BatchError, TimeMachineError } from './errors.js';
 import { follow, type ChangeEvent, type EventFilter } from './events.js';
-import type { RunningHandler, WorkOptions } from './handler.js';
+import type { RunningHandler, WorkerHandlers, WorkOptions } from './handler.js';
 import { Workers, type Health } from './health.js';
 import { stringifyExact, withExactJson } from './json.js';
-import { specOf, type NewJob } from './lanes.js';
+import { fullIdOf, specOf, type JobId, type NewJob } from './lanes.js';
 import { Operations } from './operations.js';
 import { dataOf, dataUnless, itemsOf } from './responses.js';
 import { Retries, type Options } from './retries.js';
@@ -114,7 +114,7 @@ export class TimeMachine {
   }
 
   /** Reads a job; undefined if none has this id. */
-  get(collection: string, id: string): Promise<Job | undefined> {
+  async get(collection: string, id: JobId): Promise<Job | undefined> {
     return dataUnless('E002', this.api.GET('/job/{db}/{collection}/{id}', this.#job(collection, id)));
   }
 
@@ -128,7 +128,7 @@ export class TimeMachine {
   }
 
   /** Cancels a job, and returns whether that was in time. */
-  async cancel(collection: string, id: string): Promise<CancelOutcome> {
+  async cancel(collection: string, id: JobId): Promise<CancelOutcome> {
     try {
       const { params } = this.#job(collection, id);
       return (await this.api.DELETE('/job/{db}/{collection}/{id}', { params, mayGather: true })).data!.outcome;
@@ -140,28 +140,28 @@ export class TimeMachine {
   }
 
   /** Changes the trigger time of a job. */
-  async move(collection: string, id: string, to: WithDates<Schemas['JobMove']>): Promise<JobChange> {
+  async move(collection: string, id: JobId, to: WithDates<Schemas['JobMove']>): Promise<JobChange> {
     const body = toRest(to);
     return (await this.api.POST('/job/{db}/{collection}/{id}/move', { ...this.#job(collection, id), body })).data!;
   }
 
   /** Makes a waiting job due now. */
-  run(collection: string, id: string): Promise<JobChange> {
+  async run(collection: string, id: JobId): Promise<JobChange> {
     return dataOf(this.api.POST('/job/{db}/{collection}/{id}/run', this.#job(collection, id)));
   }
 
   /** Makes a retrying job dead, which frees its place in a lane. It keeps its meta for a redrive. */
-  giveUp(collection: string, id: string): Promise<JobChange> {
+  async giveUp(collection: string, id: JobId): Promise<JobChange> {
     return dataOf(this.api.POST('/job/{db}/{collection}/{id}/give-up', this.#job(collection, id)));
   }
 
   /** Sends a dead or unknown job again. */
-  async redrive(collection: string, id: string): Promise<JobChange> {
+  async redrive(collection: string, id: JobId): Promise<JobChange> {
     return (await this.api.POST('/job/{db}/{collection}/{id}/redrive', this.#job(collection, id))).data!;
   }
 
   /** Sends a delivered job again, as a new version. Fails with E007 unless its route or database has keep_delivered. */
-  replay(collection: string, id: string): Promise<JobChange> {
+  async replay(collection: string, id: JobId): Promise<JobChange> {
     return dataOf(this.api.POST('/job/{db}/{collection}/{id}/replay', this.#job(collection, id)));
   }
 
@@ -269,8 +269,13 @@ export class TimeMachine {
    * Runs the jobs of a pull route until the worker is stopped. Needs the scope work, and Node.
    * While the cluster is unavailable or the route does not exist, it keeps trying. Unless it is `embedded`, it stops and
    * rejects if a node refuses its key or its request, or if 100 handlers hang.
+   * For a route that gets notifications or alerts, pass `{ onJob, onNotification }`.
    */
-  async work<Meta = unknown>(route: string, handler: RunningHandler<Meta>, options: WorkOptions<Meta> = {}): Promise<void> {
+  async work<Meta = unknown>(
+    route: string,
+    handler: RunningHandler<Meta> | WorkerHandlers<Meta>,
+    options: WorkOptions<Meta> = {},
+  ): Promise<void> {
     const { createWorker } = await import('./worker/run.js');
     await this.#workers.run(await createWorker(this.#options, route, handler, options, this.#tokens));
   }
@@ -294,7 +299,7 @@ export class TimeMachine {
     return { params: { path: { db: this.#db }, query } };
   }
 
-  #job(collection: string, id: string) {
-    return { params: { path: { db: this.#db, collection, id } } };
+  #job(collection: string, id: JobId) {
+    return { params: { path: { db: this.#db, collection, id: fullIdOf(id) } } };
   }
 }

@@ -2,6 +2,9 @@ import type { components } from './schema.js';
 
 type Schemas = components['schemas'];
 
+/** A node accepts no longer delay from a handler. */
+const delayMsMax = 86_400_000;
+
 /** The cluster refused a request, or did not respond in time. */
 export class TimeMachineError extends Error {
   override name = 'TimeMachineError';
@@ -46,25 +49,34 @@ export class GiveUp extends Error {
   override name = 'GiveUp';
 }
 
-/** A handler throws it to choose the delay before the next attempt: at most a day. */
+/** A handler throws it to choose the delay before the next attempt. More than a day is cut, and logged. */
 export class RetryLater extends Error {
   override name = 'RetryLater';
   readonly delayMs: number;
+  /** Whether the handler has asked for a longer delay than `delayMs`. */
+  readonly isDelayCut: boolean;
 
   constructor(delayMs: number, message = 'The handler has asked for a retry.') {
     super(message);
-    this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 0), 86_400_000);
+    this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 0), delayMsMax);
+    this.isDelayCut = delayMs > delayMsMax;
   }
 }
 
-/** A worker's handler throws it to continue its job after a delay: 1 s to a day. That counts as no failure. */
+/**
+ * A worker's handler throws it to continue its job after a delay of at least 1 s. That counts as no failure. More than
+ * a day is cut, and logged.
+ */
 export class Postpone extends Error {
   override name = 'Postpone';
   readonly delayMs: number;
+  /** Whether the handler has asked for a longer delay than `delayMs`. */
+  readonly isDelayCut: boolean;
 
   constructor(delayMs = 1_000) {
     super('The handler has postponed the job.');
-    this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 1_000), 86_400_000);
+    this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 1_000), delayMsMax);
+    this.isDelayCut = delayMs > delayMsMax;
   }
 }
 

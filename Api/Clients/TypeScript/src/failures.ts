@@ -1,3 +1,5 @@
+import { Postpone, RetryLater } from './errors.js';
+
 /** A thrown value as the cluster stores it. Each text is well-formed, and cut to the bytes that a job keeps. */
 export interface Failure {
   type: string;
@@ -25,6 +27,13 @@ export function describe(error: unknown): Failure {
 /** Like instanceof, which throws for a revoked Proxy. */
 export function isA<T>(error: unknown, type: new (...parameters: never[]) => T): error is T {
   return tryRead(() => error instanceof type) ?? false;
+}
+
+export const cutDelayText = 'runs again after a day, because a handler cannot choose a longer delay. '
+  + 'To wait longer, schedule a new job.';
+
+export function isDelayCut(error: unknown): boolean {
+  return (isA(error, Postpone) || isA(error, RetryLater)) && error.isDelayCut;
 }
 
 function typeOf(error: unknown): string {

@@ -1,6 +1,7 @@
 import { TimeMachineError } from './errors.js';
 import { parseExact, stringifyExact } from './json.js';
 import { errorOf, tryOnce, type Outcome, type Try } from './tries.js';
+import type { Warnings } from './warnings.js';
 
 const callsMax = 256;
 /** A node reserves memory for bodies up to this size, so batches cannot block them. */
@@ -77,7 +78,7 @@ export class Gatherer {
     const open = new Map(calls.map((call, index) => [index, call.end]));
     const body = `[${calls.map((call) => call.json).join()}]`;
     const init = { ...alone.init, method: 'POST', headers: sharedHeadersOf(alone.init), body };
-    const readBody = (response: Response) => readResults(url, response, open);
+    const readBody = (response: Response) => readResults(url, response, open, alone.warnings);
     const outcome = await tryOnce({ ...alone, url, init, signal: undefined, readBody });
     if (open.size === 0) return;
 
@@ -121,7 +122,7 @@ function sharedHeadersOf(init: RequestInit): Headers {
 }
 
 /** Ends each call as soon as the line with its result arrives. */
-async function readResults(url: string, response: Response, open: Map<number, End>): Promise<void> {
+async function readResults(url: string, response: Response, open: Map<number, End>, warnings?: Warnings): Promise<void> {
   // The response of a replaced fetch may lack a web stream.
   const stream = response.body instanceof ReadableStream ? response.body : new Blob([await response.text()]).stream();
   const reader = stream.getReader();
@@ -133,6 +134,7 @@ async function readResults(url: string, response: Response, open: Map<number, En
     for (const line of lines.filter((text) => text.startsWith('{"index":'))) {
       const { index, status, retry_after = 0, body } = parseExact(line.replace(/,$/, '')) as Result;
       const own = new Response(stringifyExact(body), { status, headers: { 'retry-after': String(retry_after) } });
+      if (own.ok) warnings?.note(body);
       open.get(index)?.(own.ok ? own : errorOf(url, own, body));
       open.delete(index);
     }

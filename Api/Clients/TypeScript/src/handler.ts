@@ -1,4 +1,5 @@
 import type { JobContext } from './job-context.js';
+import type { JobNotification } from './notifications.js';
 import type { components } from './schema.js';
 
 /** A due job that a worker holds. An integer beyond Number.MAX_SAFE_INTEGER in its meta is a bigint. */
@@ -13,6 +14,8 @@ export type Handler<Meta = unknown> = (job: WorkerJob<Meta>, signal: AbortSignal
 
 /** A job while its handler runs. */
 export type RunningJob<Meta = unknown> = WorkerJob<Meta> & {
+  /** Set if the job is a notification or an alert of the cluster. Its meta is then not a `Meta`. */
+  notification?: JobNotification;
   /**
    * Stores how far the job is. Operators see the value, and the next attempt gets it as `progress`. It returns at once,
    * and the newest value is sent at most once a second.
@@ -23,6 +26,14 @@ export type RunningJob<Meta = unknown> = WorkerJob<Meta> & {
 
 /** A Handler that can report progress. */
 export type RunningHandler<Meta = unknown> = (job: RunningJob<Meta>, signal: AbortSignal) => unknown;
+
+/** The handlers of a route that gets notifications or alerts. Each ends like a Handler. */
+export interface WorkerHandlers<Meta = unknown> {
+  /** Does the application's jobs. Without it, they are declined. */
+  onJob?: RunningHandler<Meta>;
+  /** Gets the notifications about dead jobs, and the alerts of schedules. */
+  onNotification?: (notification: JobNotification, job: RunningJob, signal: AbortSignal) => unknown;
+}
 
 /** Runs around a handler, and ends like one. `next` runs the remaining middleware and the handler. */
 export type Middleware<Meta = unknown> =

@@ -2,12 +2,13 @@ export { TimeMachine, type CancelOutcome, type Job, type JobChange, type JobFilt
 export type { ForecastOptions, SetOutcome } from './client.js';
 export { BatchError, Decline, GiveUp, Postpone, RetryLater, TimeMachineError, WebhookError } from './errors.js';
 export type { ChangeEvent, EventFilter } from './events.js';
-export type { Handler, Middleware, RunningHandler, RunningJob, WorkerJob, WorkOptions } from './handler.js';
+export type { Handler, Middleware, RunningHandler, RunningJob, WorkerHandlers, WorkerJob, WorkOptions } from './handler.js';
 export type { Health, HealthStatus, WorkerHealth } from './health.js';
 export { jobContext, type JobContext } from './job-context.js';
-export { laneId, type NewJob } from './lanes.js';
+export { laneId, type JobId, type NewJob } from './lanes.js';
+export { notificationOf, type DeadJobNotification, type JobNotification, type ScheduleAlert } from './notifications.js';
 export type { BulkChange, Operations } from './operations.js';
-export { handleWebhook, type WebhookReply } from './recipient.js';
+export { handleWebhook, type WebhookHandlers, type WebhookReply } from './recipient.js';
 export type { Options } from './retries.js';
 export type { Routes } from './routes.js';
 export type { Schedules } from './schedules.js';

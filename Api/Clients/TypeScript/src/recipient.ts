@@ -1,5 +1,6 @@
 import { GiveUp, Postpone, RetryLater, WebhookError } from './errors.js';
-import { describe, isA } from './failures.js';
+import { cutDelayText, describe, isA, isDelayCut } from './failures.js';
+import { handlersOf, noJobHandlerText, unhandledText, type JobNotification } from './notifications.js';
 import { verifyWebhook, type Webhook, type WebhookHeaders } from './webhooks.js';
 
 /** The response to a webhook. It also fits `new Response(reply.body, reply)`. */
@@ -8,6 +9,16 @@ export interface WebhookReply {
   headers: Record<string, string>;
   body?: string;
 }
+
+/** The handlers of an address that gets notifications or alerts. */
+export interface WebhookHandlers<Meta = unknown> {
+  /** Does the application's jobs. Without it, they fail. */
+  onJob?: (webhook: Webhook<Meta>) => unknown;
+  /** Gets the notifications about dead jobs, and the alerts of schedules. */
+  onNotification?: (notification: JobNotification, webhook: Webhook<unknown>) => unknown;
+}
+
+let hasWarnedOfNotification = false;
 
 /**
  * Verifies a webhook, runs the handler, and returns the response to send. If the handler throws, the response has the
@@ -21,9 +32,10 @@ export async function handleWebhook<Meta = unknown>(
   secrets: string | string[],
   headers: WebhookHeaders,
   body: string | Uint8Array | ArrayBuffer,
-  handler: (webhook: Webhook<Meta>) => unknown,
+  handler: ((webhook: Webhook<Meta>) => unknown) | WebhookHandlers<Meta>,
   onError: (text: string, error: unknown) => void = console.error,
 ): Promise<WebhookReply> {
+  const handlers = handlersOf(handler);
   let webhook: Webhook<Meta>;
   try {
     webhook = verifyWebhook<Meta>(secrets, headers, body, { bigints: true });
@@ -35,12 +47,29 @@ export async function handleWebhook<Meta = unknown>(
 
   try {
     // The id of a route's test has 4096 in the place of the vnode's number, which no vnode has.
-    if (webhook.id.split('_').at(-3) !== '4096') await handler(webhook);
+    if (webhook.id.split('_').at(-3) !== '4096') await dispatch(webhook, handlers, onError);
     return { status: 204, headers: {} };
   } catch (error) {
-    onError(`The job ${webhook.collection}/${webhook.jobId} has failed.`, error);
+    const outcome = isDelayCut(error) ? `has failed, and ${cutDelayText}` : 'has failed.';
+    onError(`The job ${webhook.collection}/${webhook.jobId} ${outcome}`, error);
     return replyOf(error);
   }
+}
+
+function dispatch<Meta>(
+  webhook: Webhook<Meta>,
+  { onJob, onNotification }: WebhookHandlers<Meta>,
+  onError: (text: string, error: unknown) => void,
+): unknown {
+  const { notification } = webhook;
+  if (notification && onNotification) return onNotification(notification, webhook);
+  if (!onJob) throw new Error(noJobHandlerText);
+  // The address may get nothing but notifications, so its only handler gets them.
+  if (notification && !hasWarnedOfNotification) {
+    hasWarnedOfNotification = true;
+    onError(unhandledText, new TypeError('The handler has no onNotification.'));
+  }
+  return onJob(webhook);
 }
 
 function replyOf(error: unknown): WebhookReply {

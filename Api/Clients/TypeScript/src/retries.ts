@@ -4,6 +4,7 @@ import { responseMarks } from './marks.js';
 import { defaultHeadersOf, fetchOf, urlsOf } from './network.js';
 import type { TokenCache, TokenProvider } from './tokens.js';
 import { parse, tryOnce } from './tries.js';
+import { Warnings, warnsOfChange } from './warnings.js';
 
 /** The settings of a client. */
 export interface Options {
@@ -34,6 +35,8 @@ export interface Options {
   fetch?: typeof fetch;
   /** The address of an HTTP proxy for all requests, perhaps with user and password. Needs Node. */
   proxy?: string;
+  /** Receives the nodes' warnings about likely mistakes, each text once. Default: the standard error. */
+  onWarning?: (text: string) => void;
 }
 
 /** The cluster remembers an idempotency key for a minute. The rest of that minute is left for the last try. */
@@ -57,18 +60,20 @@ export class Retries {
   readonly #urls: string[];
   readonly #fetch?: typeof fetch;
   readonly #gatherer?: Gatherer;
+  readonly #warnings: Warnings;
   #node: number;
 
   constructor(private readonly options: Options, private readonly tokens?: TokenCache) {
     this.#urls = urlsOf(options);
     this.#fetch = fetchOf(options);
+    this.#warnings = new Warnings(options.onWarning);
     this.#node = Math.floor(Math.random() * this.#urls.length);
     if (options.gather ?? !options.fetch) this.#gatherer = new Gatherer(this.#urls.length);
   }
 
   /** Sends a request. `template` is its path in the OpenAPI document. Returns only successful responses. */
   async send(request: Request, template: string): Promise<Response> {
-    const init = await this.#initOf(request, request.method !== 'GET');
+    const init = await this.#initOf(request, template);
     // A caller who has chosen the key relies on it for repeats that this client does not see.
     const mayDropKey = template.startsWith('/job/{db}/{collection}/{id}') && !request.headers.has('idempotency-key');
     const isRepeatable = !unrepeatablePaths.includes(template);
@@ -113,10 +118,11 @@ export class Retries {
     let safeUntil = Infinity; // Set once a try may have taken effect. A later try could make the change twice.
     let lost: TimeMachineError | undefined; // Without a key, a later refusal may be the result of this try.
     const marks = responseMarks[`${init.method} ${template}`];
+    const warnings = warnsOfChange(request.method, template) ? this.#warnings : undefined;
+    const shared = { init, timeoutMs, marks, warnings, signal: request.signal, fetch: this.#fetch, tokens: this.tokens };
     for (let failureCount = 0, node = this.#node; ; failureCount++) {
       const sentAt = performance.now();
-      const url = this.#urls[node] + pathname + search;
-      const alone = { url, init, timeoutMs, marks, signal: request.signal, fetch: this.#fetch, tokens: this.tokens };
+      const alone = { ...shared, url: this.#urls[node] + pathname + search };
       const gatherer = rules.mayGather && failureCount === 0 ? this.#gatherer : undefined;
       const error = await (gatherer?.send(node, alone) ?? tryOnce(alone));
       if (error instanceof Response) {
@@ -146,12 +152,15 @@ export class Retries {
     }
   }
 
-  async #initOf(request: Request, isChange: boolean): Promise<RequestInit> {
+  async #initOf(request: Request, template: string): Promise<RequestInit> {
+    const isChange = request.method !== 'GET';
     const headers = new Headers(request.headers);
     const { pathname } = new URL(request.url);
     const defaults = {
       ...defaultHeadersOf(this.options, pathname),
       'idempotency-key': isChange && crypto.randomUUID(),
+      // Without it, a job whose lane names no limits would reset those of the whole lane.
+      'time-machine-keep-limits': isChange && template.startsWith('/job/') && 'true',
       traceparent: this.options.traceparent?.(),
       tracestate: this.options.tracestate?.(),
     };

@@ -1,5 +1,6 @@
 import { TimeMachineError } from './errors.js';
 import { tryWithToken, type TokenCache } from './tokens.js';
+import type { Warnings } from './warnings.js';
 
 const unsentCodes = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT'];
 
@@ -16,6 +17,8 @@ export interface Try {
   signal?: AbortSignal;
   fetch?: typeof fetch;
   tokens?: TokenCache;
+  /** Gets the body of a successful response. */
+  warnings?: Warnings;
   /** Reads the body of a successful response while it arrives. */
   readBody?: (response: Response) => Promise<void>;
 }
@@ -47,7 +50,9 @@ async function send(request: Try): Promise<Outcome> {
     const text = await response.text();
     const json = parse(text);
     const isOfNode = json && (marks?.some((mark) => (mark === 'status' ? json.status === 'ok' : mark in json)) ?? true);
-    return response.ok && isOfNode ? new Response(text, response) : errorOf(url, response, json);
+    if (!response.ok || !isOfNode) return errorOf(url, response, json);
+    request.warnings?.note(json);
+    return new Response(text, response);
   } catch (cause) {
     request.signal?.throwIfAborted();
     const { message, code = '' } = ((cause as Error).cause ?? cause) as Error & { code?: string };

@@ -1,6 +1,7 @@
 import { Webhook as Verifier, WebhookVerificationError } from 'standardwebhooks';
 import { WebhookError } from './errors.js';
 import { parseExact } from './json.js';
+import { notificationOf, type JobNotification } from './notifications.js';
 import { normalizeSecret } from './values.js';
 
 /** A verified webhook. The signature covers only `id` and `meta`. */
@@ -22,6 +23,8 @@ export interface Webhook<Meta> {
   nominalTime?: number;
   /** The JSON text of the meta, with all digits of its numbers. */
   rawMeta?: string;
+  /** Set if the job is a notification or an alert of the cluster. Its meta is then not a `Meta`. */
+  notification?: JobNotification;
 }
 
 export type WebhookHeaders = Headers | Record<string, string | string[] | undefined>;
@@ -56,7 +59,9 @@ export function verifyWebhook<Meta = unknown>(
     try {
       const rounded = new Verifier(secret).verify(text, named);
       const meta = (options.bigints && text ? parseExact(text) : rounded) as Meta;
-      return { id: named['webhook-id'], meta, rawMeta: text, ...contextOf(named) };
+      const webhook = { id: named['webhook-id'], meta, rawMeta: text, ...contextOf(named) };
+      const notification = notificationOf({ id: webhook.jobId, meta });
+      return notification ? { ...webhook, notification } : webhook;
     } catch (error) {
       if (!(error instanceof WebhookVerificationError || error instanceof URIError)) throw error;
       reason = error.message;

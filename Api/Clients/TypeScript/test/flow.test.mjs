@@ -7,8 +7,8 @@ const job = { route: 'hook', delay_ms: 5 };
 /** Returns a client whose node accepts everything, and the requests that it has sent. */
 function connect(options) {
   const seen = [];
-  const fetch = async (url, { method, body }) => {
-    seen.push({ line: `${method} ${decodeURIComponent(url.slice('http://a'.length))}`, body: JSON.parse(body) });
+  const fetch = async (url, { method, headers, body }) => {
+    seen.push({ line: `${method} ${decodeURIComponent(url.slice('http://a'.length))}`, headers, body: JSON.parse(body) });
     if (!url.endsWith('/gather')) return Response.json({ version: 1, results: [], lanes: [], schedules: [], routes: [] });
     return new Response(JSON.parse(body).map((_, index) => `{"index":${index},"status":201,"body":{}}\n`).join(''));
   };
@@ -36,6 +36,36 @@ test('each way to write a job takes the key as one argument', async () => {
     'PUT /job/default/c/{k}a?debounce=true',
     'PUT /job/default/c/{k}a?debounce=true&wait_max_ms=5',
   ]);
+});
+
+test('each operation on a job takes its id with the key of its lane', async () => {
+  const [client, seen] = connect();
+  for (const given of [{ ...job, id: 'a', lane: 'k' }, { id: '{k}a', lane: { key: 'k' } }, { id: '{k}a' }, '{k}a']) {
+    for (const method of ['get', 'cancel', 'run', 'giveUp', 'redrive', 'replay']) await client[method]('c', given);
+    await client.move('c', given, { delay_ms: 1 });
+  }
+
+  assert.deepEqual(seen.map(({ line }) => line.split('/')[4]), Array(28).fill('{k}a'));
+});
+
+test('a lane that the id contradicts is refused before any request', async () => {
+  const [client, seen] = connect();
+  for (const given of [{ id: '{other}a', lane: 'k' }, { id: 'a', lane: '' }, { id: 'a', lane: 'k}' }]) {
+    await assert.rejects(client.cancel('c', given), /cannot be in the lane/);
+    await assert.rejects(client.get('c', given), /cannot be in the lane/);
+  }
+  assert.deepEqual(seen, []);
+});
+
+test('each write keeps the limits of its lane, also if it is gathered', async () => {
+  const [client, seen] = connect({ gather: true });
+  const given = { ...job, id: 'a', lane: 'k' };
+  await Promise.all([1, 2, 3].map(() => client.schedule('c', given)));
+  await client.scheduleMany('c', [given]);
+  for (const method of ['set', 'replace', 'debounce', 'throttle']) await client[method]('c', given);
+
+  assert.ok(seen.some(({ line }) => line.endsWith('/gather')));
+  assert.deepEqual(new Set(seen.map(({ headers }) => headers.get('time-machine-keep-limits'))), new Set(['true']));
 });
 
 test('gathered calls keep their lanes', async () => {

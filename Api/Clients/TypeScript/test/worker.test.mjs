@@ -37,6 +37,19 @@ test('each way in which a handler ends becomes a report', async (t) => {
   assert.match(node.bodies.settle[0].worker, new RegExp(`-${process.pid}$`));
 });
 
+test('a delay of more than a day is cut, and the log says so', async (t) => {
+  const node = new FakeNode();
+  const worker = node.start(t, (job) => Promise.reject(new Postpone(job.meta * 86_400_000)));
+  node.give(jobOf('day', { meta: 1 }));
+  await node.reportOf('day');
+  assert.deepEqual(worker.lines, []);
+
+  node.give(jobOf('week', { meta: 7 }));
+
+  assert.equal((await node.reportOf('week')).delay_ms, 86_400_000);
+  assert.match(worker.lines.join(), /c\/week runs again after a day/);
+});
+
 for (const [extended, afterMs, reason] of [
   ['cancelled', 1_000, /a client has cancelled it/],
   ['unavailable', 600_000, /its lease may have lapsed/],

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from time import monotonic
 
+from ..failures import CUT_DELAY, is_delay_cut
 from .context import RunningJob, running_job
 from .event_loop import EventLoop
 from .handlers import WrappedHandler
@@ -49,6 +50,7 @@ class Attempts:
     def __post_init__(self) -> None:
         self._delays = Trouble(self.log.warn)
         self._declines = Trouble(self.log.warn)
+        self._cut_delays = Trouble(self.log.warn)
 
     @property
     def abandoned_count(self) -> int:
@@ -123,6 +125,8 @@ class Attempts:
                     outcome = observed.outcome = outcome_of(error, held.reason, self.is_stopping())
                     if outcome.is_failure:
                         self.log.about(held.job, "has failed.", error=error)
+                    if is_delay_cut(error):
+                        self._cut_delays.note(f"The job {held.job['collection']}/{held.job['id']} {CUT_DELAY}")
         finally:
             held.has_handler_ended = True
             held.interrupt = None

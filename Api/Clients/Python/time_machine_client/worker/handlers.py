@@ -4,23 +4,21 @@ from collections.abc import Awaitable, Sequence
 from contextlib import AbstractAsyncContextManager, AbstractContextManager, AsyncExitStack, ExitStack
 from functools import partial
 
+from .dispatch import Dispatch
 from .event_loop import EventLoop
 from .executor import with_its_calls
 from .jobs import HeldJob
-from .options import Handler, Middleware
+from .options import Middleware
 
 
 class WrappedHandler:
     """Calls the application's handler inside its middleware."""
 
-    def __init__(self, handler: Handler, middleware: Sequence[Middleware], loop: EventLoop) -> None:
-        if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
-            raise TypeError("The handler must not be a generator.")
-        _require_two_arguments(handler)
+    def __init__(self, handler: Dispatch, middleware: Sequence[Middleware], loop: EventLoop) -> None:
         self._handler = handler
         self._middleware = tuple(middleware)
         self._loop = loop
-        self.is_async = inspect.iscoroutinefunction(handler) or inspect.iscoroutinefunction(type(handler).__call__)
+        self.is_async = handler.is_async
 
     def call(self, held: HeldJob) -> None:
         job = held.job.copy()  # The handler may change its job.
@@ -70,18 +68,6 @@ class WrappedHandler:
         held.interrupt = partial(self._loop.cancel, task)
         if held.cancelled.is_set():
             task.cancel()
-
-
-def _require_two_arguments(handler: Handler) -> None:
-    """Otherwise each job would fail. A decorator may supply arguments, so its signature proves nothing."""
-    if hasattr(handler, "__wrapped__") or hasattr(handler, "__signature__"):
-        return
-    try:
-        inspect.signature(handler).bind("job", "cancelled")
-    except ValueError:
-        return  # Some functions that are written in C have no signature.
-    except TypeError as error:
-        raise TypeError("The handler must take two arguments: the job, and the event that tells it to stop.") from error
 
 
 async def _finish(result: object) -> None:

@@ -5,12 +5,15 @@ from dataclasses import dataclass
 from typing import TypeAlias, TypedDict
 
 from ..api import PulledJob
+from ..notifications import JobNotification
 
 Handler: TypeAlias = Callable[[PulledJob, threading.Event], object]
 """Does one job. If it raises an exception, the attempt fails: see also GiveUp, RetryLater, Postpone and Decline.
 The event is set when the job is cancelled or times out, when its lease may have lapsed, and when the worker cannot wait
 any longer to stop. The task of an async handler is then cancelled too. A handler that leaves its work undone must raise
 an exception."""
+NotificationHandler: TypeAlias = Callable[[JobNotification], object]
+"""Gets a notification about a dead job, or the alert of a schedule. It may be async, and ends like a Handler."""
 Middleware: TypeAlias = Callable[[PulledJob], AbstractContextManager[object] | AbstractAsyncContextManager[object]]
 """Returns a context manager around the handler of a job. An asynchronous one needs an async handler."""
 
@@ -27,6 +30,7 @@ class WorkArguments(TypedDict, total=False):
     embedded: bool
     middleware: Sequence[Middleware]
     lease_process: bool
+    on_notification: NotificationHandler | None
 
 
 @dataclass(frozen=True)
@@ -38,6 +42,7 @@ class WorkOptions:
     embedded: bool = False
     middleware: Sequence[Middleware] = ()
     lease_process: bool = True
+    on_notification: NotificationHandler | None = None
 
     def __post_init__(self) -> None:
         if not 1 <= self.slots <= SLOTS_MAX:

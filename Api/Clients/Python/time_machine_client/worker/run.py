@@ -8,6 +8,7 @@ from concurrent.futures import Future
 from ..errors import TimeMachineError
 from .attempts import ABANDON_AFTER, Attempts
 from .calls import RouteCalls
+from .dispatch import Dispatch
 from .event_loop import EventLoop
 from .handlers import WrappedHandler
 from .jobs import WORKER_STOPS
@@ -31,7 +32,7 @@ SIGNAL_CHECK_AFTER = 5
 class WorkerRun:
     """One run of a worker. Its threads are daemons, so a handler that hangs does not keep the process alive."""
 
-    def __init__(self, calls: RouteCalls, handler: Handler, options: WorkOptions) -> None:
+    def __init__(self, calls: RouteCalls, handler: Handler | None, options: WorkOptions) -> None:
         self._options = options
         self._log = WorkerLog(calls.source.route)
         self._loop = EventLoop()
@@ -41,8 +42,9 @@ class WorkerRun:
         telemetry = Telemetry(calls.source)
         calls.on_failure = telemetry.count_failure
         calls.on_fallback = Trouble(self._log.warn).note
+        dispatch = Dispatch(handler, options.on_notification, self._log)
         self._attempts = Attempts(
-            WrappedHandler(handler, options.middleware, self._loop), self._loop, self._reports.add,
+            WrappedHandler(dispatch, options.middleware, self._loop), self._loop, self._reports.add,
             self._lease_process.begin, self._is_stopping, telemetry, self._log)
         self._pulls = Pulls(calls, self._keeper, self._attempts, options, self._is_stopping, self._log)
         self._is_standalone = options.stop is None and not options.embedded

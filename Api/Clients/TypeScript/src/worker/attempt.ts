@@ -4,6 +4,7 @@ import { describe, isA } from '../failures.js';
 import type { Middleware, RunningHandler, RunningJob, WorkerJob } from '../handler.js';
 import { contexts, type JobContext } from '../job-context.js';
 import { stringifyExact } from '../json.js';
+import { notificationOf } from '../notifications.js';
 import { stopReasons, type Ending, type StopReason, type Ticket } from './messages.js';
 import type { Observation } from './telemetry.js';
 
@@ -36,8 +37,10 @@ export class Attempt<Meta> {
   /** Never rejects. */
   async run(handler: RunningHandler<Meta>, onProgress: (json: string) => void): Promise<Ending & { error?: unknown }> {
     const reportProgress = (value: unknown) => onProgress(progressJsonOf(value));
+    const notification = notificationOf(this.job);
+    const fields = notification ? { ...this.job, notification } : { ...this.job };
     // It is not enumerable, so that the job can still be cloned, as for another thread.
-    const job = Object.defineProperty({ ...this.job }, 'reportProgress', { value: reportProgress });
+    const job = Object.defineProperty(fields, 'reportProgress', { value: reportProgress });
     try {
       await this.inContext(() => handler(job as RunningJob<Meta>, this.#abort.signal));
       return { outcome: 'done' };

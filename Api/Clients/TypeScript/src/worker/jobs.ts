@@ -1,3 +1,4 @@
+import { cutDelayText, isDelayCut } from '../failures.js';
 import type { RunningHandler, WorkerJob } from '../handler.js';
 import { Attempt } from './attempt.js';
 import type { Log } from './log.js';
@@ -153,6 +154,7 @@ export class Jobs<Meta> {
   }
 
   #logEnding(attempt: Attempt<Meta>, { outcome, failure }: Ending, error: unknown): void {
+    if (isDelayCut(error)) this.owner.log.failed('delay', `The job ${attempt.ticket.name} ${cutDelayText}`);
     if (outcome === 'decline') {
       this.owner.log.failed('decline', `The job ${attempt.ticket.name} is declined: ${failure?.message}`);
     } else if (outcome === 'retry' || outcome === 'dead') {

@@ -78,7 +78,7 @@ export type News =
   | { kind: 'probed'; isReached: boolean }
   | { kind: 'drained' };
 
-export type Subject = 'pull' | 'extend' | 'settle' | 'receipt' | 'block' | 'decline' | 'limit' | 'fallback';
+export type Subject = 'pull' | 'extend' | 'settle' | 'receipt' | 'block' | 'decline' | 'limit' | 'fallback' | 'delay';
 
 /** Whether a node itself has refused a request for good. Any other error may pass. */
 export const isRefusal = ({ code }: { code?: string }): boolean => ['E001', 'E024', 'E025'].includes(code ?? '');

@@ -1,11 +1,12 @@
 import { hostname } from 'node:os';
 import { TimeMachineError } from '../errors.js';
-import type { RunningHandler, WorkerJob, WorkOptions } from '../handler.js';
+import type { RunningHandler, WorkerHandlers, WorkerJob, WorkOptions } from '../handler.js';
 import type { HealthStatus, WorkerHealth } from '../health.js';
 import { urlsOf } from '../network.js';
 import type { Options } from '../retries.js';
 import type { TokenCache } from '../tokens.js';
 import { wrap } from './attempt.js';
+import { dispatch } from './dispatch.js';
 import { Jobs } from './jobs.js';
 import { Link } from './link.js';
 import { Log } from './log.js';
@@ -50,7 +51,7 @@ export class WorkerRun<Meta> {
   constructor(
     options: Options,
     readonly route: string,
-    handler: RunningHandler<Meta>,
+    handler: RunningHandler<Meta> | WorkerHandlers<Meta>,
     private readonly work: WorkOptions<Meta>,
     tokens?: TokenCache,
   ) {
@@ -65,11 +66,12 @@ export class WorkerRun<Meta> {
     const name = work.name ?? `${hostname()}-${process.pid}`;
     this.#holder = { options: { urls, apiKey, database, fetch, proxy }, tokens, route, name, begun: sharedCells(1) };
     this.#log = new Log(route, work.onError);
+    const wrapped = wrap(dispatch(handler, route, this.#log), work.middleware ?? []);
     this.#link = new Link(this.#holder, { hear: (news) => this.#hear(news), loseAll: () => this.#loseAll() });
     this.#telemetry = new Telemetry(this.#holder, () => this.health);
     this.#jobs = new Jobs({
       route,
-      handler: wrap(handler, work.middleware ?? []),
+      handler: wrapped,
       log: this.#log,
       telemetry: this.#telemetry,
       turns: new Turns(this.#holder.begun),
