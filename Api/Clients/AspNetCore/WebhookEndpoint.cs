@@ -46,53 +46,106 @@ internal sealed partial class WebhookEndpoint(
         {
             await RespondAsync(http, JobResult.Done).ConfigureAwait(false);
         }
-        else if (types.Find(collection, context.JobId) is { } type)
-        {
-            await HandleOrReportAsync(type, http, context, body).ConfigureAwait(false);
-        }
         else
         {
-            await RefuseJobAsync(http, collection, context, "no job type has this collection").ConfigureAwait(false);
+            var webhook = new Webhook(http, collection, context, Encoding.UTF8.GetString(body));
+            await HandleOrReportAsync(webhook).ConfigureAwait(false);
         }
     }
 
-    private async Task HandleOrReportAsync(JobType type, HttpContext http, WebhookContext context, byte[] body)
+    private async Task HandleOrReportAsync(Webhook webhook)
     {
+        var http = webhook.Http;
         try
         {
-            await type.Accept(new Request(this, http, context, body)).ConfigureAwait(false);
+            await DispatchAsync(webhook).ConfigureAwait(false);
         }
         catch (Exception error)
             when (reportsExceptions && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
-            LogFailed(error, type.Collection, context.JobId);
+            LogFailed(error, webhook.Collection, webhook.Context.JobId);
             Activity.Current?.AddException(error);
             http.Response.StatusCode = StatusCodes.Status500InternalServerError;
             await WriteReasonAsync(http.Response, error.Message).ConfigureAwait(false);
         }
     }
 
-    private async Task HandleAsync<T>(JobType<T> type, HttpContext http, WebhookContext context, byte[] body)
+    private Task DispatchAsync(Webhook webhook)
     {
-        if (http.RequestServices.GetService<IJobHandler<T>>() is not { } handler)
+        if (JobNotification.Of(webhook.Context.JobId, webhook.Meta) is { } notification)
         {
-            await RefuseJobAsync(http, type.Collection, context, $"no IJobHandler<{typeof(T).Name}> is registered")
-                .ConfigureAwait(false);
-            return;
+            return NotifyAsync(notification, webhook);
+        }
+
+        return types.Find(webhook.Collection, webhook.Context.JobId) is { } type
+            ? type.Accept(new Request(this, webhook))
+            : RefuseJobAsync(webhook, "no job type has this collection");
+    }
+
+    private async Task NotifyAsync(JobNotification notification, Webhook webhook)
+    {
+        if (types.Find(webhook.Collection) is { } type
+            && await IsForAsync(type, notification, webhook).ConfigureAwait(false))
+        {
+            await type.Accept(new Request(this, webhook)).ConfigureAwait(false);
+        }
+        else if (webhook.Http.RequestServices.GetService<IJobHandler<JobNotification>>() is { } handler)
+        {
+            await RunOnceAsync(handler, notification, webhook).ConfigureAwait(false);
+        }
+        else
+        {
+            await RefuseJobAsync(webhook, notification.DescribeUnhandled()).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Returns whether a type was registered for the notification's own route. A webhook does not name its
+    /// route, so the notification is read from the cluster if it could be for the type.</summary>
+    private static async Task<bool> IsForAsync(JobType type, JobNotification notification, Webhook webhook)
+    {
+        if (!notification.IsFor(type, arrivedOn: type.Route))
+        {
+            return false;
+        }
+
+        var client = webhook.Http.RequestServices.GetRequiredService<TimeMachineClient>();
+        try
+        {
+            var stored = await client.Jobs(webhook.Collection, notification.Database)
+                .GetAsync(webhook.Context.JobId, webhook.Http.RequestAborted).ConfigureAwait(false);
+            return stored is not null && notification.IsFor(type, stored.Route);
+        }
+        catch (TimeMachineException refusal)
+            when (refusal.Error.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
+        {
+            // An application that only receives needs no key. Its type is not on the route of the job that failed.
+            return webhook.Http.RequestServices.GetService<IJobHandler<JobNotification>>() is null;
+        }
+    }
+
+    private Task HandleAsync<T>(JobType<T> type, Webhook webhook)
+    {
+        if (webhook.Http.RequestServices.GetService<IJobHandler<T>>() is not { } handler)
+        {
+            return RefuseJobAsync(webhook, $"no IJobHandler<{typeof(T).Name}> is registered");
         }
 
         T job;
         try
         {
-            job = type.Read(Encoding.UTF8.GetString(body));
+            job = type.ReadArrived(webhook.Context.JobId, webhook.Meta);
         }
         catch (JsonException error)
         {
-            await RefuseJobAsync(http, type.Collection, context, $"its meta is not a {typeof(T).Name}. {error.Message}")
-                .ConfigureAwait(false);
-            return;
+            return RefuseJobAsync(webhook, $"its meta is not a {typeof(T).Name}. {error.Message}");
         }
 
+        return RunOnceAsync(handler, job, webhook);
+    }
+
+    private async Task RunOnceAsync<T>(IJobHandler<T> handler, T job, Webhook webhook)
+    {
+        var (http, _, context, _) = webhook;
         var store = http.RequestServices.GetService<IWebhookStore>() ?? _memory;
         var result = await store.BeginAsync(context.WebhookId, http.RequestAborted).ConfigureAwait(false) switch
         {
@@ -146,8 +199,9 @@ internal sealed partial class WebhookEndpoint(
         return result.Reason is { } reason ? WriteReasonAsync(http.Response, reason) : Task.CompletedTask;
     }
 
-    private Task RefuseJobAsync(HttpContext http, string collection, WebhookContext context, string reason)
+    private Task RefuseJobAsync(Webhook webhook, string reason)
     {
+        var (http, collection, context, _) = webhook;
         LogUnhandled(collection, context.JobId, reason);
         http.Response.StatusCode = StatusCodes.Status422UnprocessableEntity;
         return WriteReasonAsync(http.Response, $"The job cannot be handled: {reason.TrimEnd('.')}.");
@@ -211,9 +265,11 @@ internal sealed partial class WebhookEndpoint(
     [LoggerMessage(LogLevel.Error, "The job {Collection}/{JobId} has failed.")]
     private partial void LogFailed(Exception error, string collection, string jobId);
 
-    private sealed class Request(WebhookEndpoint endpoint, HttpContext http, WebhookContext context, byte[] body)
-        : IJobTypeVisitor<Task>
+    /// <summary>A request whose signature is valid.</summary>
+    private sealed record Webhook(HttpContext Http, string Collection, WebhookContext Context, string Meta);
+
+    private sealed class Request(WebhookEndpoint endpoint, Webhook webhook) : IJobTypeVisitor<Task>
     {
-        Task IJobTypeVisitor<Task>.Visit<T>(JobType<T> type) => endpoint.HandleAsync(type, http, context, body);
+        Task IJobTypeVisitor<Task>.Visit<T>(JobType<T> type) => endpoint.HandleAsync(type, webhook);
     }
 }

@@ -32,6 +32,7 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(JobCount))]
 [JsonSerializable(typeof(JobForecast))]
 [JsonSerializable(typeof(JobMove))]
+[JsonSerializable(typeof(JobNotification))]
 [JsonSerializable(typeof(JobPage))]
 [JsonSerializable(typeof(JobSpec))]
 [JsonSerializable(typeof(LeaseResults))]

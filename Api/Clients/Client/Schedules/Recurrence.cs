@@ -37,8 +37,8 @@ public record Recurrence : ScheduleTiming
 
 /// <summary>Creates one job if neither a time's job nor a later one is delivered before a deadline.</summary>
 /// <param name="After">The time from when a job is due to its deadline: at least a second.</param>
-/// <param name="Route">The id of the route that gets the alert. An alert is in the schedule's collection, but is not of
-/// its job type. So do not use a route that leads to the handler of that type.</param>
+/// <param name="Route">The id of the route that gets the alert. In .NET, the handler of
+/// <see cref="JobNotification"/> receives it.</param>
 public sealed record OverdueAlert([property: JsonPropertyName("after_ms")] TimeSpan After, string Route);
 
 /// <summary>Which of the times that passed during a pause or an outage get a job.</summary>

@@ -45,8 +45,13 @@ public sealed class JobType<T> : JobType
 
     /// <summary>Returns the object of a stored job, as its handler gets it.</summary>
     /// <exception cref="JsonException">The meta is null, or does not fit the type.</exception>
-    public T Read(string meta) => Format.Read(meta, requireFit: true)
-        ?? throw new JsonException($"The meta is null, and not a {typeof(T).Name}.");
+    public T Read(string meta) => Format.Read(meta, requireFit: true) ?? throw MetaIsNull();
+
+    /// <summary>Returns the object of a job that has arrived. Notifications differ in their fields, so a field that
+    /// the type lacks is no sign of a rename.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    internal T ReadArrived(string id, string meta) =>
+        Format.Read(meta, requireFit: !JobNotification.IsId(id)) ?? throw MetaIsNull();
 
     internal override JobType BindTo(IServiceProvider services)
     {
@@ -66,4 +71,6 @@ public sealed class JobType<T> : JobType
             Format = FormatOf?.Invoke(services, report) ?? new JobFormat<T>(Json, report),
         };
     }
+
+    private static JsonException MetaIsNull() => new($"The meta is null, and not a {typeof(T).Name}.");
 }

@@ -45,8 +45,8 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
     }
 
     public async Task<Job<T>?> GetAsync(string id, CancellationToken token) =>
-        (await FindAsync(id, token).ConfigureAwait(false)).Job is { } job && IsOwn(job)
-            ? Typed(job, requireFit: true)
+        (await FindAsync(id, token).ConfigureAwait(false)).Job is { } job && IsOfType(job)
+            ? Typed(job, requireFit: !JobNotification.IsId(job.Id))
             : null;
 
     public async Task<CancelOutcome> CancelAsync(string id, CancellationToken token)
@@ -99,7 +99,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
 
     /// <summary>A job that does not fit its type must not end a list, in which an operator looks for it.</summary>
     public IAsyncEnumerable<Job<T>> ReadAsync(IAsyncEnumerable<Job> jobs) =>
-        jobs.Where(IsOwn).Select(job => Typed(job, requireFit: false));
+        jobs.Where(IsOfType).Select(job => Typed(job, requireFit: false));
 
     private Job<T> Typed(Job job, bool requireFit) =>
         new(job.Meta is null ? default : type.Format.Read(job.Meta, requireFit), job);
@@ -107,6 +107,19 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
     private JobsClient HomeOf(string? id) => client.Jobs(type.CollectionOf(id));
 
     private bool IsOwn(Job job) => type.Format.FindOtherOwner(job.Meta) is null;
+
+    /// <summary>Notifications are stored in the collection that they report on. A finished one may have no meta.
+    /// </summary>
+    private bool IsOfType(Job job)
+    {
+        if (!JobNotification.IsId(job.Id))
+        {
+            return IsOwn(job);
+        }
+
+        return job.Route == type.Route
+            && (job.Meta is null || JobNotification.Of(job.Id, job.Meta)!.IsFor(type, job.Route));
+    }
 
     private void RequireOwn(string id, string? meta)
     {

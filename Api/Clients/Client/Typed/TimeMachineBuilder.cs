@@ -61,7 +61,8 @@ public sealed partial class TimeMachineBuilder
         return Add(new JobType<T>(collection, route, json, tags) { Losses = TypeLosses.Find(json) });
     }
 
-    /// <summary>Registers the handler of a job type as a scoped service. It serves webhooks and workers.</summary>
+    /// <summary>Registers the handler of a job type as a scoped service. It serves webhooks and workers. The
+    /// handler of <see cref="JobNotification"/> gets the messages about dead jobs and overdue schedules.</summary>
     public TimeMachineBuilder AddHandler<
         TJob, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
         where THandler : class, IJobHandler<TJob>
@@ -103,7 +104,8 @@ public sealed partial class TimeMachineBuilder
         Add(new RegisteredWorker(route, options, null));
 
     /// <summary>Runs a worker that passes all jobs of its route to one handler, whatever their collections. The
-    /// handler is created once, and finds each job's scope in <see cref="PulledJob.Services"/>.</summary>
+    /// handler is created once, and finds each job's scope in <see cref="PulledJob.Services"/>. If the route also
+    /// gets notifications, <see cref="JobNotification.Of"/> tells them from jobs.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
     public TimeMachineBuilder AddWorker(string route, WorkerOptions options, Func<IServiceProvider, JobHandler> handler)
     {

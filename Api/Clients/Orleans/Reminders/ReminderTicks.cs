@@ -7,6 +7,11 @@ internal sealed class ReminderTicks(
     /// <summary>Calls the grain of a due tick, unless its reminder was changed or removed.</summary>
     public async Task<JobResult> TickAsync(PulledJob job, CancellationToken token)
     {
+        if (JobNotification.Of(job.Id, job.Meta) is { } notification)
+        {
+            return await TypedHandlers.NotifyAsync(notification, job, token).ConfigureAwait(false);
+        }
+
         var meta = ReminderMeta.Parse(job.Meta);
         var grain = meta.GrainId;
         if (!store.Owns(meta))

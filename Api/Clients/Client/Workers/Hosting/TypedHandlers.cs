@@ -3,8 +3,9 @@ using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
-/// <summary>Passes each job to the <see cref="IJobHandler{T}"/> of its collection. A job that has none is declined,
-/// because another worker or the next deployment may have one.</summary>
+/// <summary>Passes each job to the <see cref="IJobHandler{T}"/> of its collection, and each notification to that of
+/// <see cref="JobNotification"/>. A job that has none is declined, because another worker or the next deployment may
+/// have one.</summary>
 internal static class TypedHandlers
 {
     /// <summary>Returns the handler of a route's jobs, and logs each type of that route that it will decline.</summary>
@@ -20,10 +21,37 @@ internal static class TypedHandlers
             }
         }
 
-        return (job, token) => types.Find(job.Collection, job.Id) is { } type
+        return (job, token) => HandleAsync(types, route, job, token);
+    }
+
+    /// <summary>Passes a notification to the application's handler of notifications.</summary>
+    public static Task<JobResult> NotifyAsync(JobNotification notification, PulledJob job, CancellationToken token) =>
+        job.Services!.GetService<IJobHandler<JobNotification>>() is { } handler
+            ? handler.HandleAsync(notification, ContextOf(job), token)
+            : Task.FromResult(JobResult.Decline.Because(notification.DescribeUnhandled()));
+
+    private static Task<JobResult> HandleAsync(JobTypes types, string route, PulledJob job, CancellationToken token)
+    {
+        if (JobNotification.Of(job.Id, job.Meta) is { } notification)
+        {
+            return types.Find(job.Collection) is { } registered && notification.IsFor(registered, route)
+                ? registered.Accept(new TypedCall(job, token))
+                : NotifyAsync(notification, job, token);
+        }
+
+        return types.Find(job.Collection, job.Id) is { } type
             ? type.Accept(new TypedCall(job, token))
             : Task.FromResult(JobResult.Decline.Because(types.WhyUnknown(job.Collection)));
     }
+
+    private static WebhookContext ContextOf(PulledJob job) =>
+        new(job.WebhookId, job.Id, job.Attempt, job.TriggerTime, job.Fence)
+        {
+            NominalTime = job.NominalTime,
+            Tags = job.Tags,
+            Progress = job.Progress,
+            Held = job.Held,
+        };
 
     private static string NoHandlerOf(JobType type) => $"No IJobHandler<{type.DataType.Name}> is registered.";
 
@@ -48,15 +76,7 @@ internal static class TypedHandlers
                 return Task.FromResult(JobResult.Decline.Because(NoHandlerOf(type)));
             }
 
-            var data = type.Read(job.Meta);
-            var context = new WebhookContext(job.WebhookId, job.Id, job.Attempt, job.TriggerTime, job.Fence)
-            {
-                NominalTime = job.NominalTime,
-                Tags = job.Tags,
-                Progress = job.Progress,
-                Held = job.Held,
-            };
-            return handler.HandleAsync(data, context, token);
+            return handler.HandleAsync(type.ReadArrived(job.Id, job.Meta), ContextOf(job), token);
         }
     }
 }
