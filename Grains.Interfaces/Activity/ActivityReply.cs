@@ -31,6 +31,11 @@ public sealed record ActivityReply : Reply
     /// <summary>The routes: held ones first, then by failed attempts, dead jobs, succeeded attempts, and id.</summary>
     [Id(4)]
     public ImmutableArray<RouteActivity> Routes { get; init; } = [];
+
+    /// <summary>The jobs that have expired, even if they are no longer stored. A node forgets its count when it
+    /// restarts.</summary>
+    [Id(5)]
+    public long ExpiredCount { get; init; }
 }
 
 /// <summary>The attempts that ended in one minute.</summary>

@@ -32,4 +32,8 @@ internal sealed record NodeActivity
     /// <summary>The workers that have called this node, by the id of their route. Older versions send null.</summary>
     [Id(6)]
     public Dictionary<string, List<string>>? Workers { get; init; }
+
+    /// <summary>The jobs that have expired while this node led their vnodes. Older versions send 0.</summary>
+    [Id(7)]
+    public long ExpiredCount { get; init; }
 }

@@ -17,6 +17,7 @@ internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax =
     private readonly Dictionary<string, DatabaseRecord> _databases = [];
     private readonly Dictionary<RouteKey, RouteRecord> _routes = [];
     private readonly WeekTable _weeks = new(recordsMax);
+    private readonly RecentExpiries _expiries = new(recordsMax);
     private int _sweptMinute;
 
     /// <summary>The last minute in which a crash or the loss of a disk was noticed; 0 for none.</summary>
@@ -56,6 +57,15 @@ internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax =
         }
     }
 
+    /// <summary>Counts a job that has expired.</summary>
+    public void AddExpiry(JobKey job)
+    {
+        lock (_gate)
+        {
+            _expiries.Add(job.Database, AttemptHour.MinuteOf(NowMs));
+        }
+    }
+
     /// <summary>Notes that a process or a disk is gone, with attempts that only it remembered.</summary>
     public void NoteDeparture()
     {
@@ -74,12 +84,9 @@ internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax =
         {
             var record = _databases.GetValueOrDefault(database);
             var hasLosses = HasLossesFrom(database, lastMinute - AttemptHour.Minutes + 1);
-            if (record is null)
-            {
-                return new NodeActivity { HasLosses = hasLosses };
-            }
-
-            (activity, routes) = (TotalsOf(record.Hour, lastMinute) with { HasLosses = hasLosses }, [.. record.Routes]);
+            var totals = record is null ? new NodeActivity() : TotalsOf(record.Hour, lastMinute);
+            activity = totals with { HasLosses = hasLosses, ExpiredCount = _expiries.CountOf(database, lastMinute) };
+            routes = [.. record?.Routes ?? []];
         }
 
         foreach (var route in routes)

@@ -43,6 +43,7 @@ internal sealed class ActivityGrain(
             IsComplete = parts.Count == asked.Length && !parts.Exists(static part => part.HasLosses),
             Minutes = [.. MinutesOf(parts, AttemptHour.MinuteOf(nowMs))],
             Lateness = lateness.Summarize(),
+            ExpiredCount = parts.Sum(static part => part.ExpiredCount),
             Routes = [.. RoutesOf(parts, await counting, routes).Take(ActivityReply.RoutesMax)],
         };
     }

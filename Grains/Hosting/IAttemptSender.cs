@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
 
@@ -13,6 +14,11 @@ public interface IAttemptSender
 
     /// <summary>Counts an attempt that a worker makes instead. It runs on the node's thread.</summary>
     public void Record(in WorkerAttempt attempt)
+    {
+    }
+
+    /// <summary>Counts a job that has expired instead. It runs on the node's thread.</summary>
+    public void RecordExpiry(JobKey job)
     {
     }
 }

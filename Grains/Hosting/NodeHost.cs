@@ -146,6 +146,14 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         }
     }
 
+    void ILoopOutlets.RecordExpiries(List<JobKey> jobs)
+    {
+        foreach (var job in jobs)
+        {
+            _sender.RecordExpiry(job);
+        }
+    }
+
     void ILoopOutlets.Answer(in CallAnswer answer)
     {
         if (_callbacks.Remove(answer.Token, out var onAnswer))

@@ -25,6 +25,8 @@ internal sealed class MeasuredSender(
         }
     }
 
+    public void RecordExpiry(JobKey job) => recent.AddExpiry(job);
+
     private long OnBegun(UnixMs due)
     {
         var latenessMs = time.GetUtcNow().ToUnixTimeMilliseconds() - due.Value;

@@ -18,6 +18,10 @@ internal sealed class ActivityResponse(ActivityReply reply)
     /// <summary>The lateness of all routes. Absent if no request was sent.</summary>
     public LatenessResponse? Lateness => LatenessResponse.Of(reply.Lateness);
 
+    /// <summary>The jobs that have expired, even if they are no longer stored. A node forgets its count when it
+    /// restarts.</summary>
+    public long Expired => reply.ExpiredCount;
+
     /// <summary>The routes: held ones first, then by failed attempts, dead jobs, succeeded attempts, and id.</summary>
     [MaxLength(ActivityReply.RoutesMax)]
     public IEnumerable<RouteActivityResponse> Routes =>

@@ -36,6 +36,7 @@ internal sealed class AttemptStarts(NodeCore core, INodeClock clock, ILoopOutlet
         }
 
         outlets.Record(output.WorkerAttempts);
+        outlets.RecordExpiries(output.Expiries);
         while (IsWriteDue)
         {
             AskToWrite(_waitingToWrite.Dequeue());

@@ -1,6 +1,7 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Changes;
 using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
@@ -34,6 +35,9 @@ public sealed class NodeOutput
     /// <summary>The attempts of workers that have begun or ended, for metrics.</summary>
     public List<WorkerAttempt> WorkerAttempts { get; } = [];
 
+    /// <summary>The jobs that have expired in the vnodes that this node leads, for the activity.</summary>
+    public List<JobKey> Expiries { get; } = [];
+
     /// <summary>Rows that work is waiting for.</summary>
     public List<RowFetch> Fetches { get; } = [];
 
@@ -57,9 +61,21 @@ public sealed class NodeOutput
         Messages.Clear();
         Sends.Clear();
         WorkerAttempts.Clear();
+        Expiries.Clear();
         Fetches.Clear();
         Checkpoints.Clear();
         Damaged.Clear();
         IndexedCount = 0;
+    }
+
+    internal void AddExpiries(ReadOnlySpan<JobChange> changes)
+    {
+        foreach (var change in changes)
+        {
+            if (change is { State: JobState.Expired, IsDeleted: false })
+            {
+                Expiries.Add(change.Key);
+            }
+        }
     }
 }

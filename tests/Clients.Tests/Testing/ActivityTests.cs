@@ -32,6 +32,31 @@ public sealed class ActivityTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Expired_jobs_are_counted_for_an_hour_even_if_they_are_no_longer_stored()
+    {
+        var timers = _cluster.Client.Jobs("timers");
+        await _cluster.Client.Routes().PauseAsync("hook");
+        await timers.CreateAsync(Job("cancelled"));
+        await timers.CancelAsync("cancelled");
+        for (var i = 0; i < 3; i++)
+        {
+            await timers.PutAsync(Job("same") with { ExpireAfter = TimeSpan.FromSeconds(5) });
+            await _cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+        }
+
+        await _cluster.Client.SendAsync(
+            new RestRequest(HttpMethod.Post, "/operation/default", """{"action":"delete","all":true}"""));
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+        var inTheHour = await ReadAsync("/activity/default");
+        var ofAnother = await ReadAsync("/activity/other");
+        await _cluster.AdvanceAsync(TimeSpan.FromHours(1));
+
+        Assert.Equal(3, (int)inTheHour["expired"]!);
+        Assert.Equal(0, (int)ofAnother["expired"]!);
+        Assert.Equal(0, (int)(await ReadAsync("/activity/default"))["expired"]!);
+    }
+
+    [Fact]
     public async Task Events_can_be_read_for_five_minutes_and_are_then_a_gap()
     {
         var cursor = "?cursor=" + (await ReadAsync("/event/default"))["cursor"];

@@ -11,7 +11,11 @@ public sealed record ActivitySummary(
     [property: JsonPropertyName("complete")] bool IsComplete,
     IReadOnlyList<AttemptCounts> Minutes,
     IReadOnlyList<RouteSummary> Routes,
-    LatenessSummary? Lateness = null);
+    LatenessSummary? Lateness = null)
+{
+    /// <summary>The number of jobs that have expired, even if they are no longer stored.</summary>
+    public long Expired { get; init; }
+}
 
 /// <summary>The numbers of a route's attempts in the last hour, and its current jobs.</summary>
 public sealed record RouteSummary(string Id, long Succeeded, long Failed)

@@ -44,4 +44,6 @@ internal sealed partial class SteppedNode : IPolls
             }
         }
     }
+
+    void Core.Loop.ILoopOutlets.RecordExpiries(List<JobKey> jobs) => jobs.ForEach(_recent.AddExpiry);
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Engine;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
 
@@ -21,6 +22,11 @@ public interface ILoopOutlets
 
     /// <summary>Records the attempts of workers that began or ended in a turn. Nothing depends on it.</summary>
     public void Record(List<WorkerAttempt> attempts)
+    {
+    }
+
+    /// <summary>Records the jobs that expired in a turn. Nothing depends on it.</summary>
+    public void RecordExpiries(List<JobKey> jobs)
     {
     }
 }

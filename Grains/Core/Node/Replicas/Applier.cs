@@ -128,6 +128,11 @@ internal sealed class Applier(NodeContext node, DutyList duties)
         Observer?.Invoke(replica, entry, _applied);
         var isArmed = replica.ArmedTerm == core.Term && core.Role == RaftRole.Leader;
         duties.OnApplied(new AppliedEntry(replica, core, entry.Kind, _applied, isArmed), now);
+        if (isArmed)
+        {
+            output.AddExpiries(_applied.Changes.All);
+        }
+
         if (!isArmed && MayArm(replica, core))
         {
             replica.ArmedTerm = core.Term;
