@@ -150,6 +150,7 @@ public sealed partial class SimNode
             Attempt = send.Attempt,
             IsAtMostOnce = send.Mode == DeliveryMode.AtMostOnce,
             TimeoutMs = send.Route.TimeoutMs,
+            IsInLane = send.Content.Lane.IsSet,
             DueNowMs = _core.TryDueNow(send.Group, Now, out var dueNow) ? dueNow.Value : 0,
             IsLeading = raft is not null && raft.IsLeaderConfirmed(Now),
             Term = raft?.Term ?? default,

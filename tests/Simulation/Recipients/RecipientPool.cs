@@ -37,6 +37,9 @@ public sealed class RecipientPool
     /// <summary>Gives a route's recipient its script; without one it is good.</summary>
     public void SetScript(string route, in RecipientScript script) => _scripts[route] = script;
 
+    /// <summary>Refuses chosen jobs, even in calm. The other jobs get null, and follow their script.</summary>
+    public Func<SendInfo, RecipientPlan?>? Refuse { get; set; }
+
     /// <summary>From now on each recipient answers 200 soon: faults have stopped.</summary>
     public void Calm() => _isCalm = true;
 
@@ -97,6 +100,11 @@ public sealed class RecipientPool
 
     private RecipientPlan Draw(SendInfo info)
     {
+        if (Refuse?.Invoke(info) is { } refusal)
+        {
+            return refusal;
+        }
+
         var script = ScriptOf(info.Route);
         var at = (int)_draws.Below(1_000);
         var afterMs = _draws.Between(1, Math.Max(1, script.AnswerMsMax));

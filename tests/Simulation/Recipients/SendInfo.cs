@@ -27,6 +27,9 @@ public sealed record SendInfo
     /// <summary>The attempt.</summary>
     public int Attempt { get; init; }
 
+    /// <summary>Whether the job is in a lane.</summary>
+    public bool IsInLane { get; init; }
+
     /// <summary>Whether the delivery is at most once.</summary>
     public bool IsAtMostOnce { get; init; }
 
