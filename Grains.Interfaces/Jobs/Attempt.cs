@@ -1,7 +1,8 @@
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>One request to the recipient of a job.</summary>
-/// <param name="Number">The attempt's number, starting at 1.</param>
+/// <param name="Number">The attempt's number, starting at 1. A debounced job shows the last failure of the version
+/// that it has replaced as number 0.</param>
 /// <param name="AtMs">When it was sent, in ms since 1970.</param>
 /// <param name="Status">The HTTP status of the response; 0 if there was no response.</param>
 /// <param name="Error">Why it failed; null if it succeeded.</param>

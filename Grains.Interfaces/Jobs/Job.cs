@@ -124,7 +124,7 @@ public sealed record Job
     [Id(26)]
     public string? BlockedBy { get; init; }
 
-    /// <summary>The debounced version that follows the present attempt; null for none.</summary>
+    /// <summary>The debounced version that follows this one; null for none.</summary>
     [Id(27)]
     public JobSuccessor? Successor { get; init; }
 }

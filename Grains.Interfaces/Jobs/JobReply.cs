@@ -46,4 +46,9 @@ public sealed record JobReply : Reply
     /// reached the recipient, with a different <c>webhook-id</c>.</summary>
     [Id(9)]
     public int EarlierAttempts { get; init; }
+
+    /// <summary>The version that the request wrote, if it waits behind an earlier version that may still be sent; null
+    /// if it has replaced the job. It needs feature level 5.</summary>
+    [Id(10)]
+    public JobSuccessor? Successor { get; init; }
 }

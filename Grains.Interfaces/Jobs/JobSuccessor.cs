@@ -1,6 +1,7 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A debounced version that replaces its job when the present attempt has ended.</summary>
+/// <summary>A debounced version that replaces its job when the job is finished, or when this version is due.
+/// </summary>
 /// <param name="Version">Its version. A precondition must name this one.</param>
 /// <param name="TriggerTimeMs">Its trigger time, in ms since 1970.</param>
 [GenerateSerializer]

@@ -93,10 +93,11 @@ internal static class Replies
         Offset = answer.Offset.Value,
         State = (JobStatus)answer.State,
         IsNew = answer.IsNew,
-        Deleted = (DeleteOutcome)answer.Cancel,
+        Deleted = answer.IsSuccessor ? default : (DeleteOutcome)answer.Cancel,
         AttemptCount = answer.AttemptCount,
         TriggerTimeMs = answer.TriggerTime.Value,
         EarlierAttempts = answer.EarlierAttempts,
+        Successor = answer.IsSuccessor ? new JobSuccessor(answer.Version.Value, answer.TriggerTime.Value) : null,
         Job = answer.Body is JobView view ? JobOf(view) : null,
     };
 

@@ -145,7 +145,8 @@ internal sealed class BackupGrain(
             return await ListAsync(new ListSchedules { Range = range }, "schedules", nextVNode, SchedulesOf);
         }
 
-        return await ListAsync(new ListBackupRows { Range = range }, "jobs", position.VNode + 1, JobsOf);
+        var list = new ListBackupRows { Range = range, KeepsWork = vnodes.Level >= FeatureLevel.KeptWork };
+        return await ListAsync(list, "jobs", position.VNode + 1, JobsOf);
 
         async Task<BackupReply> ListAsync<TItem>(
             ListCall<TItem> call, string kind, int nextVNode, Func<IReadOnlyList<TItem>, BackupReply> encode)

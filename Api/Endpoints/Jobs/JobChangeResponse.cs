@@ -32,4 +32,8 @@ internal readonly struct JobChangeResponse(JobReply reply) : IVersioned
     /// <summary>How many requests of the replaced version were sent. They may have arrived, with another
     /// <c>webhook-id</c>. Absent if there were none.</summary>
     public int? EarlierAttempts => reply.EarlierAttempts == 0 ? null : reply.EarlierAttempts;
+
+    /// <summary>The new version, if it waits behind an earlier one that may still be sent. Absent if it has replaced
+    /// the job.</summary>
+    public SuccessorResponse? Successor => reply.Successor is { } next ? new(next.Version, next.TriggerTimeMs) : null;
 }

@@ -105,7 +105,7 @@ internal readonly struct JobResponse(Job job) : IVersioned
     /// and searches.</summary>
     public string? BlockedBy => job.BlockedBy;
 
-    /// <summary>The debounced version that follows the present attempt. Absent if there is none.</summary>
+    /// <summary>The debounced version that follows this one. Absent if there is none.</summary>
     public SuccessorResponse? Successor => job.Successor is { } next ? new(next.Version, next.TriggerTimeMs) : null;
 
     long IVersioned.Version => job.Successor?.Version ?? job.Version;

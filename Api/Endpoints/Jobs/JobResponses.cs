@@ -24,7 +24,8 @@ internal sealed record JobDeletionResponse(
     int Attempts);
 
 /// <summary>An attempt.</summary>
-/// <param name="N">The number of the attempt, from 1.</param>
+/// <param name="N">The number of the attempt, from 1. A debounced job shows the last failure of the version that it has
+/// replaced as number 0.</param>
 /// <param name="At">When it was sent, in milliseconds since 1970.</param>
 /// <param name="Status">The recipient's HTTP status. Absent if there was no response.</param>
 /// <param name="Error">Why the attempt failed. Absent if it succeeded.</param>

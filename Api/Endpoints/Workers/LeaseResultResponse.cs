@@ -25,6 +25,7 @@ internal readonly struct LeaseResultResponse(LeaseResult result)
     /// <summary>The length of a renewed lease, in milliseconds from when the request was sent.</summary>
     public int? LeaseMs => result.LeaseMs > 0 ? result.LeaseMs : null;
 
-    /// <summary>The state of a settled job.</summary>
+    /// <summary>The state of a settled job. It is <c>scheduled</c> if a successor has replaced the unfinished job.
+    /// </summary>
     public JobStatus? State => result.State;
 }

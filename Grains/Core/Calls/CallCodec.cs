@@ -26,7 +26,7 @@ public static class CallCodec
         Kind(static (_, ref reader) => GetSchedule.Read(ref reader)),
         Kind(static (_, ref reader) => ListJobs.Read(ref reader)),
         Kind(static (_, ref reader) => ListSchedules.Read(ref reader)),
-        Kind(static (_, ref reader) => new ListBackupRows { Range = ListRange.Read(ref reader) }),
+        Kind(static (_, ref reader) => ListBackupRows.Read(ref reader)),
         Kind(static (_, ref reader) => new SearchVNode(VNodeQuery.Read(ref reader))),
         Kind(static (_, ref reader) => ChangeOperation.Read(ref reader)),
         Kind(SystemCall.Read),

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Calls;
@@ -5,9 +6,28 @@ namespace TimeMachine.Core.Calls;
 /// <summary>Lists whole rows of jobs, for a backup.</summary>
 public sealed record ListBackupRows : ListCall<BackupRow>
 {
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
+    /// <summary>Whether a row has both an unfinished version and its successor. Otherwise it has only the successor.
+    /// </summary>
+    public bool KeepsWork { get; init; }
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.First.With(FeatureLevel.KeptWork, KeepsWork);
 
     private protected override byte Space => RowSpace.Jobs;
 
-    private protected override BackupRow? Find(JobStateMachine vnode, JobKey key) => vnode.GetForBackup(key);
+    internal static ListBackupRows Read(ref ByteReader reader) => new()
+    {
+        Range = ListRange.Read(ref reader),
+        KeepsWork = reader.Remaining > 0 && reader.Closed(1, 1) == 1,
+    };
+
+    internal override void WriteFields(ByteWriter writer)
+    {
+        base.WriteFields(writer);
+        if (KeepsWork)
+        {
+            writer.U8(1);
+        }
+    }
+
+    private protected override BackupRow? Find(JobStateMachine vnode, JobKey key) => vnode.GetForBackup(key, KeepsWork);
 }

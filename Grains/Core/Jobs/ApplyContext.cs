@@ -58,6 +58,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         Jobs.Changes = Output.Changes;
         Jobs.Changes.BeginCommand(Time);
         Jobs.LaneMembers.Time = Time;
+        Jobs.Index.SeesSuccessors = Rules >= FeatureLevel.KeptWork;
+        Operations.SeesSuccessors = Rules >= FeatureLevel.KeptWork;
         var answer = command.Apply(this);
 
         // These steps write other versions and jobs, so they wait until the command has finished its own.

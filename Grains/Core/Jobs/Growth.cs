@@ -37,6 +37,8 @@ internal static class Growth
     {
         DebounceJob write when vnode.Jobs.Find(write.Key) is { } old && Debouncing.IsUnderWay(vnode, write.Key, old) =>
             Larger(BytesOf(write.Key, write.Content)),
+        DebounceJob write when vnode.Jobs.Find(write.Key) is { Successor: { } earlier } =>
+            Larger(BytesOf(write.Key, write.Content) - BytesOf(write.Key, earlier.Content)),
         WriteJob write and not CreateJob when vnode.Jobs.Find(write.Key) is { IsUnfinished: true } old =>
             Larger(BytesOf(write.Key, write.Content) - BytesOf(write.Key, old.Content)),
         PutSchedule put when FindSchedule(vnode, put.Key) is { } old =>
@@ -61,6 +63,7 @@ internal static class Growth
         {
             var isWritten = find(key) is not { } old || (block.ReplacesCancelled && old.State == JobState.Cancelled);
             sum += isWritten ? new DatabaseUse(row.IsUnfinished ? 1 : 0, BytesOf(key, row.Content)) : default;
+            sum += isWritten && row.Successor is { } successor ? Larger(BytesOf(key, successor.Content)) : default;
         }
 
         return sum;

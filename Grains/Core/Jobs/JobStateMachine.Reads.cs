@@ -63,22 +63,26 @@ public sealed partial class JobStateMachine
         return Probe.HasMissed ? null : (rows.ConvertAll(KeyOf), isCut);
     }
 
-    internal BackupRow? GetForBackup(JobKey key)
+    /// <param name="key">The job.</param>
+    /// <param name="keepsWork">Whether a version with a successor is kept beside it.</param>
+    internal BackupRow? GetForBackup(JobKey key, bool keepsWork = true)
     {
         if (Jobs.Find(key) is not { } row)
         {
             return null;
         }
 
-        // A successor stands for its job: its attempt makes up for all earlier ones.
-        if (row.Successor is { } successor)
+        // A cancel and a progress during an attempt are recorded only in the claim, which a backup does not contain.
+        var claim = Jobs.ClaimOf(key);
+        var isStopped = claim is { IsStopped: true };
+
+        // A version that waits under a pin has not begun, so it has no work to keep.
+        var isPinned = claim is null && row is { State: JobState.Scheduled, Debounce.IsPinned: true };
+        if (row.Successor is { } successor && (isStopped || isPinned || !keepsWork))
         {
             return BackupRowOf(key, successor with { Requests = row.Requests }, JobState.Scheduled);
         }
 
-        // A cancel and a progress during an attempt are recorded only in the claim, which a backup does not contain.
-        var claim = Jobs.ClaimOf(key);
-        var isStopped = claim is { IsStopped: true };
         if (claim?.Note?.Progress is { } progress)
         {
             row = row with { Content = row.Content.WithProgress(progress) };
@@ -91,7 +95,8 @@ public sealed partial class JobStateMachine
     private static BackupRow BackupRowOf(JobKey key, JobRow row, JobState state)
     {
         var writer = new ByteWriter(256 + row.Content.Meta.Length);
-        (row with { IsParked = false, Debounce = null }).Write(writer);
+        var successor = row.Successor is { } next ? next with { Debounce = null } : null;
+        (row with { IsParked = false, Debounce = null }).WithSuccessor(successor).Write(writer);
         return new BackupRow(key, state, row.Due, writer.WrittenMemory);
     }
 

@@ -149,7 +149,7 @@ internal sealed class JobCommands(Session session)
 
         if (job.TryGetProperty("successor", out _))
         {
-            session.Note("A debounced request replaces the job when its attempt has ended.");
+            session.Note("A debounced request replaces the job when the job is finished, or the request is due.");
         }
     }
 

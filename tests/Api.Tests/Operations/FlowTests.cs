@@ -162,6 +162,34 @@ public sealed class FlowTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_handler_that_schedules_its_own_id_for_tomorrow_continues_after_a_postponement()
+    {
+        Assert.Null((await DebounceAsync(meta: 1)).Json["successor"]);
+        var today = Assert.Single(await PullAsync())!;
+        var body = """{"route":"tasks","delay_ms":86400000,"meta":2,"tags":{"customer":"7"}}""";
+
+        var tomorrow = await SendAsync("PUT", Jobs + "/a?debounce=true", body);
+        await SettleAsync(today, "postpone");
+        await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        Assert.Equal((long?)tomorrow["version"], (long?)tomorrow["successor"]!["version"]);
+        Assert.Single((await SendAsync("GET", "/job/shop?tags=customer=7"))["jobs"]!.AsArray());
+        Assert.Equal(1, (int?)Assert.Single(await PullAsync())!["meta"]);
+    }
+
+    [Fact]
+    public async Task A_debounced_job_shows_the_failure_that_it_waits_for()
+    {
+        await DebounceAsync(meta: 1);
+        await SettleAsync(Assert.Single(await PullAsync())!, "retry");
+
+        await DebounceAsync(meta: 2);
+
+        var attempt = Assert.Single((await SendAsync("GET", Jobs + "/a"))["attempts"]!.AsArray())!;
+        Assert.Equal((0, "worker"), ((int?)attempt["n"], (string?)attempt["error"]));
+    }
+
+    [Fact]
     public async Task Many_writers_with_idempotency_keys_are_never_refused()
     {
         for (var round = 0; round < 10; round++)

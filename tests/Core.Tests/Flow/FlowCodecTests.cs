@@ -60,7 +60,7 @@ public sealed class FlowCodecTests
     [Fact]
     public void The_rows_are_pinned()
     {
-        var vnode = new AVnode();
+        var vnode = new AVnode { Level = FeatureLevel.Debounce };
         vnode.ApplyAll([.. Enumerable.Range(0, 10).Select(i => vnode.EntryOf($"{{k}}{i}", gapMs: 6))]);
         vnode.Create("a");
         vnode.Claim("a");

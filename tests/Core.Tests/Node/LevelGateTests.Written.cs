@@ -94,6 +94,7 @@ public sealed partial class LevelGateTests
         ListRange: Database Collection After RowsMax ItemsMax BytesMax
         ListJobs: State Route From ToExclusive
         ListPage`1: Items Next
+        ListBackupRows: KeepsWork=5
         BackupRow: Key State Due Row
         ScheduleView: Key Row
         GetSchedule: FindsSuccess=4

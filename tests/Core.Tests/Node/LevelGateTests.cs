@@ -101,6 +101,7 @@ public sealed partial class LevelGateTests
         ["JobContent.Lane"] = new JobContent { Lane = new(1) }.AtLevel(FeatureLevel.First).LevelNeeded,
         ["JobRequestKind.GiveUp"] = new JobRequest { Kind = JobRequestKind.GiveUp, Key = default }.LevelNeeded,
         ["JobRequestKind.Debounce"] = new JobRequest { Kind = JobRequestKind.Debounce, Key = default }.LevelNeeded,
+        ["ListBackupRows.KeepsWork"] = new ListBackupRows { Range = new("d", ""), KeepsWork = true }.LevelNeeded,
         ["JobCommandKind.Edit"] = new EditJob().LevelNeeded,
         ["JobRequestKind.Edit"] = new JobRequest { Kind = JobRequestKind.Edit, Key = default }.LevelNeeded,
         ["BulkAction.Replay"] = new ChangeOperation(ASpec with { Action = BulkAction.Replay }).LevelNeeded,

@@ -14,8 +14,9 @@ internal sealed class DebounceChecker(FlowChecker flow)
 
     public void Committed(FlowStep step)
     {
-        _ids.TryAdd(step.Key, new DebouncedId());
+        _ids.TryAdd(step.Key, new DebouncedId(new SuccessorChecker(flow, step.Key)));
         var id = _ids[step.Key];
+        id.Successors.Committed(step);
         switch (step.Command)
         {
             case DebounceJob request:
@@ -44,8 +45,10 @@ internal sealed class DebounceChecker(FlowChecker flow)
     {
         foreach (var (key, id) in _ids.Where(static pair => pair.Value.IsOwed))
         {
-            var dueMs = Math.Max(id.LatestMs, flow.Lanes.LatestMsOf(FlowPlan.LaneOf(key.Id)));
+            var laneMs = flow.Lanes.LatestMsOf(FlowPlan.LaneOf(key.Id));
+            var dueMs = Math.Max(id.LatestMs, laneMs);
             flow.Require(dueMs >= overdueMs, "debounce-lost", $"version {id.Newest} of {key} has had no attempt");
+            id.Successors.CheckEnd(overdueMs, laneMs);
         }
     }
 
@@ -71,35 +74,43 @@ internal sealed class DebounceChecker(FlowChecker flow)
         // The clocks may step back, and the job may still count from a request of an earlier round.
         id.SinceMs = id.IsWaiting ? id.SinceMs : Math.Max(id.LatestRequestMs, step.TimeMs);
         id.LatestRequestMs = Math.Max(id.LatestRequestMs, step.TimeMs);
+        id.LimitMs = id.IsWaiting && step.KeepsWork ? id.LimitMs : long.MaxValue;
         id.IsWaiting = true;
         id.IsOwed = true;
         id.Newest = step.Number;
         id.TriggerMs = step.Answer.TriggerTime.Value;
         id.LatestMs = Math.Max(id.LatestMs, id.TriggerMs);
         var askedMs = request.TriggerTime.Value;
-        var isRight = request.WaitMaxMs is { } waitMs
-            ? id.TriggerMs <= Math.Min(askedMs, id.SinceMs + waitMs)
-            : id.TriggerMs == askedMs;
+        var limitMs = Math.Min(id.LimitMs, id.SinceMs + request.WaitMaxMs ?? long.MaxValue);
+        id.LimitMs = step.KeepsWork ? limitMs : long.MaxValue;
+        id.HasHadLimit = request.WaitMaxMs is not null || (id.HasHadLimit && step.KeepsWork);
+        var isRight = id.HasHadLimit ? id.TriggerMs <= Math.Min(askedMs, limitMs) : id.TriggerMs == askedMs;
         flow.Require(isRight, "debounce-wait", $"{step.Key} waits since {id.SinceMs}, and is due at {id.TriggerMs}");
-        CountIf(step.WasClaimed, DuringClaim);
-        CountIf(id.TriggerMs < askedMs, WaitCut);
+        flow.CountIf(step.WasClaimed, DuringClaim);
+        flow.CountIf(id.TriggerMs < askedMs, WaitCut);
+        if (step.KeepsWork && (id.HasOldRefusal || id.Successors.MayBeUnpinned(step.TimeMs)))
+        {
+            id.OvertakenAt = null;
+        }
     }
 
-    /// <summary>An older content may be sent only in place of a lost claim, or after an overtaken one.</summary>
+    /// <summary>Under the old rules, an older content may be sent only in place of a lost claim, or after an overtaken
+    /// one. <see cref="SuccessorChecker"/> has the new rules.</summary>
     private void CheckClaim(DebouncedId id, ClaimJob claim, FlowStep step)
     {
-        var isFresh = claim.Version == id.Newest || step.WasClaimed || id.HasRefusal;
+        var isFresh = claim.Version == id.Newest || step.WasClaimed || id.HasRefusal || step.KeepsWork;
         flow.Require(isFresh, "debounce-stale", $"{step.Key} is claimed at {claim.Version}, not at {id.Newest}");
         flow.Require(claim.Version > id.CancelledAt, "debounce-cancel", $"{step.Key} is claimed after its cancel");
         id.HasRefusal &= claim.Version == id.Newest;
         id.EndRound();
     }
 
-    /// <summary>Once a due version has overtaken a claim, no later request may overtake one before an attempt.
-    /// </summary>
+    /// <summary>Once a due version has overtaken a claim, no later request may overtake one before an attempt,
+    /// or before the pin ends.</summary>
     private void NoteRefusal(DebouncedId id, ClaimJob claim, FlowStep step)
     {
         id.HasRefusal = true;
+        id.HasOldRefusal |= !step.KeepsWork;
         id.IsWaiting = false;
         var isOvertaken = step.Answer.Code == ErrorCode.VersionMismatch && claim.Version < id.Newest && id.IsOwed
             && !step.WasClaimed && Math.Max(id.TriggerMs, id.BackoffEndMs) <= step.TimeMs;
@@ -113,16 +124,10 @@ internal sealed class DebounceChecker(FlowChecker flow)
         flow.Count(Overtaken);
     }
 
-    private void CountIf(bool holds, Counter counter)
+    private sealed class DebouncedId(SuccessorChecker successors)
     {
-        if (holds)
-        {
-            flow.Count(counter);
-        }
-    }
+        public SuccessorChecker Successors => successors;
 
-    private sealed class DebouncedId
-    {
         /// <summary>The version of the last request.</summary>
         public CommandNumber Newest { get; set; }
 
@@ -139,6 +144,12 @@ internal sealed class DebounceChecker(FlowChecker flow)
         /// <summary>The longest wait counts from this time, or from an earlier one.</summary>
         public long SinceMs { get; set; }
 
+        /// <summary>The earliest end of a longest wait among the requests that are still unsent.</summary>
+        public long LimitMs { get; set; }
+
+        /// <summary>Whether the limit of a request may still hold.</summary>
+        public bool HasHadLimit { get; set; }
+
         public long LatestRequestMs { get; set; }
 
         public long BackoffEndMs { get; set; }
@@ -148,6 +159,9 @@ internal sealed class DebounceChecker(FlowChecker flow)
 
         /// <summary>Whether a refused claim may have pinned a version that is still unsent.</summary>
         public bool HasRefusal { get; set; }
+
+        /// <summary>Whether a claim was refused under the old rules. Its pin ends when the level rises.</summary>
+        public bool HasOldRefusal { get; set; }
 
         public CommandNumber? OvertakenAt { get; set; }
 

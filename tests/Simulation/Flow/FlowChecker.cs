@@ -20,6 +20,9 @@ internal sealed class FlowChecker(JobCheckOptions options, ViolationLog violatio
     /// <summary>False if the run's links lose messages even without a fault.</summary>
     public bool IsPunctual { get; set; }
 
+    /// <summary>The level whose rules apply to the present entry.</summary>
+    public FeatureLevel Rules { get; set; }
+
     public JobCheckOptions Options => options;
 
     public long NowUs => violations.NowUs;
@@ -44,7 +47,10 @@ internal sealed class FlowChecker(JobCheckOptions options, ViolationLog violatio
             return;
         }
 
-        var step = new FlowStep(group, number, command, answer, Attempts.OpenClaimOf(command.Key));
+        var step = new FlowStep(group, number, command, answer, Attempts.OpenClaimOf(command.Key))
+        {
+            KeepsWork = Rules >= FeatureLevel.KeptWork,
+        };
         Attempts.Committed(step, term);
         Lanes.Committed(step);
         if (FlowPlan.IsDebounced(command.Key.Id))
@@ -79,6 +85,14 @@ internal sealed class FlowChecker(JobCheckOptions options, ViolationLog violatio
         if (!holds)
         {
             violations.Add(rule, otherwise);
+        }
+    }
+
+    public void CountIf(bool holds, Counter counter)
+    {
+        if (holds)
+        {
+            Count(counter);
         }
     }
 

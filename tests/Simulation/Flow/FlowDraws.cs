@@ -25,7 +25,7 @@ internal sealed class FlowDraws(Draws draws)
     public List<(long AfterMs, JobRequest Request)> Next(long nowMs)
     {
         _story.Clear();
-        switch (draws.Below(12))
+        switch (draws.Below(15))
         {
             case 0:
                 AddLaneJobs(nowMs, count: draws.Between(12, 28));
@@ -38,7 +38,13 @@ internal sealed class FlowDraws(Draws draws)
                 AddLaneJobs(nowMs, count: draws.Between(1, 4));
                 break;
             case 6:
-                AddBusyId();
+                AddBusyId(NewDebounced());
+                break;
+            case 7:
+                AddPinnedIds();
+                break;
+            case < 10:
+                AddDailyIds();
                 break;
             default:
                 AddDebouncedId();
@@ -92,11 +98,11 @@ internal sealed class FlowDraws(Draws draws)
     {
         var request = NewDebounced();
         var (delayMs, pauseMsMax) = draws.Chance(1, 3) ? (draws.Between(300, 1_500), 600) : (0, 250);
-        request = request with { DelayMs = delayMs, WaitMaxMs = draws.Chance(1, 2) ? draws.Between(0, 1_500) : null };
+        request = request with { DelayMs = delayMs, WaitMaxMs = DrawWaitMax() };
         var afterMs = 0L;
         for (var left = draws.Between(2, 7); left > 0; left--)
         {
-            _story.Add((afterMs, request));
+            _story.Add((afterMs, draws.Chance(1, 4) ? request with { WaitMaxMs = DrawWaitMax() } : request));
             afterMs += draws.Between(1, pauseMsMax);
             if (draws.Chance(1, 6))
             {
@@ -107,15 +113,45 @@ internal sealed class FlowDraws(Draws draws)
     }
 
     /// <summary>Requests come faster than a commit, so each claim is overtaken unless its job is pinned.</summary>
-    private void AddBusyId()
+    private void AddBusyId(JobRequest request)
     {
-        var request = NewDebounced();
         var everyMs = draws.Between(1, 4);
         for (var i = 0; i < 40; i++)
         {
             _story.Add((i * everyMs, request));
         }
     }
+
+    /// <summary>Busy ids compete for one slot. Each gets a last request after its first pin has ended.</summary>
+    private void AddPinnedIds()
+    {
+        for (var left = 4; left > 0; left--)
+        {
+            var request = NewDebounced() with { Key = NewKey(lane: null, "debounced") };
+            request = request with { Content = ContentOf(FlowPlan.Narrow.Key, terms: default) };
+            AddBusyId(request);
+            _story.Add((draws.Between(1_200, 2_500), request with { DelayMs = 5_000 }));
+        }
+    }
+
+    /// <summary>Like handlers that schedule their own ids, these requests are meant to arrive during an attempt.
+    /// </summary>
+    private void AddDailyIds()
+    {
+        for (var left = 8; left > 0; left--)
+        {
+            var request = NewDebounced();
+            var next = request with { DelayMs = draws.Chance(1, 2) ? YearMs : draws.Between(500, 4_000) };
+            _story.Add((0, request));
+            _story.Add((draws.Between(20, 120), next));
+            if (draws.Chance(1, 2))
+            {
+                _story.Add((draws.Between(200, 900), next));
+            }
+        }
+    }
+
+    private long? DrawWaitMax() => draws.Chance(1, 2) ? draws.Between(0, 1_500) : null;
 
     private JobRequest NewDebounced()
     {

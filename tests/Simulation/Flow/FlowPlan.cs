@@ -24,6 +24,9 @@ internal static class FlowPlan
     /// <summary>The calm lane's route. Another could still keep the pace that its recipient has requested.</summary>
     public static Route Calm { get; } = RouteOf("calm");
 
+    /// <summary>It has one slot and a slow recipient, so a pinned version may wait long for its claim.</summary>
+    public static Route Narrow { get; } = RouteOf("narrow") with { Concurrency = 1 };
+
     public static Route Once { get; } = RouteOf("once") with { Mode = DeliveryMode.AtMostOnce };
 
     public static Route Pull { get; } =

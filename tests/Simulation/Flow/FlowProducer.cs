@@ -35,6 +35,7 @@ internal sealed class FlowProducer(SimRun run, ClusterPlan plan, FlowChecker che
         // A cluster refuses the pull route until all its nodes know such routes. It refuses lanes in the same way.
         Plan(2_000_000, () => Insist(new PutRoute { Route = FlowPlan.Hooks }, then: TellStory));
         Plan(2_000_000, () => Insist(new PutRoute { Route = FlowPlan.Once }));
+        Plan(2_000_000, () => Insist(new PutRoute { Route = FlowPlan.Narrow }));
         Plan(2_000_000, () => Insist(new PutRoute { Route = FlowPlan.Pull }));
         Plan(run.Swarm.EndUs - CalmBeforeEndUs, () => Insist(new PutRoute { Route = FlowPlan.Calm }, FillCalmLane));
         OnTimer();

@@ -29,6 +29,7 @@ internal static class FlowSetup
         var script = RecipientScript.Flaky with { Throttle = 5, AnswerMsMax = 200 };
         observer.Recipients.SetScript(FlowPlan.Hooks.Key.ToString(), script);
         observer.Recipients.SetScript(FlowPlan.Once.Key.ToString(), script);
+        observer.Recipients.SetScript(FlowPlan.Narrow.Key.ToString(), new RecipientScript { AnswerMsMax = 1_900 });
         var producer = new FlowProducer(run, plan, checker);
         producer.Host = run.AddOutsider(Producer, producer);
         for (var number = 1; number <= WorkerCount; number++)

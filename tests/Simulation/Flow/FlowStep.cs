@@ -8,6 +8,9 @@ namespace TimeMachine.Simulation.Flow;
 internal sealed record FlowStep(
     GroupId Group, CommandNumber Number, KeyedCommand Command, JobAnswer Answer, CommandNumber OpenClaim)
 {
+    /// <summary>Whether the command's entry follows the rules of <see cref="FeatureLevel.KeptWork"/>.</summary>
+    public bool KeepsWork { get; init; }
+
     public JobKey Key => Command.Key;
 
     public long TimeMs => Command.Time.Value;

@@ -35,17 +35,38 @@ internal static class FlowMutants
             "FailedCount = failedCount,", "FailedCount = failedCount, Debounce = isFailure ? null : row.Debounce,"),
         new("debounce-successor-dropped-on-delivery", "JobRow.cs",
             "Debounce = Successor is null ? null : Debounce,", "Debounce = null,"),
-        new("debounce-cancel-keeps-the-successor", "CancelJob.cs", "Debounce = null, ", "")
+        new("debounce-cancel-keeps-the-successor", "CancelJob.cs",
+            "SparesSuccessor ? row.Debounce : null", "row.Debounce")
         {
             Rule = "debounce-cancel",
         },
-        new("debounce-without-pin", "ClaimJob.cs", "Debouncing.PinIfDue(vnode, Key, row);", "")
+        new("debounce-without-pin", "ClaimJob.cs", "Pins.PinIfDue(vnode, Key, row);", "")
         {
             Rule = "debounce-starved",
         },
         new("debounce-waits-from-the-last-request", "DebounceJob.cs", "? earlier.UnsentSince : Time;", "? Time : Time;")
         {
+            Also = ("DebounceJob.cs", "?? default }).WithWaitOf(unsent);", "?? default });"),
             Rule = "debounce-wait",
+        },
+        new("debounce-forgets-an-earlier-limit", "DebounceJob.cs",
+            "?? default }).WithWaitOf(unsent);", "?? default });")
+        {
+            Rule = "debounce-wait",
+        },
+        new("debounce-drops-unfinished-work", "Debouncing.cs", "if (TakesOver(vnode, old, successor))",
+            "if (successor.IsUnfinished)", "A successor replaces its job after any attempt, whenever it is due.")
+        {
+            Rule = "debounce-kept",
+        },
+        new("debounce-hides-a-successor", "DebounceJob.cs", "? answer.AsSuccessor() : answer;", "? answer : answer;",
+            "The response is that of a replacement, but the old content is sent.")
+        {
+            Rule = "debounce-stale",
+        },
+        new("debounce-pin-never-ends", "Pins.cs", "< FirstMs << (state.PinCount - 1)", "< FirstMs * 1_000_000")
+        {
+            Rule = "debounce-pin",
         },
     ];
 }

@@ -22,8 +22,8 @@ internal static class SearchMutants
         new("claims-counted-twice", "QueryRun.cs", "counts[(int)claim.RowState - 1]--;", "") { Rule = Counts },
         new("index-entry-not-deleted", Index, "store.Delete(_key.Written);", "") { Rule = Counts },
         new("backlog-not-indexed", Index, " || row.InBacklog", ""),
-        new("search-checks-one-tag", "JobMatcher.cs", "&& row.Content.Tags.ContainsAll(filter.Tags)",
-            "&& (filter.Tags.IsEmpty || !row.Content.Tags.IsEmpty)"),
+        new("search-checks-one-tag", "JobMatcher.cs", "&& (MatchesTags(row.Content.Tags)",
+            "&& (filter.Tags.IsEmpty || !row.Content.Tags.IsEmpty"),
         new("search-passes-an-unread-range", Ranges, "left is null || right < left ? right : left", "right ?? left")
         {
             Rule = Search,
@@ -32,8 +32,8 @@ internal static class SearchMutants
         new("search-ignores-the-order", "QueryRun.cs", "jobs.Add(vnode", "jobs.Insert(0, vnode") { Rule = Search },
         new("operation-without-marks", Table, "isMisleading && !TryFindMark", "false && !TryFindMark") { Rule = Cover },
         new("every-mark-is-owed", Table, "[was ? (byte)1 : (byte)0]", "[1]") { Rule = Cover },
-        new("operation-changes-a-replaced-job", Advance, "(row.NewestVersion < operation.Start || isFollowed)",
-            "(row.Version.Value > 0 || isFollowed)") { Rule = Cover },
+        new("operation-changes-a-replaced-job", "MeantVersions.cs", "version.Version < operation.Start",
+            "version.Version.Value > 0") { Rule = Cover },
         new("cancel-skips-a-moved-job", Table, "operation.Spec.IsRemoval && ", "old == next && ") { Rule = Cover },
         new("cursor-moved-after-the-changes", Advance, MoveCursor, "")
         {

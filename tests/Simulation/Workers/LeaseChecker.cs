@@ -33,6 +33,9 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
     public ConcurrencyChecker Concurrency => field ??= new(violations, counter => Count(counter));
 
+    /// <summary>The level whose rules apply to the present entry.</summary>
+    public FeatureLevel Rules { get; set; }
+
     private long NowUs => violations.NowUs;
 
     /// <summary>Suspends the rule <c>lease-timeout</c> while any node has a wrong due clock. A group that misses the
@@ -59,6 +62,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
                 break;
             case ExtendClaim receipt when _leases.GetValueOrDefault((command.Key, receipt.Claim)) is { } lease:
                 CheckReceipt(lease, _jobs[command.Key].Create.TriggerTime - receipt.Time);
+                lease.HasProgress |= receipt.Note?.Progress is not null;
                 break;
             case RecordOutcome outcome when answer.IsOk:
                 Settled(_jobs[command.Key], outcome, answer.State);
@@ -185,6 +189,10 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
         }
 
         job.FailedCount += isOpen && outcome.Error is AttemptError.LeaseExpired or AttemptError.Worker ? 1 : 0;
+
+        // These workers postpone as if they stopped, so only new progress renews the attempts.
+        var isRenewed = isOpen && outcome.Error == AttemptError.Postponed && lease!.HasProgress;
+        job.FailedCount = isRenewed && Rules >= FeatureLevel.RenewedAttempts ? 0 : job.FailedCount;
         var isLate = job.FailedCount >= WorkPlan.AttemptsMax && state == JobState.Retrying;
         Require(!isLate, "lease-attempts", $"{outcome.Key} is tried again after {job.FailedCount} failures");
     }
@@ -288,6 +296,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
     private sealed class LeaseRecord(JobKey key, CommandNumber claim, DeliveryMode mode)
     {
+        public bool HasProgress { get; set; }
+
         public DeliveryMode Mode => mode;
 
         public long ClaimedUs { get; init; }

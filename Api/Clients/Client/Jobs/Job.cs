@@ -85,7 +85,7 @@ public sealed record Job
     /// <summary>If it waits in its lane, the id of the job in front. It is null in lists and searches.</summary>
     public string? BlockedBy { get; init; }
 
-    /// <summary>The debounced version that follows the present attempt; null if there is none.</summary>
+    /// <summary>The debounced version that follows this one; null if there is none.</summary>
     public NextVersion? Successor { get; init; }
 
     /// <summary>The last progress that a worker has stored, as JSON; null if there is none.</summary>
@@ -100,7 +100,8 @@ public sealed record Job
     public string? Reason { get; init; }
 }
 
-/// <summary>A debounced version that replaces its job when the present attempt has ended.</summary>
+/// <summary>A debounced version that replaces its job when the job is finished, or when this version is due.
+/// </summary>
 /// <param name="Version">While it exists, <see cref="ChangeOptions.IfVersion"/> must name this version.</param>
 /// <param name="TriggerTime">When it is due.</param>
 public sealed record NextVersion(long Version, DateTimeOffset TriggerTime);
@@ -155,6 +156,10 @@ public sealed record JobChange(
 {
     /// <summary>The number of requests of the replaced version that may have arrived.</summary>
     public int EarlierAttempts { get; init; }
+
+    /// <summary>The new version, if it waits behind an earlier one that may still be sent; null if it has replaced the
+    /// job.</summary>
+    public NextVersion? Successor { get; init; }
 }
 
 /// <summary>Selects jobs of a list. A property that is null does not restrict it.</summary>

@@ -5,6 +5,10 @@ namespace TimeMachine.Core.Jobs;
 public readonly record struct AttemptRecord(
     int Number, UnixMs At, ushort HttpStatus, AttemptError Error, int DurationMs)
 {
+    /// <summary>The number under which a debounced version shows the last failure of an earlier one. It needs
+    /// <see cref="FeatureLevel.KeptWork"/>.</summary>
+    public const int InheritedNumber = 0;
+
     /// <summary>The longest <see cref="Message"/>, in UTF-8 bytes.</summary>
     public const int MessageBytesMax = 1_024;
 

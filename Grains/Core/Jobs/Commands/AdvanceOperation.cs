@@ -135,23 +135,56 @@ public sealed record AdvanceOperation : JobCommand
 
     private bool TryChange(ApplyContext vnode, OperationRow operation, OperationItem item)
     {
-        var isChanged = Find(vnode, item) is { } row && IsStillMeant(operation, item, row)
-            && Change(vnode, operation.Spec, item, row);
+        var isChanged = Find(vnode, item) is { } row && IsStillSelected(operation.Spec.Filter, row)
+            && ChangeMeant(vnode, operation, item, row);
         vnode.Output.Covered.Add(new CoveredJob(Operation, item.Key, isChanged));
         return isChanged;
     }
 
-    /// <summary>Returns false if the job has a new version since the start, unless its mark has followed it and the
-    /// filter includes its new time. Also returns false if the job has left the selected states, or has failed
-    /// again for another reason. Moving between the unfinished states does not count, because every job does that by
-    /// itself.</summary>
-    private static bool IsStillMeant(OperationRow operation, OperationItem item, JobRow row)
+    /// <summary>Returns false if the job has left the selected states, or has failed again for another reason. Moving
+    /// between the unfinished states does not count, because every job does that by itself.</summary>
+    private static bool IsStillSelected(JobFilter filter, JobRow row)
     {
-        var filter = operation.Spec.Filter;
         var present = row.IsUnfinished ? StateSet.Unfinished : StateSet.Of(row.State);
-        var isFollowed = row.Version == item.MovedVersion && filter.Due.Contains(row.TriggerTime);
-        return (row.NewestVersion < operation.Start || isFollowed) && !filter.PossibleStates.Intersect(present).IsEmpty
-            && filter.MatchesReason(row);
+        return !filter.PossibleStates.Intersect(present).IsEmpty && filter.MatchesReason(row);
+    }
+
+    /// <summary>Changes no version that was written since the start, unless the job's mark has followed it and the
+    /// filter includes its new time.</summary>
+    private bool ChangeMeant(ApplyContext vnode, OperationRow operation, OperationItem item, JobRow row)
+    {
+        var spec = operation.Spec;
+        if (vnode.Rules < FeatureLevel.KeptWork)
+        {
+            var isFollowed = row.Version == item.MovedVersion && spec.Filter.Due.Contains(row.TriggerTime);
+            return (row.NewestVersion < operation.Start || isFollowed) && Change(vnode, spec, item, row);
+        }
+
+        var meant = MeantVersions.Of(operation, row, item.MovedVersion);
+        if (row.Successor is null || meant.IsCurrent == meant.IsSuccessor)
+        {
+            return meant.IsCurrent && Change(vnode, spec, item, row);
+        }
+
+        if (spec.IsRemoval)
+        {
+            return RemoveOneVersion(vnode, item.Key, row, meant);
+        }
+
+        // Like a client's requests, a run retries a version that has begun, and a move is for the successor.
+        var isRetry = spec.Action == BulkAction.Run && row.State == JobState.Retrying;
+        return (isRetry ? meant.IsCurrent : meant.IsSuccessor) && Change(vnode, spec, item, row);
+    }
+
+    private bool RemoveOneVersion(ApplyContext vnode, JobKey key, JobRow row, MeantVersions meant)
+    {
+        if (meant.IsCurrent)
+        {
+            return Run(vnode, new CancelJob { Key = key, SparesSuccessor = true }, row);
+        }
+
+        vnode.Jobs.Put(key, row, row.WithSuccessor(null));
+        return true;
     }
 
     private bool Change(ApplyContext vnode, OperationSpec spec, OperationItem item, JobRow row) => spec.Action switch
@@ -165,7 +198,7 @@ public sealed record AdvanceOperation : JobCommand
 
         // A retrying job may have reached its recipient, so it is moved only if the filter names that state.
         BulkAction.Move => item.MayWake && spec.Filter.States.Contains(row.State)
-            && MovedTimeOf(row, spec) is var moved && moved <= Time + HorizonMs
+            && MovedTimeOf(row.Successor ?? row, spec) is var moved && moved <= Time + HorizonMs
             && Run(vnode, Reschedule<MoveJob>(item.Key) with { TriggerTime = moved }, row),
         BulkAction.Delete => Delete(vnode, item.Key, row),
         _ => throw new InvariantViolationException($"Unknown bulk action: {spec.Action}."),

@@ -7,6 +7,9 @@ public sealed record CancelJob : ClientCommand
 {
     public override JobCommandKind Kind => JobCommandKind.Cancel;
 
+    /// <summary>Whether a bulk operation covers the job, but not its successor. It is not encoded.</summary>
+    internal bool SparesSuccessor { get; init; }
+
     internal static CancelJob Read(in CommandHead head, ref ByteReader reader) =>
         new() { Head = head, Key = reader.Key(), IfMatch = reader.OptionalNumber() };
 
@@ -43,7 +46,7 @@ public sealed record CancelJob : ClientCommand
             vnode.EmitDisarmed(Key, row);
         }
 
-        vnode.Finish(Key, row, WithoutSuccessor(vnode, row, answer), JobState.Cancelled);
+        vnode.Finish(Key, row, RowAfter(vnode, row, answer), JobState.Cancelled);
         return answer;
     }
 
@@ -56,11 +59,11 @@ public sealed record CancelJob : ClientCommand
             AttemptCount = claim.Attempt,
         };
         vnode.Jobs.PutClaim(claim with { IsStopped = true }, row);
-        vnode.Jobs.Put(Key, row, WithoutSuccessor(vnode, row, answer));
+        vnode.Jobs.Put(Key, row, RowAfter(vnode, row, answer));
         vnode.Emit(new JobEffect(JobEffectKind.Stopped, Key, row.Version, row.Route) { Claim = claim.Number });
         return answer;
     }
 
-    private JobRow WithoutSuccessor(ApplyContext vnode, JobRow row, in JobAnswer answer) =>
-        row with { Debounce = null, Requests = Remember(vnode, row, answer) };
+    private JobRow RowAfter(ApplyContext vnode, JobRow row, in JobAnswer answer) =>
+        row with { Debounce = SparesSuccessor ? row.Debounce : null, Requests = Remember(vnode, row, answer) };
 }

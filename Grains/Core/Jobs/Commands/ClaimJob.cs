@@ -96,6 +96,12 @@ public sealed record ClaimJob : VersionCommand
     {
         var row = vnode.Jobs.FindDue(Key, Due, Route);
         var code = Check(vnode, row);
+        if (code == ErrorCode.None && Supersedes == CommandNumber.None && Debouncing.GivesWay(vnode, row!))
+        {
+            Debouncing.GiveWay(vnode, Key, row!);
+            return Refuse(vnode, vnode.Jobs.Find(Key), ErrorCode.VersionMismatch);
+        }
+
         if (code != ErrorCode.None || row is null)
         {
             return Refuse(vnode, row, code);
@@ -212,7 +218,7 @@ public sealed record ClaimJob : VersionCommand
         }
         else
         {
-            Debouncing.PinIfDue(vnode, Key, row);
+            Pins.PinIfDue(vnode, Key, row);
         }
 
         vnode.Emit(new JobEffect(JobEffectKind.ClaimRefused, Key, Version, Route)

@@ -56,10 +56,10 @@ public abstract record ClientCommand : KeyedCommand
     }
 
     /// <summary>A version cannot be replaced during an attempt. After an attempt, the recipient may get both versions,
-    /// so the client must name the one that it replaces.</summary>
+    /// so the client must name the one that it replaces. A successor has had no attempt.</summary>
     private protected JobAnswer? CheckReplace(ApplyContext vnode, JobRow row)
     {
-        if (IsBusy(vnode, row) || (row.State == JobState.Retrying && IfMatch is null))
+        if (IsBusy(vnode, row) || (row is { State: JobState.Retrying, Successor: null } && IfMatch is null))
         {
             return vnode.Refused(ErrorCode.TooLate, Key, row);
         }
@@ -67,10 +67,9 @@ public abstract record ClientCommand : KeyedCommand
         return CheckMemory(vnode, row);
     }
 
-    /// <summary>A job with a successor is about to be claimed, and its version must stay below the successor's.
-    /// </summary>
+    /// <summary>Below <see cref="FeatureLevel.KeptWork"/>, a job with a successor is about to be claimed.</summary>
     private protected bool IsBusy(ApplyContext vnode, JobRow row) =>
-        vnode.Jobs.IsClaimed(Key) || row.Successor is not null;
+        vnode.Jobs.IsClaimed(Key) || (row.Successor is not null && vnode.Rules < FeatureLevel.KeptWork);
 
     /// <summary>Checks that the job can remember one more request.</summary>
     private protected JobAnswer? CheckMemory(ApplyContext vnode, JobRow row, int reserve = 0) =>

@@ -19,6 +19,12 @@ public sealed record CreateJob : WriteJob
             return repeated;
         }
 
+        if (row.Successor is { } successor && successor.Fingerprint == Fingerprint
+            && vnode.Rules >= FeatureLevel.KeptWork && !vnode.IsExpired(successor))
+        {
+            return vnode.Fences.Check(row.Route, RouteRevision) ?? AcceptSuccessor(vnode, row, successor);
+        }
+
         var claim = vnode.Jobs.ClaimOf(Key);
         var isExpired = row.IsUnfinished && claim is null && vnode.IsExpired(row);
         var willRun = row.IsUnfinished && !isExpired && claim is not { IsStopped: true };
@@ -34,6 +40,22 @@ public sealed record CreateJob : WriteJob
             CreatedAt = row.CreatedAt,
             HasSameContent = isSame,
         };
+    }
+
+    /// <inheritdoc cref="AcceptAgain"/>
+    private JobAnswer AcceptSuccessor(ApplyContext vnode, JobRow row, JobRow successor)
+    {
+        if (successor.RouteRevision < RouteRevision)
+        {
+            vnode.Jobs.Put(Key, row, row.WithSuccessor(successor with { RouteRevision = RouteRevision }));
+        }
+
+        var answer = new JobAnswer(ErrorCode.None, successor.Version, JobState.Scheduled)
+        {
+            Offset = successor.Version.Index,
+            TriggerTime = successor.TriggerTime,
+        };
+        return answer.AsSuccessor();
     }
 
     /// <summary>The route may have been deleted and created again. It then sends only jobs with a newer revision.

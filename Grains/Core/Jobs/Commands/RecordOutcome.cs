@@ -13,6 +13,10 @@ public record RecordOutcome : VersionCommand
     private const byte ProgressFlag = 32;
     private const byte HoursFlag = 64;
 
+    /// <summary>The delay with which a worker that stops postpones its jobs, in ms. No postponement is shorter.
+    /// </summary>
+    private const int StopDelayMs = 1_000;
+
     public override JobCommandKind Kind => JobCommandKind.Outcome;
 
     /// <summary>The claim's number. The outcome of an older claim is ignored.</summary>
@@ -191,7 +195,8 @@ public record RecordOutcome : VersionCommand
     private JobState EndAttempt(ApplyContext vnode, JobRow row, OpenClaim claim)
     {
         var isFailure = Outcome is not (OutcomeKind.Complete or OutcomeKind.Postpone) && !WroteNothing;
-        var failedCount = row.FailedCount + (isFailure ? 1 : 0);
+        var progress = Progress ?? claim.Note?.Progress ?? row.Content.Progress;
+        var failedCount = RenewsAttempts(vnode, row, progress) ? 0 : row.FailedCount + (isFailure ? 1 : 0);
         var attemptCount = WroteNothing ? row.AttemptCount : claim.Attempt;
         var state = NextState(claim, failedCount);
         state = state == JobState.Retrying && attemptCount == 0 ? JobState.Scheduled : state;
@@ -200,7 +205,7 @@ public record RecordOutcome : VersionCommand
         {
             AttemptCount = attemptCount,
             TriedSince = Error == AttemptError.Postponed ? default : row.TriedSinceOr(claim.At),
-            Content = row.Content.WithProgress(Progress ?? claim.Note?.Progress ?? row.Content.Progress),
+            Content = row.Content.WithProgress(progress),
             Attempts = keepsAttempts ? vnode.Newest(HistoryWith(row, claim)) : row.Attempts,
             FailedCount = failedCount,
             LastStatus = HttpStatus,
@@ -225,6 +230,13 @@ public record RecordOutcome : VersionCommand
 
         return state;
     }
+
+    /// <summary>The stop of a worker says nothing about the job, unless the job has made progress. If it renewed the
+    /// attempts too, frequent deployments would keep a job alive that always fails.</summary>
+    private bool RenewsAttempts(ApplyContext vnode, JobRow row, string? progress) =>
+        Error == AttemptError.Postponed
+        && vnode.Rules >= FeatureLevel.RenewedAttempts
+        && (progress != row.Content.Progress || Due - Time > StopDelayMs);
 
     private JobState NextState(OpenClaim claim, int failedCount) => Outcome switch
     {
@@ -277,7 +289,7 @@ public record RecordOutcome : VersionCommand
     private JobAnswer Settled(ApplyContext vnode, JobRow row, JobState state)
     {
         EmitSettled(vnode, Claim, row, state);
-        return vnode.Changed(row, state);
+        return vnode.Changed(row, Debouncing.ReportedState(vnode, Key, row, state));
     }
 
     private JobAnswer Ignore(ApplyContext vnode, JobRow? row)

@@ -36,6 +36,11 @@ public abstract record RescheduleJob : ClientCommand
 
     private protected JobAnswer WriteVersion(ApplyContext vnode, JobRow row, UnixMs triggerTime)
     {
+        if (row.Successor is { } successor)
+        {
+            return MoveSuccessor(vnode, row, successor, triggerTime);
+        }
+
         var answer = NewVersion(vnode, row, triggerTime);
         var content = row.Content.Lane.IsSet ? row.Content with { LaneRank = LaneRankOf(row) } : row.Content;
         if (row.IsUnfinished)
@@ -75,6 +80,37 @@ public abstract record RescheduleJob : ClientCommand
 
     private protected CommandNumber NewestRevision(JobRow row) =>
         row.RouteRevision > RouteRevision ? row.RouteRevision : RouteRevision;
+
+    /// <summary>The new time is for the newest content. The earlier version goes on until then.</summary>
+    private JobAnswer MoveSuccessor(ApplyContext vnode, JobRow row, JobRow successor, UnixMs triggerTime)
+    {
+        var moved = successor with
+        {
+            Version = vnode.Number,
+            Salt = Salt,
+            TriggerTime = triggerTime,
+            Due = triggerTime,
+            RouteRevision = NewestRevision(successor),
+            Content = successor.Content.Lane.IsSet
+                ? successor.Content with { LaneRank = LaneRankOf(successor) }
+                : successor.Content,
+            Debounce = null,
+        };
+        var answer = NewVersion(vnode, row, triggerTime);
+        if (triggerTime <= row.Due || triggerTime <= Time)
+        {
+            vnode.EmitDisarmed(Key, row);
+            vnode.Wait(Key, row, moved with { Requests = Remember(vnode, row, answer) });
+        }
+        else
+        {
+            answer = answer.AsSuccessor();
+            vnode.Jobs.Put(Key, row, row.WithSuccessor(moved) with { Requests = Remember(vnode, row, answer) });
+        }
+
+        vnode.Operations.OnRescheduled(Key, successor.Version, vnode.Number);
+        return answer;
+    }
 
     /// <summary>A bulk operation gives one version to many jobs, so each keeps its old rank.</summary>
     private CommandNumber LaneRankOf(JobRow row) => KnownRow is null ? CommandNumber.None : row.LaneRank;

@@ -47,7 +47,7 @@ public sealed record RestoreJobs : KeyedCommand
         {
             var (key, row) = block.Jobs[i];
             var old = vnode.Jobs.Find(key);
-            if (row.Version >= vnode.Number || row.LastClaim >= vnode.Number)
+            if (row.NewestVersion >= vnode.Number || row.LastClaim >= vnode.Number)
             {
                 return new JobAnswer(ErrorCode.InvalidRequest) { RestoredCount = count };
             }
@@ -76,12 +76,17 @@ public sealed record RestoreJobs : KeyedCommand
                 return new JobAnswer(ErrorCode.VNodeFull) { RestoredCount = count };
             }
 
-            Store(vnode, key, old, old is null ? row : row with { Version = vnode.Number, Salt = Salt + (ulong)i });
+            Store(vnode, key, old, old is null ? row : Renewed(vnode, row, Salt + (ulong)i));
             count++;
         }
 
         return vnode.Done() with { RestoredCount = count };
     }
+
+    /// <summary>The newest version must exceed the cancelled one. An earlier one stays below its successor.</summary>
+    private static JobRow Renewed(ApplyContext vnode, JobRow row, ulong salt) => row.Successor is { } successor
+        ? row.WithSuccessor(Renewed(vnode, successor, salt))
+        : row with { Version = vnode.Number, Salt = salt };
 
     private static void Store(ApplyContext vnode, JobKey key, JobRow? old, JobRow row)
     {

@@ -1,38 +1,77 @@
 namespace TimeMachine.Core.Jobs;
 
 /// <summary>The steps by which a debounced version replaces an earlier one.</summary>
+/// <remarks>An unfinished version goes on until its successor is due. The row stays at the due time of the earlier
+/// version, so the successor needs no timer: the end of each claim and the start of the next one ask
+/// <see cref="TakesOver"/>.</remarks>
 internal static class Debouncing
 {
     /// <summary>Returns whether a job's attempt is open, or is about to be claimed.</summary>
     public static bool IsUnderWay(ApplyContext vnode, JobKey key, JobRow row) =>
-        vnode.Jobs.IsClaimed(key) || row is { State: JobState.Scheduled, Debounce.IsPinned: true };
+        vnode.Jobs.IsClaimed(key) || Pins.Holds(vnode, row);
 
-    /// <summary>Called when a claim has come too late for its version. If a due, debounced version has overtaken it,
-    /// the next claim will succeed.</summary>
-    public static void PinIfDue(ApplyContext vnode, JobKey key, JobRow? row)
+    /// <summary>Returns whether a successor replaces a version that is not claimed. It does if that version is
+    /// finished, or has no attempt before the successor is due. A successor that would expire unsent does not.
+    /// </summary>
+    public static bool TakesOver(ApplyContext vnode, JobRow old, JobRow successor)
     {
-        if (row is { State: JobState.Scheduled, IsParked: false, Debounce: { IsPinned: false } state }
-            && row.Due <= vnode.Time + vnode.Options.ClaimLeadMs && !vnode.Jobs.IsClaimed(key))
+        if (vnode.Rules < FeatureLevel.KeptWork || !old.IsUnfinished)
         {
-            vnode.Jobs.Put(key, row, row with { Debounce = state with { IsPinned = true } });
+            return true;
         }
+
+        var isDue = successor.TriggerTime <= Later(old.Due, vnode.Time);
+        var sentAt = Later(successor.NotBeforeTrigger(BackoffEndOf(old)), vnode.Time);
+        return isDue && (successor.ExpiresAt == default || sentAt <= successor.ExpiresAt);
     }
 
-    /// <summary>Ends a command: a successor replaces each job whose claim or life has ended.</summary>
+    /// <summary>Returns whether a waiting version gives way to its successor instead of being claimed.</summary>
+    public static bool GivesWay(ApplyContext vnode, JobRow row) =>
+        vnode.Rules >= FeatureLevel.KeptWork
+        && row.Successor is { } successor
+        && !Pins.Holds(vnode, row)
+        && (TakesOver(vnode, row, successor) || (Pins.IsLeftOver(vnode, row) && !vnode.IsExpired(successor)));
+
+    /// <summary>Returns the state that a report shows for a job whose claim has just ended. A version that its
+    /// successor replaces is not retried, so the job is then scheduled.</summary>
+    public static JobState ReportedState(ApplyContext vnode, JobKey key, JobRow before, JobState state)
+    {
+        var isReplaced = vnode.Rules >= FeatureLevel.KeptWork
+            && before.Successor is { } successor
+            && vnode.Jobs.Find(key) is { IsUnfinished: true } waiting
+            && TakesOver(vnode, waiting, successor);
+        return isReplaced ? JobState.Scheduled : state;
+    }
+
+    /// <summary>Ends a command: decides between each version whose claim or life has ended and its successor.</summary>
     public static void PromoteSuccessors(ApplyContext vnode)
     {
         var keys = vnode.Jobs.Succeeded;
         for (var i = 0; i < keys.Count; i++)
         {
             var key = keys[i];
-            if (!vnode.Jobs.IsClaimed(key) && vnode.Jobs.Find(key) is { Successor: { } successor } old)
+            if (vnode.Jobs.IsClaimed(key) || vnode.Jobs.Find(key) is not { Successor: { } successor } old)
             {
-                Replace(vnode, key, old, WithHistoryOf(old, successor));
+                continue;
+            }
+
+            if (TakesOver(vnode, old, successor))
+            {
+                Replace(vnode, key, old, Promoted(vnode, old));
+            }
+            else
+            {
+                // This also indexes the tags of a successor that an older release has stored.
+                vnode.Jobs.Put(key, old, Pins.Unpinned(old));
             }
         }
 
         keys.Clear();
     }
+
+    /// <summary>Replaces a version that <see cref="GivesWay"/> by its successor.</summary>
+    public static void GiveWay(ApplyContext vnode, JobKey key, JobRow old) =>
+        Replace(vnode, key, old, WithPinCountOf(old, Promoted(vnode, old)));
 
     /// <summary>Writes a debounced version over a job that is not claimed.</summary>
     public static void Replace(ApplyContext vnode, JobKey key, JobRow? old, JobRow next)
@@ -53,36 +92,62 @@ internal static class Debouncing
             vnode.Output.CreatedCount++;
         }
 
+        if (vnode.Rules >= FeatureLevel.KeptWork && old?.Route == next.Route && LastFailureOf(old) is { } failure)
+        {
+            next = next with { Attempts = [failure with { Number = AttemptRecord.InheritedNumber }] };
+        }
+
         vnode.Wait(key, old, next);
     }
 
-    private static JobRow WithHistoryOf(JobRow old, JobRow successor)
+    /// <summary>Returns a new version that goes on counting the pins of a replaced one.</summary>
+    public static JobRow WithPinCountOf(JobRow? old, JobRow next) =>
+        old is { State: JobState.Scheduled, Debounce: { PinCount: > 0 } earlier }
+            ? next with { Debounce = next.Debounce! with { PinCount = earlier.PinCount } }
+            : next;
+
+    /// <summary>Returns a version's successor as the job's row.</summary>
+    private static JobRow Promoted(ApplyContext vnode, JobRow old)
     {
         var isReported = old.Attempts is not [.., { Error: AttemptError.LeaseExpired or AttemptError.LeaderLost }];
-        var claim = isReported ? old.LastClaim : CommandNumber.None;
-        return successor with
+        var state = (old.Successor!.Debounce ?? DebounceState.None) with
         {
-            Requests = old.Requests,
-            Debounce = successor.Debounce! with { EndedClaim = claim, EndedState = old.State },
+            EndedClaim = isReported ? old.LastClaim : CommandNumber.None,
+            EndedState = old.State,
         };
+        if (vnode.Rules >= FeatureLevel.KeptWork && old.IsUnfinished)
+        {
+            // A claim is no attempt, so the requests of a version that is still scheduled are unsent.
+            state = old.State == JobState.Scheduled ? state.WithWaitOf(old.Debounce) : state;
+            state = state with { EndedState = JobState.Scheduled };
+        }
+
+        return old.Successor with { Requests = old.Requests, Debounce = state };
     }
 
-    /// <summary>Without this, a busy id would never back off or die. A worker's postponement concerns only the old
-    /// content.</summary>
-    private static JobRow WithFailuresOf(JobRow old, JobRow next)
+    /// <summary>Without this, a busy id would never back off or die.</summary>
+    private static JobRow WithFailuresOf(JobRow old, JobRow next) => next with
     {
-        var notBefore = old.Attempts switch
-        {
-            [] => old.Debounce?.NotBefore ?? default,
-            [.., { Error: AttemptError.Postponed }] => default,
-            _ => old.Due,
-        };
-        return next with
-        {
-            Due = next.NotBeforeTrigger(notBefore),
-            FailedCount = old.FailedCount,
-            TriedSince = old.TriedSince,
-            Debounce = next.Debounce! with { NotBefore = notBefore },
-        };
-    }
+        Due = next.NotBeforeTrigger(BackoffEndOf(old)),
+        FailedCount = old.FailedCount,
+        TriedSince = old.TriedSince,
+        Debounce = next.Debounce! with { NotBefore = BackoffEndOf(old) },
+    };
+
+    /// <summary>A worker's postponement concerns only the old content.</summary>
+    private static UnixMs BackoffEndOf(JobRow old) => old switch
+    {
+        { HasOwnAttempts: false } => old.Debounce?.NotBefore ?? default,
+        { Attempts: [.., { Error: AttemptError.Postponed }] } => default,
+        _ => old.Due,
+    };
+
+    private static AttemptRecord? LastFailureOf(JobRow old) => old switch
+    {
+        { IsUnfinished: true, Attempts: [.., { Error: AttemptError.Postponed }] } => null,
+        { Attempts: [.., var last] } when JobRow.KeepsAttempts(old.State) => last,
+        _ => null,
+    };
+
+    private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
 }

@@ -36,6 +36,9 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
 
     public UInt128 Hash { get; private set; }
 
+    /// <summary>Whether the present command follows <see cref="FeatureLevel.KeptWork"/>.</summary>
+    public bool SeesSuccessors { get; set; }
+
     /// <summary>All operations, in the order of their starts.</summary>
     public IList<OperationRow> All => _rows.Values;
 
@@ -179,18 +182,19 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
         rows.FindAll(static row => row.NeedsSteps).Count < runningMax
         && rows.FindAll(row => row.Spec.CreatedAt > spec.CreatedAt).Count < keptMax - runningMax;
 
-    private static bool IsAhead(
-        OperationRow operation, JobMatcher matcher, JobKey key, (JobRow? Row, bool IsClaimed) job) =>
+    private bool IsAhead(OperationRow operation, JobMatcher matcher, JobKey key, (JobRow? Row, bool IsClaimed) job) =>
         job.Row is { } row
         && row.Version < operation.Start
+        && MeantVersions.Of(operation, row) is var meant && (SeesSuccessors ? meant.IsAny : meant.IsCurrent)
         && JobPosition.Of(key, row) > operation.Cursor
         && matcher.MatchesKey(key.Bytes)
         && matcher.MatchesRow(row, job.IsClaimed ? JobState.Claimed : row.State);
 
     /// <summary>A new state counts as a move, because a search omits the states that no job had when it began.
-    /// </summary>
-    private static bool HasMoved(JobRow old, JobRow next) =>
-        old.State != next.State || JobPosition.RankOf(old) != JobPosition.RankOf(next);
+    /// So does a new successor, because only a mark can follow one that is moved.</summary>
+    private bool HasMoved(JobRow old, JobRow next) =>
+        old.State != next.State || JobPosition.RankOf(old) != JobPosition.RankOf(next)
+        || (SeesSuccessors && old.NewestVersion != next.NewestVersion);
 
     private void Track(OperationRow row)
     {

@@ -40,6 +40,10 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>Whether <see cref="Code"/> is none.</summary>
     public bool IsOk => Code == ErrorCode.None;
 
+    /// <summary>For a new version: whether it waits behind an earlier one, which is still sent. The encoding of an
+    /// answer is released, so this is a <see cref="Cancel"/> that no cancel of a job returns with this state.</summary>
+    public bool IsSuccessor => State == JobState.Scheduled && Cancel == CancelResult.Stopped;
+
     // The next four share the fields above, because the encoding of an answer is released.
 
     /// <summary>For the delete of a route: whether it is still in progress.</summary>
@@ -63,6 +67,9 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
             TBody body => body,
             _ => throw new InvariantViolationException($"The result of a {call.GetType()} is a {Body.GetType()}."),
         };
+
+    /// <summary>Returns the answer for a new version with <see cref="IsSuccessor"/> set.</summary>
+    internal JobAnswer AsSuccessor() => this with { Cancel = CancelResult.Stopped };
 
     /// <summary>Writes all fields but the body.</summary>
     internal void WriteFields(ByteWriter writer)

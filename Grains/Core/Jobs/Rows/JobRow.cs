@@ -108,8 +108,11 @@ internal sealed record JobRow
         && Content.ExpireAfterMs is >= 0 and <= TimeMsMax && (!IsUnfinished || FinishedAt == default)
         && RetentionShiftMs is >= -TimeMsMax and <= TimeMsMax && IsTime(EndedAt)
         && (FinishedAt != default || RetentionShiftMs == 0)
-        && !IsParked && Debounce is null
+        && !IsParked && (Debounce is null || HasPlausibleSuccessor)
         && !Route.IsEmpty && AttemptCount <= AttemptCountMax && FailedCount <= AttemptCountMax;
+
+    /// <summary>Whether the history has more than the failure that a debounce has taken over.</summary>
+    public bool HasOwnAttempts => Attempts is not ([] or [{ Number: AttemptRecord.InheritedNumber }]);
 
     /// <summary>Counts the latest attempts in a row whose leases have lapsed. Declined tries do not end the row.
     /// </summary>
@@ -134,6 +137,12 @@ internal sealed record JobRow
 
     public UnixMs ExpiresAt => Content.ExpireAfterMs == 0 ? default : TriggerTime + Content.ExpireAfterMs;
 
+    /// <summary>A backup has no more of a debounce than the successor.</summary>
+    private bool HasPlausibleSuccessor => IsUnfinished
+        && Successor is { State: JobState.Scheduled, AttemptCount: 0, IsPlausible: true } successor
+        && successor.Route == Route && successor.Version > Version
+        && Debounce! with { Successor = null } == DebounceState.None;
+
     public static bool IsLive(JobState state) => state is JobState.Scheduled or JobState.Retrying;
 
     public static bool IsKept(JobState state) => state is JobState.Dead or JobState.Unknown;
@@ -148,6 +157,13 @@ internal sealed record JobRow
     public bool HasInheritedFailure => Debounce is { NotBefore.Value: > 0 };
 
     public UnixMs NotBeforeTrigger(UnixMs due) => due > TriggerTime ? due : TriggerTime;
+
+    /// <summary>Returns the row with another successor, or with none.</summary>
+    public JobRow WithSuccessor(JobRow? successor)
+    {
+        var state = (Debounce ?? DebounceState.None) with { Successor = successor };
+        return this with { Debounce = state == DebounceState.None ? null : state };
+    }
 
     /// <summary>Returns the row of a finished job. It keeps its meta and history only if it can be redriven, or if
     /// <paramref name="isForReplay"/> is set.</summary>

@@ -24,6 +24,10 @@ internal sealed class JobIndex(IRowStore store, RowProbe probe)
 
     public JobCounters Counters { get; } = new(store, probe);
 
+    /// <summary>Whether the tags of successors get entries. An older node would never delete those of a snapshot.
+    /// </summary>
+    public bool SeesSuccessors { get; set; }
+
     public bool IsComplete => _builtBelow is null;
 
     /// <summary>Returns the approximate size of a job's entries by tag.</summary>
@@ -143,6 +147,15 @@ internal sealed class JobIndex(IRowStore store, RowProbe probe)
         foreach (var tag in row.Content.Tags)
         {
             ChangeEntry(key, row, tag, sign);
+        }
+
+        // These entries lead to the job's own position, so a tag that both versions have gets one entry.
+        if (row.Successor is { } successor && (SeesSuccessors || sign < 0))
+        {
+            foreach (var tag in successor.Content.Tags)
+            {
+                ChangeEntry(key, row, tag, sign);
+            }
         }
     }
 

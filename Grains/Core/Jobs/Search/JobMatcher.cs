@@ -38,13 +38,14 @@ public sealed class JobMatcher(JobFilter filter)
 
     internal bool MatchesTags(JobTags tags) => tags.ContainsAll(filter.Tags);
 
-    /// <summary>Tests all conditions except those on the key. The state is Claimed during an attempt.</summary>
+    /// <summary>Tests all conditions except those on the key. The state is Claimed during an attempt. The tags
+    /// may be those of the job or those of its successor.</summary>
     internal bool MatchesRow(JobRow row, JobState state) =>
         States.Contains(state)
         && (filter.Route.IsEmpty || filter.Route == row.Route)
         && filter.Due.Contains(row.Due)
         && filter.Finished.Contains(row.EndedAt)
         && (!filter.IsReplayableOnly || row.IsReplayable)
-        && row.Content.Tags.ContainsAll(filter.Tags)
+        && (MatchesTags(row.Content.Tags) || (row.Successor is { } successor && MatchesTags(successor.Content.Tags)))
         && filter.MatchesReason(row);
 }

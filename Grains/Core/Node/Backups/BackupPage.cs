@@ -38,7 +38,8 @@ public sealed record BackupPage
 
     /// <summary>Whether a job has a lane. A restore must not drop that, so it needs <see cref="FeatureLevel.Lanes"/>.
     /// </summary>
-    public bool HasLanes => new List<StoredJob>(Jobs).Exists(static job => job.Row.Content.Lane.IsSet);
+    public bool HasLanes => new List<StoredJob>(Jobs).Exists(
+        static job => job.Row.Content.Lane.IsSet || job.Row.Successor is { Content.Lane.IsSet: true });
 
     /// <summary>Counts the jobs of a database, or all jobs if it is null.</summary>
     public int CountJobs(string? database)

@@ -74,7 +74,7 @@ public sealed record JobRestore
             }
 
             var place = (VNodeOf(job.Key), job.Key.Database);
-            var row = Prepare(job, page.VNode);
+            var row = PrepareVersions(job, page.VNode);
             _writer.Clear();
             row.Write(_writer);
             var size = job.Key.Bytes.Length + _writer.Length;
@@ -149,9 +149,29 @@ public sealed record JobRestore
         return content.AtLevel(Level);
     }
 
+    /// <summary>A successor stands for its job if the earlier version cannot go on, or may have been replaced since.
+    /// </summary>
+    private JobRow PrepareVersions(in StoredJob job, VNodeId? source)
+    {
+        var row = Prepare(job with { Row = job.Row.WithSuccessor(null) }, source);
+        if (job.Row.Successor is not { } next)
+        {
+            return row;
+        }
+
+        var successor = Prepare(new StoredJob(job.Key, next, IsClaimed: false), source);
+        var goesOn = Level >= FeatureLevel.KeptWork && row.IsUnfinished && next.Due > Now;
+        return goesOn ? row.WithSuccessor(successor) : successor with { Requests = row.Requests };
+    }
+
     private JobRow Prepare(in StoredJob job, VNodeId? source)
     {
         var row = job.Row with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
+        if (Level < FeatureLevel.KeptWork && row.Attempts is [{ Number: AttemptRecord.InheritedNumber }, ..])
+        {
+            row = row with { Attempts = new List<AttemptRecord>(row.Attempts)[1..] };
+        }
+
         if (Level < FeatureLevel.WorkDetails)
         {
             var all = new List<AttemptRecord>(row.Attempts).ConvertAll(one => one.AtLevel(Level));

@@ -54,6 +54,8 @@ public sealed partial class JobChecker
         }
 
         rows.Rules = CommandBatch.RulesOf(payload.Span);
+        Leases.Rules = rows.Rules;
+        Flow.Rules = rows.Rules;
         for (var i = 0; i < commands.Count; i++)
         {
             if (commands[i] is KeyedCommand pulled && WorkPlan.Has(pulled.Key))

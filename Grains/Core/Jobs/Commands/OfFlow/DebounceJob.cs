@@ -52,8 +52,16 @@ public sealed record DebounceJob : WriteJob
             return mismatch;
         }
 
-        return old is not null && Debouncing.IsUnderWay(vnode, Key, old) ? Succeed(vnode, old) : Replace(vnode, old);
+        var isSuccessor = old is not null && (Debouncing.IsUnderWay(vnode, Key, old) || LeavesWork(vnode, old));
+        return isSuccessor ? Succeed(vnode, old!) : Replace(vnode, old);
     }
+
+    /// <summary>Returns whether the request replaces only the successor of a version that has begun, and goes on.
+    /// </summary>
+    private bool LeavesWork(ApplyContext vnode, JobRow old) =>
+        old is { State: JobState.Retrying, Successor: { } earlier }
+        && old.Route == Content.Route
+        && !Debouncing.TakesOver(vnode, old, RowAfter(vnode, earlier.Debounce));
 
     private JobAnswer Replace(ApplyContext vnode, JobRow? old)
     {
@@ -62,7 +70,9 @@ public sealed record DebounceJob : WriteJob
             return refused;
         }
 
-        var next = RowAfter(vnode, old is { State: JobState.Scheduled } ? old : null);
+        var unsent = old is { State: JobState.Scheduled } ? old.Debounce : null;
+        unsent = old?.Successor?.Debounce?.WithWaitOf(unsent) ?? unsent;
+        var next = Debouncing.WithPinCountOf(old, RowAfter(vnode, unsent));
         var answer = NewVersion(vnode, old, next.TriggerTime);
         Debouncing.Replace(vnode, Key, old, next with { Requests = RememberNewest(vnode, old, answer) });
         return answer;
@@ -81,28 +91,29 @@ public sealed record DebounceJob : WriteJob
             return refused;
         }
 
-        var successor = RowAfter(vnode, old.Successor);
+        var successor = RowAfter(vnode, old.Successor?.Debounce);
         var answer = NewVersion(vnode, old, successor.TriggerTime);
         answer = answer with { EarlierAttempts = vnode.Jobs.AttemptsOf(Key, old) };
-        vnode.Jobs.Put(Key, old, old with
-        {
-            Debounce = (old.Debounce ?? new DebounceState()) with { Successor = successor },
-            Requests = RememberNewest(vnode, old, answer),
-        });
+        answer = vnode.Rules >= FeatureLevel.KeptWork ? answer.AsSuccessor() : answer;
+        vnode.Jobs.Put(Key, old, old.WithSuccessor(successor) with { Requests = RememberNewest(vnode, old, answer) });
         return answer;
     }
 
-    /// <summary>Returns the new version. If it replaces an unsent one, the limit of the wait counts from that.
-    /// </summary>
-    private JobRow RowAfter(ApplyContext vnode, JobRow? unsent)
+    /// <summary>Returns the new version. If it replaces unsent requests, its longest wait counts from the first of
+    /// them, and their own limits still hold.</summary>
+    private JobRow RowAfter(ApplyContext vnode, DebounceState? unsent)
     {
-        var since = unsent?.Debounce is { UnsentSince.Value: > 0 } earlier ? earlier.UnsentSince : Time;
-        var triggerTime = WaitMaxMs is { } waitMs && since + waitMs < TriggerTime ? since + waitMs : TriggerTime;
-        return RowOf(vnode, triggerTime) with
+        var since = unsent is { UnsentSince.Value: > 0 } earlier ? earlier.UnsentSince : Time;
+        var state = new DebounceState { UnsentSince = since };
+        var waitEnd = since + WaitMaxMs;
+        if (vnode.Rules >= FeatureLevel.KeptWork)
         {
-            Content = ContentAt(triggerTime),
-            Debounce = new DebounceState { UnsentSince = since },
-        };
+            state = (state with { WaitEnd = waitEnd ?? default }).WithWaitOf(unsent);
+            waitEnd = state.WaitEnd == default ? null : state.WaitEnd;
+        }
+
+        var triggerTime = waitEnd < TriggerTime ? waitEnd.Value : TriggerTime;
+        return RowOf(vnode, triggerTime) with { Content = ContentAt(triggerTime), Debounce = state };
     }
 
     /// <summary>The longest wait may have ended long ago. The new content must not expire for that.</summary>

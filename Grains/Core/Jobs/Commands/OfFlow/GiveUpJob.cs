@@ -36,7 +36,7 @@ public sealed record GiveUpJob : ClientCommand
             return vnode.Refused(ErrorCode.TooLate, Key, row);
         }
 
-        if (row.Attempts.Count == 0 && !row.HasInheritedFailure)
+        if (!row.HasOwnAttempts && !row.HasInheritedFailure)
         {
             return vnode.Refused(ErrorCode.InvalidRequest, Key, row);
         }
@@ -46,7 +46,10 @@ public sealed record GiveUpJob : ClientCommand
             return refused;
         }
 
-        answer = SameVersion(vnode, row, JobState.Dead);
+        // A successor replaces the dead version at once.
+        answer = row.Successor is { } successor && vnode.Rules >= FeatureLevel.KeptWork
+            ? SameVersion(vnode, successor, JobState.Scheduled)
+            : SameVersion(vnode, row, JobState.Dead);
         vnode.EmitDisarmed(Key, row);
         vnode.Finish(Key, row, row with { Requests = Remember(vnode, row, answer) }, JobState.Dead);
         return answer;
