@@ -154,6 +154,9 @@ public sealed record JobChange(
     DateTimeOffset TriggerTime,
     [property: JsonPropertyName("created")] bool IsCreated)
 {
+    /// <summary>A likely mistake that did not prevent the change; null for none. The client also logs it.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>The number of requests of the replaced version that may have arrived.</summary>
     public int EarlierAttempts { get; init; }
 
