@@ -112,13 +112,9 @@ internal static class StrictJson
         var path = error.Path?.Split('.', '[') ?? [];
         if (path is [_, var name, ..] && fields.FirstOrDefault(field => field.Name == name) is { } failed)
         {
-            // If an entry of a list has the wrong type, the type of the whole list is the better hint.
-            var own = (error as FieldException)?.Describe(name);
-            return names.Count(other => other == name) > 1 ? Refusals.Repeated(name)
-                : failed.PropertyType == typeof(FilterSpecRequest) ? ExplainObject(json, name, failed.PropertyType)
-                : IsPart(failed.PropertyType) ? ExplainPart(json, name, failed.PropertyType)
-                : own is not null && (path.Length == 2 || own.Details["reason"] == TextConverter.HalfPair) ? own
-                : InvalidField.Because(name, ExpectedOf(failed.PropertyType));
+            return names.Count(other => other == name) > 1
+                ? Refusals.Repeated(name)
+                : ExplainField(json, path, failed.PropertyType, error as FieldException);
         }
 
         var known = fields.Select(field => field.Name).ToList();
@@ -132,20 +128,69 @@ internal static class StrictJson
         };
     }
 
+    /// <param name="json">The object.</param>
+    /// <param name="path">The parts of the error's path: "$", the field's name, and what lies within the field.</param>
+    /// <param name="type">The type of the field.</param>
+    /// <param name="error">The refusal of a converter, if there is one.</param>
+    private static ErrorReply ExplainField(ReadOnlySpan<byte> json, string[] path, Type type, FieldException? error)
+    {
+        var name = path[1];
+        if (type == typeof(FilterSpecRequest))
+        {
+            return ExplainObject(json, name, type);
+        }
+
+        if (IsPart(type))
+        {
+            var refusal = ExplainObject(json, name, type);
+            return refusal.Details["field"] == name ? refusal : Within(name, refusal);
+        }
+
+        if (ExplainEntry(json, path, type) is { } ofEntry)
+        {
+            return ofEntry;
+        }
+
+        // If an entry of a list has the wrong type, the type of the whole list is the better hint.
+        var own = error?.Describe(name);
+        return own is not null && (path.Length == 2 || own.Details["reason"] == TextConverter.HalfPair)
+            ? own
+            : InvalidField.Because(name, ExpectedOf(type));
+    }
+
     private static bool IsPart(Type type) =>
         type == typeof(LaneSpecRequest) || type == typeof(HoursSpecRequest) || type == typeof(AlertSpecRequest);
 
-    /// <summary>Like <see cref="ExplainObject"/>, but names the inner field by its path.</summary>
-    private static ErrorReply ExplainPart(ReadOnlySpan<byte> json, string name, Type type)
+    /// <summary>Names the field of an inner object by its path.</summary>
+    private static ErrorReply Within(string outer, ErrorReply refusal) => InvalidField.Because(
+        $"{outer}.{refusal.Details["field"]}", refusal.Details["reason"], refusal.Details.GetValueOrDefault("limit"));
+
+    /// <summary>Explains why an object in a list was refused; null if the error is somewhere else.</summary>
+    private static ErrorReply? ExplainEntry(ReadOnlySpan<byte> json, string[] path, Type list)
     {
-        var refusal = ExplainObject(json, name, type);
-        var inner = refusal.Details["field"];
-        var limit = refusal.Details.GetValueOrDefault("limit");
-        return inner == name ? refusal : InvalidField.Because($"{name}.{inner}", refusal.Details["reason"], limit);
+        if (path is not [_, var name, [.. var digits, ']'], ..]
+            || !int.TryParse(digits, CultureInfo.InvariantCulture, out var index)
+            || list.GenericTypeArguments is not [var entry]
+            || !entry.IsDefined(typeof(DisplayNameAttribute)))
+        {
+            return null;
+        }
+
+        var reader = ReaderAt(json, name);
+        for (var skipped = 0; reader.Read() && skipped < index; skipped++)
+        {
+            reader.Skip();
+        }
+
+        return RefusalOfObject(json, reader, entry) is { } refusal ? Within($"{name}[{digits}]", refusal) : null;
     }
 
     /// <summary>Explains why a field that holds an object was refused.</summary>
-    private static ErrorReply ExplainObject(ReadOnlySpan<byte> json, string name, Type type)
+    private static ErrorReply ExplainObject(ReadOnlySpan<byte> json, string name, Type type) =>
+        RefusalOfObject(json, ReaderAt(json, name), type) ?? InvalidField.Because(name, "must be an object");
+
+    /// <summary>Returns a reader at the first token of a field's value.</summary>
+    private static Utf8JsonReader ReaderAt(ReadOnlySpan<byte> json, string name)
     {
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = StrictOptions.DepthMax });
         reader.Read();
@@ -154,13 +199,20 @@ internal static class StrictJson
             reader.Skip();
         }
 
+        reader.Read();
+        return reader;
+    }
+
+    /// <summary>Returns why the object at a reader does not fit a type; null if there is no object.</summary>
+    private static ErrorReply? RefusalOfObject(ReadOnlySpan<byte> json, in Utf8JsonReader reader, Type type)
+    {
         ErrorReply? refusal = null;
-        if (reader.Read() && reader.TokenType == JsonTokenType.StartObject)
+        if (reader.TokenType == JsonTokenType.StartObject)
         {
             Read(json[(int)reader.TokenStartIndex..], type, out refusal);
         }
 
-        return refusal ?? InvalidField.Because(name, "must be an object");
+        return refusal;
     }
 
     /// <summary>Lists the field names of an object, up to a syntax error. A name that is not valid Unicode is null.

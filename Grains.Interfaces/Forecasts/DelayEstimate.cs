@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>Estimates the delay that a route's rate and hours cause, if each job needs one attempt. Times are in ms
@@ -32,4 +34,9 @@ public sealed record DelayEstimate
     /// </summary>
     [Id(5)]
     public long? BacklogEndMs { get; init; }
+
+    /// <summary>The causes of delay that the estimate ignores: <c>lanes</c>, <c>retries</c>, <c>recipient</c> or
+    /// <c>workers</c>, and <c>concurrency</c> if the route has that limit.</summary>
+    [Id(6)]
+    public ImmutableArray<string> LeftOut { get; init; } = [];
 }

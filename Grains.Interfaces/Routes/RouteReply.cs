@@ -26,8 +26,8 @@ public sealed record RouteReply : Reply
     [Id(4)]
     public Route? Route { get; init; }
 
-    /// <summary>A problem that is likely to stop deliveries although the change succeeded, such as a host name that
-    /// does not resolve yet, or an expired certificate; null if there is none.</summary>
+    /// <summary>Likely mistakes in a change that has succeeded, such as a host name that does not resolve yet, or
+    /// hours that were removed; null if there is none.</summary>
     [Id(5)]
     public string? Warning { get; init; }
 }

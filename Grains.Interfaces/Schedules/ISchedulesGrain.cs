@@ -66,6 +66,12 @@ public interface ISchedulesGrain : IGrainWithStringKey
     [Alias("run")]
     public Task<JobReply> RunAsync(string id, RequestOptions? options = null);
 
+    /// <summary>Like <see cref="RunAsync"/>, but is refused with <see cref="ErrorCodes.TooLate"/> while a job of the
+    /// schedule is unfinished.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("run-if-idle")]
+    public Task<JobReply> RunIfIdleAsync(string id, RequestOptions? options = null);
+
     /// <summary>Creates a job that is due now for each past time of a range, unless that time has had one. The range
     /// may have up to 1,000 times. After an error some jobs may exist; repeating the call creates the others.</summary>
     [ResponseTimeout("00:02:00")]

@@ -17,4 +17,8 @@ public sealed record ScheduleReply : Reply
     /// <summary>The version of the schedule.</summary>
     [Id(2)]
     public long Version { get; init; }
+
+    /// <summary>The part of the schedule's warning that concerns its routes; null if there is none.</summary>
+    [Id(3)]
+    public string? RouteWarning { get; init; }
 }

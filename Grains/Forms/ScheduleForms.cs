@@ -31,7 +31,9 @@ internal static class ScheduleForms
         JitterMs = spec.JitterMs,
         KeepLast = spec.KeepLast,
         PausesWithRoute = spec.PausesWithRoute,
-        Alert = spec.Alert is { } alert ? new AlertTerms(RouteKey.Of(database, alert.Route), alert.AfterMs) : null,
+        Alert = spec.Alert is { } alert
+            ? new AlertTerms(RouteKey.Of(database, alert.Route), alert.AfterMs) { OnRecovery = alert.OnRecovery }
+            : null,
     };
 
     /// <summary>Converts a schedule, and computes up to <paramref name="nextCount"/> of its next times.</summary>
@@ -101,7 +103,9 @@ internal static class ScheduleForms
         KeepLast = definition.KeepLast,
         Tags = SearchForms.TagsOf(definition.Content.Tags),
         PausesWithRoute = definition.PausesWithRoute,
-        Alert = definition.Alert is { } alert ? new() { AfterMs = alert.AfterMs, Route = alert.Route.Id } : null,
+        Alert = definition.Alert is { } alert
+            ? new() { AfterMs = alert.AfterMs, Route = alert.Route.Id, OnRecovery = alert.OnRecovery }
+            : null,
     };
 
     /// <summary>Leaves out the local times that have had their jobs in another zone.</summary>

@@ -11,6 +11,7 @@ using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Routing;
 using TimeMachine.Grains.Sealing;
 using TimeMachine.Grains.TimeZones;
+using TimeMachine.Grains.Timings;
 using CoreFields = TimeMachine.Core.Catalog.RouteFields;
 using CoreRoute = TimeMachine.Core.Catalog.Route;
 
@@ -21,6 +22,7 @@ namespace TimeMachine.Grains.Front;
 [Reentrant]
 internal sealed class RoutesGrain(
     ISystemGroup systemGroup,
+    IVNodes vnodes,
     IRouteSender senders,
     RouteTests tests,
     RouteSeal seal,
@@ -124,8 +126,10 @@ internal sealed class RoutesGrain(
     {
         var mayAsk = NameErrorOf(id) is null && RequestRules.Check(options) is null;
         var refusal = mayAsk && !force ? await RefusalIfUsedAsync(id, options) : null;
-        return refusal ?? await ActAsync(
+        var reply = refusal ?? await ActAsync(
             id, options, (key, ifMatch) => new MarkRouteDeleting { Key = key, IfMatch = ifMatch, IsForced = force });
+        var warnings = new RouteWarnings(systemGroup, vnodes, time);
+        return reply.IsOk ? reply with { Warning = await warnings.OfDeletedAsync(RouteKey.Of(Database, id)) } : reply;
     }
 
     public Task<RouteReply> PauseAsync(string id, RequestOptions? options = null) =>
@@ -250,11 +254,34 @@ internal sealed class RoutesGrain(
             return new RouteReply { Error = Replies.NeedsLevel(feature, command.LevelNeeded), Id = spec.Id };
         }
 
+        var ofHours = await WarningOfHoursAsync(command, options);
         var reply = await AskAsync(spec.Id, command);
-        return reply.Error?.Code == ErrorCodes.InvalidRequest
-            ? reply with { Error = await ExplainAsync(new RouteEdit(values, fields), options) ?? reply.Error }
-            : reply.IsOk ? reply with { Warning = target.Warning ?? WarningOf(spec) ?? await WarningOfAsync(values) }
-            : reply;
+        if (reply.Error?.Code == ErrorCodes.InvalidRequest)
+        {
+            return reply with { Error = await ExplainAsync(new RouteEdit(values, fields), options) ?? reply.Error };
+        }
+
+        return !reply.IsOk ? reply : reply with
+        {
+            Warning = TimingWarnings.Join(target.Warning, WarningOf(spec), await WarningOfAsync(values), ofHours),
+        };
+    }
+
+    /// <summary>Compares new hours with the present ones, so it must run before the change.</summary>
+    private async Task<string?> WarningOfHoursAsync(EditRoute command, RequestOptions? options)
+    {
+        var next = command.Route.Hours;
+        if (command is PatchRoute && (next is null || (command.Fields & CoreFields.Hours) == 0))
+        {
+            return null;
+        }
+
+        var routes = options is { IfAbsent: true } ? null : await systemGroup.RoutesAsync();
+        var old = routes is not null && routes.TryGet(command.Route.Key, out var present) ? present.Hours : null;
+        return TimingWarnings.Join(
+            HoursWarnings.OfRemoval(old, next),
+            HoursWarnings.OfRemovedDates(old, next, Now),
+            HoursWarnings.Of(next, zones, Now));
     }
 
     /// <summary>A missing route is not an error, so that routes can be created in any order.</summary>

@@ -11,7 +11,12 @@ internal static class ScheduleChecks
     /// <summary>Returns the refusal if some node could not read a definition.</summary>
     public static ErrorReply? CheckLevel(ScheduleDefinition wanted, FeatureLevel level)
     {
-        var fields = wanted.Alert is null ? "dialect, interval, tags and pause_with_route" : "an alert";
+        var fields = wanted.Alert switch
+        {
+            null => "dialect, interval, tags and pause_with_route",
+            { OnRecovery: true } => "alert.on_recovery",
+            _ => "an alert",
+        };
         var needed = wanted.LevelNeeded;
         return level >= needed ? null : Replies.NeedsLevel($"A schedule can have {fields}", needed);
     }

@@ -1,6 +1,6 @@
-using System.Globalization;
 using Orleans.Concurrency;
 using TimeMachine.Core.Calls;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Schedules;
@@ -28,9 +28,6 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     /// <summary>A caller's "now" may be ahead of this node's clock. Up to this difference, a backfill ends at the
     /// node's time instead of being refused.</summary>
     private const long BackfillAheadMsMax = 60_000;
-
-    /// <summary>After this time a backfill sends no further run, because its caller's timeout follows soon.</summary>
-    private static readonly TimeSpan BackfillTimeMax = TimeSpan.FromSeconds(100);
 
     private CollectionName? _name;
 
@@ -83,7 +80,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     }
 
     public async Task<ScheduleReply> GetAsync(string id) =>
-        Check(id, null) is { } error ? new ScheduleReply { Error = error } : ReplyOf(await ReadAsync(id));
+        Check(id, null) is { } error ? new ScheduleReply { Error = error } : await ReplyAsync(await ReadAsync(id));
 
     public Task<ScheduleReply> DeleteAsync(string id, RequestOptions? options = null) =>
         ActAsync(new DeleteSchedule(), id, options);
@@ -94,20 +91,11 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     public Task<ScheduleReply> ResumeAsync(string id, RequestOptions? options = null) =>
         ActAsync(new ResumeSchedule(), id, options);
 
-    public async Task<JobReply> RunAsync(string id, RequestOptions? options = null)
-    {
-        if (Check(id, options) is { } error)
-        {
-            return new JobReply { Error = error };
-        }
+    public Task<JobReply> RunAsync(string id, RequestOptions? options = null) =>
+        RunAsync(new RunSchedule(), id, options);
 
-        var answer = await ChangeAsync(new RunSchedule(), id, options);
-        return answer.IsOk
-            ? Replies.JobReplyOf(
-                OccurrenceId.Of(id, OccurrenceId.NameOfRun(answer.Version)),
-                answer with { State = JobState.Scheduled, Body = null })
-            : new JobReply { Error = ErrorOf(answer) };
-    }
+    public Task<JobReply> RunIfIdleAsync(string id, RequestOptions? options = null) =>
+        RunAsync(new RunSchedule { IfIdle = true }, id, options);
 
     public Task<SchedulePage> ListAsync(PageQuery query) => ReadPageAsync(Name.Collection, query, CheckName());
 
@@ -166,7 +154,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             { Count: > Limits.BackfillTimesMax } => TooLong(commands[^2].Occurrence.Time),
             _ => times.From <= row.Filled.Forgotten?.To ? Replies.ErrorOf(ErrorCode.RangeForgotten) : null,
         };
-        return error is null ? await FillAsync(commands!, row.Filled) : new BackfillReply { Error = error };
+        var backfills = new Backfills(vnodes, time, NewRequestId, answer => ErrorOf(answer));
+        return error is null ? await backfills.FillAsync(commands!, row.Filled) : new BackfillReply { Error = error };
     }
 
     private static ErrorReply TooLong(UnixMs last) => TimingForms.Suggesting(
@@ -180,12 +169,36 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         {
             Message = "The schedule's route was deleted. Create the route, and then PUT the schedule again.",
         },
+        ErrorCode.TooLate => Replies.ErrorOf(answer.Code) with
+        {
+            Message = "The schedule has an unfinished job, so no run was created.",
+        },
         ErrorCode.TooManyRequests => Replies.ErrorOf(answer.Code) with
         {
             Message = "The schedule was changed too often within a minute by requests with an Idempotency-Key.",
         },
         _ => Replies.ErrorOf(answer),
     };
+
+    private async Task<JobReply> RunAsync(RunSchedule run, string id, RequestOptions? options)
+    {
+        var error = Check(id, options)
+            ?? (vnodes.Level < run.LevelNeeded ? Replies.NeedsLevel("A run can have if_idle", run.LevelNeeded) : null);
+        if (error is not null)
+        {
+            return new JobReply { Error = error };
+        }
+
+        var answer = await ChangeAsync(run, id, options);
+        if (!answer.IsOk)
+        {
+            return new JobReply { Error = ErrorOf(answer) };
+        }
+
+        var name = OccurrenceId.NameOfRun(answer.Version);
+        var job = answer with { State = JobState.Scheduled, Body = null };
+        return Replies.JobReplyOf(OccurrenceId.Of(id, name), job);
+    }
 
     private async Task<SchedulePage> ReadPageAsync(
         string collection, PageQuery query, ErrorReply? badName, bool isOverdueOnly = false)
@@ -213,63 +226,16 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         var request = new ListSchedules { Range = range, FindsSuccess = hasAlerts, IsOverdueOnly = isOverdueOnly };
         var lister = new JobLister(vnodes, ListFilter.Of(query, range));
         var page = await lister.ReadAsync(request, query.Limit, cursor.VNode);
-        return page.Code != ErrorCode.None ? new SchedulePage { Error = Replies.ErrorOf(page.Code) } : new SchedulePage
+        if (page.Code != ErrorCode.None)
         {
-            Schedules = [.. page.Items.Select(view => ScheduleForms.ScheduleOf(view, zones, Now, nextCount: 1))],
+            return new SchedulePage { Error = Replies.ErrorOf(page.Code) };
+        }
+
+        var routes = await RoutesForAsync(page.Items);
+        return new SchedulePage
+        {
+            Schedules = [.. page.Items.Select(view => Show(view, WarningOf(view, routes), nextCount: 1))],
             Cursor = page.Next?.Encode(),
-        };
-    }
-
-    /// <summary>Sends the times in runs, and waits for each. Out of order, they would leave more gaps than the filled
-    /// ranges can hold.</summary>
-    private async Task<BackfillReply> FillAsync(List<BackfillSchedule> commands, FilledRanges filled)
-    {
-        var left = commands.FindAll(command => !filled.Contains(command.Occurrence));
-        if (left.Count > 0 && !vnodes.MayBegin(Name.Database, left.Count, 0, out var retryAfterMs))
-        {
-            return new BackfillReply { Error = Replies.Overloaded(retryAfterMs) };
-        }
-
-        var (createdCount, begun, error) = (0, time.GetTimestamp(), (ErrorReply?)null);
-        while (left.Count > 0 && error is null)
-        {
-            var answer = time.GetElapsedTime(begun) < BackfillTimeMax
-                ? await SendRunAsync(left)
-                : new JobAnswer(ErrorCode.Unavailable);
-
-            // An older leader handles one time, and reports only whether it has created the job.
-            createdCount += Math.Max(answer.FilledCount, answer.IsNew ? 1 : 0);
-            var handledCount = Math.Max(1, left.Count(command => command.Occurrence.Time <= answer.FilledThrough));
-            left.RemoveRange(0, answer.IsOk ? handledCount : 0);
-            error = ErrorOf(answer);
-        }
-
-        return new BackfillReply
-        {
-            Error = error is null ? null : PartlyFilled(error, createdCount),
-            CreatedCount = createdCount,
-            FilledCount = commands.Count - createdCount - left.Count,
-        };
-    }
-
-    private async Task<JobAnswer> SendRunAsync(List<BackfillSchedule> left)
-    {
-        var run = vnodes.Level >= FeatureLevel.BackfillRuns ? BackfillSchedule.Join([.. left]) : left[0];
-        var request = new ChangeSchedule { Key = run.Key, RequestId = NewRequestId(), Command = run };
-
-        // Unlike a single request, a batch is repeated while its outcome is unknown.
-        return (await vnodes.AskAllAsync([request]))[0];
-    }
-
-    /// <summary>Returns the error of a backfill. The usual messages say that nothing was changed, so they are
-    /// replaced if some jobs were created.</summary>
-    private static ErrorReply PartlyFilled(ErrorReply error, int createdCount)
-    {
-        var count = createdCount.ToString(CultureInfo.InvariantCulture);
-        return createdCount == 0 ? error : error with
-        {
-            Message = $"The backfill created {count} jobs before this error. Repeat it for the others.",
-            Details = error.Details.Add("created", count),
         };
     }
 
@@ -306,7 +272,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         var found = await vnodes.AskAsync(get);
         if (found.BodyOf(get) is not { Key: var key, Row: var row })
         {
-            return ReplyOf(found);
+            return await ReplyAsync(found);
         }
 
         var patch = new SchedulePatch(given, fields);
@@ -371,18 +337,34 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     private Task<JobAnswer> ReadAsync(string id) => ScheduleReads.ReadAsync(vnodes, KeyOf(id));
 
     private async Task<ScheduleReply> ShowAsync(JobAnswer changed, string? route = null) =>
-        ReplyOf(await ScheduleReads.WithSuccessAsync(vnodes, changed), route);
+        await ReplyAsync(await ScheduleReads.WithSuccessAsync(vnodes, changed), route);
 
-    private ScheduleReply ReplyOf(in JobAnswer answer, string? route = null)
+    private async Task<ScheduleReply> ReplyAsync(JobAnswer answer, string? route = null)
     {
-        var schedule = answer.Body is ScheduleView view ? ScheduleForms.ScheduleOf(view, zones, Now, NextCount) : null;
+        var view = answer.Body as ScheduleView;
+        var warning = view is null ? null : WarningOf(view, await RoutesForAsync([view]));
+        var schedule = view is null ? null : Show(view, warning, NextCount);
         return new ScheduleReply
         {
             Error = ErrorOf(answer, route),
             Schedule = schedule,
             IsNew = answer.IsNew,
             Version = schedule?.Version ?? answer.Version.Value,
+            RouteWarning = warning,
         };
+    }
+
+    /// <summary>Reading the routes takes a call to another node, so it is done only if a warning depends on them.
+    /// </summary>
+    private async Task<RouteTable?> RoutesForAsync(IEnumerable<ScheduleView> views) =>
+        views.Any(ScheduleWarnings.NeedsRoutes) ? await systemGroup.RoutesAsync() : null;
+
+    private string? WarningOf(ScheduleView view, RouteTable? routes) => ScheduleWarnings.Of(view, routes, zones, Now);
+
+    private Schedule Show(ScheduleView view, string? routeWarning, int nextCount)
+    {
+        var schedule = ScheduleForms.ScheduleOf(view, zones, Now, nextCount);
+        return schedule with { Warning = TimingWarnings.Join(schedule.Warning, routeWarning) };
     }
 
     private JobKey KeyOf(string id) => JobKey.Of(Name.Database, Name.Collection, id);

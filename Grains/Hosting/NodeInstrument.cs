@@ -54,6 +54,8 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
             loop => LedVNodes(loop).Sum(vnode => vnode.ParkedCount)),
         new("schedules", "Schedules in the vnodes that the node leads.",
             loop => LedVNodes(loop).Sum(vnode => vnode.ScheduleCount)),
+        new("schedules_overdue", "Overdue schedules in the vnodes that the node leads.",
+            loop => LedVNodes(loop).Sum(vnode => vnode.OverdueScheduleCount)),
         new("schedule_lag_seconds", "How long the most urgent schedule has waited for the node.",
             loop => Math.Max(0, LedVNodes(loop).Max(vnode => loop.Core.Clock.Own(loop.Now) - vnode.NextWake) ?? 0)
                 / 1_000.0),

@@ -20,7 +20,7 @@ internal static class TimingWarnings
         string.Join(' ', warnings.OfType<string>()) is { Length: > 0 } text ? text : null;
 
     /// <summary>EST looks like the time of New York, and Etc/GMT+2 is two hours behind UTC.</summary>
-    private static string? OfFixedZone(string id, ITimeZones zones, UnixMs now) =>
+    public static string? OfFixedZone(string id, ITimeZones zones, UnixMs now) =>
         id is "EST" or "MST" or ['E', 't', 'c', '/', 'G', 'M', 'T', '+' or '-', not '0', ..]
         && zones.Find(id) is { } zone
             ? $"{id} is {ZoneAdvice.OffsetOf(zone, now)} all year. For summer time, use the zone of a city."

@@ -1,6 +1,7 @@
 namespace TimeMachine.Api.Endpoints.Routes;
 
 /// <summary>A range of local time in which a route is open each week.</summary>
+[DisplayName("a range")]
 internal sealed class OpeningRangeSpecRequest
 {
     public const string Expected = """must be a list like [{"days":["mon","tue"],"from":"09:00","to":"17:00"}]""";

@@ -72,8 +72,8 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
 
     /// <summary>Create or replace a route</summary>
     /// <remarks>Absent fields are reset to their defaults, except <c>paused</c>, <c>headers</c>, <c>authorities</c>,
-    /// <c>client_certificate</c> and <c>secrets</c>, which keep their values. After the response, no node uses the old
-    /// settings.</remarks>
+    /// <c>client_certificate</c> and <c>secrets</c>, which keep their values. So absent <c>hours</c> are removed,
+    /// with a <c>warning</c>; PATCH keeps them. After the response, no node uses the old settings.</remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already, and was replaced.</response>
     [Body(
@@ -101,7 +101,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
 
     /// <summary>Delete a route</summary>
     /// <remarks>A route with unfinished jobs is deleted only if <c>force</c> is true. Each of these jobs becomes
-    /// <c>dead</c> at its trigger time.</remarks>
+    /// <c>dead</c> at its trigger time. A <c>warning</c> says if alerts or notifications still use the route.</remarks>
     [TakesVersion]
     [Errors(ErrorCodes.RouteNotFound, ErrorCodes.RouteInUse, ErrorCodes.VersionMismatch)]
     private async Task<ApiResult<RouteChangeResponse>> DeleteAsync(

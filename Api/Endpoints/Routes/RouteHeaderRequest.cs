@@ -1,6 +1,7 @@
 namespace TimeMachine.Api.Endpoints.Routes;
 
 /// <summary>A header.</summary>
+[DisplayName("a header")]
 internal sealed class RouteHeaderRequest
 {
     public const string Expected =

@@ -11,7 +11,7 @@ internal sealed record RoutePageResponse(
 /// <param name="Status" example="ok">Always <c>ok</c>.</param>
 /// <param name="Id" example="swagger-1">The id of the route.</param>
 /// <param name="Version" example="65536">The current version of the route.</param>
-/// <param name="Warning">The change was made, but deliveries will probably fail for this reason.</param>
+/// <param name="Warning">The change was made, but is probably a mistake for this reason.</param>
 internal sealed record RouteChangeResponse(string Status, string Id, long Version, string? Warning) : IVersioned;
 
 /// <summary>The result of a test.</summary>

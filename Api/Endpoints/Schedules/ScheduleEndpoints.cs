@@ -13,6 +13,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     private const int PreviewLimitDefault = 10;
     private const string IdPrefix = "Only schedules whose id begins with this text, of up to 200 characters.";
     private const string SkipPrefix = "Leaves out the collections that begin with this text, of up to 200 characters.";
+    private const string IfIdle = "True to refuse the run while a job of the schedule is unfinished. Default: false.";
     private const string StateOnly = "id db collection state version";
 
     /// <summary>The definition in the request, and empty lists. Released clients require both.</summary>
@@ -187,12 +188,19 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
 
     /// <summary>Run a schedule now</summary>
     /// <remarks>Creates an extra job that is due now, even during a pause or an overlap. The schedule's times do not
-    /// change. The response describes the job.</remarks>
+    /// change. The response describes the job, and warns if it starts beside another one despite <c>overlap</c>.
+    /// </remarks>
     [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.TooManyRequests, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
-    [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
-    private async Task<ApiResult<JobChangeResponse>> RunAsync(string db, string collection, string id, ApiCall call)
+    [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull, ErrorCodes.TooLate)]
+    private async Task<ApiResult<JobChangeResponse>> RunAsync(
+        string db,
+        string collection,
+        string id,
+        [FromQuery(Name = "if_idle"), Description(IfIdle)] bool? ifIdle,
+        ApiCall call)
     {
-        var reply = await grains.Schedules(db, collection).RunAsync(id, call.Options);
+        var all = grains.Schedules(db, collection);
+        var reply = await (ifIdle == true ? all.RunIfIdleAsync(id, call.Options) : all.RunAsync(id, call.Options));
         return new(new JobChangeResponse(reply), reply.Error);
     }
 
@@ -238,7 +246,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
             State = stored.State,
             Version = stored.Version,
             Description = preview!.Description,
-            Warning = preview.Warning,
+            Warning = $"{preview.Warning} {reply.RouteWarning}".Trim() is { Length: > 0 } warning ? warning : null,
         };
         return reply.Error is null && shown is { } schedule
             ? new ApiResult<ScheduleResponse>(new(new(db, collection), schedule), isNew: reply.IsNew)

@@ -34,7 +34,7 @@ internal readonly struct ScheduleResponse(CollectionName name, Schedule schedule
     /// <example>At 09:30 on Monday to Friday (Europe/Berlin)</example>
     public string? Description => schedule.Description;
 
-    /// <summary>Why the times may not be the intended ones, and what to do. Usually absent.</summary>
+    /// <summary>Why the schedule may not do what is intended, and what to do. Usually absent.</summary>
     public string? Warning => schedule.Warning;
 
     /// <summary>The cron expression, if it has one.</summary>
@@ -121,7 +121,8 @@ internal readonly struct ScheduleResponse(CollectionName name, Schedule schedule
     public int KeepLast => Spec.KeepLast;
 
     /// <summary>Absent if it sends no alerts.</summary>
-    public ScheduleAlertResponse? Alert => Spec.Alert is { } alert ? new(alert.AfterMs, alert.Route) : null;
+    public ScheduleAlertResponse? Alert =>
+        Spec.Alert is { } alert ? new(alert.AfterMs, alert.Route, alert.OnRecovery ? true : null) : null;
 
     /// <summary>When the job of its newest successful time was delivered, in milliseconds since 1970. Without
     /// <c>alert</c>, it is known only while that job is kept.</summary>

@@ -13,7 +13,8 @@ internal sealed record SchedulePageResponse(
 /// <param name="AfterMs" example="1800000">How long after a job is due a success is still in time, in milliseconds.
 /// </param>
 /// <param name="Route" example="hook">The route that gets the alert.</param>
-internal sealed record ScheduleAlertResponse(long AfterMs, string Route);
+/// <param name="OnRecovery">True if the end of an alert is reported too. Otherwise absent.</param>
+internal sealed record ScheduleAlertResponse(long AfterMs, string Route, bool? OnRecovery);
 
 /// <summary>One time of a schedule.</summary>
 /// <param name="At" example="1893486600000">The nominal time, in milliseconds since 1970.</param>

@@ -20,7 +20,12 @@ internal readonly struct DelayEstimateResponse(DelayEstimate estimate)
     /// <summary>The longest wait of a due job, with closed hours. Absent in the same cases.</summary>
     public long? WaitMaxMs => estimate.WaitMaxMs;
 
-    /// <summary>When the last job that waits over a second is sent. Absent in the same cases, and if no job waits.
-    /// </summary>
+    /// <summary>When the last job that waits over a second is sent. Absent in the same cases, and if no job waits
+    /// for the rate or hours.</summary>
     public long? BacklogEndsAt => estimate.BacklogEndMs;
+
+    /// <summary>The causes of delay that the estimate ignores, so jobs may wait longer: the order and gaps of
+    /// <c>lanes</c>, <c>retries</c>, the speed of the <c>recipient</c> or <c>workers</c>, and the route's
+    /// <c>concurrency</c> if it has one.</summary>
+    public IEnumerable<string>? LeftOut => estimate.LeftOut.IsDefaultOrEmpty ? null : estimate.LeftOut;
 }

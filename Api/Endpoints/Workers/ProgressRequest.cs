@@ -3,6 +3,7 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>The progress of a running job.</summary>
+[DisplayName("a progress")]
 internal sealed class ProgressRequest
 {
     public const string Expected = """must be a list like [{"lease":"...","sequence":1,"value":{"done":40}}]""";

@@ -13,6 +13,9 @@ internal sealed record PulledJobsResponse([property: MaxLength(Limits.LeasesMax)
     /// <summary>2 if the cluster accepts progress, details of errors, and the outcomes <c>postpone</c> and
     /// <c>decline</c>. Otherwise absent.</summary>
     public int? Protocol { get; init; }
+
+    /// <summary>A likely mistake in the request. Usually absent.</summary>
+    public string? Warning { get; init; }
 }
 
 /// <summary>A due job with its lease.</summary>

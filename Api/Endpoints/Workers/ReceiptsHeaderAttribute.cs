@@ -11,4 +11,11 @@ internal sealed class ReceiptsHeaderAttribute(string description) : Attribute
 
     public static bool IsSetIn(HttpRequest request) =>
         bool.TryParse(request.Headers[Name].ToString(), out var isSet) && isSet;
+
+    /// <summary>Another value is not refused, because earlier releases accept it. Nor does it mean yes, because its
+    /// sender may not send receipts.</summary>
+    public static string? WarningOf(HttpRequest request) =>
+        request.Headers.TryGetValue(Name, out var values) && !bool.TryParse(values.ToString(), out _)
+            ? $"The header {Name} is ignored, because it is neither true nor false."
+            : null;
 }

@@ -3,6 +3,7 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>How one job has ended.</summary>
+[DisplayName("a result")]
 internal sealed class SettlementRequest
 {
     public const string Expected = """must be a list like [{"lease":"...","outcome":"done"}]. The outcome is done, """

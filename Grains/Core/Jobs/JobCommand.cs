@@ -42,6 +42,7 @@ public enum JobCommandKind : byte
     AdvanceLane = 34,
     GiveUp = 35,
     Debounce = 36,
+    RunIdleSchedule = 39,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -107,6 +108,7 @@ public abstract record JobCommand
             JobCommandKind.PauseSchedule => PauseSchedule.Read(head, ref reader),
             JobCommandKind.ResumeSchedule => ResumeSchedule.Read(head, ref reader),
             JobCommandKind.RunSchedule => RunSchedule.Read(head, ref reader),
+            JobCommandKind.RunIdleSchedule => RunSchedule.Read(head, ref reader) with { IfIdle = true },
             JobCommandKind.BackfillSchedule => BackfillSchedule.Read(head, ref reader),
             JobCommandKind.BackfillRun => BackfillSchedule.ReadRun(head, ref reader),
             JobCommandKind.RestoreSchedule => RestoreSchedule.Read(head, payload, ref reader),

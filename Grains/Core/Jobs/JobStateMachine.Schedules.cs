@@ -8,6 +8,10 @@ public sealed partial class JobStateMachine
     /// <inheritdoc cref="ScheduleTable.Count"/>
     public long ScheduleCount => Schedules.Count;
 
+    /// <summary>The number of schedules that have missed the deadline of their alert, and have not succeeded since.
+    /// </summary>
+    public long OverdueScheduleCount => Schedules.OverdueCount;
+
     /// <inheritdoc cref="ScheduleTable.NextWake"/>
     public UnixMs? NextWake => Schedules.NextWake;
 

@@ -7,9 +7,9 @@ using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Creates the job that reports a dead or unknown job, or an overdue schedule. It is an ordinary job in the
-/// same collection and vnode, with the id <c>{clustering key}@dead-salt</c>. Clients cannot use such ids, so the id
-/// marks a notification.</summary>
+/// <summary>Creates the job that reports a dead or unknown job, or the start or end of a schedule's overdue state. It
+/// is an ordinary job in the same collection and vnode, with the id <c>{clustering key}@dead-salt</c>. Clients cannot
+/// use such ids, so the id marks a notification.</summary>
 /// <remarks>See docs/adr/0033-notifications-are-ordinary-jobs.md.</remarks>
 internal static class Notification
 {
@@ -45,30 +45,36 @@ internal static class Notification
             salt++;
         }
 
-        Write(vnode, KeyOf(job, prefix, salt), salt, new JobContent
+        var content = new JobContent
         {
             Route = terms.Route,
-            Meta = MetaOf(job, row),
+            Meta = MetaOf(vnode, job, row),
             Trace = row.Content.Trace,
             TraceState = row.Content.TraceState,
-        });
+        };
+        Write(vnode, KeyOf(job, prefix, salt), salt, content, vnode.Time);
     }
 
-    /// <summary>Writes the alert about a schedule that has just become overdue. Its key must be unused.</summary>
+    /// <summary>Returns the alert about a schedule that has just become overdue.</summary>
+    public static JobContent OfAlert(ApplyContext vnode, JobKey schedule, ScheduleRow row) =>
+        new() { Route = row.Definition.Alert!.Route, Meta = MetaOf(vnode, schedule, row, "overdue") };
+
+    /// <summary>Returns the end of the alert about a schedule, whose row is still overdue.</summary>
+    public static JobContent OfRecovery(ApplyContext vnode, JobKey schedule, ScheduleRow row) =>
+        new() { Route = row.Definition.Alert!.Route, Meta = MetaOf(vnode, schedule, row, "recovered") };
+
+    /// <summary>Writes a notification. Its key must be unused.</summary>
     /// <remarks>Limits and fences do not apply: a full database is one of the causes that an alert must report.
     /// </remarks>
-    public static void CreateAlert(ApplyContext vnode, JobKey key, JobKey schedule, ScheduleRow row, ulong salt) =>
-        Write(vnode, key, salt, new JobContent { Route = row.Definition.Alert!.Route, Meta = MetaOf(schedule, row) });
-
-    private static void Write(ApplyContext vnode, JobKey key, ulong salt, JobContent content)
+    public static void Write(ApplyContext vnode, JobKey key, ulong salt, JobContent content, UnixMs due)
     {
         vnode.Wait(key, null, new JobRow
         {
             State = JobState.Scheduled,
             Version = vnode.Number,
             Salt = salt,
-            TriggerTime = vnode.Time,
-            Due = vnode.Time,
+            TriggerTime = due,
+            Due = due,
             CreatedAt = vnode.Time,
             Content = content,
             RouteRevision = RedriveJob.AnyRevision,
@@ -120,15 +126,16 @@ internal static class Notification
     }
 
     /// <summary>The JSON is written by hand, because all replicas must produce the same bytes on any runtime.</summary>
-    private static byte[] MetaOf(JobKey job, JobRow row)
+    private static byte[] MetaOf(ApplyContext vnode, JobKey job, JobRow row)
     {
-        var json = new StringBuilder();
+        var state = row.State == JobState.Dead ? "dead" : "unknown";
+        var json = Begin(vnode, "timemachine.job." + state);
         Add(json, "db", job.Database);
         Add(json, "collection", job.Collection);
         Add(json, "id", job.Id);
         Add(json, "version", row.Version.Value);
         Add(json, "route", row.Route.Id);
-        Add(json, "state", row.State == JobState.Dead ? "dead" : "unknown");
+        Add(json, "state", state);
         Add(json, "trigger_time", row.TriggerTime.Value);
         Add(json, "attempt_count", row.AttemptCount);
         if (row.LastStatus != 0)
@@ -140,14 +147,14 @@ internal static class Notification
         return System.Text.Encoding.UTF8.GetBytes(json.Append('}').ToString());
     }
 
-    private static byte[] MetaOf(JobKey schedule, ScheduleRow row)
+    private static byte[] MetaOf(ApplyContext vnode, JobKey schedule, ScheduleRow row, string state)
     {
-        var json = new StringBuilder();
+        var json = Begin(vnode, "timemachine.schedule." + state);
         Add(json, "db", schedule.Database);
         Add(json, "collection", schedule.Collection);
         Add(json, "schedule", schedule.Id);
         Add(json, "route", row.Definition.Content.Route.Id);
-        Add(json, "state", "overdue");
+        Add(json, "state", state);
         Add(json, "nominal_time", row.Watch.Awaited.Value);
         Add(json, "overdue_since", row.Watch.OverdueSince.Value);
         if (row.Watch.SucceededAt != default)
@@ -156,6 +163,17 @@ internal static class Notification
         }
 
         return System.Text.Encoding.UTF8.GetBytes(json.Append('}').ToString());
+    }
+
+    private static StringBuilder Begin(ApplyContext vnode, string type)
+    {
+        var json = new StringBuilder();
+        if (vnode.Rules >= FeatureLevel.OpenAlerts)
+        {
+            Add(json, "type", type);
+        }
+
+        return json;
     }
 
     private static void Add(StringBuilder json, string name, long number) =>

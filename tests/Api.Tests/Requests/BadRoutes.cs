@@ -84,7 +84,7 @@ internal static class BadRoutes
         ("100,000 headers", With("headers", $"[{string.Join(',', Enumerable.Repeat("{}", 100_000))}]"), "body"),
         ("headers as a string", With("headers", "\"X-A: b\""), "headers"),
         ("a header that is a string", With("headers", "[\"X-A: b\"]"), "headers"),
-        ("a header with another field", With("headers", "[{\"name\":\"X-A\",\"values\":[]}]"), "headers"),
+        ("a header with another field", With("headers", "[{\"name\":\"X-A\",\"values\":[]}]"), "headers[0].values"),
         ("a header without name", With("headers", "[{\"value\":\"b\"}]"), "headers"),
         ("a new header without value", With("headers", "[{\"name\":\"X-A\"}]"), "headers"),
         ("a header twice", With("headers", $"[{Header("X-A", "b")},{Header("x-a", "c")}]"), "headers"),

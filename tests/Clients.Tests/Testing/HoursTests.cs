@@ -108,7 +108,7 @@ public sealed class HoursTests : IAsyncLifetime
             ("hours", "7"),
             ("hours.zone", """{"zone":"UTC"}"""),
             ("hours.open", "{}"),
-            ("hours.open", """{"open":[{"day":"mon"}]}"""),
+            ("hours.open[0].day", """{"open":[{"day":"mon"}]}"""),
             ("hours.open", $$"""{"open":[{{string.Join(',', Enumerable.Repeat(Office, 33))}}]}"""),
             ("hours.open[0]", """{"open":[null]}"""),
             ("hours.open[1].days", $$"""{"open":[{{Office}},{"days":["monday",null],"from":"09:00","to":"17:00"}]}"""),

@@ -44,7 +44,8 @@ public sealed class ScheduleAlertTests : IAsyncLifetime
         Assert.InRange(successAt, MsOf(hours: 2), MsOf(hours: 2.01));
         Assert.Equal(
             $$"""
-            {"db":"default","collection":"reports","schedule":"nightly","route":"hook","state":"overdue",
+            {"type":"timemachine.schedule.overdue",
+            "db":"default","collection":"reports","schedule":"nightly","route":"hook","state":"overdue",
             "nominal_time":{{MsOf(26)}},"overdue_since":{{MsOf(26.5)}},"last_success_at":{{successAt}}}
             """.ReplaceLineEndings(""),
             Assert.Single(Alerts).Meta);
@@ -74,9 +75,31 @@ public sealed class ScheduleAlertTests : IAsyncLifetime
         Assert.Equal(("nightly", null), ($"{removed["id"]}", removed["alert"]));
     }
 
+    [Fact]
+    public async Task A_night_job_of_an_office_route_alerts_only_after_the_opening_and_reports_its_recovery()
+    {
+        const string Recovering = """{"after_ms":1800000,"route":"alerts","on_recovery":true}""";
+        await SendAsync(
+            "PATCH", "/route/default/hook", """{"hours":{"open":[{"days":["mon"],"from":"09:00","to":"17:00"}]}}""");
+        var stored = await SendAsync("PUT", Path, BodyOf(Recovering));
+        _isFailing = true;
+
+        await _cluster.AdvanceAsync(TimeSpan.FromHours(10));
+        _isFailing = false;
+        await SendAsync("POST", Path + "/run");
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(Recovering, Json(stored["alert"]));
+        Assert.Equal(
+            [("overdue", MsOf(hours: 9.5)), ("recovered", MsOf(hours: 9.5))],
+            Alerts.Select(sent => JsonNode.Parse(sent.Meta)!)
+                .Select(meta => ($"{meta["state"]}", (long)meta["overdue_since"]!)));
+    }
+
     [Theory]
     [InlineData("""{"after_ms":999,"route":"alerts"}""", "alert.after_ms")]
     [InlineData("""{"after_ms":"1h","route":"alerts"}""", "alert.after_ms")]
+    [InlineData("""{"after_ms":1000,"route":"alerts","on_recovery":1}""", "alert.on_recovery")]
     [InlineData("""{"route":"alerts"}""", "alert.after_ms")]
     [InlineData("""{"after_ms":1000}""", "alert.route")]
     [InlineData("""{"after_ms":1000,"route":"missing"}""", "alert.route")]

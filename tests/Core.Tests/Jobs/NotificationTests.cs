@@ -18,9 +18,13 @@ public sealed class NotificationTests
         new string('x', 233), "{" + new string('x', 254) + "}", string.Concat(Enumerable.Repeat("\U0001F600", 256)),
     ];
 
-    [Fact]
-    public void The_command_that_gives_up_a_job_creates_its_notification_also_after_a_restart()
+    [Theory]
+    [InlineData(4, "{")]
+    [InlineData(5, """{"type":"timemachine.job.dead",""")]
+    public void The_command_that_gives_up_a_job_creates_its_notification_also_after_a_restart(
+        ushort level, string start)
     {
+        _vnode.Level = new FeatureLevel(level);
         _vnode.Create("a");
         var claim = Claim("a");
         _vnode.Restart();
@@ -31,7 +35,8 @@ public sealed class NotificationTests
         Assert.Equal("{a}@dead-03b7c003be0f14c2", job.Key.Id);
         Assert.Equal((JobState.Scheduled, _vnode.Now, AVnode.OtherRoute), (job.State, job.Due, job.Content.Route));
         Assert.Equal(
-            """{"db":"shop","collection":"invoices","id":"a","version":65536,"route":"billing","state":"dead","""
+            start + "\"db\":\"shop\",\"collection\":\"invoices\",\"id\":\"a\",\"version\":65536,"
+            + "\"route\":\"billing\",\"state\":\"dead\","
             + "\"trigger_time\":1800000000000,\"attempt_count\":1,\"last_status\":500,\"error\":\"status\"}",
             System.Text.Encoding.UTF8.GetString(job.Content.Meta.Span));
     }

@@ -10,7 +10,7 @@ namespace TimeMachine.Core.Tests.Jobs;
 
 /// <summary>An hourly schedule that alerts after ten minutes. Minutes count from 08:00, and its first time is 09:00.
 /// </summary>
-public sealed class ScheduleAlertTests
+public sealed partial class ScheduleAlertTests
 {
     private const long MinuteMs = 60_000;
     private static readonly JobKey Key = AVnode.Key("s");
@@ -23,6 +23,7 @@ public sealed class ScheduleAlertTests
         Alert = new AlertTerms(AVnode.OtherRoute, 10 * MinuteMs),
     };
 
+    private readonly RouteTable _routes = new();
     private AVnode _vnode = new();
 
     private ScheduleRow Row => _vnode.Machine.GetSchedule(Key)!.Row;
@@ -31,7 +32,15 @@ public sealed class ScheduleAlertTests
 
     private List<long> AlertMinutes => [.. Alerts.Select(alert => (alert.TriggerTime - At(0)) / MinuteMs).Order()];
 
-    private int OverdueCount => Read(new ListSchedules { Range = new("shop", ""), IsOverdueOnly = true }).Count;
+    private int OverdueCount
+    {
+        get
+        {
+            var listed = Read(new ListSchedules { Range = new("shop", ""), IsOverdueOnly = true });
+            Assert.Equal(listed.Count, _vnode.Machine.OverdueScheduleCount);
+            return listed.Count;
+        }
+    }
 
     [Fact]
     public void A_success_in_time_causes_no_alert()
@@ -145,9 +154,7 @@ public sealed class ScheduleAlertTests
     {
         Put(Hourly with { Missed = MissedPolicy.None });
         _vnode.Now = At(90);
-        Assert.True(_vnode.Apply(new RunSchedule { Key = Key, Time = _vnode.Now }).IsOk);
-        var run = $"{{s}}@{Assert.Single(Row.Open)}";
-        Assert.True(_vnode.Resolve(run, _vnode.Claim(run), OutcomeKind.Complete).IsOk);
+        Deliver(StartRun());
         _vnode.Now = At(200);
 
         PassUntil(200);
@@ -241,16 +248,8 @@ public sealed class ScheduleAlertTests
         }
 
         PassUntil(75);
-        var jobs = Read(new ListBackupRows { Range = new("shop", "") });
-        var block = new RestoreBlock
-        {
-            NumbersFrom = new(1_000),
-            Jobs = jobs.ConvertAll(job => (job.Key, JobRow.Decode(job.Row)!)),
-        };
-        _vnode = new AVnode { Now = At(90) };
 
-        Assert.True(_vnode.Apply(new RestoreJobs { Key = Key, Time = _vnode.Now, Block = block.Encode() }).IsOk);
-        Assert.True(_vnode.Apply(new RestoreSchedule { Key = Key, Time = _vnode.Now, Row = row }).IsOk);
+        Restore(row, minute: 90);
         PassUntil(110);
 
         Assert.Equal(alertCount, Alerts.Count);
@@ -262,10 +261,29 @@ public sealed class ScheduleAlertTests
     private void Put(ScheduleDefinition definition) => Assert.True(_vnode.Apply(
         new PutSchedule { Key = Key, Time = _vnode.Now, RouteRevision = new(1), Definition = definition }).IsOk);
 
-    private void Deliver(int hour)
+    private void Deliver(int hour) => Deliver($"{{s}}@2027-01-15T{hour:00}:00:00");
+
+    private void Deliver(string id) => Assert.True(_vnode.Resolve(id, _vnode.Claim(id), OutcomeKind.Complete).IsOk);
+
+    private string StartRun()
     {
-        var id = $"{{s}}@2027-01-15T{hour:00}:00:00";
-        Assert.True(_vnode.Resolve(id, _vnode.Claim(id), OutcomeKind.Complete).IsOk);
+        var answer = _vnode.Apply(new RunSchedule { Key = Key, Time = _vnode.Now });
+        Assert.True(answer.IsOk);
+        return OccurrenceId.Of(Key.Id, OccurrenceId.NameOfRun(answer.Version));
+    }
+
+    /// <summary>Goes on in a new vnode, with the present jobs and an earlier row of the schedule.</summary>
+    private void Restore(ReadOnlyMemory<byte> row, long minute)
+    {
+        var jobs = Read(new ListBackupRows { Range = new("shop", "") });
+        var block = new RestoreBlock
+        {
+            NumbersFrom = new(1_000),
+            Jobs = jobs.ConvertAll(job => (job.Key, JobRow.Decode(job.Row)!)),
+        };
+        _vnode = new AVnode { Now = At(minute) };
+        Assert.True(_vnode.Apply(new RestoreJobs { Key = Key, Time = _vnode.Now, Block = block.Encode() }).IsOk);
+        Assert.True(_vnode.Apply(new RestoreSchedule { Key = Key, Time = _vnode.Now, Row = row }).IsOk);
     }
 
     private void PassUntil(long minute)
@@ -280,8 +298,8 @@ public sealed class ScheduleAlertTests
 
     private void RunRounds()
     {
-        var routes = new RouteTable();
-        var rounds = new ScheduleRounds(_vnode.Machine, new SchedulePlanner(UtcOnly.Instance), routes);
+        var planner = new SchedulePlanner(UtcOnly.Instance) { Level = _vnode.Level };
+        var rounds = new ScheduleRounds(_vnode.Machine, planner, _routes);
         while (rounds.Plan(new MonoMs(1), _vnode.Now) is [var planned, ..])
         {
             Assert.True(_vnode.Apply(planned.Command with { IsRouteDeleted = false }).IsOk);

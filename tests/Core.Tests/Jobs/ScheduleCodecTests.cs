@@ -29,6 +29,13 @@ public sealed class ScheduleCodecTests
         + "720000013100010A020C070000000000000000000000000000000107060A1200000000000000001000000564006300690000"
         + "0000000000000000092A202A202A202A202A00000003555443020406010403640072002004613D3100013100010A020C0700";
 
+    private const string GoldenLevel5 =
+        "030400000010000005640063006900000000000000000000092A202A202A202A202A00000003555443020406010403640072"
+        + "0000013100610A020C07036400611000160000056400630069000000000000000000004E0101000000092A202A202A202A20"
+        + "2A000000035554430204060104036400720000013100410A020C070364006110000000000000000000000000000000000000"
+        + "0000000000000000080A000C0E10001700000564006300690000000000000000040000000000000000020406082700000564"
+        + "0063006900000000000000000000";
+
     private const string GoldenAlerts =
         "020200000010000005640063006900000000000000000000092A202A202A202A202A00000003555443020406010403640072"
         + "0000013100410A020C07036400611000160000056400630069000000000000000000004B0101000000092A202A202A202A20"
@@ -115,6 +122,36 @@ public sealed class ScheduleCodecTests
             }),
         },
     ];
+
+    /// <summary>Each has one field of that level.</summary>
+    internal static JobCommand[] OfLevel5 =>
+    [
+        Put(Definition with { Alert = new(RouteKey.Of("d", "a"), 8) { OnRecovery = true } }),
+        new RestoreSchedule
+        {
+            Key = Key,
+            Row = Encode(new ScheduleRow
+            {
+                State = ScheduleState.Active,
+                Definition = Definition with { Alert = new(RouteKey.Of("d", "a"), 8) },
+                Watch = new() { Awaited = new(4), AwaitedSince = new(5), Closed = new(6, new(7), new(8)) },
+            }),
+        },
+        new AdvanceSchedule { Key = Key, Closed = new(1, new(2), new(3)), AwaitedSince = new(4) },
+        new RunSchedule { Key = Key, IfIdle = true },
+    ];
+
+    [Fact]
+    public void The_bytes_of_level_5_are_pinned()
+    {
+        var bytes = Encode(OfLevel5, level: 5);
+        var row = ((RestoreSchedule)OfLevel5[1]).Row;
+
+        Assert.True(Convert.ToHexString(bytes) == GoldenLevel5, Convert.ToHexString(bytes));
+        Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(bytes.AsSpan(), out var commands));
+        Assert.Equal(bytes, Encode([.. commands], level: 5));
+        Assert.Equal(row.ToArray(), Encode(ScheduleRow.Decode(row)!));
+    }
 
     [Fact]
     public void The_bytes_of_alerts_are_pinned()

@@ -180,6 +180,9 @@ public enum Reach
     /// <summary>A success ended a run of failures.</summary>
     SuccessAfterAlert,
 
+    /// <summary>The end of an alert was reported.</summary>
+    AlertEnded,
+
     /// <summary>A dead or unknown job got its notification.</summary>
     Notified,
 

@@ -47,7 +47,7 @@ internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode 
     public BulkGrain Bulk(string database) => new(_searches, door, Time) { Database = database };
 
     public RoutesGrain Routes(string database) =>
-        new(door, this, new RouteTests(Time), new RouteSeal([new byte[32]]), TimeZoneData.BuiltIn, Time)
+        new(door, door, this, new RouteTests(Time), new RouteSeal([new byte[32]]), TimeZoneData.BuiltIn, Time)
         {
             Database = database,
         };

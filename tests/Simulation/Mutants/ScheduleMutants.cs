@@ -26,6 +26,8 @@ internal static class ScheduleMutants
             Also = ("OccurrenceJobs.cs", "job.TriggerTime <= vnode.Time + vnode.Options.StopWaitMs", "job.InBacklog"),
         },
         new("pause-cancels-a-claimed-job", "PauseSchedule.cs", "jobs.IsAboutToSend(stored)", "stored.Open.Length < 0"),
+        new("idle-run-starts-beside-a-job", "RunSchedule.cs", "IfIdle && jobs.IsAnyOpen(stored!)",
+            "IfIdle && stored!.Open.Length < 0"),
         new("resume-misses-nothing", "ResumeSchedule.cs", "Missed = new MissedTimes(Time, SkipReason.Paused),", ""),
         new("withdrawn-time-is-lost", Jobs, "Cursor = newest.Before,", ""),
         new("finished-job-wakes-no-schedule", Jobs, "row.IsWaiting ? vnode.Time - ScheduleRow.LeadMs : row.WakeAt",

@@ -87,7 +87,7 @@ public sealed class SimScheduler : ISimProcess
     private List<ScheduleCommand> Draw(JobKey key, ScheduleRow? row) => (row, _draws.Below(12)) switch
     {
         (null, _) or (_, < 4) => [new PutSchedule { Definition = NextDefinition(row) }],
-        (_, 4) => [new RunSchedule()],
+        (_, 4) => [new RunSchedule { IfIdle = _sequence % 3 == 0 }],
         (_, 5 or 6) => Backfill(BackfillSchedule.For(key, row, TimelineOf(row), NextRange(), countMax: 4)),
         (_, 7) => [new DeleteSchedule()],
         ({ State: ScheduleState.Paused }, _) or (_, 8) => [new ResumeSchedule()],

@@ -53,11 +53,17 @@ public sealed class ScheduleDraws(Draws draws, Draws? alerts)
     };
 
     /// <summary>Some deadlines come before the next time, and some after several.</summary>
-    private AlertTerms? NextAlert() => alerts is null || alerts.Chance(1, 8)
-        ? null
-        : new AlertTerms(
-            RouteKey.Of(JobPlan.Database, alerts.Pick(AlertRoutes)),
-            alerts.Between(1_000, alerts.Chance(1, 2) ? 3_000 : 20_000));
+    private AlertTerms? NextAlert()
+    {
+        if (alerts is null || alerts.Chance(1, 8))
+        {
+            return null;
+        }
+
+        var route = RouteKey.Of(JobPlan.Database, alerts.Pick(AlertRoutes));
+        var afterMs = alerts.Between(1_000, alerts.Chance(1, 2) ? 3_000 : 20_000);
+        return new AlertTerms(route, afterMs) { OnRecovery = afterMs % 2 == 0 };
+    }
 
     private Timetable NextTimetable(UnixMs now)
     {

@@ -27,7 +27,7 @@ internal class LocalGrains : DispatchProxy
             nameof(ISchedulesGrain) =>
                 new SchedulesGrain(node, node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
             nameof(IRoutesGrain) =>
-                new RoutesGrain(node, sender, tests, seal, TimeZoneData.BuiltIn, time) { Database = key },
+                new RoutesGrain(node, node, sender, tests, seal, TimeZoneData.BuiltIn, time) { Database = key },
             nameof(IWorkersGrain) => new RecordingWorkers(
                 new WorkersGrain(node, node, node.Workers, options, time) { Database = key }, sender.Log, time),
             nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },

@@ -19,9 +19,17 @@ internal sealed class AlertProbe(RowProbe rows, JobProbe jobs)
             return;
         }
 
-        if (row.Deadline <= time)
+        // A step can bring a deadline, if the route has been open for long enough.
+        var mayBeLate = row.DeadlineIfOpen <= time;
+        var mayEnd = row.Definition.Alert.OnRecovery && (mayBeLate || row.Watch.IsOverdue);
+        if (mayBeLate || mayEnd)
         {
             jobs.HasJob(ScheduleAlerts.KeyOf(schedule, row));
+        }
+
+        if (mayEnd)
+        {
+            jobs.HasJob(ScheduleAlerts.KeyOfEnd(schedule, row));
         }
 
         foreach (var name in row.Open)

@@ -33,7 +33,7 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
             jobs.Erase(old.Name);
         }
 
-        var next = state == JobState.Delivered ? new ScheduleAlerts(vnode, key).OnDelivered(row, nominal) : row;
+        var next = state == JobState.Delivered ? new ScheduleAlerts(vnode, key).OnDelivered(row, name, nominal) : row;
         vnode.Schedules.Put(key, row, next with
         {
             Open = row.Open.Remove(name),

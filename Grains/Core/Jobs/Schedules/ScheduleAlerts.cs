@@ -10,10 +10,16 @@ namespace TimeMachine.Core.Jobs.Schedules;
 /// success in time has nothing to take back, and a healthy schedule writes no further job.</remarks>
 internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
 {
+    /// <summary>The end of an alert is due this long after an alert that is unfinished, so that it arrives later.
+    /// </summary>
+    private const int AfterAlertMs = 1_000;
+
     /// <summary>Returns the key of the alert about the awaited time. It depends only on the row, so a restored schedule
     /// finds an alert that was created while the backup ran.</summary>
-    public static JobKey KeyOf(JobKey schedule, ScheduleRow row) => OccurrenceId.KeyOf(
-        schedule, Notification.NamePrefix + SaltOf(schedule, row).ToString("x16", NumberFormatInfo.InvariantInfo));
+    public static JobKey KeyOf(JobKey schedule, ScheduleRow row) => KeyOf(schedule, SaltOf(schedule, row));
+
+    /// <summary>Returns the key of the job that reports the end of that alert.</summary>
+    public static JobKey KeyOfEnd(JobKey schedule, ScheduleRow row) => KeyOf(schedule, ~SaltOf(schedule, row));
 
     /// <summary>Begins to wait for the success of a time, if the schedule has an alert.</summary>
     public static ScheduleRow Awaiting(ScheduleRow row, UnixMs nominal, UnixMs due) =>
@@ -45,6 +51,7 @@ internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
     {
         if (next.Alert is null)
         {
+            ReportEnd(row);
             return default;
         }
 
@@ -63,17 +70,40 @@ internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
         var key = KeyOf(schedule, row);
         if (vnode.Jobs.Find(key) is null)
         {
-            Notification.CreateAlert(vnode, key, schedule, row, SaltOf(schedule, row));
+            var content = Notification.OfAlert(vnode, schedule, row);
+            Notification.Write(vnode, key, SaltOf(schedule, row), content, vnode.Time);
             vnode.Emit(new ScheduleEvent(ScheduleEventKind.Alerted, vnode.Number, key) { Nominal = row.Watch.Awaited });
         }
 
         return row;
     }
 
+    /// <summary>Reports the end of an alert, if the schedule is overdue and asks for that. Whatever ends the overdue
+    /// state calls it, so that no alert stays open.</summary>
+    public void ReportEnd(ScheduleRow row)
+    {
+        if (row is not { Watch.IsOverdue: true, Definition.Alert.OnRecovery: true })
+        {
+            return;
+        }
+
+        var key = KeyOfEnd(schedule, row);
+        if (vnode.Jobs.Find(key) is not null)
+        {
+            return;
+        }
+
+        var due = vnode.Jobs.Find(KeyOf(schedule, row)) is { IsUnfinished: true } alert
+            ? (alert.Due > vnode.Time ? alert.Due : vnode.Time) + AfterAlertMs
+            : vnode.Time;
+        Notification.Write(vnode, key, ~SaltOf(schedule, row), Notification.OfRecovery(vnode, schedule, row), due);
+        vnode.Emit(new ScheduleEvent(ScheduleEventKind.Recovered, vnode.Number, key) { Nominal = row.Watch.Awaited });
+    }
+
     /// <summary>A success can come after the deadline but before the leader's step, and is then reported as late too.
     /// </summary>
-    public ScheduleRow OnDelivered(ScheduleRow row, UnixMs nominal) =>
-        row.Definition.Alert is null ? row : Succeeded(AlertIfLate(row), nominal, vnode.Time);
+    public ScheduleRow OnDelivered(ScheduleRow row, string name, UnixMs nominal) =>
+        row.Definition.Alert is null ? row : Succeeded(AlertIfLate(row), name, nominal, vnode.Time);
 
     /// <summary>A backup reads a schedule before its jobs, so it may contain successes that the row lacks.</summary>
     public ScheduleRow Restored(ScheduleRow row)
@@ -82,12 +112,15 @@ internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
         {
             if (Find(name) is { State: JobState.Delivered } job)
             {
-                row = Succeeded(row, job.Content.Nominal, job.EndedAt);
+                row = Succeeded(row, name, job.Content.Nominal, job.EndedAt);
             }
         }
 
         return row;
     }
+
+    private static JobKey KeyOf(JobKey schedule, ulong salt) =>
+        OccurrenceId.KeyOf(schedule, Notification.NamePrefix + salt.ToString("x16", NumberFormatInfo.InvariantInfo));
 
     private static ulong SaltOf(JobKey schedule, ScheduleRow row)
     {
@@ -98,19 +131,31 @@ internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
         return XxHash3.HashToUInt64(writer.Written, (long)schedule.Hash);
     }
 
-    private ScheduleRow Succeeded(ScheduleRow row, UnixMs nominal, UnixMs at)
+    private ScheduleRow Succeeded(ScheduleRow row, string name, UnixMs nominal, UnixMs at)
     {
         var watch = row.Watch.WithSuccess(nominal, at);
-        if (watch.Awaited == default || nominal < watch.Awaited)
+        if (watch.Awaited == default || (nominal < watch.Awaited && !IsCoveringRun(row, name)))
         {
             return row with { Watch = watch };
         }
 
+        ReportEnd(row with { Watch = watch });
+
         // After a long failure the newer jobs are late too. They get the full time again, or each would alert at once.
         watch = (watch.IsOverdue ? watch.WithNotBefore(at) : watch).Ended();
         var next = FirstOpenAfter(row, watch.Succeeded);
-        return row with { Watch = next is null ? watch : watch.Awaiting(next.Content.Nominal, next.TriggerTime) };
+        watch = next is null ? watch : watch.Awaiting(next.Content.Nominal, next.TriggerTime);
+
+        // The ended wait shows only whether the route has hours. The leader reads them for the new one.
+        return row with { Watch = watch.WithHours(row.Watch.Closed, from: row.Watch.Closed.Until) };
     }
+
+    /// <summary>Returns whether a job is a run whose success also counts for a time after its start. That holds if the
+    /// schedule is overdue, or if the time had to give way to the run.</summary>
+    private bool IsCoveringRun(ScheduleRow row, string name) =>
+        vnode.Rules >= FeatureLevel.OpenAlerts
+        && OccurrenceId.IsRun(name)
+        && (row.Watch.IsOverdue || row.Definition.Overlap != OverlapPolicy.Allow);
 
     /// <summary>Finds the unfinished job of a later time that is due first. A run is not a time of the timetable, so
     /// its failure causes no alert.</summary>

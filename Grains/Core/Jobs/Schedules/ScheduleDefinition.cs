@@ -33,6 +33,7 @@ public sealed record ScheduleDefinition
 
     private const int WithRouteFlag = 0x80;
     private const int AlertFlag = 0x40;
+    private const int RecoveryFlag = 0x20;
 
     public required Timetable Timetable { get; init; }
 
@@ -62,7 +63,8 @@ public sealed record ScheduleDefinition
     public FeatureLevel LevelNeeded => FeatureLevel.Schedules
         .With(FeatureLevel.ScheduleOptions, PausesWithRoute || !Content.Tags.IsEmpty)
         .With(FeatureLevel.ScheduleOptions, Timetable is not { Dialect: CronDialect.None, Calendar: null })
-        .With(FeatureLevel.Alerts, Alert is not null);
+        .With(FeatureLevel.Alerts, Alert is not null)
+        .With(FeatureLevel.OpenAlerts, Alert is { OnRecovery: true });
 
     /// <summary>The size of the parts that can be large: the timetable, the content and the alert.</summary>
     internal int Bytes
@@ -75,6 +77,10 @@ public sealed record ScheduleDefinition
             return writer.Length + Content.Route.Bytes.Length + Content.Meta.Length + Content.Tags.Bytes.Length;
         }
     }
+
+    private int Flags => (PausesWithRoute ? WithRouteFlag : 0)
+        | (Alert is null ? 0 : AlertFlag)
+        | (Alert is { OnRecovery: true } ? RecoveryFlag : 0);
 
     /// <summary>Returns the delay of all jobs of a schedule, in ms. It differs between schedules, but not between the
     /// occurrences of one, so they keep their order and their distance.</summary>
@@ -92,7 +98,7 @@ public sealed record ScheduleDefinition
     {
         Timetable.Write(writer);
         Content.Write(writer, CommandNumber.None);
-        writer.U8((byte)((byte)Missed | (PausesWithRoute ? WithRouteFlag : 0) | (Alert is null ? 0 : AlertFlag)));
+        writer.U8((byte)((byte)Missed | Flags));
         writer.VarI64(MissedWindowMs);
         writer.U8((byte)Overlap);
         writer.VarI64(JitterMs);
@@ -105,20 +111,21 @@ public sealed record ScheduleDefinition
     {
         var (timetable, content) = (Timetable.Read(ref reader), JobContent.Read(bytes, ref reader, out _));
         var missed = reader.U8();
+        var onRecovery = (missed & RecoveryFlag) != 0;
         var read = new ScheduleDefinition
         {
             Timetable = timetable,
             Content = content,
-            Missed = (MissedPolicy)(missed & ~(WithRouteFlag | AlertFlag)),
+            Missed = (MissedPolicy)(missed & ~(WithRouteFlag | AlertFlag | RecoveryFlag)),
             PausesWithRoute = (missed & WithRouteFlag) != 0,
             MissedWindowMs = Timetable.ReadMs(ref reader),
             Overlap = (OverlapPolicy)reader.Closed(0, (byte)OverlapPolicy.Wait),
             JitterMs = Timetable.ReadMs(ref reader),
             KeepLast = reader.VarInt(KeepLastMax),
-            Alert = (missed & AlertFlag) == 0 ? null : AlertTerms.Read(ref reader),
+            Alert = (missed & AlertFlag) == 0 ? null : AlertTerms.Read(ref reader, onRecovery),
         };
         if (read.Content.Route.IsEmpty || read.Content.ExpireAfterMs is < 0 or > JobRow.TimeMsMax || read.KeepLast < 1
-            || read.Missed > MissedPolicy.None)
+            || read.Missed > MissedPolicy.None || (onRecovery && read.Alert is null))
         {
             reader.Fail();
         }

@@ -25,6 +25,9 @@ public enum ScheduleEventKind : byte
 
     /// <summary>An alert was created, because a time has had no success by its deadline.</summary>
     Alerted = 8,
+
+    /// <summary>The end of an alert was reported, because the schedule is no longer overdue.</summary>
+    Recovered = 9,
 }
 
 /// <summary>An event of an applied command, for logs, metrics and the simulator's checkers.</summary>
@@ -33,7 +36,7 @@ public enum ScheduleEventKind : byte
 /// <param name="Key">The job; for Skipped, Moved and ZoneUnknown the schedule.</param>
 public readonly record struct ScheduleEvent(ScheduleEventKind Kind, CommandNumber Command, JobKey Key)
 {
-    /// <summary>Created and Alerted: the nominal time. Moved: the new one; 0 if there is none.</summary>
+    /// <summary>Created, Alerted and Recovered: the nominal time. Moved: the new one; 0 if there is none.</summary>
     public UnixMs Nominal { get; init; }
 
     /// <summary>Moved: the old nominal time.</summary>

@@ -113,15 +113,22 @@ public sealed record ScheduleRow
     /// </summary>
     public SuccessWatch Watch { get; init; }
 
-    /// <summary>When the alert is due; null if no success is awaited, or the alert has been created.</summary>
-    internal UnixMs? Deadline => Definition.Alert is { } alert && Watch.Awaited != default && !Watch.IsOverdue
-        ? Watch.AwaitedSince + alert.AfterMs
+    /// <summary>When the alert is due. Null if no success is awaited, the alert has been created, or the route closes
+    /// before that time.</summary>
+    internal UnixMs? Deadline =>
+        Watch.FollowsHours && DeadlineIfOpen > Watch.Closed.From ? null : DeadlineIfOpen;
+
+    /// <summary>When the alert is due if the route does not close any more; null if no alert is to come.</summary>
+    internal UnixMs? DeadlineIfOpen => Definition.Alert is { } alert && Watch.IsCounting
+        ? Watch.AwaitedSince + alert.AfterMs + Watch.Closed.PastMs
         : null;
 
-    /// <summary>The earlier of <see cref="WakeAt"/> and <see cref="Deadline"/>, by which the row is indexed; 0 for
+    /// <summary>When the leader must create the alert, or read the route's hours again; null for never.</summary>
+    internal UnixMs? AlertWake => Deadline ?? (Watch.FollowsHours ? Watch.Closed.Until : null);
+
+    /// <summary>The earlier of <see cref="WakeAt"/> and <see cref="AlertWake"/>, by which the row is indexed; 0 for
     /// never.</summary>
-    internal UnixMs NextWake =>
-        Deadline is { } deadline && (WakeAt == default || deadline < WakeAt) ? deadline : WakeAt;
+    internal UnixMs NextWake => AlertWake is { } wake && (WakeAt == default || wake < WakeAt) ? wake : WakeAt;
 
     /// <summary>The name of the newest finished job that was delivered; null if there is none.</summary>
     public string? NewestDelivered =>
@@ -137,7 +144,8 @@ public sealed record ScheduleRow
 
     internal FeatureLevel LevelNeeded => Definition.LevelNeeded.With(
         FeatureLevel.ScheduleBounds,
-        Array.Exists([.. Skips], static (SkippedTimes run) => run.Reason == SkipReason.Updated));
+        Array.Exists([.. Skips], static (SkippedTimes run) => run.Reason == SkipReason.Updated))
+        .With(FeatureLevel.OpenAlerts, Watch.Closed != default);
 
     internal NewestOccurrence? Newest { get; init; }
 

@@ -10,6 +10,11 @@ namespace TimeMachine.Core.Jobs.Schedules;
 internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 {
     private const byte TotalsVersion = 1;
+
+    /// <summary>It is written only while a wait follows a route's hours, so that older versions can read the totals.
+    /// </summary>
+    private const byte TotalsWithHoursVersion = 2;
+    private const int CountPageRows = 1_024;
     private const int EditionsMax = 1_000_000;
     private const int FirstPageRows = 8;
     private const int InstantBytes = 1 + sizeof(long);
@@ -35,6 +40,11 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 
     /// <summary>The number of schedules that are not deleted.</summary>
     public long Count { get; private set; }
+
+    public long OverdueCount { get; private set; }
+
+    /// <summary>The number of schedules whose deadlines a change of a route's hours can move.</summary>
+    public long FollowingHoursCount { get; private set; }
 
     public UInt128 Hash { get; private set; }
 
@@ -129,7 +139,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         }
 
         _writer.Clear();
-        _writer.U8(TotalsVersion);
+        _writer.U8(FollowingHoursCount == 0 ? TotalsVersion : TotalsWithHoursVersion);
         _writer.VarI64(Count);
         _writer.U128(Hash);
         _writer.Bytes(_floor);
@@ -138,6 +148,11 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         {
             _writer.U64(edition);
             _writer.VarI64(count);
+        }
+
+        if (FollowingHoursCount > 0)
+        {
+            _writer.VarI64(FollowingHoursCount);
         }
 
         store.Put(TotalsKey, _writer.Written);
@@ -152,14 +167,17 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         }
 
         var reader = new ByteReader(totals.Span);
-        Invariant.Require(reader.U8() == TotalsVersion);
+        var version = reader.U8();
+        Invariant.Require(version is TotalsVersion or TotalsWithHoursVersion);
         (Count, Hash, _floor) = (reader.VarI64(), reader.U128(), reader.Bytes().ToArray());
         for (var count = reader.VarInt(EditionsMax); count > 0 && !reader.Failed; count--)
         {
             _byEdition[reader.U64()] = reader.VarI64();
         }
 
+        FollowingHoursCount = version == TotalsWithHoursVersion ? reader.VarI64() : 0;
         Invariant.Require(reader.AtEnd);
+        OverdueCount = CountOverdue();
     }
 
     private static bool IsBelow(ReadOnlySpan<byte> key, byte[] other) => key.SequenceCompareTo(other) < 0;
@@ -174,6 +192,23 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     {
         var live = rows.FindAll(row => !row.IsDeleted && IsBelow(row.Key.Span, end));
         return live.Count > rowsMax ? live[..rowsMax] : live;
+    }
+
+    /// <summary>The totals lack this number, because older versions do not keep it.</summary>
+    private long CountOverdue()
+    {
+        var count = 0L;
+        var rows = new List<StoredRow>();
+        do
+        {
+            var from = rows.Count == 0 ? [RowSpace.Overdue] : After(rows[^1]);
+            rows.Clear();
+            store.Scan(from, [RowSpace.Overdue + 1], CountPageRows, rows);
+            count += rows.FindAll(static row => !row.IsDeleted).Count;
+        }
+        while (rows.Count == CountPageRows);
+
+        return count;
     }
 
     /// <summary>Reads rows of the index, and moves the floor past the tombstones among the first of them.</summary>
@@ -273,6 +308,8 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         var change = row.State == ScheduleState.Deleted ? 0 : sign;
         Hash += sign > 0 ? hash : UInt128.Zero - hash;
         Count += change;
+        OverdueCount += row.Watch.IsOverdue ? sign : 0;
+        FollowingHoursCount += row.Watch.FollowsHours ? sign : 0;
         jobs.CountSchedule(key, row.Definition.Content.Route, change, change * (key.Bytes.Length + _writer.Length));
         if (row.ZoneEdition != 0)
         {

@@ -25,18 +25,33 @@ public readonly record struct SuccessWatch
     /// <summary>The deadline that has passed. It is set together with the creation of the alert.</summary>
     public UnixMs OverdueSince { get; init; }
 
+    /// <summary>The part of the wait that does not count.</summary>
+    public ClosedTime Closed { get; init; }
+
     public bool IsOverdue => OverdueSince != default;
+
+    /// <summary>Whether a success is awaited, and the alert has not been created.</summary>
+    internal bool IsCounting => Awaited != default && !IsOverdue;
+
+    /// <summary>Whether a change of the route's hours can change the deadline.</summary>
+    internal bool FollowsHours => IsCounting && Closed.HasHours;
 
     internal bool IsPlausible => Array.TrueForAll(
         [Succeeded, SucceededAt, NotBefore, Awaited, AwaitedSince, OverdueSince],
-        static time => time.Value is >= 0 and <= JobRow.TimeMsMax) && (Awaited != default || !IsOverdue);
+        static time => time.Value is >= 0 and <= JobRow.TimeMsMax)
+        && (Awaited != default || (!IsOverdue && Closed == default));
 
     /// <summary>Begins to wait, unless an earlier time is awaited or a later one has succeeded.</summary>
     internal SuccessWatch Awaiting(UnixMs nominal, UnixMs due) => Awaited != default || nominal <= Succeeded
         ? this
         : this with { Awaited = nominal, AwaitedSince = due > NotBefore ? due : NotBefore };
 
-    internal SuccessWatch Ended() => this with { Awaited = default, AwaitedSince = default, OverdueSince = default };
+    internal SuccessWatch Ended() =>
+        this with { Awaited = default, AwaitedSince = default, OverdueSince = default, Closed = default };
+
+    /// <summary>Applies what is known about the route from a time on to a wait that has just begun.</summary>
+    internal SuccessWatch WithHours(ClosedTime known, UnixMs from) =>
+        IsCounting && Closed == default ? this with { Closed = known.ForWait(AwaitedSince, from) } : this;
 
     internal SuccessWatch WithNotBefore(UnixMs time) => time > NotBefore ? this with { NotBefore = time } : this;
 
@@ -51,6 +66,10 @@ public readonly record struct SuccessWatch
         writer.VarI64(Awaited.Value);
         writer.VarI64(AwaitedSince.Value);
         writer.VarI64(OverdueSince.Value);
+        if (Closed != default)
+        {
+            Closed.Write(writer);
+        }
     }
 
     /// <summary>An empty watch is never written, so it is malformed.</summary>
@@ -64,6 +83,7 @@ public readonly record struct SuccessWatch
             Awaited = reader.Time(),
             AwaitedSince = reader.Time(),
             OverdueSince = reader.Time(),
+            Closed = reader.Remaining == 0 ? default : ClosedTime.Read(ref reader),
         };
         if (watch == default)
         {

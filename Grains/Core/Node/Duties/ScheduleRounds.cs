@@ -29,6 +29,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>While a herd is held, the other schedules get a round this often. That is well within
     /// <see cref="ScheduleRow.LeadMs"/>.</summary>
     private const int PassingMs = 2 * StepMs;
+    private readonly AlertHours _hours = new(routes);
     private JobKey _retimedUpTo;
     private MonoMs _nextRetime;
     private MonoMs _heldUntil;
@@ -38,7 +39,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>The revision of the routes when the present pass began; null once the pass has found work.</summary>
     private CommandNumber? _passRevision;
 
-    /// <summary>The revision of the routes at which a whole pass has found no schedule to release.</summary>
+    /// <summary>The revision of the routes at which a whole pass has found no schedule to plan again.</summary>
     private CommandNumber? _checkedRevision;
 
     /// <summary>The number of commands whose results are unknown.</summary>
@@ -56,14 +57,14 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     public bool IsMemoryShort { get; set; }
 
     /// <summary>Whether the route table has not been confirmed since the node started. It may be of any age, so no
-    /// schedule is skipped, held or released because of it.</summary>
+    /// schedule is skipped, held, released or reported because of it.</summary>
     public bool AreRoutesUnproven { get; set; }
 
     /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
     public bool HasNews => OpenCount == 0 && vnode.NextWake is { } wake && !(_wakeSeen <= wake);
 
     private bool NeedsRetime => vnode.Schedules.HasOtherEdition(planner.Edition)
-        || (vnode.Schedules.HasHeld && _checkedRevision != routes.Revision);
+        || ((vnode.Schedules.HasHeld || vnode.Schedules.FollowingHoursCount > 0) && _checkedRevision != routes.Revision);
 
     /// <summary>Returns whether a route table proves that a schedule's route was deleted. A newer route with the same
     /// name is a different route.</summary>
@@ -97,7 +98,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, rowsMax, passingMax: RowsMax) : [];
         HasHerd = vnode.Probe.HasMissed ? HasHerd : keys.Count >= rowsMax;
         keys.ForEach(key => vnode.VNode.Probe.HasSchedule(key));
-        if (NeedsRetime && now >= _nextRetime && FindOutdated() is { } outdated)
+        if (NeedsRetime && now >= _nextRetime && FindOutdated(time) is { } outdated)
         {
             _nextRetime = now + StepMs;
             keys.AddRange(outdated);
@@ -118,10 +119,14 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
                 continue;
             }
 
-            var command = planner.Plan(keys[i], row, time, IsRoutePaused(row));
-            command = command with { IsRouteDeleted = IsRouteDeleted(routes, row) };
+            var command = planner.Plan(keys[i], row, time, IsRoutePaused(row)) with
+            {
+                IsRouteDeleted = IsRouteDeleted(routes, row),
+                Closed = planner.Level >= FeatureLevel.OpenAlerts ? _hours.Of(row, time) : default,
+                AwaitedSince = row.Watch.AwaitedSince,
+            };
             var isHeld = command.ZoneEdition == ScheduleRow.HeldEdition;
-            if (AreRoutesUnproven && (command.IsRouteDeleted || isHeld != row.IsHeld))
+            if (AreRoutesUnproven && (command.IsRouteDeleted || isHeld != row.IsHeld || NeedsHours(row, time)))
             {
                 continue;
             }
@@ -148,15 +153,17 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         _heldUntil = code is ErrorCode.None or ErrorCode.VersionMismatch ? _heldUntil : now + StepMs;
     }
 
+    private static bool NeedsHours(ScheduleRow row, UnixMs time) => row.Watch.FollowsHours || row.Deadline <= time;
+
     /// <summary>A table that is older than the schedule says nothing about its route.</summary>
     private bool IsRoutePaused(ScheduleRow row) => routes.Revision < row.RouteRevision
         ? row.IsHeld
         : routes.TryGet(row.Definition.Content.Route, out var route) && route.IsPaused;
 
-    /// <summary>New time-zone data may make a time earlier, and a held schedule has no wake time. So the leader passes
-    /// through all schedules, instead of waiting until they wake.</summary>
+    /// <summary>New time-zone data may make a time earlier, new hours may move a deadline, and a held schedule has no
+    /// wake time. So the leader passes through all schedules, instead of waiting until they wake.</summary>
     /// <returns>Null if the probe has missed.</returns>
-    private List<JobKey>? FindOutdated()
+    private List<JobKey>? FindOutdated(UnixMs time)
     {
         var page = vnode.ListKeys(RowSpace.Schedules, database: "", collection: "", _retimedUpTo, RetimeRowsMax);
         if (page is not var (keys, isCut))
@@ -166,12 +173,15 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
         _passRevision = _retimedUpTo == default ? routes.Revision : _passRevision;
         _retimedUpTo = isCut ? keys[^1] : default;
-        var outdated = keys.FindAll(key => vnode.GetSchedule(key)?.Row is { ZoneEdition: not 0 } row
-            && (row.IsHeld ? !IsRoutePaused(row) : row.ZoneEdition != planner.Edition));
+        var outdated = keys.FindAll(key => vnode.GetSchedule(key)?.Row is { } row
+            && (HasOldTimes(row) || _hours.IsOutdated(row, time)));
 
         // A command may be lost, so another pass follows.
         _passRevision = outdated.Count > 0 ? null : _passRevision;
         _checkedRevision = _retimedUpTo == default ? _passRevision : _checkedRevision;
         return outdated;
     }
+
+    private bool HasOldTimes(ScheduleRow row) =>
+        row.ZoneEdition != 0 && (row.IsHeld ? !IsRoutePaused(row) : row.ZoneEdition != planner.Edition);
 }

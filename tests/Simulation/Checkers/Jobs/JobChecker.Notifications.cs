@@ -37,7 +37,8 @@ public sealed partial class JobChecker
         var expected = RouteToNotify(group, outcome, output.Answers[number.Position].Answer);
         var created = output.Effects.FindAll(effect => effect.Kind == JobEffectKind.Armed && effect.Version == number);
         created.RemoveAll(job => output.ScheduleEvents.Exists(
-            happened => happened.Kind == ScheduleEventKind.Alerted && happened.Key == job.Key));
+            happened => happened.Kind is ScheduleEventKind.Alerted or ScheduleEventKind.Recovered
+                && happened.Key == job.Key));
         if (created.Count != (expected is null ? 0 : 1) || created.Exists(job => job.Route.ToString() != expected))
         {
             _violations.Add("on-dead", $"{outcome.Outcome} of {outcome.Key} created {created.Count} notifications, "

@@ -7,8 +7,8 @@ using TimeMachine.Simulation.Checkers.Jobs;
 namespace TimeMachine.Simulation.Checkers.Schedules;
 
 /// <summary>Derives from the times and deliveries of each schedule when an alert must come. The rules are
-/// <c>alert-false</c>, <c>alert-twice</c>, <c>alert-missing</c> and <c>alert-content</c>. It sees every command after
-/// the <see cref="ScheduleChecker"/>.</summary>
+/// <c>alert-false</c>, <c>alert-twice</c>, <c>alert-missing</c>, <c>alert-content</c> and <c>alert-end</c>. It sees
+/// every command after the <see cref="ScheduleChecker"/>.</summary>
 public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, ReachCounters reach)
 {
     private const long LivenessMs = 30_000;
@@ -36,11 +36,13 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
         }
 
         var isStep = command is AdvanceSchedule && answer.IsOk;
-        if ((isStep || success is not null) && model?.Deadline <= command.Time)
+        model?.HasHours |= command is AdvanceSchedule timed && timed.Closed != default;
+        if ((isStep || success is not null) && model is { HasHours: false } && model.Deadline <= command.Time)
         {
             PassedWithoutAlert(model, command.Time);
         }
 
+        var overdue = model is { HasAlerted: true } ? new Overdue(model, model.Terms!, model.Owed) : null;
         foreach (var known in _models.Values)
         {
             known.Open.RemoveAll(job => !IsOpen(job));
@@ -53,7 +55,10 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
 
         if (success is { } delivered && model?.Terms is not null)
         {
-            Succeeded(model, delivered.Nominal, command.Time);
+            var isRun = ((KeyedCommand)command).Key.Id.Contains("@run-", StringComparison.Ordinal);
+            var coversWait = isRun && jobs.Operations.RowsOf(group).Rules >= FeatureLevel.OpenAlerts
+                && (model.HasAlerted || model.Schedule.Definition.Overlap != OverlapPolicy.Allow);
+            Succeeded(model, delivered.Nominal, command.Time, coversWait);
         }
         else if (isStep && model is { Schedule: { IsPaused: false, IsHeld: false } })
         {
@@ -63,12 +68,17 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
         {
             Asked(asked, answer.Version == number, (answer.Body as ScheduleView)?.Row);
         }
+
+        var ends = events.FindAll(happened => happened.Kind == ScheduleEventKind.Recovered)
+            .ConvertAll(end => output.Effects.Find(effect => effect.Key == end.Key && effect.Version == number));
+        CheckEnds(overdue, ends);
+        ends.ForEach(end => jobs.Notified(group, end, sharesCommand: true));
     }
 
     /// <summary>Checks, long after the faults, that no deadline has passed without its alert.</summary>
     public void CheckEnd(UnixMs now)
     {
-        foreach (var model in _models.Values.Where(model => model.Deadline < now - LivenessMs
+        foreach (var model in _models.Values.Where(model => !model.HasHours && model.Deadline < now - LivenessMs
             && violations.NowUs - model.Schedule.ChangedUs >= LivenessMs * 1_000))
         {
             violations.Add("alert-missing", $"{model.Schedule} still owes {model.Owed} at {now}");
@@ -121,6 +131,27 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
         }
     }
 
+    /// <summary>The command that ends the overdue state reports that once, if the alert asks for it.</summary>
+    private void CheckEnds(Overdue? before, List<JobEffect> ends)
+    {
+        var hasEnded = before is not null
+            && !(before.Model.HasAlerted && _models.ContainsKey(before.Model.Schedule.Key));
+        if (!hasEnded || !before!.Terms.OnRecovery)
+        {
+            ends.ForEach(end => violations.Add("alert-end", $"{end.Key} reports an end that is not due"));
+            return;
+        }
+
+        var isRepeat = ends.Count == 0 && before.Model.Ended == before.Wait;
+        if (!isRepeat && (ends is not [var only] || only.Route != before.Terms.Route))
+        {
+            violations.Add("alert-end", $"{before.Model.Schedule} reports the end of {before.Wait} {ends.Count} times");
+        }
+
+        reach.Hit(Reach.AlertEnded);
+        before.Model.Ended = before.Wait;
+    }
+
     private void Follow(AlertModel model, in ScheduleEvent happened)
     {
         if (happened.Kind == ScheduleEventKind.Created)
@@ -136,10 +167,10 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
         }
     }
 
-    private void Succeeded(AlertModel model, UnixMs nominal, UnixMs time)
+    private void Succeeded(AlertModel model, UnixMs nominal, UnixMs time, bool coversWait)
     {
         model.Success = nominal >= model.Success.Nominal ? (nominal, time) : model.Success;
-        if (!(nominal >= model.Owed?.Nominal))
+        if (model.Owed is not { } owed || (nominal < owed.Nominal && !coversWait))
         {
             return;
         }
@@ -220,4 +251,7 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
 
         model.Terms = put.Definition.Alert;
     }
+
+    /// <summary>An overdue schedule, as it was before a command.</summary>
+    private sealed record Overdue(AlertModel Model, AlertTerms Terms, (UnixMs Nominal, UnixMs From)? Wait);
 }

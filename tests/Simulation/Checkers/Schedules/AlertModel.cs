@@ -18,6 +18,13 @@ internal sealed class AlertModel(ScheduleModel schedule)
     /// <summary>The wait that the last alert has reported.</summary>
     public (UnixMs Nominal, UnixMs From)? Reported { get; set; }
 
+    /// <summary>The last wait whose alert has got its end.</summary>
+    public (UnixMs Nominal, UnixMs From)? Ended { get; set; }
+
+    /// <summary>Whether the route has had hours. They only delay the deadline, by a time that this model lacks.
+    /// </summary>
+    public bool HasHours { get; set; }
+
     public (UnixMs Nominal, UnixMs At) Success { get; set; }
 
     /// <summary>The end of the last pause or run of failures, or the time at which the alert was added.</summary>

@@ -167,10 +167,21 @@ public sealed partial class ScheduleChecker(
                 NoteMissed(schedule, asked.Time);
                 break;
             default:
+                CheckIdle(schedule!, asked);
                 reach.Hit(Reach.Backfilled, asked is BackfillSchedule ? 1 : 0);
                 applied.Events.FindAll(happened => happened.Kind == ScheduleEventKind.Created)
                     .ForEach(created => Created(schedule!, created, applied, isRun: asked is RunSchedule));
                 break;
+        }
+    }
+
+    /// <summary>A run with <c>if_idle</c> never starts beside the newest job, unless that was redriven.</summary>
+    private void CheckIdle(ScheduleModel schedule, ScheduleCommand asked)
+    {
+        if (asked is RunSchedule { IfIdle: true } && schedule.Jobs is [.., var newest] && IsOpen(newest.Key)
+            && !_redriven.Contains(newest.Key) && schedule.Written[^1] == newest.Key)
+        {
+            violations.Add("schedule-overlap", $"a run of {schedule} starts beside {newest.Key}");
         }
     }
 

@@ -15,10 +15,13 @@ public sealed record AdvanceSchedule : KeyedCommand
 
     private const byte RouteDeletedFlag = 1;
     private const byte CutsDelayFlag = 2;
+    private const byte ClosedFlag = 4;
 
     public override JobCommandKind Kind => JobCommandKind.AdvanceSchedule;
 
-    public override FeatureLevel LevelNeeded => CutsDelay ? FeatureLevel.ScheduleBounds : FeatureLevel.Schedules;
+    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules
+        .With(FeatureLevel.ScheduleBounds, CutsDelay)
+        .With(FeatureLevel.OpenAlerts, Closed != default);
 
     /// <summary>The <see cref="ScheduleRow.Step"/> that the leader saw.</summary>
     public CommandNumber Step { get; init; }
@@ -49,15 +52,33 @@ public sealed record AdvanceSchedule : KeyedCommand
     /// <summary>The random part of the job's <c>webhook-id</c>.</summary>
     public ulong Salt { get; init; }
 
+    /// <summary>The closed time of the route, for the schedule's alert.</summary>
+    public ClosedTime Closed { get; init; }
+
+    /// <summary>The start of the wait for which <see cref="Closed"/> was computed; 0 if there was none.</summary>
+    public UnixMs AwaitedSince { get; init; }
+
     internal override bool NeedsRetention => false;
 
-    private byte Flags
+    private int Flags => (IsRouteDeleted ? RouteDeletedFlag : 0)
+        | (CutsDelay ? CutsDelayFlag : 0)
+        | (Closed == default ? 0 : ClosedFlag);
+
+    internal static AdvanceSchedule Read(in CommandHead head, ref ByteReader reader)
     {
-        get => (byte)((IsRouteDeleted ? RouteDeletedFlag : 0) | (CutsDelay ? CutsDelayFlag : 0));
-        init => (IsRouteDeleted, CutsDelay) = ((value & RouteDeletedFlag) != 0, (value & CutsDelayFlag) != 0);
+        var plan = ReadPlan(head, ref reader);
+        var flags = reader.Closed(0, RouteDeletedFlag | CutsDelayFlag | ClosedFlag);
+        return plan with
+        {
+            IsRouteDeleted = (flags & RouteDeletedFlag) != 0,
+            CutsDelay = (flags & CutsDelayFlag) != 0,
+            Salt = reader.U64(),
+            Closed = (flags & ClosedFlag) == 0 ? default : ClosedTime.Read(ref reader),
+            AwaitedSince = (flags & ClosedFlag) == 0 ? default : reader.Time(),
+        };
     }
 
-    internal static AdvanceSchedule Read(in CommandHead head, ref ByteReader reader) => new()
+    private static AdvanceSchedule ReadPlan(in CommandHead head, ref ByteReader reader) => new()
     {
         Head = head,
         Key = reader.Key(),
@@ -70,8 +91,6 @@ public sealed record AdvanceSchedule : KeyedCommand
         Missed = MissedTimes.Read(ref reader),
         ZoneEdition = reader.VarU64(),
         IsZoneUnknown = reader.Bool(),
-        Flags = reader.Closed(0, RouteDeletedFlag | CutsDelayFlag),
-        Salt = reader.U64(),
     };
 
     private protected override void WriteFields(ByteWriter writer)
@@ -92,8 +111,13 @@ public sealed record AdvanceSchedule : KeyedCommand
         Missed.Write(writer);
         writer.VarU64(ZoneEdition);
         writer.Bool(IsZoneUnknown);
-        writer.U8(Flags);
+        writer.U8((byte)Flags);
         writer.U64(Salt);
+        if (Closed != default)
+        {
+            Closed.Write(writer);
+            writer.VarI64(AwaitedSince.Value);
+        }
     }
 
     internal override JobAnswer Apply(ApplyContext vnode)
@@ -108,18 +132,33 @@ public sealed record AdvanceSchedule : KeyedCommand
             return new JobAnswer(ErrorCode.InvalidRequest);
         }
 
-        var row = new ScheduleAlerts(vnode, Key).AlertIfLate(stored);
+        var row = new ScheduleAlerts(vnode, Key).AlertIfLate(stored with { Watch = WithClosedTime(stored.Watch) });
         row = row with { Step = vnode.Number, ZoneEdition = ZoneEdition };
         var missed = Missed.Reason == SkipReason.Restored ? stored.Missed : Missed;
-        vnode.Schedules.Put(Key, stored, stored.State == ScheduleState.Deleted ? null
+        var next = stored.State == ScheduleState.Deleted ? null
             : IsZoneUnknown ? Postponed(vnode, row)
             : row.IsHeld ? row with { Next = Next, WakeAt = default, IsWaiting = false }
-            : Advanced(vnode, stored, row with { Missed = missed, IsWaiting = false }));
+            : Advanced(vnode, stored, row with { Missed = missed, IsWaiting = false });
+        next = next is null ? null : next with { Watch = next.Watch.WithHours(Closed, from: Time) };
+        vnode.Schedules.Put(Key, stored, next);
         return vnode.Done();
     }
 
     internal JobDelay DelayOf(ScheduleRow row) =>
         new(row.Definition.DelayMsOf(Key), CutsDelay ? row.Definition.Timetable.End : default);
+
+    /// <summary>A success does not make a step void, so another wait may have begun since the leader read the row.
+    /// </summary>
+    private SuccessWatch WithClosedTime(SuccessWatch watch)
+    {
+        if (!watch.IsCounting)
+        {
+            return watch;
+        }
+
+        var since = watch.AwaitedSince;
+        return watch with { Closed = since == AwaitedSince ? Closed : Closed.ForWait(since, Time) };
+    }
 
     private ScheduleRow Postponed(ApplyContext vnode, ScheduleRow row)
     {

@@ -21,6 +21,7 @@ public sealed record DeleteSchedule : ScheduleCommand
         }
 
         var row = jobs.Withdraw(stored!);
+        new ScheduleAlerts(vnode, Key).ReportEnd(row);
         var answer = Store(vnode, stored, new ScheduleRow
         {
             State = ScheduleState.Deleted,

@@ -26,6 +26,7 @@ public sealed record PauseSchedule : ScheduleCommand
 
         var row = jobs.Withdraw(stored);
         row = row with { State = ScheduleState.Paused, Version = vnode.Number, IsWaiting = false };
+        new ScheduleAlerts(vnode, Key).ReportEnd(row);
         row = row with { Watch = row.Watch.Ended() };
         var answer = Store(vnode, stored, row.Replanned(vnode));
         jobs.CancelAhead(row);

@@ -7,7 +7,12 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// from which <see cref="OccurrenceId.NameOfRun"/> gives its name.</summary>
 public sealed record RunSchedule : ScheduleCommand
 {
-    public override JobCommandKind Kind => JobCommandKind.RunSchedule;
+    public override JobCommandKind Kind => IfIdle ? JobCommandKind.RunIdleSchedule : JobCommandKind.RunSchedule;
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules.With(FeatureLevel.OpenAlerts, IfIdle);
+
+    /// <summary>Whether the run is refused with <see cref="ErrorCode.TooLate"/> while a job is unfinished.</summary>
+    public bool IfIdle { get; init; }
 
     internal override bool NeedsRetention => false;
 
@@ -17,6 +22,11 @@ public sealed record RunSchedule : ScheduleCommand
     private protected override JobAnswer Change(ApplyContext vnode, ScheduleRow? stored)
     {
         var (jobs, name) = (new OccurrenceJobs(vnode, Key), OccurrenceId.NameOfRun(vnode.Number));
+        if (IfIdle && jobs.IsAnyOpen(stored!))
+        {
+            return new JobAnswer(ErrorCode.TooLate);
+        }
+
         var refusal = jobs.Find(name) is null ? jobs.LimitOf(stored!, Terms) : ErrorCode.ProposalLost;
         if (refusal != ErrorCode.None)
         {
