@@ -2,7 +2,11 @@ namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>The results of an extend or a settle.</summary>
 /// <param name="Results">In the order of the leases.</param>
-internal sealed record LeaseResultsResponse(IEnumerable<LeaseResultResponse> Results);
+internal sealed record LeaseResultsResponse(IEnumerable<LeaseResultResponse> Results)
+{
+    /// <summary>A likely mistake in the request. Usually absent.</summary>
+    public string? Warning { get; init; }
+}
 
 /// <summary>The result for one lease.</summary>
 internal readonly struct LeaseResultResponse(LeaseResult result)

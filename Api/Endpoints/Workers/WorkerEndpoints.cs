@@ -93,7 +93,8 @@ internal sealed class WorkerEndpoints(
         string db, string id, ExtendRequest body, HttpContext http)
     {
         var extend = body.Spec with { IsReceipt = ReceiptsHeaderAttribute.IsSetIn(http.Request) };
-        return WorkerRules.Check(extend) ?? ResultsOf(await calls.Of(db).ExtendAsync(id, extend));
+        var warning = ReceiptsHeaderAttribute.WarningOf(http.Request);
+        return WorkerRules.Check(extend) ?? ResultsOf(await calls.Of(db).ExtendAsync(id, extend), warning);
     }
 
     /// <summary>Report how jobs have ended</summary>
@@ -108,8 +109,11 @@ internal sealed class WorkerEndpoints(
         return WorkerRules.Check(jobs) ?? ResultsOf(await calls.Of(db).SettleAsync(id, jobs));
     }
 
-    private static ApiResult<LeaseResultsResponse> ResultsOf(LeasesReply reply) =>
-        new(new LeaseResultsResponse(reply.Results.Select(static one => new LeaseResultResponse(one))), reply.Error);
+    private static ApiResult<LeaseResultsResponse> ResultsOf(LeasesReply reply, string? warning = null)
+    {
+        var results = reply.Results.Select(static one => new LeaseResultResponse(one));
+        return new(new LeaseResultsResponse(results) { Warning = warning }, reply.Error);
+    }
 
     private Task<LeasesReply> ReleaseAsync(string db, string id, PullReply reply)
     {

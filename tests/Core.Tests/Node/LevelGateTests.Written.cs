@@ -26,7 +26,7 @@ public sealed partial class LevelGateTests
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
           BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
-          Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4
+          Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4 RunIdleSchedule=5
         JobCommand: Time RequestId Terms
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -61,10 +61,13 @@ public sealed partial class LevelGateTests
         BackfillSchedule: Occurrence Range Later=2
         RestoreSchedule: Row NumbersFrom
         AdvanceSchedule: Step Occurrence Skipped Next Missed ZoneEdition IsZoneUnknown IsRouteDeleted Salt CutsDelay=3
+          Closed=5 AwaitedSince
+        RunSchedule: IfIdle=5
+        ClosedTime: PastMs From Until
         ScheduleDefinition: Timetable Content Missed MissedWindowMs Overlap JitterMs KeepLast PausesWithRoute=3
           Alert=4
-        AlertTerms: Route AfterMs
-        SuccessWatch: Succeeded SucceededAt NotBefore Awaited AwaitedSince OverdueSince
+        AlertTerms: Route AfterMs OnRecovery=5
+        SuccessWatch: Succeeded SucceededAt NotBefore Awaited AwaitedSince OverdueSince Closed=5
         Timetable: Cron EveryMs Anchor Dates Zone Start End Count ExcludedDays Dialect=3 Calendar=3
         CronDialect: None Crontab Quartz Spring Hangfire Aws
         CalendarInterval: Count Unit Anchor
@@ -207,7 +210,7 @@ public sealed partial class LevelGateTests
         typeof(PermitResponse), typeof(RouteFence), typeof(DatabaseUse), typeof(PeerBatchHeader), typeof(Lane),
         typeof(RaftMessageKind), typeof(RaftMessage), typeof(EntryKind), typeof(ConfigurationChangeKind),
         typeof(MemberKind), typeof(LogRecordKind), typeof(ScheduleDefinition), typeof(Timetable), typeof(ScheduleRow),
-        typeof(AlertTerms), typeof(SuccessWatch),
+        typeof(AlertTerms), typeof(SuccessWatch), typeof(ClosedTime),
         typeof(SkipReason), typeof(OperationSpec), typeof(OperationRow), typeof(BulkAction), typeof(JobFilter),
         typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms), typeof(UsageCheck),
         typeof(LeaseId), typeof(LeaseView), typeof(LeaseStatus), typeof(WorkResult), typeof(PullDemand),
