@@ -14,6 +14,7 @@ using TimeMachine.Api.Endpoints.Databases;
 using TimeMachine.Api.Endpoints.Health;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Endpoints.Recovery;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
@@ -110,6 +111,7 @@ public static partial class TimeMachineApi
         var services = endpoints.ServiceProvider;
         var api = endpoints.MapGroup("");
         Create<JobEndpoints>().Map(api.MapGroup("").WithTags("Jobs"));
+        Create<LaneEndpoints>().Map(api.MapGroup("").WithTags("Jobs"));
         Create<SearchEndpoints>().Map(api.MapGroup("").WithTags("Search"));
         Create<BulkEndpoints>().Map(api.MapGroup("").WithTags("Bulk operations"));
         Create<ScheduleEndpoints>().Map(api.MapGroup("").WithTags("Schedules"));

@@ -44,7 +44,7 @@ internal static class GrainScopes
     public static KeyScope[] NeededFor(Type grain, string method, string grainKey, object? firstArgument)
     {
         var isRead = method is "GetAsync" or "ListAsync" or nameof(ISchedulesGrain.ListAllAsync)
-            or nameof(ISchedulesGrain.ListOverdueAsync)
+            or nameof(ISchedulesGrain.ListOverdueAsync) or nameof(IJobsGrain.GetLaneAsync)
             or nameof(ISchedulesGrain.PreviewAsync) or nameof(IClusterGrain.DescribeAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync);
         return grain.Name switch
@@ -72,6 +72,10 @@ internal static class GrainScopes
         {
             BatchReply batch => batch with { Jobs = [.. batch.Jobs.Select(job => (JobReply)WithoutStoredData(job))] },
             ScheduleReply schedule => schedule with { Schedule = null },
+            LaneReply { Lane: { } lane } one => one with
+            {
+                Lane = lane with { WaitingCount = 0, HolderCount = 0, Blocker = null, WaitingSinceMs = null },
+            },
             RouteReply route => route with { UnfinishedCount = 0 },
             BackfillReply { Error: { } range } => reply with
             {

@@ -5,6 +5,7 @@ using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints;
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
 
@@ -35,6 +36,11 @@ internal static class OperationFilter
         if (metadata.OfType<ReceiptsHeaderAttribute>().SingleOrDefault() is { } receipts)
         {
             operation.Parameters.Add(Header(ReceiptsHeaderAttribute.Name, receipts.Description));
+        }
+
+        if (rules.TakesKeepLimits)
+        {
+            operation.Parameters.Add(Header(KeepLimitsHeaderAttribute.Name, KeepLimitsHeaderAttribute.Description));
         }
 
         operation.RequestBody = rules.Body is null ? null : BodyOf(rules, rules.Body, context);
@@ -75,6 +81,7 @@ internal static class OperationFilter
             {
                 ("db", _) => ("The database.", rules.IsOfCluster ? "swagger" : "demo"),
                 ("collection", _) => ("The collection.", "orders"),
+                ("key", _) => ("The lane: the text between the braces of its jobs' ids.", "swagger"),
                 ("id", "Jobs") when rules.Id == "giveUpJob" => ("The job. It must have failed.", "swagger-failed"),
                 ("id", "Jobs") => ("The job.", id),
                 ("id", "Schedules") => ("The schedule. Its id has no braces, and at most 200 code points.", id),

@@ -81,6 +81,23 @@ public interface IJobsGrain : IGrainWithStringKey
     [Alias("give-up")]
     public Task<JobReply> GiveUpAsync(string id, RequestOptions? options = null);
 
+    /// <summary>Reads the lane with this key. A lane without jobs is empty. It needs feature level 5.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("get-lane")]
+    public Task<LaneReply> GetLaneAsync(string key);
+
+    /// <summary>Sets the limits of the lane that <see cref="LaneSpec.Key"/> names. They hold until they are removed,
+    /// whatever its jobs say, and also while it has none. It needs feature level 5.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("set-lane-limits")]
+    public Task<LaneReply> SetLaneLimitsAsync(LaneSpec lane);
+
+    /// <summary>Removes the limits that <see cref="SetLaneLimitsAsync"/> has set, if any. Those of the lane's jobs then
+    /// apply again. It needs feature level 5.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("remove-lane-limits")]
+    public Task<LaneReply> RemoveLaneLimitsAsync(string key);
+
     /// <summary>Reads jobs in a stable order, page by page.</summary>
     [ResponseTimeout("00:00:30")]
     [Alias("list")]

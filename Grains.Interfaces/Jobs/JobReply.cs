@@ -34,6 +34,10 @@ public sealed record JobReply : Reply
     [Id(6)]
     public int AttemptCount { get; init; }
 
+    /// <summary>A likely mistake in a change that was made; usually null. It names no job.</summary>
+    [Id(11)]
+    public string? Warning { get; init; }
+
     /// <summary>The job; set only by a read.</summary>
     [Id(7)]
     public Job? Job { get; init; }

@@ -1,6 +1,6 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>A lane in which jobs wait.</summary>
+/// <summary>The state of a lane.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.lane-summary")]
@@ -25,6 +25,15 @@ public sealed record LaneSummary
     /// <summary>The job that has held its place longest; null for a moment between two jobs.</summary>
     [Id(4)]
     public LaneBlocker? Blocker { get; init; }
+
+    /// <summary>The trigger time of the first job that waits for a place, in ms since 1970; null unless it has passed.
+    /// </summary>
+    [Id(5)]
+    public long? WaitingSinceMs { get; init; }
+
+    /// <summary>Whether <see cref="IJobsGrain.SetLaneLimitsAsync"/> has set the limits.</summary>
+    [Id(6)]
+    public bool HasFixedLimits { get; init; }
 }
 
 /// <summary>A job that holds a place in its lane.</summary>

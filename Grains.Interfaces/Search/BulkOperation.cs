@@ -58,4 +58,8 @@ public sealed record BulkOperation
     /// <summary>The name of the key or subject that has started it; null if it is not known.</summary>
     [Id(12)]
     public string? StartedBy { get; init; }
+
+    /// <summary>Why it has skipped jobs that the caller probably meant; usually null.</summary>
+    [Id(13)]
+    public string? Warning { get; init; }
 }

@@ -31,7 +31,7 @@ public interface ISearchGrain : IGrainWithStringKey
     [Alias("reasons")]
     public Task<ReasonsReply> CountByReasonAsync(JobSelector selector);
 
-    /// <summary>Lists up to 100 lanes in which the most jobs wait. It needs feature level 4.</summary>
+    /// <summary>Lists up to 100 lanes: first the blocked ones, then the longest. It needs feature level 4.</summary>
     [ResponseTimeout("00:00:30")]
     [Alias("lanes")]
     public Task<LanesReply> ListLanesAsync(int limit);

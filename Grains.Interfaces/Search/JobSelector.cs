@@ -49,4 +49,9 @@ public sealed record JobSelector
     /// it, so set it only after <see cref="ISearchGrain.CountByReasonAsync"/> has succeeded once.</summary>
     [Id(9)]
     public string? Reason { get; init; }
+
+    /// <summary>Only jobs whose ids are any key in braces followed by this text. It needs feature level 5. A node of
+    /// version 0.3 ignores it.</summary>
+    [Id(10)]
+    public string? LaneId { get; init; }
 }

@@ -15,15 +15,17 @@ public static class FlowRules
     }
 
     /// <summary>Returns the error if the lane of a job with this id is invalid; otherwise null.</summary>
-    public static ErrorReply? Check(LaneSpec? lane, string? id) => lane switch
+    public static ErrorReply? Check(LaneSpec? lane, string? id) => lane is null
+        ? null
+        : CheckRanges(lane, "lane.") ?? (id is null ? CheckKey(lane.Key) : CheckKeyOf(id, lane.Key));
+
+    /// <summary>Returns the error if the key or the limits of a request for a lane are invalid; otherwise null.
+    /// </summary>
+    public static ErrorReply? CheckLimits(LaneSpec? lane) => lane switch
     {
-        null => null,
-        { Concurrency: < 1 or > Limits.LaneConcurrencyMax } =>
-            InvalidField.Because("lane.concurrency", "must be from 1 to 64", "1 to 64"),
-        { GapMs: < 0 or > Limits.LaneGapMsMax } =>
-            InvalidField.Because("lane.gap_ms", "must be from 0 to 30 days", "0 to 2592000000"),
-        { GapMs: > 0, Concurrency: > 1 } => InvalidField.Because("lane.gap_ms", "needs a concurrency of 1"),
-        _ => id is null ? CheckKey(lane.Key) : CheckKeyOf(id, lane.Key),
+        null or { Key: null } => InvalidField.Because("key", "is required"),
+        _ when lane.Key.Contains('}', StringComparison.Ordinal) => InvalidField.Because("key", "must not contain }"),
+        _ => NameRules.Check("key", lane.Key) ?? CheckRanges(lane, path: ""),
     };
 
     /// <summary>Returns the error if the longest wait of a debounce is invalid; otherwise null.</summary>
@@ -35,6 +37,16 @@ public static class FlowRules
     public static ErrorReply? CheckLimit(int limit) => limit is < 1 or > Limits.LanesListedMax
         ? InvalidField.Because("limit", "must be from 1 to 100", "1 to 100")
         : null;
+
+    private static ErrorReply? CheckRanges(LaneSpec lane, string path) => lane switch
+    {
+        { Concurrency: < 1 or > Limits.LaneConcurrencyMax } =>
+            InvalidField.Because(path + "concurrency", "must be from 1 to 64", "1 to 64"),
+        { GapMs: < 0 or > Limits.LaneGapMsMax } =>
+            InvalidField.Because(path + "gap_ms", "must be from 0 to 30 days", "0 to 2592000000"),
+        { GapMs: > 0, Concurrency: > 1 } => InvalidField.Because(path + "gap_ms", "needs a concurrency of 1"),
+        _ => null,
+    };
 
     private static ErrorReply? CheckKey(string? key) => key switch
     {

@@ -65,6 +65,7 @@ public static class SearchRules
         : (selector.Collection is null ? null : NameRules.Check("collection", selector.Collection))
             ?? (selector.Route is null ? null : NameRules.Check("route", selector.Route))
             ?? (selector.IdPrefix is null or "." or ".." ? null : NameRules.Check("id_prefix", selector.IdPrefix))
+            ?? (selector.LaneId is null or "." or ".." ? null : NameRules.Check("lane_id", selector.LaneId))
             ?? (selector.Reason is null or "." or ".." ? null : NameRules.Check("reason", selector.Reason))
             ?? CheckStates(statesField, selector.States)
             ?? TagRules.Check(selector.Tags)
@@ -96,7 +97,8 @@ public static class SearchRules
 
     private static bool HasNoCondition(JobSelector selector) =>
         selector is { Collection: null, Route: null, IdPrefix: null, States: [], Tags: null or { Count: 0 } }
-            and { DueFromMs: null or 0, DueToMs: null, FinishedFromMs: null, FinishedToMs: null, Reason: null };
+            and { DueFromMs: null or 0, DueToMs: null, FinishedFromMs: null, FinishedToMs: null, Reason: null }
+            and { LaneId: null };
 
     private static ErrorReply? CheckStates(string field, ImmutableArray<JobStatus> states) =>
         states.IsDefault || states.Any(static state => state == JobStatus.None || !Enum.IsDefined(state))

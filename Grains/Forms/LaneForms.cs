@@ -11,13 +11,15 @@ internal static class LaneForms
     public static LaneSpec SpecOf(string? key, LaneTerms terms) =>
         new() { Key = key, Concurrency = terms.Concurrency, GapMs = terms.GapMs };
 
-    public static LaneSummary SummaryOf(LaneView lane) => new()
+    public static LaneSummary SummaryOf(LaneView lane, UnixMs now) => new()
     {
         Collection = lane.Key.Collection,
         Lane = SpecOf(lane.Key.Id, lane.Terms),
         WaitingCount = lane.ParkedCount,
         HolderCount = lane.HolderCount,
         Blocker = lane.Blocker.IsEmpty ? null : BlockerOf(lane),
+        WaitingSinceMs = lane.IsBlockedAt(now) ? lane.FirstWait.Value : null,
+        HasFixedLimits = lane.IsFixed,
     };
 
     private static LaneBlocker BlockerOf(LaneView lane) =>

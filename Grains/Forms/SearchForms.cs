@@ -16,6 +16,7 @@ internal static class SearchForms
         Database = database,
         Collection = selector.Collection ?? "",
         IdPrefix = selector.IdPrefix ?? "",
+        LaneId = selector.LaneId ?? "",
         Route = selector.Route is { } route ? RouteKey.Of(database, route) : default,
         States = selector.States.IsEmpty
             ? StateSet.All
@@ -32,6 +33,7 @@ internal static class SearchForms
     {
         Collection = filter.Collection.Length == 0 ? null : filter.Collection,
         IdPrefix = filter.IdPrefix.Length == 0 ? null : filter.IdPrefix,
+        LaneId = filter.LaneId.Length == 0 ? null : filter.LaneId,
         Route = filter.Route.IsEmpty ? null : filter.Route.Id,
         States = filter.States == StateSet.All ? [] : [.. filter.States.ToList().Select(state => (JobStatus)state)],
         Tags = TagsOf(filter.Tags),

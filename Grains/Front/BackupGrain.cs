@@ -2,7 +2,6 @@ using Orleans.Concurrency;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
@@ -57,7 +56,7 @@ internal sealed class BackupGrain(
 
         if (position.VNode < vnodeCount || position.VNode >= BackupCursor.FirstOfSchedules(vnodeCount))
         {
-            return await ReadVNodeAsync(database ?? "", position);
+            return await new VNodePages(vnodes, database ?? "").ReadAsync(position);
         }
 
         if (await systemGroup.RoutesAsync() is not { } routes)
@@ -110,7 +109,8 @@ internal sealed class BackupGrain(
             ErrorCode.None when content!.HasLanes && vnodes.Level < FeatureLevel.Lanes =>
                 new RestoreReply { Error = Replies.NeedsLevel("Jobs with lanes can be restored", FeatureLevel.Lanes) },
             ErrorCode.None when content.Kind == BackupKind.Jobs =>
-                await WriteJobsAsync(restore.RequestsFor(content), content.CountJobs(page.Database)),
+                await WriteLanesAsync(restore.RequestsForLanes(content))
+                    ?? await WriteJobsAsync(restore.RequestsFor(content), content.CountJobs(page.Database)),
             ErrorCode.None when content.Kind == BackupKind.Schedules =>
                 await WriteSchedulesAsync(restore.RequestsForSchedules(content)),
             ErrorCode.None => await WriteAllAsync(content!, restore, page.KeysExpireAtMs),
@@ -122,63 +122,6 @@ internal sealed class BackupGrain(
     private static BackupReply Refused(ErrorCode code) => new() { Error = Replies.ErrorOf(code) };
 
     private static RestoreReply Damaged(string reason) => new() { Error = InvalidField.Because("data", reason) };
-
-    private async Task<BackupReply> ReadVNodeAsync(string database, BackupCursor position)
-    {
-        var after = default(JobKey);
-        if (!position.After.IsEmpty && !JobKey.TryDecode(position.After.Span, out after))
-        {
-            return new BackupReply { Error = PageRules.BadCursor };
-        }
-
-        var isOfSchedules = position.VNode >= vnodes.Count;
-        var vnode = position.VNode - (isOfSchedules ? BackupCursor.FirstOfSchedules(vnodes.Count) : 0);
-        var range = new ListRange(database, Collection: "")
-        {
-            After = after,
-            RowsMax = ListRange.RowsMaxMax,
-            ItemsMax = ListRange.RowsMaxMax,
-        };
-        if (isOfSchedules)
-        {
-            var nextVNode = vnode == vnodes.Count - 1 ? 0 : position.VNode + 1;
-            return await ListAsync(new ListSchedules { Range = range }, "schedules", nextVNode, SchedulesOf);
-        }
-
-        var list = new ListBackupRows { Range = range, KeepsWork = vnodes.Level >= FeatureLevel.KeptWork };
-        return await ListAsync(list, "jobs", position.VNode + 1, JobsOf);
-
-        async Task<BackupReply> ListAsync<TItem>(
-            ListCall<TItem> call, string kind, int nextVNode, Func<IReadOnlyList<TItem>, BackupReply> encode)
-            where TItem : class, IListItem
-        {
-            var answer = await vnodes.AskAsync(new VNodeId(vnode), call);
-            if (answer.BodyOf(call) is not { } page)
-            {
-                return Refused(answer.Code);
-            }
-
-            var next = new BackupCursor(page.Next.IsEmpty ? nextVNode : position.VNode, page.Next.Bytes.ToArray());
-            return encode(page.Items) with
-            {
-                Kind = kind,
-                Count = page.Items.Count,
-                Offset = answer.Offset.Value,
-                Cursor = next.Encode(),
-            };
-        }
-
-        static BackupReply SchedulesOf(IReadOnlyList<ScheduleView> items) => new() { Data = BackupPage.Encode(items) };
-
-        BackupReply JobsOf(IReadOnlyList<BackupRow> items) => new()
-        {
-            Data = BackupPage.Encode(items, vnodes.Level >= FeatureLevel.Origins ? new VNodeId(vnode) : null),
-            DueMs = [.. items.Where(IsUnfinished).Select(static job => job.Due.Value)],
-        };
-    }
-
-    private static bool IsUnfinished(BackupRow job) =>
-        job.State is JobState.Scheduled or JobState.Claimed or JobState.Retrying;
 
     private static BackupReply ReadDatabases(RouteTable routes, string? database, BackupCursor position)
     {
@@ -257,6 +200,20 @@ internal sealed class BackupGrain(
 
     /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
     private const string FirstId = "\u0001";
+
+    /// <returns>Null unless the page is refused. Lanes do not count as restored jobs.</returns>
+    private async Task<RestoreReply?> WriteLanesAsync(IReadOnlyList<KeyedCall> requests)
+    {
+        if (requests.Count == 0)
+        {
+            return null;
+        }
+
+        var error = vnodes.Level < FeatureLevel.LaneLimits
+            ? Replies.NeedsLevel("The fixed limits of lanes can be restored", FeatureLevel.LaneLimits)
+            : (await WriteJobsAsync(requests, requests.Count)).Error;
+        return error is null ? null : new RestoreReply { Error = error };
+    }
 
     private Task<RestoreReply> WriteSchedulesAsync(IReadOnlyList<KeyedCall> requests)
     {

@@ -232,6 +232,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
             ChangedCount = rows.Sum(static row => row.ChangedCount),
             SkippedCount = rows.Sum(static row => row.SkippedCount),
             StartedBy = spec.StartedBy.Length == 0 ? null : spec.StartedBy,
+            Warning = rows.Exists(static row => row.HasSkippedLane) ? JobWarnings.SkippedLane : null,
             CreatedAtMs = spec.CreatedAt.Value,
             FinishedAtMs = hasEnded ? rows.Max(static row => row.FinishedAt.Value) : null,
         };

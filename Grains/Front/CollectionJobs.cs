@@ -12,6 +12,10 @@ namespace TimeMachine.Grains.Front;
 /// <summary>Validates a collection's requests, assigns ids, and forwards them to the vnodes. Thread-safe.</summary>
 internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string cluster, TimeProvider time)
 {
+    public CollectionLanes Lanes => new(name, vnodes, time);
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
     /// <inheritdoc cref="IJobsGrain.CreateAsync"/>
     public Task<JobReply> CreateAsync(JobSpec job, RequestOptions? options) =>
         WriteAsync(JobRequestKind.Create, job, options);
@@ -28,7 +32,8 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             return new JobReply { Error = error, Id = job?.Id ?? "" };
         }
 
-        return await AskAsync(RequestOf(JobRequestKind.Debounce, job, options, 0) with { WaitMaxMs = waitMaxMs });
+        var request = RequestOf(JobRequestKind.Debounce, job, options, 0) with { WaitMaxMs = waitMaxMs };
+        return await AskAsync(request, job);
     }
 
     /// <inheritdoc cref="IJobsGrain.GetAsync"/>
@@ -41,13 +46,23 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         ActAsync(JobRequestKind.Cancel, id, options);
 
     /// <inheritdoc cref="IJobsGrain.RunAsync"/>
-    public Task<JobReply> RunAsync(string id, RequestOptions? options) =>
-        ActAsync(JobRequestKind.RunNow, id, options);
+    public async Task<JobReply> RunAsync(string id, RequestOptions? options)
+    {
+        var reply = await ActAsync(JobRequestKind.RunNow, id, options);
+        if (!reply.IsOk || await GetAsync(id) is not { Job: { } job })
+        {
+            return reply;
+        }
+
+        var isPaused = vnodes.KnownRoutes is { } routes
+            && routes.TryGet(RouteKey.Of(name.Database, job.Route), out var route) && route.IsPaused;
+        return reply with { Warning = JobWarnings.OfRun(job, isPaused, NowMs) };
+    }
 
     /// <inheritdoc cref="IJobsGrain.MoveAsync"/>
     public async Task<JobReply> MoveAsync(string id, JobMove move, RequestOptions? options)
     {
-        if (JobRules.Check(move, time.GetUtcNow().ToUnixTimeMilliseconds()) is { } error)
+        if (JobRules.Check(move, NowMs) is { } error)
         {
             return new JobReply { Error = error, Id = id ?? "" };
         }
@@ -86,18 +101,17 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             return new BatchReply { Error = Replies.Overloaded(retryAfterMs) };
         }
 
-        var refusals = jobs.Select(job => RefusalOf(job, options)).ToArray();
-        var valid = Enumerable.Range(0, jobs.Length).Where(item => refusals[item] is null).ToList();
+        var replies = jobs.Select(job => RefusalOf(job, options)).ToArray();
+        var valid = Enumerable.Range(0, jobs.Length).Where(item => replies[item] is null).ToList();
+        BatchOrder.Sort(valid, jobs, NowMs);
         var requests = valid.ConvertAll(item => RequestOf(JobRequestKind.Create, jobs[item], options, item));
         var answers = await vnodes.AskAllAsync(requests);
-        var replies = ImmutableArray.CreateBuilder<JobReply>(jobs.Length);
-        var next = 0;
-        foreach (var refusal in refusals)
+        foreach (var (turn, item) in valid.Index())
         {
-            replies.Add(refusal ?? ReplyOf(requests[next], answers[next++]));
+            replies[item] = ReplyOf(requests[turn], answers[turn], jobs[item]);
         }
 
-        return new BatchReply { Jobs = replies.MoveToImmutable() };
+        return new BatchReply { Jobs = [.. replies!] };
     }
 
     /// <inheritdoc cref="IJobCalls.BeginEach"/>
@@ -124,13 +138,13 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         var answers = requests.Count == 0 ? [] : vnodes.AskEach(requests);
         for (var (i, next) = (0, 0); i < replies.Length; i++)
         {
-            replies[i] ??= ReplyAsync(next++);
+            replies[i] ??= ReplyAsync(next++, calls[i].Job);
         }
 
         return replies;
 
 #pragma warning disable VSTHRD003 // This method has started the task.
-        async Task<JobReply> ReplyAsync(int index) => ReplyOf(requests[index], await answers[index]);
+        async Task<JobReply> ReplyAsync(int index, JobSpec? job) => ReplyOf(requests[index], await answers[index], job);
 #pragma warning restore VSTHRD003
     }
 
@@ -171,13 +185,14 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     }
 
     private Task<JobReply> WriteAsync(JobRequestKind kind, JobSpec job, RequestOptions? options) =>
-        RefusalOf(job, options) is { } refusal ? Task.FromResult(refusal) : AskAsync(RequestOf(kind, job, options, 0));
+        RefusalOf(job, options) is { } refusal
+            ? Task.FromResult(refusal)
+            : AskAsync(RequestOf(kind, job, options, 0), job);
 
     /// <returns>Null if the job is valid.</returns>
     private JobReply? RefusalOf(JobSpec? job, RequestOptions? options)
     {
-        var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var error = CollectionErrorOf() ?? RequestRules.Check(options) ?? JobRules.Check(job, nowMs);
+        var error = CollectionErrorOf() ?? RequestRules.Check(options) ?? JobRules.Check(job, NowMs);
         if (error is null && vnodes.FirstStartWait is { Length: > 0 } wait)
         {
             error = Replies.ErrorOf(ErrorCode.Unavailable) with { Message = $"No job is accepted, because {wait}." };
@@ -222,6 +237,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         ExpireAfterMs = job.ExpireAfterMs ?? 0,
         Tags = SearchForms.TagsOf(job.Tags),
         Lane = LaneForms.TermsOf(job.Lane),
+        KeepsLaneLimits = job.Lane is { KeepsLimits: true },
     };
 
     private async Task<JobReply> ActAsync(
@@ -246,7 +262,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         return request with { RequestId = RequestIdOf(kind, id, options, 0, (ulong)request.Fingerprint()) };
     }
 
-    private async Task<JobReply> AskAsync(KeyedCall request)
+    private async Task<JobReply> AskAsync(KeyedCall request, JobSpec? written = null)
     {
         if (request is JobRequest { KindLevel: var level } && vnodes.Count > 0 && vnodes.Level < level)
         {
@@ -254,13 +270,18 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         }
 
         var answer = vnodes.Count > 0 ? await vnodes.AskAsync(request) : new(ErrorCode.Unavailable);
-        return ReplyOf(request, answer);
+        return ReplyOf(request, answer, written);
     }
 
     /// <summary>Converts an answer, and adds the facts that depend on the request or on the cluster.</summary>
-    private JobReply ReplyOf(KeyedCall call, in JobAnswer answer)
+    private JobReply ReplyOf(KeyedCall call, in JobAnswer answer, JobSpec? written)
     {
         var reply = Replies.JobReplyOf(call.Key.Id, answer);
+        if (answer.IsOk && written is not null && JobWarnings.OfWrite(written, answer.Warning) is { } warning)
+        {
+            return reply with { Warning = warning };
+        }
+
         if (answer.Body is JobView { Salt: { } salt } job)
         {
             var group = GroupId.Of(ShardMap.VNodeOf(job.Key, vnodes.Count));

@@ -35,6 +35,12 @@ internal sealed class JobsGrain(NodeJobs node) : Grain, IJobsGrain
 
     public Task<JobReply> GiveUpAsync(string id, RequestOptions? options = null) => Jobs.GiveUpAsync(id, options);
 
+    public Task<LaneReply> GetLaneAsync(string key) => Jobs.Lanes.GetAsync(key);
+
+    public Task<LaneReply> SetLaneLimitsAsync(LaneSpec lane) => Jobs.Lanes.SetLimitsAsync(lane);
+
+    public Task<LaneReply> RemoveLaneLimitsAsync(string key) => Jobs.Lanes.RemoveLimitsAsync(key);
+
     public Task<BatchReply> CreateManyAsync(ImmutableArray<JobSpec> jobs, RequestOptions? options = null) =>
         Jobs.CreateManyAsync(jobs, options);
 

@@ -62,8 +62,8 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
     public Task<LanesReply> ListLanesAsync(int limit) =>
         searches.RunAsync(Database, FlowRules.CheckLimit(limit) ?? searches.CheckLanesLevel(), async search =>
         {
-            var lanes = await search.ListLanesAsync(Database, limit);
-            return new LanesReply { Lanes = [.. lanes.Select(LaneForms.SummaryOf)] };
+            var (lanes, now) = await search.ListLanesAsync(Database, limit);
+            return new LanesReply { Lanes = [.. lanes.Select(lane => LaneForms.SummaryOf(lane, now))] };
         });
 
     public Task<ForecastReply> ForecastAsync(ForecastSpec spec) => searches.ForecastAsync(Database, spec);

@@ -104,7 +104,15 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
         : null;
 
     /// <summary>Returns the refusal of a selector that some nodes cannot read; otherwise null.</summary>
-    public ErrorReply? CheckLevel(JobSelector selector) => selector.Reason is null ? null : CheckReasonsLevel();
+    public ErrorReply? CheckLevel(JobSelector selector)
+    {
+        if (selector.LaneId is not null && vnodes.Count > 0 && vnodes.Level < FeatureLevel.LaneIds)
+        {
+            return Replies.NeedsLevel("Jobs can be selected by lane_id", FeatureLevel.LaneIds);
+        }
+
+        return selector.Reason is null ? null : CheckReasonsLevel();
+    }
 
     private bool TryBegin((string Database, bool IsUrgent) owner)
     {

@@ -6,7 +6,8 @@ namespace TimeMachine.Grains.Routing;
 /// <summary>The position in a backup: the schedules of each vnode, the jobs of each vnode, then databases, API keys
 /// and routes.</summary>
 /// <param name="VNode">The vnode whose jobs are read. The three numbers after the last one mean databases, keys and
-/// routes. The numbers after those mean the schedules of each vnode.</param>
+/// routes. The numbers after those mean the schedules of each vnode, and then the lanes of each vnode that did not fit
+/// into its last page of jobs.</param>
 /// <param name="After">The key at which reading resumes; empty at the beginning.</param>
 /// <remarks>Schedules are read first, so the backup has each job that its schedules count as created. Routes are read
 /// last, so the backup has the route of each job, unless the route was deleted.</remarks>
@@ -15,13 +16,16 @@ internal sealed record BackupCursor(int VNode, ReadOnlyMemory<byte> After)
     /// <summary>Returns the number for the schedules of the first vnode.</summary>
     public static int FirstOfSchedules(int vnodeCount) => vnodeCount + 3;
 
+    /// <summary>Returns the number for the remaining lanes of the first vnode.</summary>
+    public static int FirstOfLanes(int vnodeCount) => FirstOfSchedules(vnodeCount) + vnodeCount;
+
     public string Encode() => string.Create(
         CultureInfo.InvariantCulture, $"{VNode}.{Base64Url.EncodeToString(After.Span)}");
 
     /// <summary>Decodes a client's cursor; null if it is invalid.</summary>
     public static BackupCursor? Decode(string? text, int vnodeCount, bool hasSchedules)
     {
-        var count = FirstOfSchedules(vnodeCount) + (hasSchedules ? vnodeCount : 0);
+        var count = FirstOfSchedules(vnodeCount) + (hasSchedules ? 2 * vnodeCount : 0);
         if (text is null)
         {
             return new BackupCursor(hasSchedules ? FirstOfSchedules(vnodeCount) : 0, default);

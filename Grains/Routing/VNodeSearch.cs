@@ -34,12 +34,14 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
     public Task<OperationRow[]> AskAllAsync(ChangeOperation change) =>
         AskEachAsync<ChangeOperation, OperationRow>(Enumerable.Range(0, vnodes.Count), _ => change);
 
-    /// <summary>Returns the longest lanes of a database.</summary>
-    public async Task<List<LaneView>> ListLanesAsync(string database, int limit)
+    /// <summary>Returns the blocked and the longest lanes of a database, and the time by which it has judged them.
+    /// </summary>
+    public async Task<(List<LaneView> Lanes, UnixMs Now)> ListLanesAsync(string database, int limit)
     {
         var call = new ListLanes(database, limit);
         var pages = await AskEachAsync<ListLanes, ListPage<LaneView>>(Enumerable.Range(0, vnodes.Count), _ => call);
-        return ListLanes.Longest([.. pages.SelectMany(static page => page.Items)], limit);
+        var now = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds());
+        return (ListLanes.MostUrgent([.. pages.SelectMany(static page => page.Items)], limit, now), now);
     }
 
     /// <summary>Adds up the due times of all vnodes.</summary>

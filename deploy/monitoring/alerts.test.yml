@@ -103,6 +103,19 @@ tests:
             exp_annotations:
               summary: "Route shop/alone has due jobs, but no worker"
               description: "Start its workers, or read their logs."
+  - name: a lane that stays blocked raises an alert, but the backlog after a redrive does not
+    interval: 1m
+    input_series:
+      - { series: 'timemachine_lane_oldest_due_seconds{job="blocked", instance="node1"}', values: '0+60x30' }
+      - { series: 'timemachine_lane_oldest_due_seconds{job="redriven", instance="node1"}', values: '0x16 86400x3 0x9' }
+    alert_rule_test:
+      - alertname: TimeMachineLaneBlocked
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: blocked }
+            exp_annotations:
+              summary: "A due job has waited 20m 0s for a place in its lane"
+              description: "The console and 'tm lane list' name the lane and the job that blocks it."
   - name: a route that fails is named, whichever node sends its jobs
     interval: 1m
     input_series:

@@ -115,6 +115,13 @@ groups:
         annotations:
           summary: "Jobs have waited {{ $value | humanizeDuration }} for a worker"
           description: "timemachine_route_oldest_due_seconds shows the route. Start more workers."
+      - alert: TimeMachineLaneBlocked
+        expr: max by (job) (timemachine_lane_oldest_due_seconds) > 600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A due job has waited {{ $value | humanizeDuration }} for a place in its lane"
+          description: "The console and 'tm lane list' name the lane and the job that blocks it."
       - alert: TimeMachineStorageFull
         expr: timemachine_storage_full > 0
         labels: { severity: critical }

@@ -37,7 +37,9 @@ const string Usage = """
       sql-older  the same after an older dump was restored
       descriptors  reads 1,000 jobs after all nodes have run out of file descriptors again and again (needs prlimit)
       backup   after 1,000,000 jobs were backed up under load and restored into a larger cluster
-      lanes    of 1,000 keys (--jobs), whose jobs must keep their order through kills, restarts and a restore
+      lanes    of 1,000 keys (--jobs), whose jobs must keep their order through kills, restarts and a restore.
+               With --older-silo, the restarts upgrade from that build
+      redrive  of 100 lanes (--jobs) with 40 dead jobs each, which must keep their order through a kill
       busy     of 300 jobs whose recipient accepts one request a second
       workers  of 200 long jobs of a pull route, through ten kills of leaders and a rolling restart
       workers-killed  of such jobs while their workers are killed (needs Linux and flock)

@@ -43,8 +43,11 @@ internal static class Runs
                 AloneAsync(options, cluster => new BackupRun(
                     options, cluster, options.FirstPort + PortsOfCluster, output).RunAsync()),
             [LanesRun.Name] = static (options, output) =>
-                AloneAsync(options, cluster => new LanesRun(
+                AloneAsync(options with { StartsOlder = options.OlderSilo is not null }, cluster => new LanesRun(
                     options, cluster, options.FirstPort + PortsOfCluster, output).RunAsync()),
+            [RedriveRun.Name] = static (options, output) => AloneAsync(
+                options with { VNodes = RedriveRun.VNodes },
+                cluster => new RedriveRun(options, cluster, output).RunAsync()),
             [LostMajorityRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new LostMajorityRun(options, cluster, output).RunAsync()),
             [ImportRun.Name] = static (options, output) =>

@@ -18,6 +18,9 @@ internal readonly struct FilterResponse(JobSelector selector)
     /// <summary>Only jobs whose ids begin with this text.</summary>
     public string? IdPrefix => selector.IdPrefix;
 
+    /// <summary>Only jobs with this id after any key in braces.</summary>
+    public string? LaneId => selector.LaneId;
+
     /// <summary>Only jobs that have all of these tags.</summary>
     public IReadOnlyDictionary<string, string>? Tags => selector.Tags;
 

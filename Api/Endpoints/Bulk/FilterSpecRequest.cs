@@ -23,6 +23,9 @@ internal sealed record FilterSpecRequest
     /// <summary>Only jobs whose ids begin with this text.</summary>
     public string? IdPrefix { get; set; }
 
+    /// <summary>Only jobs with this id after any key in braces: <c>42</c> selects <c>{a}42</c>.</summary>
+    public string? LaneId { get; set; }
+
     /// <summary>Only jobs that have all of these tags.</summary>
     [JsonConverter(typeof(TagsConverter))]
     public IReadOnlyDictionary<string, string>? Tags { get; set; }
@@ -52,6 +55,7 @@ internal sealed record FilterSpecRequest
         Route = Route,
         States = [.. (States ?? []).Select(JobStateConverter.Parse)],
         IdPrefix = IdPrefix,
+        LaneId = LaneId,
         Tags = Tags,
         Reason = Reason,
         DueFromMs = DueFrom,

@@ -39,6 +39,9 @@ internal readonly struct OperationResponse(BulkOperation operation)
     /// delivered or replaced meanwhile, or their route no longer exists.</summary>
     public long Skipped => operation.SkippedCount;
 
+    /// <summary>Why it has skipped jobs that you probably meant. Usually absent.</summary>
+    public string? Warning => operation.Warning;
+
     /// <summary>The name of the key that has started it, or <c>oidc:</c> and the name of a token's subject. Absent if
     /// it is not known.</summary>
     /// <example>checkout</example>

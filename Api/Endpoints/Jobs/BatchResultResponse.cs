@@ -44,6 +44,9 @@ internal readonly struct BatchResultResponse(int index, JobReply? reply, ErrorRe
     /// <c>webhook-id</c>. Absent if there were none.</summary>
     public int? EarlierAttempts => reply?.EarlierAttempts is > 0 and var count ? count : null;
 
+    /// <summary>A likely mistake in the job, which was created anyway. Usually absent.</summary>
+    public string? Warning => reply?.Warning;
+
     /// <summary>The error message.</summary>
     public string? Error => error?.Message;
 

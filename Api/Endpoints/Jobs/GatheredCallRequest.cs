@@ -30,7 +30,7 @@ internal sealed class GatheredCallRequest
 
     /// <summary>Converts the call, and returns why it is invalid, or null.</summary>
     /// <remarks>The trace of the request is no default, because it may be that of another caller.</remarks>
-    public ErrorReply? Check(string? requestKey, int index, long nowMs, out JobCall call)
+    public ErrorReply? Check(string? requestKey, int index, long nowMs, bool keepsLimits, out JobCall call)
     {
         var options = new RequestOptions
         {
@@ -39,7 +39,7 @@ internal sealed class GatheredCallRequest
             TraceState = Traceparent is null ? null : Tracestate,
         };
         JobSpec? job = null;
-        var refusal = RequestRules.Check(options) ?? Refusal ?? Create?.Check(pathId: null, nowMs, out job);
+        var refusal = RequestRules.Check(options) ?? Refusal ?? Create?.Check(pathId: null, nowMs, out job, keepsLimits);
         call = new JobCall(job, Cancel, options);
         return refusal;
     }

@@ -25,6 +25,9 @@ internal readonly struct JobChangeResponse(JobReply reply) : IVersioned
     /// <summary>True if the request created the job, false if a job with this id existed.</summary>
     public bool Created => reply.IsNew;
 
+    /// <summary>A likely mistake in the change, which was made anyway. Usually absent.</summary>
+    public string? Warning => reply.Warning;
+
     /// <summary>The trigger time, in milliseconds since 1970.</summary>
     /// <example>1893456000000</example>
     public long TriggerTime => reply.TriggerTimeMs;

@@ -1,6 +1,7 @@
 using System.Collections;
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Access;
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
@@ -50,11 +51,12 @@ internal sealed class JobEndpoints(
     [Body("""{"delay_ms":5000,"route":"hook","meta":{"order":43}}""")]
     [Errors(ErrorCodes.JobExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
     [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    [KeepLimitsHeader]
     private async Task<ApiResult<JobChangeResponse>> CreateAsync(
         string db, string collection, JobSpecRequest body, ApiCall call, HttpContext http)
     {
         ReportLeads(http);
-        return body.Check(pathId: null, NowMs, out var job)
+        return body.Check(pathId: null, NowMs, out var job, call.KeepsLimits)
             ?? Changed(await calls.CreateAsync(new(db, collection), job, call.Options));
     }
 
@@ -105,11 +107,12 @@ internal sealed class JobEndpoints(
         """,
         BytesMax = Limits.BatchBytesMax,
         DocumentedAs = typeof(JobSpecRequest))]
+    [KeepLimitsHeader]
     private async Task<ApiResult<BatchResultsResponse>> CreateManyAsync(
         string db, string collection, JobBatchRequest body, ApiCall call)
     {
         // A refused job keeps its place as null: the position of a job is part of its request id.
-        var (jobs, refusals) = body.Check(NowMs);
+        var (jobs, refusals) = body.Check(NowMs, call.KeepsLimits);
         var reply = refusals.Contains(null)
             ? await calls.CreateManyAsync(new(db, collection), jobs!, call.Options)
             : new BatchReply();
@@ -132,6 +135,7 @@ internal sealed class JobEndpoints(
     [Body(
         """[{"create":{"delay_ms":5000,"route":"hook","meta":{"order":48}}}]""",
         DocumentedAs = typeof(GatheredCallRequest))]
+    [KeepLimitsHeader]
     private GatheringResult Gather(string db, string collection, GatheringRequest body, ApiCall call, HttpContext http)
     {
         ReportLeads(http);
@@ -139,7 +143,7 @@ internal sealed class JobEndpoints(
         var valid = new List<JobCall>(replies.Length);
         for (var i = 0; i < replies.Length; i++)
         {
-            if (body.Calls[i].Check(call.Options?.IdempotencyKey, i, nowMs, out var one) is { } refusal)
+            if (body.Calls[i].Check(call.Options?.IdempotencyKey, i, nowMs, call.KeepsLimits, out var one) is { } refusal)
             {
                 replies[i] = Task.FromResult(new JobReply { Error = refusal });
             }
@@ -186,6 +190,7 @@ internal sealed class JobEndpoints(
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.TooLate, ErrorCodes.TooManyRequests, ErrorCodes.RouteNotFound)]
     [Errors(ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull)]
     [Errors(ErrorCodes.DatabaseBytesFull, ErrorCodes.JobNotFound, ErrorCodes.Finished)]
+    [KeepLimitsHeader]
     private async Task<ApiResult<JobChangeResponse>> PutAsync(
         string db,
         string collection,
@@ -194,7 +199,7 @@ internal sealed class JobEndpoints(
         JobSpecRequest body,
         ApiCall call)
     {
-        if ((body.Check(id, NowMs, out var job) ?? query.Check()) is { } invalid)
+        if ((body.Check(id, NowMs, out var job, call.KeepsLimits) ?? query.Check()) is { } invalid)
         {
             return invalid;
         }

@@ -10,6 +10,6 @@ internal sealed class LaneResponse(LaneSpec lane)
     /// <summary>How many jobs of the lane may run at once.</summary>
     public int Concurrency => lane.Concurrency;
 
-    /// <summary>The least time from the end of a job to the start of the next, in milliseconds.</summary>
+    /// <summary>The least time from the end of an attempt to the start of the next, in milliseconds.</summary>
     public long GapMs => lane.GapMs;
 }

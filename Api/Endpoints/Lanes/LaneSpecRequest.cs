@@ -1,8 +1,8 @@
 namespace TimeMachine.Api.Endpoints.Lanes;
 
 /// <summary>A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger
-/// times. A job keeps its place until it is finished, also between attempts. The limits of the job that was written
-/// last apply to the whole lane.</summary>
+/// times. A job keeps its place until it is finished, also between attempts. A job sets the limits of the whole
+/// lane, unless <c>PUT /lane</c> has fixed them.</summary>
 [DisplayName("a lane")]
 internal sealed record LaneSpecRequest
 {
@@ -15,11 +15,22 @@ internal sealed record LaneSpecRequest
     [Range(1, Limits.LaneConcurrencyMax)]
     public long? Concurrency { get; set; }
 
-    /// <summary>The least time from the end of a job to the start of the next, in milliseconds. At most 30 days. It
-    /// needs a concurrency of 1. Default: 0.</summary>
+    /// <summary>The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days.
+    /// It needs a concurrency of 1. Default: 0.</summary>
     [Range(0, Limits.LaneGapMsMax)]
     public long? GapMs { get; set; }
 
-    public LaneSpec ToSpec() =>
-        new() { Key = Key, Concurrency = int.CreateSaturating(Concurrency ?? 1), GapMs = GapMs ?? 0 };
+    /// <param name="keepsLimits">Whether the request has the header <see cref="KeepLimitsHeaderAttribute"/>.</param>
+    public LaneSpec ToSpec(bool keepsLimits)
+    {
+        var namesLimits = Concurrency is not null || GapMs is not null;
+        return new LaneSpec
+        {
+            Key = Key,
+            Concurrency = int.CreateSaturating(Concurrency ?? 1),
+            GapMs = GapMs ?? 0,
+            NamesLimits = namesLimits,
+            KeepsLimits = keepsLimits && !namesLimits,
+        };
+    }
 }

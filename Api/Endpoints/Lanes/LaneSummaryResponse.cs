@@ -1,6 +1,6 @@
 namespace TimeMachine.Api.Endpoints.Lanes;
 
-/// <summary>A lane in which jobs wait.</summary>
+/// <summary>The state of a lane.</summary>
 internal readonly struct LaneSummaryResponse(LaneSummary summary)
 {
     /// <summary>The collection of the lane's jobs.</summary>
@@ -14,8 +14,15 @@ internal readonly struct LaneSummaryResponse(LaneSummary summary)
     /// <summary>How many jobs of the lane may run at once.</summary>
     public int Concurrency => summary.Lane.Concurrency;
 
-    /// <summary>The least time from the end of a job to the start of the next, in milliseconds.</summary>
+    /// <summary>The least time from the end of an attempt to the start of the next, in milliseconds.</summary>
     public long GapMs => summary.Lane.GapMs;
+
+    /// <summary>True if <c>PUT /lane</c> has set the limits. No job can then change them.</summary>
+    public bool FixedLimits => summary.HasFixedLimits;
+
+    /// <summary>The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it
+    /// has passed.</summary>
+    public long? WaitingSince => summary.WaitingSinceMs;
 
     /// <summary>The number of jobs that wait for a place, whether or not they are due.</summary>
     public long WaitingCount => summary.WaitingCount;

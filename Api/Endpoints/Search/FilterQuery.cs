@@ -18,6 +18,9 @@ internal readonly record struct FilterQuery
     [FromQuery(Name = "id_prefix"), Description("Only jobs whose ids begin with this text.")]
     public string? IdPrefix { get; init; }
 
+    [FromQuery(Name = "lane_id"), Description("Only jobs with this id after any key in braces: `42` finds `{a}42`.")]
+    public string? LaneId { get; init; }
+
     [FromQuery(Name = "tags"), Description("Only jobs with all of these tags, such as `customer=7,region=eu`.")]
     public string? Tags { get; init; }
 
@@ -46,6 +49,7 @@ internal readonly record struct FilterQuery
             Route = Route,
             States = State is null ? [] : [.. State.Split(',').Select(JobStateConverter.Parse)],
             IdPrefix = IdPrefix,
+            LaneId = LaneId,
             Tags = Tags is null ? null : ReadTags(Tags, ref refusal),
             Reason = Reason,
             DueFromMs = QueryTimes.Read("due_from", DueFrom, ref refusal),

@@ -118,10 +118,10 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
         [FromQuery, Description(Paging.Cursor)] string? cursor) =>
         GroupsAsync(Paging.QueryOf(limit, cursor), query => grains.Search(db).CountByRouteAsync(query));
 
-    /// <summary>List the longest lanes</summary>
-    /// <remarks>Shows the lanes in which the most jobs wait, each with the job that blocks it. Give that job up or
-    /// cancel it to free the lane. Among many lanes, one may be left out for another of at least half its length.
-    /// </remarks>
+    /// <summary>List the blocked and the longest lanes</summary>
+    /// <remarks>Lanes in which due jobs wait come first, with the longest wait first. The others follow by length, but
+    /// one may be left out for another of at least half its length. Each lane names the job that blocks it. Give that
+    /// job up or cancel it to free the lane.</remarks>
     private async Task<ApiResult<LanesResponse>> LanesAsync(
         string db,
         [FromQuery, Range(1, Limits.LanesListedMax), Description("The number of lanes. Default: 20.")] int? limit)

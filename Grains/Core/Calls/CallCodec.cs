@@ -34,6 +34,9 @@ public static class CallCodec
         Kind(static (_, ref reader) => EndLease.Read(ref reader)),
         Kind<ListLanes>(ListLanes.Read),
         Kind(static (_, ref reader) => new ForecastVNode(ForecastQuery.Read(ref reader))),
+        Kind(static (_, ref reader) => new GetLane { Key = reader.Key() }),
+        Kind(static (_, ref reader) => ChangeLane.Read(ref reader)),
+        Kind(static (_, ref reader) => new ListFixedLanes { Range = ListRange.Read(ref reader) }),
     ];
 
     private static readonly (Type Type, PartReader<object> Read)[] Bodies =
@@ -48,6 +51,7 @@ public static class CallCodec
         Kind(static (_, ref reader) => LeaseView.Read(ref reader)),
         Kind(static (bytes, ref reader) => ListPage<LaneView>.Read(bytes, ref reader, LaneView.Read)),
         Kind(static (_, ref reader) => VNodeForecast.Read(ref reader)),
+        Kind(LaneView.Read),
     ];
 
     public static void Write(ByteWriter writer, GroupCall call)

@@ -60,6 +60,11 @@ public sealed record JobRequest : KeyedCall
 
     public override int PayloadBytes => Content.Meta.Length + Content.TraceState.Length;
 
+    /// <summary>Whether its trigger time counts from the leader's clock, and the job may be in a lane.</summary>
+    internal bool MayBeDelayedInLane => TriggerTime is null && (Content.Lane.IsSet
+        || (Kind is JobRequestKind.Move or JobRequestKind.RunNow or JobRequestKind.Replay
+            && Key.PartBytes(2).Contains((byte)'{')));
+
     /// <summary>Returns a hash of the fields as the client sent them. Two creates with the same hash are equal.
     /// </summary>
     public UInt128 Fingerprint()

@@ -30,4 +30,10 @@ public sealed record ListBackupRows : ListCall<BackupRow>
     }
 
     private protected override BackupRow? Find(JobStateMachine vnode, JobKey key) => vnode.GetForBackup(key, KeepsWork);
+
+    private protected override bool HasRow(JobStateMachine vnode, JobKey key)
+    {
+        var hasLane = vnode.VNode.Probe.Lanes.HasLaneOf(key);
+        return base.HasRow(vnode, key) && hasLane;
+    }
 }

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
@@ -23,6 +24,10 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public JobProbe Probe => field ??= new JobProbe(Jobs);
 
     public LanePlaces Places => field ??= new LanePlaces(this);
+
+    public LaneWrites LaneWrites => field ??= new LaneWrites(this);
+
+    public LaneHolds Holds => field ??= new LaneHolds(this);
 
     public RouteFences Fences { get; } = new();
 
@@ -60,7 +65,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         Jobs.LaneMembers.Time = Time;
         Jobs.Index.SeesSuccessors = Rules >= FeatureLevel.KeptWork;
         Operations.SeesSuccessors = Rules >= FeatureLevel.KeptWork;
-        var answer = command.Apply(this);
+        var answer = command is WriteJob write ? LaneWrites.Apply(write) : command.Apply(this);
 
         // These steps write other versions and jobs, so they wait until the command has finished its own.
         Debouncing.PromoteSuccessors(this);

@@ -21,6 +21,7 @@ internal static class Growth
     public static DatabaseUse MaxOf(KeyedCommand command, ApplyContext vnode) => command switch
     {
         WriteJob write => new DatabaseUse(1, BytesOf(write.Key, write.Content)),
+        FixLane { Limits.IsSet: true } => new DatabaseUse(0, RowBytes + command.Key.Bytes.Length),
         RedriveJob or ReplayJob => new DatabaseUse(1, 0),
         PutSchedule put => new DatabaseUse(1, RowBytes + put.Key.Bytes.Length + put.Definition.Bytes),
         RunSchedule or BackfillSchedule => FindSchedule(vnode, command.Key) is { } row

@@ -42,6 +42,8 @@ public enum JobCommandKind : byte
     AdvanceLane = 34,
     GiveUp = 35,
     Debounce = 36,
+    FixLane = 37,
+    SweepLanes = 38,
     RunIdleSchedule = 39,
 }
 
@@ -52,6 +54,7 @@ public abstract record JobCommand
 {
     private const byte RequestFlag = 1;
     private const byte TermsFlag = 2;
+    private const byte DelayFlag = 4;
 
     /// <summary>Identifies the type in the log.</summary>
     public abstract JobCommandKind Kind { get; }
@@ -65,6 +68,10 @@ public abstract record JobCommand
     /// <summary>The retention and limits of the job's database, as the proposer knew them.</summary>
     public DatabaseTerms Terms { get; init; }
 
+    /// <summary>Whether the command's trigger time is its <see cref="Time"/> plus a delay. Only lanes use this. It
+    /// needs <see cref="FeatureLevel.LaneOrder"/>.</summary>
+    public bool HasDelay { get; init; }
+
     /// <summary>The lowest feature level at which the command may be written.</summary>
     /// <exception cref="InvariantViolationException">A new kind does not override it.</exception>
     public virtual FeatureLevel LevelNeeded => Kind <= JobCommandKind.Restore
@@ -74,18 +81,19 @@ public abstract record JobCommand
     /// <summary>Sets the common fields of a decoded command.</summary>
     internal CommandHead Head
     {
-        init => (RequestId, Terms, Time) = value;
+        init => (RequestId, Terms, Time, HasDelay) = value;
     }
 
     /// <summary>Reads a command; null if it is malformed. A meta is a slice of the payload.</summary>
     internal static JobCommand? Read(ReadOnlyMemory<byte> payload, ref ByteReader reader)
     {
         var kind = (JobCommandKind)reader.U8();
-        var flags = reader.Closed(0, RequestFlag | TermsFlag);
+        var flags = reader.Closed(0, RequestFlag | TermsFlag | DelayFlag);
         var head = new CommandHead(
             (flags & RequestFlag) != 0 ? new RequestId(reader.U128()) : RequestId.None,
             (flags & TermsFlag) != 0 ? DatabaseTerms.Read(ref reader) : default,
-            reader.Time());
+            reader.Time(),
+            HasDelay: (flags & DelayFlag) != 0);
         JobCommand? command = kind switch
         {
             JobCommandKind.Create => WriteJob.Read<CreateJob>(head, payload, ref reader),
@@ -125,6 +133,8 @@ public abstract record JobCommand
             JobCommandKind.AdvanceLane => AdvanceLane.Read(head, ref reader),
             JobCommandKind.GiveUp => GiveUpJob.Read(head, ref reader),
             JobCommandKind.Debounce => DebounceJob.Read(head, payload, ref reader),
+            JobCommandKind.FixLane => FixLane.Read(head, ref reader),
+            JobCommandKind.SweepLanes => SweepLanes.Read(head, ref reader),
             _ => null,
         };
         return reader.Failed ? null : command;
@@ -134,7 +144,7 @@ public abstract record JobCommand
     {
         var (hasRequest, hasTerms) = (RequestId != RequestId.None, Terms != default);
         writer.U8((byte)Kind);
-        writer.U8((byte)((hasRequest ? RequestFlag : 0) | (hasTerms ? TermsFlag : 0)));
+        writer.U8((byte)((hasRequest ? RequestFlag : 0) | (hasTerms ? TermsFlag : 0) | (HasDelay ? DelayFlag : 0)));
         if (hasRequest)
         {
             writer.U128(RequestId.Value);
@@ -155,4 +165,5 @@ public abstract record JobCommand
     private protected abstract void WriteFields(ByteWriter writer);
 }
 
-internal readonly record struct CommandHead(RequestId RequestId, DatabaseTerms Terms, UnixMs Time);
+internal readonly record struct CommandHead(
+    RequestId RequestId, DatabaseTerms Terms, UnixMs Time, bool HasDelay = false);

@@ -26,6 +26,7 @@ public sealed record JobContent
     private const int LaneFlag = 0x04;
 
     private const int RankFlag = 0x08;
+    private const int KeepFlag = 0x10;
 
     /// <summary>The content of requests that write no job.</summary>
     public static JobContent None { get; } = new();
@@ -63,6 +64,10 @@ public sealed record JobContent
     /// <summary>The limits of the job's lane, which is that of its collection and clustering key.</summary>
     public LaneTerms Lane { get; init; }
 
+    /// <summary>Whether <see cref="Lane"/> applies only if the lane has no limits yet. A stored job has those of its
+    /// lane instead. Not part of the fingerprint.</summary>
+    public bool KeepsLaneLimits { get; init; }
+
     /// <summary>For a job with a lane: its version before bulk operations moved it; otherwise none.</summary>
     public CommandNumber LaneRank { get; init; }
 
@@ -74,7 +79,8 @@ public sealed record JobContent
         .With(FeatureLevel.TraceStates, TraceState.Length > 0)
         .With(FeatureLevel.Origins, OriginVNode is not null)
         .With(FeatureLevel.WorkDetails, Progress is not null)
-        .With(FeatureLevel.Lanes, Lane.IsSet);
+        .With(FeatureLevel.Lanes, Lane.IsSet)
+        .With(FeatureLevel.LaneLimits, KeepsLaneLimits);
 
     /// <summary>Returns the content without the fields that a cluster at this level cannot read. A lane stays, so the
     /// caller must refuse the job.</summary>
@@ -86,6 +92,7 @@ public sealed record JobContent
         TraceState = level >= FeatureLevel.TraceStates ? TraceState : "",
         OriginVNode = level >= FeatureLevel.Origins ? OriginVNode : null,
         Progress = level >= FeatureLevel.WorkDetails ? Progress : null,
+        KeepsLaneLimits = level >= FeatureLevel.LaneLimits && KeepsLaneLimits,
     };
 
     /// <summary>Returns the part that remains when a job can no longer be sent.</summary>
@@ -186,9 +193,10 @@ public sealed record JobContent
         var mode = (DeliveryMode)(flags & ModeBits);
         var lane = default(LaneTerms);
         var laneRank = CommandNumber.None;
+        var keepsLimits = false;
         if ((flags & ModeBits) == ModeBits)
         {
-            mode = ReadLane(ref reader, out lane, out laneRank);
+            mode = ReadLane(ref reader, out lane, out laneRank, out keepsLimits);
         }
 
         var trace = (flags & TraceFlag) == 0 ? default : TraceContext.Read(ref reader);
@@ -213,6 +221,7 @@ public sealed record JobContent
             Progress = progress,
             Lane = lane,
             LaneRank = laneRank,
+            KeepsLaneLimits = keepsLimits,
         };
     }
 
@@ -229,17 +238,20 @@ public sealed record JobContent
             Progress = options.Progress,
             Lane = options.Lane,
             LaneRank = options.LaneRank,
+            KeepsLaneLimits = options.KeepsLaneLimits,
             Meta = meta,
             ExpireAfterMs = expireAfterMs,
         };
 
-    private static DeliveryMode ReadLane(ref ByteReader reader, out LaneTerms lane, out CommandNumber rank)
+    private static DeliveryMode ReadLane(
+        ref ByteReader reader, out LaneTerms lane, out CommandNumber rank, out bool keepsLimits)
     {
         var flags = reader.U8();
         var mode = (DeliveryMode)(flags & ModeBits);
         lane = LaneTerms.Read(ref reader);
         rank = (flags & RankFlag) == 0 ? CommandNumber.None : reader.Number();
-        if (mode > DeliveryMode.AtMostOnce || flags != LaneFlagsOf(mode, rank))
+        keepsLimits = (flags & KeepFlag) != 0;
+        if (mode > DeliveryMode.AtMostOnce || flags != LaneFlagsOf(mode, rank, keepsLimits))
         {
             reader.Fail();
         }
@@ -247,12 +259,12 @@ public sealed record JobContent
         return mode;
     }
 
-    private static int LaneFlagsOf(DeliveryMode mode, CommandNumber rank) =>
-        (byte)mode | LaneFlag | (rank == CommandNumber.None ? 0 : RankFlag);
+    private static int LaneFlagsOf(DeliveryMode mode, CommandNumber rank, bool keepsLimits) =>
+        (byte)mode | LaneFlag | (rank == CommandNumber.None ? 0 : RankFlag) | (keepsLimits ? KeepFlag : 0);
 
     private void WriteLane(ByteWriter writer)
     {
-        writer.U8((byte)LaneFlagsOf(Mode, LaneRank));
+        writer.U8((byte)LaneFlagsOf(Mode, LaneRank, KeepsLaneLimits));
         Lane.Write(writer);
         if (LaneRank != CommandNumber.None)
         {
@@ -270,5 +282,7 @@ public sealed record JobContent
         public LaneTerms Lane { get; init; }
 
         public CommandNumber LaneRank { get; init; }
+
+        public bool KeepsLaneLimits { get; init; }
     }
 }

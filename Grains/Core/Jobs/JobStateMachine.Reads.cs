@@ -46,10 +46,9 @@ public sealed partial class JobStateMachine
     public JobView? Get(JobKey key) => Jobs.Find(key) is { } row ? Jobs.ViewOf(key, row) : null;
 
     /// <summary>Like <see cref="Get"/>, but the view includes <see cref="JobView.Salt"/> and
-    /// <see cref="JobView.Blocker"/>.</summary>
-    internal JobView? GetWithSalt(JobKey key) => Jobs.Find(key) is { } row
-        ? Jobs.ViewOf(key, row) with { Salt = row.Salt, Blocker = row.IsParked ? BlockerOf(key) : default }
-        : null;
+    /// <see cref="JobView.Blocker"/>, and the limits that are in force in the job's lane.</summary>
+    internal JobView? GetWithSalt(JobKey key) =>
+        Jobs.Find(key) is { } row ? WithLane(Jobs.ViewOf(key, row) with { Salt = row.Salt }, row) : null;
 
     /// <summary>Returns the keys of the next rows of a <see cref="RowSpace"/>, deleted ones included. An empty name
     /// stands for all.</summary>
@@ -71,6 +70,8 @@ public sealed partial class JobStateMachine
         {
             return null;
         }
+
+        row = WithLimitsOfLane(key, row);
 
         // A cancel and a progress during an attempt are recorded only in the claim, which a backup does not contain.
         var claim = Jobs.ClaimOf(key);

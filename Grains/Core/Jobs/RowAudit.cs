@@ -79,7 +79,12 @@ internal sealed class RowAudit(ApplyContext vnode)
     {
         var sum = UInt128.Zero;
         var unlistedCount = 0L;
-        var entryCount = Jobs.Lanes.Refills.Count + Jobs.Lanes.Removals.Count;
+        var entryCount = Jobs.Lanes.Refills.Count + Jobs.Lanes.Removals.Count + Jobs.Lanes.Waits.Count;
+        foreach (var operation in vnode.Operations.All)
+        {
+            entryCount += operation.HeldLaneCount;
+        }
+
         foreach (var stored in AllRows(RowSpace.Lanes))
         {
             var lane = LaneRow.Decode(KeyOf(stored), stored.Value.Span);

@@ -24,6 +24,7 @@ public sealed partial class NodeCore
     private readonly LeaseSlots _leaseSlots;
     private readonly Releases _releases;
     private readonly MemoryWaits _memoryWaits;
+    private readonly BlockedLanes _blockedLanes;
     private readonly VNodeCalls _vnodeCalls;
     private readonly SystemCalls _systemCalls;
 
@@ -49,6 +50,7 @@ public sealed partial class NodeCore
         _polls = new Polls(_node, post, _releases, Fitness.Contacts);
         _quotas = new Quotas(_node, limitedWrites, Fitness.Contacts);
         _memoryWaits = new MemoryWaits(_node);
+        _blockedLanes = new BlockedLanes(_node);
         _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases, _memoryWaits);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions);
 
@@ -56,6 +58,7 @@ public sealed partial class NodeCore
         _duties.Start(
             new Schedules(_node),
             new LaneRounds(_node),
+            _blockedLanes,
             _triggers,
             leases,
             new JobOffers(_node, _triggers, leases, post),
@@ -86,6 +89,9 @@ public sealed partial class NodeCore
 
     /// <inheritdoc cref="LeaseSlots.Count"/>
     public int LeaseSlotCount => _leaseSlots.Count;
+
+    /// <inheritdoc cref="BlockedLanes.LongestWaitMs"/>
+    public long LaneWaitMs => _blockedLanes.LongestWaitMs;
 
     /// <inheritdoc cref="NodeContext.Trigger"/>
     public TriggerEngine Trigger => _node.Trigger;

@@ -147,6 +147,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// is refused, and each job sets the limits.</summary>
     public static readonly FeatureLevel LaneLimits = new(5);
 
+    /// <summary>A search finds a lane's job by its id without the key. Below this level that is refused.</summary>
+    public static readonly FeatureLevel LaneIds = new(5);
+
     /// <summary>A debounce keeps unfinished work and the earliest limit of a wait, and searches see successors. Below
     /// this level a successor replaces its job after any attempt.</summary>
     public static readonly FeatureLevel KeptWork = new(5);

@@ -1,7 +1,7 @@
 namespace TimeMachine.Chaos.Lanes;
 
 /// <summary>The jobs of each key must arrive in order through kills, a rolling restart, and a restore into a cluster
-/// with another number of vnodes.</summary>
+/// with another number of vnodes. With a build of a lower feature level, the restart is a rolling upgrade.</summary>
 /// <param name="options">The options of the command line. <c>Jobs</c> is the number of keys.</param>
 /// <param name="cluster">The first cluster.</param>
 /// <param name="restoredPort">The first port of the other cluster.</param>
@@ -40,9 +40,18 @@ internal sealed class LanesRun(ChaosOptions options, ChaosCluster cluster, int r
             await DisturbAsync(node, "kill", () => cluster.KillAsync(node));
         }
 
+        var levelBefore = await cluster.LevelAsync();
         foreach (var node in cluster.Nodes)
         {
-            await DisturbAsync(node, "restart", () => cluster.RestartAsync(node));
+            var change = node.IsOlder ? "upgrade" : "restart";
+            node.IsOlder = false;
+            await DisturbAsync(node, change, () => cluster.RestartAsync(node));
+        }
+
+        if (options.OlderSilo is not null)
+        {
+            await cluster.WaitLevelAboveAsync(levelBefore);
+            _report.Say($"the feature level rose from {levelBefore} to {await cluster.LevelAsync()}");
         }
 
         await FinishInRestoredClusterAsync();

@@ -59,6 +59,9 @@ public sealed class CallCodecTests
         new ListLanes("d", Limit: 5),
         new JobRequest { Kind = JobRequestKind.Debounce, Key = Key, Content = Content, WaitMaxMs = 9 },
         new ForecastVNode(new() { Database = "d", From = new(1), WindowMs = 60_000, StepMs = 1_000, Routes = [Route] }),
+        new GetLane { Key = Key },
+        new ChangeLane { Key = Key, RequestId = new RequestId(2), Terms = new LaneTerms(3), IsRestore = true },
+        new ListFixedLanes { Range = Range },
     ];
 
     private static readonly JobView Job = new()
@@ -99,6 +102,7 @@ public sealed class CallCodecTests
                 new ListPage<LaneView>([Lane], default),
                 Job with { IsParked = true, Blocker = Key, Successor = (new CommandNumber(8), new UnixMs(9)) },
                 new VNodeForecast([[new DueRun(new UnixMs(1), new UnixMs(2), Count: 3)]], [[]], IsExact: true),
+                Lane with { FirstWait = new UnixMs(6), IsFixed = true },
             ];
             var refusal = new JobAnswer(ErrorCode.TooLate, new CommandNumber(5), JobState.Retrying)
             {
@@ -123,7 +127,6 @@ public sealed class CallCodecTests
 
         var sampled = Replies.Select(reply => reply.Answer.Body)
             .Concat(Replies.Select(reply => (reply.Answer.Body as ListPage<BackupRow>)?.Items[0]))
-            .Append(Lane)
             .Concat<object?>(Calls).OfType<object>().Select(sample => sample.GetType().Name);
 
         var sent = kinds.Where(

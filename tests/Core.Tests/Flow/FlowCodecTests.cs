@@ -82,7 +82,7 @@ public sealed class FlowCodecTests
 
     private static string BytesOf(IEnumerable<JobCommand> commands)
     {
-        var batch = new CommandBatch { Level = FeatureLevel.Newest };
+        var batch = new CommandBatch { Level = FeatureLevel.Lanes };
         Assert.All(commands, command => Assert.True(batch.TryAdd(command)));
         return Convert.ToHexString(batch.Payload);
     }

@@ -23,7 +23,8 @@ public sealed class CodecTests
         var all = Samples().Concat(ScheduleCodecTests.Samples).Concat(Search.SearchCodecTests.Samples)
             .Append(BackfillTests.Sample).Append(Recovery.MajorityRecoveryTests.Sample).Concat(LeaseCodecTests.Samples)
             .Append(ReplayTests.Sample).Append(new EditJob()).Append(LeaseCodecTests.Noted)
-            .Concat(Flow.FlowCodecTests.Samples);
+            .Concat(Flow.FlowCodecTests.Samples).Concat(Flow.LaneCodecTests.Samples[..2])
+            .Append(new RunSchedule { IfIdle = true });
         Assert.Equal(Enum.GetValues<JobCommandKind>(), all.Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }

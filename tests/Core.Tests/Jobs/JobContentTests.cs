@@ -19,6 +19,7 @@ public sealed class JobContentTests
         Progress = "[1]",
         Lane = new(Concurrency: 1),
         LaneRank = new(8),
+        KeepsLaneLimits = true,
     };
 
     [Fact]

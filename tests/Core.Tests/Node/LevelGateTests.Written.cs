@@ -26,8 +26,8 @@ public sealed partial class LevelGateTests
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
           BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
-          Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4 RunIdleSchedule=5
-        JobCommand: Time RequestId Terms
+          Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4 FixLane=5 SweepLanes=5 RunIdleSchedule=5
+        JobCommand: Time RequestId Terms HasDelay=5
         KeyedCommand: Key
         ClientCommand: IfMatch
         VersionCommand: Version
@@ -44,11 +44,14 @@ public sealed partial class LevelGateTests
           TraceId=3 Details=4 Progress=4 OpenedAt=4 ClosedMs=4
         RefileJob: ToBacklog
         AdvanceLane: Step Found End
+        FixLane: Limits IfUnset
+        SweepLanes: Lanes Ends
+        ChangeLane: Terms=5 IsRestore
         LanePosition: TriggerTime Version Job
         LaneTerms: Concurrency GapMs
         DebounceJob: WaitMaxMs
         ListLanes: Database Limit
-        LaneView: Key Terms ParkedCount HolderCount Blocker BlockerState BlockerAttempts BlockerDue
+        LaneView: Key Terms ParkedCount HolderCount Blocker BlockerState BlockerAttempts BlockerDue FirstWait IsFixed
         AdvanceDueFloor: Floor AsOf
         AdvanceFinishedFloor: Floor DeadFloor
         FenceRoute: Route RouteRevision IsForced RouteFloor
@@ -79,13 +82,14 @@ public sealed partial class LevelGateTests
         AdvanceOperation: Operation Step Cursor Items Salt RouteRevision
         OperationSpec: Id Action Filter ByMs Limit Quotas ExpectedCount CreatedAt StartedBy=4
         OperationRow: Spec Start Quota Cursor StepCount ChangedCount SkippedCount MarkCount IsStopped FinishedAt
+          HeldLaneCount HasSkippedLane ReplayTime
         BulkAction: Cancel Run Redrive Move Delete Replay=3
-        JobFilter: Database Collection IdPrefix Route States Tags Due Finished IsReplayableOnly=3 Reason=4
+        JobFilter: Database Collection IdPrefix Route States Tags Due Finished IsReplayableOnly=3 Reason=4 LaneId=5
         QueryKind: Jobs Count Histogram Collections Routes Operations Reasons=4
         VNodeQuery: Kind Filter After AfterName Limit StepMs
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
         JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1 OriginVNode=4 Progress=4
-          Lane=4 LaneRank
+          Lane=4 LaneRank KeepsLaneLimits=5
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         KeyedCall: Key RequestId
@@ -118,6 +122,7 @@ public sealed partial class LevelGateTests
         SystemCall: Command
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt
           HasSameContent UnfinishedCount RestoredCount Body IsDeletePending HasChanged FilledCount FilledThrough
+          Warning
         JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
           Attempts LastStatus LatenessMs IsStopped EndedAt Salt Worker IsParked Blocker Successor
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision

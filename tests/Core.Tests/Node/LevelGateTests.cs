@@ -101,6 +101,15 @@ public sealed partial class LevelGateTests
         ["JobCommandKind.Replay"] = new ReplayJob().LevelNeeded,
         ["JobRequestKind.Replay"] = new JobRequest { Kind = JobRequestKind.Replay, Key = default }.LevelNeeded,
         ["JobCommandKind.AdvanceLane"] = new AdvanceLane().LevelNeeded,
+        ["JobCommandKind.FixLane"] = new FixLane().LevelNeeded,
+        ["JobCommandKind.SweepLanes"] = new SweepLanes().LevelNeeded,
+        ["JobCommand.HasDelay"] = new ClientCommand[]
+        {
+            new CreateJob(), new EditJob(), new DebounceJob(), new MoveJob(), new RunJobNow(), new ReplayJob(),
+        }.Min(static command => (command with { HasDelay = true }).LevelNeeded),
+        ["ChangeLane.Terms"] = new ChangeLane { Key = default }.LevelNeeded,
+        ["JobContent.KeepsLaneLimits"] = new JobContent { KeepsLaneLimits = true }.LevelNeeded,
+        ["JobFilter.LaneId"] = (ASpec.Filter with { LaneId = "i" }).LevelNeeded,
         ["JobCommandKind.GiveUp"] = new GiveUpJob().LevelNeeded,
         ["JobCommandKind.Debounce"] = new DebounceJob().LevelNeeded,
         ["JobContent.Lane"] = new JobContent { Lane = new(1) }.AtLevel(FeatureLevel.First).LevelNeeded,
@@ -203,6 +212,8 @@ public sealed partial class LevelGateTests
     [InlineData(0, 1)]
     [InlineData(1, 1)]
     [InlineData(2, 2)]
+    [InlineData(4, 2)]
+    [InlineData(5, 3)]
     public void A_batch_has_a_version_that_its_level_reads(ushort level, byte version) =>
         Assert.Equal(version, new CommandBatch { Level = new FeatureLevel(level) }.Payload[0]);
 

@@ -50,6 +50,7 @@ internal sealed class FlowChecker(JobCheckOptions options, ViolationLog violatio
         var step = new FlowStep(group, number, command, answer, Attempts.OpenClaimOf(command.Key))
         {
             KeepsWork = Rules >= FeatureLevel.KeptWork,
+            KeepsOrder = Rules >= FeatureLevel.LaneOrder,
         };
         Attempts.Committed(step, term);
         Lanes.Committed(step);

@@ -11,6 +11,9 @@ internal sealed record FlowStep(
     /// <summary>Whether the command's entry follows the rules of <see cref="FeatureLevel.KeptWork"/>.</summary>
     public bool KeepsWork { get; init; }
 
+    /// <summary>Whether it follows the rules of <see cref="FeatureLevel.LaneOrder"/>.</summary>
+    public bool KeepsOrder { get; init; }
+
     public JobKey Key => Command.Key;
 
     public long TimeMs => Command.Time.Value;
@@ -21,13 +24,17 @@ internal sealed record FlowStep(
 
     public bool OpensClaim => Command is ClaimJob && Answer.IsOk;
 
-    public bool EndsClaim => Command is RecordOutcome outcome && Answer.IsOk && outcome.Claim == OpenClaim;
+    public bool EndsClaim =>
+        (Command is RecordOutcome outcome && Answer.IsOk && outcome.Claim == OpenClaim) || WaitsForGap;
+
+    /// <summary>Whether a claim has only ended the inherited one, because the lane's gap must follow that.</summary>
+    public bool WaitsForGap => Command is ClaimJob && Answer is { Code: ErrorCode.TooLate, State: JobState.Retrying };
 
     /// <summary>Whether it ends a claim whose job may have reached a recipient.</summary>
     public bool CountsAttempt => Command switch
     {
         RecordOutcome outcome => EndsClaim && outcome is { Outcome: not OutcomeKind.Release, WroteNothing: false },
-        _ => OpensClaim && WasClaimed,
+        _ => (OpensClaim && WasClaimed) || WaitsForGap,
     };
 
     /// <summary>Whether the version in the answer is finished now.</summary>

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Lanes;
@@ -6,7 +7,7 @@ using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Flow;
 
-/// <summary>Judges each first claim of a lane's job: the limit, the order, the gap, and how soon it comes.</summary>
+/// <summary>Judges the claims of a lane's jobs: the limit, the order, the gap, and how soon they come.</summary>
 internal sealed class LaneChecker(FlowChecker flow)
 {
     /// <summary>The next job needs a few commits. A lost timer of the leader would cost a second or more.</summary>
@@ -14,6 +15,9 @@ internal sealed class LaneChecker(FlowChecker flow)
 
     /// <summary>A lane that does not change needs one refill, and one more for each page of tombstones.</summary>
     private const int RefillsMax = 20;
+
+    /// <summary>A gap begins again if the time falls by more than this.</summary>
+    private const int StepMsMin = 5_000;
 
     private static readonly Counter OrderJudged = Counter.Reach("judged: lane-order");
     private static readonly Counter GapJudged = Counter.Reach("judged: lane-gap");
@@ -27,7 +31,7 @@ internal sealed class LaneChecker(FlowChecker flow)
 
     public void Committed(FlowStep step)
     {
-        if (FlowPlan.LaneOf(step.Key.Id) is not { } name || !step.Answer.IsOk)
+        if (FlowPlan.LaneOf(step.Key.Id) is not { } name || !(step.Answer.IsOk || step.EndsClaim))
         {
             return;
         }
@@ -54,10 +58,18 @@ internal sealed class LaneChecker(FlowChecker flow)
         flow.Require(++lane.RefillCount <= RefillsMax, "lane-stuck", $"{name} is refilled again and again");
     }
 
+    public void Swept(SweepLanes sweep)
+    {
+        foreach (var key in sweep.Lanes.Where(FlowPlan.Has))
+        {
+            NoteTime(_lanes[key.Id], sweep.Time.Value, sweep.Time.Value);
+        }
+    }
+
     /// <summary>Compares a list with the lanes that have not changed since it was requested.</summary>
     public void CheckList(GroupId group, long askedUs, IReadOnlyList<LaneView> views)
     {
-        var counts = views.Select(static view => view.ParkedCount).ToList();
+        var counts = views.Take(ListLanes.LimitMax).Select(static view => view.ParkedCount).ToList();
         flow.Require(counts.SequenceEqual(counts.OrderDescending()), "lane-list", "a shorter lane comes first");
         foreach (var lane in _lanes.Values.Where(lane => lane.Group == group && lane.ChangedUs < askedUs))
         {
@@ -83,8 +95,13 @@ internal sealed class LaneChecker(FlowChecker flow)
     /// <summary>Returns the latest time that a lane has set for a job; 0 for none.</summary>
     public long LatestMsOf(string? lane) => lane is null ? 0 : _lanes[lane].LatestMs;
 
-    private static void NoteTime(LaneModel lane, long timeMs, long latestMs)
+    private void NoteTime(LaneModel lane, long timeMs, long latestMs)
     {
+        if (flow.Rules >= FeatureLevel.LaneOrder && lane.GapEndMs - lane.Terms.GapMs - timeMs > StepMsMin)
+        {
+            lane.GapEndMs = timeMs + lane.Terms.GapMs;
+        }
+
         // An empty lane forgets its gap then, even if the clocks step back afterwards.
         lane.GapEndMs = timeMs >= lane.GapEndMs ? 0 : lane.GapEndMs;
         lane.LatestMs = Math.Max(lane.LatestMs, latestMs + lane.Terms.GapMs);
@@ -95,7 +112,8 @@ internal sealed class LaneChecker(FlowChecker flow)
         var job = lane.Jobs.GetValueOrDefault(step.Key);
         if (step.WritesVersion)
         {
-            var terms = step.Command is WriteJob write ? write.Content.Lane : _jobs[step.Key].Terms;
+            var kept = step.KeepsOrder || step.Command is WriteJob ? lane.Terms : _jobs[step.Key].Terms;
+            var terms = step.Command is WriteJob write ? write.Content.Lane : kept;
             Leave(lane, job, step);
             Enter(lane, new LaneJob(step.Key, step.Number, step.Answer.TriggerTime.Value, terms));
         }
@@ -112,6 +130,16 @@ internal sealed class LaneChecker(FlowChecker flow)
             if (step.OpensClaim && job is { IsClaimed: false, HasBegun: false })
             {
                 CheckStart(lane, job, step);
+            }
+
+            if (step is { CountsAttempt: true, KeepsOrder: true } && lane.Terms.GapMs > 0)
+            {
+                lane.GapEndMs = step.TimeMs + lane.Terms.GapMs;
+            }
+
+            if (step.OpensClaim && (step.KeepsOrder || job is { IsClaimed: false, HasBegun: false }))
+            {
+                CheckGap(lane, job, step);
             }
 
             job.IsClaimed = step.OpensClaim || (job.IsClaimed && !step.EndsClaim);
@@ -174,16 +202,19 @@ internal sealed class LaneChecker(FlowChecker flow)
             flow.Count(OrderJudged);
         }
 
+        if (lane.Name == FlowPlan.CalmLane && lane.FreedMs > 0 && job.EnteredUs < lane.ChangedUs)
+        {
+            CheckTurn(lane, job, (ClaimJob)step.Command);
+        }
+    }
+
+    private void CheckGap(LaneModel lane, LaneJob job, FlowStep step)
+    {
         if (lane.Terms.GapMs > 0)
         {
             var earlyMs = lane.GapEndMs - step.TimeMs;
             flow.Require(earlyMs <= flow.Options.ClaimLeadMsMax, "lane-gap", $"{job} begins {earlyMs} ms early");
             flow.Count(GapJudged);
-        }
-
-        if (lane.Name == FlowPlan.CalmLane && lane.FreedMs > 0 && job.EnteredUs < lane.ChangedUs)
-        {
-            CheckTurn(lane, job, (ClaimJob)step.Command);
         }
     }
 

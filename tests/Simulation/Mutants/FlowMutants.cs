@@ -22,11 +22,19 @@ internal static class FlowMutants
             Also = ("LanePlaces.cs", "Count - lane.Terms.Concurrency;", "Count - lane.Terms.Concurrency - 1;"),
         },
         new("lane-parked-job-claimed", "ClaimJob.cs", " || row.IsParked", ""),
-        new("lane-without-gap", "LaneMembers.cs", "lane.GapEnd = Time + lane.Terms.GapMs;", "lane.GapEnd = Time;")
+        new("lane-without-gap", "LaneRow.cs", "GapEnd = time + Terms.GapMs;", "GapEnd = time;")
         {
             Rule = "lane-gap",
         },
-        new("lane-keeps-its-first-terms", "LaneMembers.cs", "row.Version > lane.TermsVersion", "!lane.Terms.IsSet"),
+        new("lane-retry-without-gap", "LanePlaces.cs", "TryBeginGap(job, next);", "")
+        {
+            Rule = "lane-gap",
+        },
+        new("lane-keeps-its-first-terms", "LaneMembers.cs", "row.Version > lane.TermsVersion",
+            "lane.TermsVersion == default")
+        {
+            Also = ("LaneWrites.cs", "if (!isEntered)", "if (lane.TermsVersion == default)"),
+        },
         new("lane-jumps-the-queue", "LanePlaces.cs", "Later(Later(row.Due, vnode.Time), ", "Later(row.Due, ")
         {
             Rule = "lane-turn",

@@ -159,8 +159,8 @@ public sealed partial class SimNode
         {
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
-                && ((CommandBatch.RulesOf(entry.Payload.Span) > LevelMax)
-                    || commands.Any(IsUnknown) || commands.Any(IsOfFlow)))
+                && (CommandBatch.RulesOf(entry.Payload.Span) > LevelMax
+                    || commands.Any(IsUnknown) || commands.Any(IsOfLanes)))
             {
                 _run.World.Violate("unknown-kind", $"node {Id} cannot read entry {entry.Index} of group {raft.Group}");
             }
@@ -174,11 +174,14 @@ public sealed partial class SimNode
         1 => command is PutOperation { SeenStart: not null } or { Kind: > JobCommandKind.AdvanceOperation }
             || HasFieldOfLevel3(command),
         2 => command.Kind > JobCommandKind.BackfillRun || HasFieldOfLevel3(command),
-        _ => command is ClaimJob { AwaitsReceipt: true },
+        3 => command is ClaimJob { AwaitsReceipt: true },
+        _ => command.Kind > JobCommandKind.Debounce,
     };
 
-    private static bool IsOfFlow(JobCommand command) =>
-        command is AdvanceLane or GiveUpJob or DebounceJob or WriteJob { Content.Lane.IsSet: true };
+    private bool IsOfLanes(JobCommand command) =>
+        command is { HasDelay: true } or WriteJob { Content.KeepsLaneLimits: true } or FixLane or SweepLanes
+        || (LevelMax.Value < 4
+            && command is AdvanceLane or GiveUpJob or DebounceJob or WriteJob { Content.Lane.IsSet: true });
 
     private static bool HasFieldOfLevel3(JobCommand command) => command is AdvanceSchedule { CutsDelay: true }
         or PutSchedule { Switch: not null }

@@ -27,7 +27,8 @@ public sealed record AdvanceOperation : JobCommand
     /// <summary>The operation's new cursor.</summary>
     public JobPosition Cursor { get; init; }
 
-    /// <summary>The jobs that the search has found; after the end of the search, marked jobs.</summary>
+    /// <summary>The jobs that the search has found; after the end of the search, marked jobs; and finally the
+    /// lanes that the operation has held.</summary>
     public IReadOnlyList<OperationItem> Items { get; init; } = [];
 
     /// <summary>The salts of new versions are derived from it.</summary>
@@ -70,6 +71,16 @@ public sealed record AdvanceOperation : JobCommand
             return new JobAnswer(ErrorCode.VersionMismatch);
         }
 
+        if (!operation.HasJobsLeft)
+        {
+            return ReleaseLanes(vnode, operation);
+        }
+
+        if (operation is { Spec.Action: BulkAction.Replay, ReplayTime.Value: 0 } && KeepsOrder(vnode))
+        {
+            operation = operation with { ReplayTime = Time };
+        }
+
         // A stop moves the cursor to the end and leaves no quota. So a step that was planned before the stop can only
         // remove marks.
         var marksRemoved = 0;
@@ -89,6 +100,16 @@ public sealed record AdvanceOperation : JobCommand
             SkippedCount = operation.SkippedCount + covered.Count - changedCount,
             MarkCount = operation.MarkCount - marksRemoved,
         }).Settled(Time));
+        return vnode.Done();
+    }
+
+    private static bool KeepsOrder(ApplyContext vnode) => vnode.Rules >= FeatureLevel.LaneOrder;
+
+    private JobAnswer ReleaseLanes(ApplyContext vnode, OperationRow operation)
+    {
+        var released = new List<OperationItem>(Items).FindAll(item => vnode.Holds.Release(operation, item.Key));
+        var next = operation with { StepCount = Step + 1, HeldLaneCount = operation.HeldLaneCount - released.Count };
+        vnode.Operations.Put(next.Settled(Time));
         return vnode.Done();
     }
 
@@ -192,9 +213,10 @@ public sealed record AdvanceOperation : JobCommand
         BulkAction.Cancel => Run(vnode, new CancelJob { Key = item.Key }, row),
 
         // All jobs of a step would get one trigger time, and a lane would lose its order.
-        BulkAction.Run => item.MayWake && !IsQueuedInLane(row) && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
+        BulkAction.Run when IsQueuedInLane(row) => SkipInLane(vnode),
+        BulkAction.Run => item.MayWake && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
         BulkAction.Redrive => item.MayWake && Run(vnode, new RedriveJob { Key = item.Key }, row),
-        BulkAction.Replay => item.MayWake && Run(vnode, Reschedule<ReplayJob>(item.Key), row),
+        BulkAction.Replay => item.MayWake && Run(vnode, ReplayOf(vnode, item.Key, row), row),
 
         // A retrying job may have reached its recipient, so it is moved only if the filter names that state.
         BulkAction.Move => item.MayWake && spec.Filter.States.Contains(row.State)
@@ -208,6 +230,24 @@ public sealed record AdvanceOperation : JobCommand
     /// </summary>
     private static UnixMs MovedTimeOf(JobRow row, OperationSpec spec) =>
         (IsQueuedInLane(row) ? row.TriggerTime : row.Due) + spec.ByMs;
+
+    private bool SkipInLane(ApplyContext vnode)
+    {
+        if (KeepsOrder(vnode) && vnode.Operations.Find(Operation) is { HasSkippedLane: false } operation)
+        {
+            vnode.Operations.Put(operation with { HasSkippedLane = true });
+        }
+
+        return false;
+    }
+
+    /// <summary>The steps go from the newest job to the oldest, so their times would reverse a lane.</summary>
+    private ReplayJob ReplayOf(ApplyContext vnode, JobKey key, JobRow row)
+    {
+        var isOrdered = row.Content.Lane.IsSet && KeepsOrder(vnode);
+        var triggerTime = isOrdered ? vnode.Operations.Find(Operation)!.ReplayTime : Time;
+        return Reschedule<ReplayJob>(key) with { TriggerTime = triggerTime };
+    }
 
     private static bool IsQueuedInLane(JobRow row) => row is { IsInLane: true, State: JobState.Scheduled };
 

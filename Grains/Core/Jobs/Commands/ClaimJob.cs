@@ -108,6 +108,11 @@ public sealed record ClaimJob : VersionCommand
         }
 
         row = DropInherited(vnode, row);
+        if (Supersedes != CommandNumber.None && vnode.Places.TryBeginGap(Key, row))
+        {
+            return WaitForGap(vnode, row);
+        }
+
         var claim = new OpenClaim
         {
             Key = Key,
@@ -221,13 +226,25 @@ public sealed record ClaimJob : VersionCommand
             Pins.PinIfDue(vnode, Key, row);
         }
 
+        EmitRefused(vnode, code);
+        return new JobAnswer(code);
+    }
+
+    /// <summary>The inherited attempt may have been sent, so the lane's gap follows it like any other.</summary>
+    private JobAnswer WaitForGap(ApplyContext vnode, JobRow row)
+    {
+        EmitSettled(vnode, Supersedes, row, row.State);
+        vnode.Wait(Key, row, row);
+        EmitRefused(vnode, ErrorCode.TooLate);
+        return new JobAnswer(ErrorCode.TooLate, row.Version, row.State);
+    }
+
+    private void EmitRefused(ApplyContext vnode, ErrorCode code) =>
         vnode.Emit(new JobEffect(JobEffectKind.ClaimRefused, Key, Version, Route)
         {
             Claim = vnode.Number,
             Code = code,
         });
-        return new JobAnswer(code);
-    }
 
     /// <summary>Records the attempt that a lost majority may have made.</summary>
     private void EndAsUnknown(ApplyContext vnode, JobRow row)

@@ -6,7 +6,7 @@ public sealed record EditJob : WriteJob
 {
     public override JobCommandKind Kind => JobCommandKind.Edit;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Edits;
+    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.Edits, isUsed: true);
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {

@@ -6,7 +6,7 @@ public sealed record ReplayJob : RescheduleJob
 {
     public override JobCommandKind Kind => JobCommandKind.Replay;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.History;
+    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.History, isUsed: true);
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {
@@ -24,6 +24,6 @@ public sealed record ReplayJob : RescheduleJob
         return CheckMemory(vnode, row)
             ?? vnode.Fences.Check(row.Route, RouteRevision)
             ?? vnode.CheckGrowth(addsJob: true, addsBytes: false)
-            ?? WriteVersion(vnode, row, Time);
+            ?? WriteVersion(vnode, row, KnownRow is null ? Time : TriggerTime);
     }
 }

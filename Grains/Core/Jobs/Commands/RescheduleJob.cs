@@ -14,6 +14,8 @@ public abstract record RescheduleJob : ClientCommand
     /// <summary>The revision of the leader's route table.</summary>
     public CommandNumber RouteRevision { get; init; }
 
+    public override FeatureLevel LevelNeeded => FeatureLevel.First.With(FeatureLevel.LaneOrder, HasDelay);
+
     internal static T Read<T>(in CommandHead head, ref ByteReader reader)
         where T : RescheduleJob, new() => new()
         {
@@ -34,6 +36,7 @@ public abstract record RescheduleJob : ClientCommand
         writer.Optional(IfMatch);
     }
 
+    /// <summary>Writes the new version, with the limits and in the order of its lane.</summary>
     private protected JobAnswer WriteVersion(ApplyContext vnode, JobRow row, UnixMs triggerTime)
     {
         if (row.Successor is { } successor)
@@ -41,8 +44,26 @@ public abstract record RescheduleJob : ClientCommand
             return MoveSuccessor(vnode, row, successor, triggerTime);
         }
 
+        if (!row.Content.Lane.IsSet || vnode.Rules < FeatureLevel.LaneOrder)
+        {
+            return Write(vnode, row, triggerTime, due: triggerTime);
+        }
+
+        if (KnownRow is not null)
+        {
+            // The trigger time of a retrying job still gives its position, and its due time the end of its backoff.
+            var position = row.State == JobState.Retrying ? row.TriggerTime + (triggerTime - row.Due) : triggerTime;
+            return Write(vnode, row, new UnixMs(Math.Max(1, position.Value)), due: triggerTime);
+        }
+
+        var inOrder = HasDelay ? vnode.LaneWrites.AfterFall(Key, triggerTime) : triggerTime;
+        return Write(vnode, row, inOrder, due: inOrder);
+    }
+
+    private JobAnswer Write(ApplyContext vnode, JobRow row, UnixMs triggerTime, UnixMs due)
+    {
         var answer = NewVersion(vnode, row, triggerTime);
-        var content = row.Content.Lane.IsSet ? row.Content with { LaneRank = LaneRankOf(row) } : row.Content;
+        var content = ContentOf(vnode, row);
         if (row.IsUnfinished)
         {
             vnode.EmitDisarmed(Key, row);
@@ -54,7 +75,7 @@ public abstract record RescheduleJob : ClientCommand
             Version = vnode.Number,
             Salt = Salt,
             TriggerTime = triggerTime,
-            Due = triggerTime,
+            Due = due,
             TriedSince = default,
             RouteRevision = NewestRevision(row),
             AttemptCount = 0,
@@ -91,9 +112,7 @@ public abstract record RescheduleJob : ClientCommand
             TriggerTime = triggerTime,
             Due = triggerTime,
             RouteRevision = NewestRevision(successor),
-            Content = successor.Content.Lane.IsSet
-                ? successor.Content with { LaneRank = LaneRankOf(successor) }
-                : successor.Content,
+            Content = ContentOf(vnode, successor),
             Debounce = null,
         };
         var answer = NewVersion(vnode, row, triggerTime);
@@ -112,6 +131,20 @@ public abstract record RescheduleJob : ClientCommand
         return answer;
     }
 
-    /// <summary>A bulk operation gives one version to many jobs, so each keeps its old rank.</summary>
-    private CommandNumber LaneRankOf(JobRow row) => KnownRow is null ? CommandNumber.None : row.LaneRank;
+    private JobContent ContentOf(ApplyContext vnode, JobRow row) => row.Content.Lane.IsSet
+        ? vnode.LaneWrites.WithLimitsOfLane(Key, row.Content) with { LaneRank = LaneRankOf(vnode, row) }
+        : row.Content;
+
+    /// <summary>A bulk operation gives one version to many jobs, so each keeps its old rank. Replayed jobs also get one
+    /// trigger time, so they are ranked by the claims under which they ran.</summary>
+    private CommandNumber LaneRankOf(ApplyContext vnode, JobRow row)
+    {
+        if (KnownRow is null)
+        {
+            return CommandNumber.None;
+        }
+
+        var hasRun = !row.IsUnfinished && row.LastClaim != CommandNumber.None;
+        return hasRun && vnode.Rules >= FeatureLevel.LaneOrder ? row.LastClaim : row.LaneRank;
+    }
 }

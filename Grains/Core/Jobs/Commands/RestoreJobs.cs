@@ -76,7 +76,7 @@ public sealed record RestoreJobs : KeyedCommand
                 return new JobAnswer(ErrorCode.VNodeFull) { RestoredCount = count };
             }
 
-            Store(vnode, key, old, old is null ? row : Renewed(vnode, row, Salt + (ulong)i));
+            Store(vnode, key, old, old is null ? row : Renewed(vnode, key, row, Salt + (ulong)i));
             count++;
         }
 
@@ -84,9 +84,16 @@ public sealed record RestoreJobs : KeyedCommand
     }
 
     /// <summary>The newest version must exceed the cancelled one. An earlier one stays below its successor.</summary>
-    private static JobRow Renewed(ApplyContext vnode, JobRow row, ulong salt) => row.Successor is { } successor
-        ? row.WithSuccessor(Renewed(vnode, successor, salt))
-        : row with { Version = vnode.Number, Salt = salt };
+    private static JobRow Renewed(ApplyContext vnode, JobKey key, JobRow row, ulong salt) =>
+        row.Successor is { } successor
+            ? row.WithSuccessor(Renewed(vnode, key, successor, salt))
+            : row with { Version = vnode.Number, Salt = salt, Content = ContentOf(vnode, key, row) };
+
+    /// <summary>All jobs of a block get one version, so those of a lane keep their old ranks.</summary>
+    private static JobContent ContentOf(ApplyContext vnode, JobKey key, JobRow row) =>
+        row.Content.Lane.IsSet && vnode.Rules >= FeatureLevel.LaneOrder
+            ? vnode.LaneWrites.WithLimitsOfLane(key, row.Content) with { LaneRank = row.LaneRank }
+            : row.Content;
 
     private static void Store(ApplyContext vnode, JobKey key, JobRow? old, JobRow row)
     {

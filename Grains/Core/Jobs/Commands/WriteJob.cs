@@ -19,7 +19,7 @@ public abstract record WriteJob : ClientCommand
 
     public UInt128 Fingerprint { get; init; }
 
-    public override FeatureLevel LevelNeeded => Content.LevelNeeded;
+    public override FeatureLevel LevelNeeded => Content.LevelNeeded.With(FeatureLevel.LaneOrder, HasDelay);
 
     internal override bool NeedsRetention => false;
 

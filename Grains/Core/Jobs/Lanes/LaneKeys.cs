@@ -9,6 +9,8 @@ internal static class LaneKeys
     public const byte Refills = 1;
     public const byte Removals = 2;
     public const byte Sizes = 3;
+    public const byte Waits = 4;
+    public const byte Holds = 5;
 
     /// <summary>The value of all index entries. An empty value would look like a missing row.</summary>
     public static readonly byte[] Present = [1];
@@ -36,7 +38,7 @@ internal static class LaneKeys
         return new LanePosition(RowKeys.ReadDue(rest, 0), version, lane.WithId(rest[(2 * NumberBytes)..]));
     }
 
-    /// <summary>Returns the key of a lane in <see cref="Refills"/> or <see cref="Removals"/>.</summary>
+    /// <summary>Returns the key of a lane in any index but <see cref="Sizes"/>.</summary>
     public static byte[] Queued(byte queue, long rank, JobKey lane) =>
         [RowSpace.LaneIndex, queue, .. RowKeys.Ordered(new UnixMs(rank)), .. lane.Bytes];
 

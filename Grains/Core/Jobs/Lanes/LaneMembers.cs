@@ -22,15 +22,20 @@ internal sealed class LaneMembers(IRowStore store, LaneTable lanes)
         var hasBegun = isSameVersion && next!.AttemptCount > old!.AttemptCount;
         if (wasMember && isMember && isSameVersion && old!.IsParked == next!.IsParked)
         {
-            if (hasBegun)
+            if (hasBegun || (old.Due != next.Due && !next.IsParked && lanes.Clock.IsWatching))
             {
-                MarkBegun(lanes.Open(LaneRow.KeyOf(job)), job);
+                UpdateHolder(lanes.Open(LaneRow.KeyOf(job)), job, old, next);
             }
 
             return;
         }
 
         var lane = lanes.Open(LaneRow.KeyOf(job));
+        if (!isMember || !isSameVersion)
+        {
+            ForgetDelayed(lane, old);
+        }
+
         if (wasMember && old!.IsParked)
         {
             Unpark(lane, LanePosition.Of(job, old));
@@ -84,19 +89,35 @@ internal sealed class LaneMembers(IRowStore store, LaneTable lanes)
         lane.Lowest = null;
     }
 
-    private static void MarkBegun(LaneRow lane, JobKey job)
+    /// <summary>No later job can overtake one that has begun or left.</summary>
+    private static void ForgetDelayed(LaneRow lane, JobRow? row)
+    {
+        if (lane.LastDelayed?.Version == row?.Version)
+        {
+            lane.LastDelayed = null;
+        }
+    }
+
+    private void UpdateHolder(LaneRow lane, JobKey job, JobRow old, JobRow next)
     {
         var index = lane.IndexOfHolder(job);
-        lane.Holders[index] = lane.Holders[index] with { HasBegun = true };
+        if (next.AttemptCount > old.AttemptCount)
+        {
+            lane.Holders[index] = lane.Holders[index] with { HasBegun = true };
+            ForgetDelayed(lane, old);
+        }
+
+        if (next.Due != old.Due)
+        {
+            lane.Holders[index] = lane.Holders[index] with { ArmedAt = Time };
+        }
     }
 
     private void Enter(LaneRow lane, JobKey job, JobRow row)
     {
         if (row.Version > lane.TermsVersion)
         {
-            lane.GapEnd = lane.GapEndUnder(row.Content.Lane, Time);
-            lane.Terms = row.Content.Lane;
-            lane.TermsVersion = row.Version;
+            lane.SetJobTerms(row.Content.Lane, row.Version, Time);
         }
 
         if (row.IsParked)
@@ -105,16 +126,16 @@ internal sealed class LaneMembers(IRowStore store, LaneTable lanes)
         }
         else
         {
-            lane.Holders.Add(new LaneHolder(LanePosition.Of(job, row), HasBegun: false));
+            lane.Holders.Add(new LaneHolder(LanePosition.Of(job, row), HasBegun: false, ArmedAt: Time));
         }
     }
 
     private void FreePlace(LaneRow lane, JobKey job, bool hasBegun)
     {
         var index = lane.IndexOfHolder(job);
-        if (lane.Terms.GapMs > 0 && (hasBegun || lane.Holders[index].HasBegun))
+        if (hasBegun || lane.Holders[index].HasBegun)
         {
-            lane.GapEnd = Time + lane.Terms.GapMs;
+            lane.BeginGap(Time);
         }
 
         lane.Holders.RemoveAt(index);

@@ -6,29 +6,62 @@ internal sealed class LanePlaces(ApplyContext vnode)
 {
     private LaneTable Lanes => vnode.Jobs.Lanes;
 
+    private bool KeepsOrder => vnode.Rules >= FeatureLevel.LaneOrder;
+
     /// <summary>Returns the row of a job that is about to wait: parked, or with a place.</summary>
     public JobRow Place(JobKey job, JobRow? old, JobRow next)
     {
         var lane = Lanes.Open(LaneRow.KeyOf(job));
         if (old is { IsInLane: true } && old.Version == next.Version)
         {
-            return next with { IsParked = old.IsParked, Due = Later(next.Due, lane.GapEnd) };
+            if (next.AttemptCount > old.AttemptCount)
+            {
+                TryBeginGap(job, next);
+            }
+
+            return old.IsParked && KeepsOrder
+                ? Parked(lane, next)
+                : next with { IsParked = old.IsParked, Due = Later(next.Due, lane.GapEnd) };
         }
 
-        var terms = next.Version > lane.TermsVersion ? next.Content.Lane : lane.Terms;
+        var terms = lane.TermsWith(next);
 
         // A new version can take over the place of an old one that was never sent.
         var takenCount = lane.Holders.FindAll(holder => holder.HasBegun || holder.Position.Job != job).Count;
-        var hasPlace = takenCount < terms.Concurrency && lane.IsFirst(LanePosition.Of(job, next));
+        var hasPlace = takenCount < terms.Concurrency && lane.IsFirst(LanePosition.Of(job, next))
+            && vnode.Holds.FindHolding(job, next) is null;
         var gapEnd = lane.GapEndUnder(terms, vnode.Time);
-        return hasPlace ? next with { Due = Later(next.Due, gapEnd) } : next with { IsParked = true };
+        return hasPlace ? next with { Due = Later(next.Due, gapEnd) } : Parked(lane, next);
+    }
+
+    /// <summary>Begins the gap after an attempt of a job that keeps its place.</summary>
+    /// <returns>False if the job has no lane with a gap.</returns>
+    public bool TryBeginGap(JobKey job, JobRow row)
+    {
+        if (!KeepsOrder || !row.IsInLane || Lanes.Open(LaneRow.KeyOf(job)) is not { Terms.GapMs: > 0 } lane)
+        {
+            return false;
+        }
+
+        lane.BeginGap(vnode.Time);
+        return true;
     }
 
     /// <summary>Ends a command: gives the places of the lanes that it has changed to their first jobs.</summary>
     public void Settle()
     {
+        if (KeepsOrder)
+        {
+            Lanes.NoteTime(vnode.Number, vnode.Time);
+        }
+
         foreach (var lane in Lanes.Opened)
         {
+            if (KeepsOrder)
+            {
+                LaneWaits.Shorten(vnode, lane);
+            }
+
             while (TryPromote(lane) || TryDisplace(lane))
             {
                 Invariant.Require(lane.Holders.Count <= LaneTerms.ConcurrencyMax);
@@ -40,6 +73,14 @@ internal sealed class LanePlaces(ApplyContext vnode)
 
     private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
 
+    /// <summary>A job that gets its place waits for the clock and the gap of that moment. So it does not keep a due
+    /// time that came from either.</summary>
+    private JobRow Parked(LaneRow lane, JobRow row)
+    {
+        var hasOwnWait = !KeepsOrder || row.Due > Later(vnode.Time, lane.GapEnd);
+        return row with { IsParked = true, InBacklog = false, Due = hasOwnWait ? row.Due : row.TriggerTime };
+    }
+
     private bool TryPromote(LaneRow lane)
     {
         if (lane.Holders.Count >= lane.Terms.Concurrency || lane.Listed.Count == 0)
@@ -50,6 +91,10 @@ internal sealed class LanePlaces(ApplyContext vnode)
         var job = lane.Listed[0].Job;
         var row = vnode.Jobs.Find(job);
         Invariant.Require(row is { IsParked: true });
+        if (vnode.Holds.TryHold(job, row))
+        {
+            return false;
+        }
 
         // The job joins the end of its route's queue, so the lanes of a route take turns.
         var due = Later(Later(row.Due, vnode.Time), lane.GapEnd);
@@ -70,14 +115,14 @@ internal sealed class LanePlaces(ApplyContext vnode)
         var row = vnode.Jobs.Find(idle.Job);
         Invariant.Require(row is { IsParked: false });
         vnode.EmitDisarmed(idle.Job, row);
-        vnode.Jobs.Put(idle.Job, row, row with { IsParked = true, InBacklog = false });
+        vnode.Jobs.Put(idle.Job, row, Parked(lane, row));
         return true;
     }
 
     private LanePosition? FindLastIdle(LaneRow lane)
     {
         LanePosition? last = null;
-        foreach (var (position, hasBegun) in lane.Holders)
+        foreach (var (position, hasBegun, _) in lane.Holders)
         {
             if (!hasBegun && !vnode.Jobs.IsClaimed(position.Job) && last?.Precedes(position) != false)
             {

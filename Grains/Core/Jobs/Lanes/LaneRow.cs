@@ -3,7 +3,13 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Core.Jobs.Lanes;
 
 /// <summary>A job that has a place in its lane. It keeps the place for good once an attempt has counted.</summary>
-internal readonly record struct LaneHolder(LanePosition Position, bool HasBegun);
+/// <param name="Position">Its position.</param>
+/// <param name="HasBegun">Whether an attempt has counted.</param>
+/// <param name="ArmedAt">The time from which its wait was computed; 0 in a row of version 1.</param>
+internal readonly record struct LaneHolder(LanePosition Position, bool HasBegun, UnixMs ArmedAt);
+
+/// <summary>A job whose trigger time was computed from a delay.</summary>
+internal readonly record struct DelayedWrite(CommandNumber Version, UnixMs TriggerTime, long DelayMs);
 
 /// <summary>The row of a lane: the jobs that hold its places, and the first of those that are parked behind them.
 /// </summary>
@@ -18,15 +24,27 @@ internal sealed class LaneRow(JobKey key)
     /// <summary>The leader refills the list while this many jobs are left, so that the lane need not wait.</summary>
     private const int ListedMin = 2;
 
-    private const byte FormatVersion = 1;
+    private const byte FirstVersion = 1;
+    private const byte Version = 2;
 
     /// <summary>The database, the collection and the clustering key of the lane's jobs.</summary>
     public JobKey Key => key;
 
-    public LaneTerms Terms { get; set; }
+    /// <summary>Whether the row has version 2, which needs <see cref="FeatureLevel.LaneOrder"/>. Only such a lane is in
+    /// the index of waits.</summary>
+    public bool IsUpgraded { get; set; }
 
-    /// <summary>The version of the job that has set the terms.</summary>
-    public CommandNumber TermsVersion { get; set; }
+    /// <summary>The limits in force.</summary>
+    public LaneTerms Terms => FixedTerms.IsSet ? FixedTerms : JobTerms;
+
+    /// <summary>The limits that the jobs have set.</summary>
+    public LaneTerms JobTerms { get; private set; } = LaneTerms.Default;
+
+    /// <summary>The limits that an operator has set, if any. The row stays as long as it has them.</summary>
+    public LaneTerms FixedTerms { get; private set; }
+
+    /// <summary>The version of the job that has set <see cref="JobTerms"/>.</summary>
+    public CommandNumber TermsVersion { get; private set; }
 
     /// <summary>In the order in which they got their places.</summary>
     public List<LaneHolder> Holders { get; } = [];
@@ -49,6 +67,13 @@ internal sealed class LaneRow(JobKey key)
     /// <summary>No job begins before this time.</summary>
     public UnixMs GapEnd { get; set; }
 
+    /// <summary>The last job that was written with a delay, until it begins or leaves.</summary>
+    public DelayedWrite? LastDelayed { get; set; }
+
+    /// <summary>The trigger time of the first parked job, or a slightly earlier one before a refill; 0 for none.
+    /// </summary>
+    public UnixMs FirstWait => ParkedCount == 0 ? default : (Listed.Count > 0 ? Listed[0] : Frontier).TriggerTime;
+
     public long ParkedCount => Listed.Count + UnlistedCount;
 
     public bool IsEmpty => Holders.Count == 0 && ParkedCount == 0;
@@ -68,13 +93,46 @@ internal sealed class LaneRow(JobKey key)
     public UnixMs GapEndUnder(LaneTerms terms, UnixMs time) =>
         terms.GapMs < Terms.GapMs && time + terms.GapMs < GapEnd ? time + terms.GapMs : GapEnd;
 
+    /// <summary>Returns the limits that will be in force once a job has entered.</summary>
+    public LaneTerms TermsWith(JobRow job) =>
+        !FixedTerms.IsSet && job.Version > TermsVersion ? job.Content.Lane : Terms;
+
+    public void SetJobTerms(LaneTerms terms, CommandNumber version, UnixMs time)
+    {
+        GapEnd = GapEndUnder(FixedTerms.IsSet ? FixedTerms : terms, time);
+        JobTerms = terms;
+        TermsVersion = version;
+    }
+
+    /// <summary>The default value removes the fixed limits.</summary>
+    public void SetFixedTerms(LaneTerms terms, UnixMs time)
+    {
+        GapEnd = GapEndUnder(terms.IsSet ? terms : JobTerms, time);
+        FixedTerms = terms;
+    }
+
+    public void BeginGap(UnixMs time)
+    {
+        if (Terms.GapMs > 0)
+        {
+            GapEnd = time + Terms.GapMs;
+        }
+    }
+
+    /// <summary>Returns whether the gap was computed from a time that the clock has taken back.</summary>
+    public bool IsGapAheadOf(UnixMs time) => ClockSteps.IsTakenBack(GapEnd - Terms.GapMs, time);
+
+    /// <summary>Returns whether the gap or the wait of a holder was computed from such a time.</summary>
+    public bool IsAheadOf(UnixMs time) =>
+        IsGapAheadOf(time) || Holders.Exists(holder => ClockSteps.IsTakenBack(holder.ArmedAt, time));
+
     /// <returns>-1 if the job holds no place.</returns>
     public int IndexOfHolder(JobKey job) => Holders.FindIndex(holder => holder.Position.Job == job);
 
     public void Write(ByteWriter writer)
     {
-        writer.U8(FormatVersion);
-        Terms.Write(writer);
+        writer.U8(IsUpgraded ? Version : FirstVersion);
+        JobTerms.Write(writer);
         writer.VarI64(TermsVersion.Value);
         writer.VarI64(Step.Value);
         writer.VarI64(GapEnd.Value);
@@ -98,23 +156,28 @@ internal sealed class LaneRow(JobKey key)
             writer.Bool(Lowest is not null);
             Lowest?.Write(writer);
         }
+
+        if (IsUpgraded)
+        {
+            WriteUpgrade(writer);
+        }
     }
 
     /// <exception cref="InvariantViolationException">The row is malformed.</exception>
     public static LaneRow Decode(JobKey key, ReadOnlySpan<byte> value)
     {
         var reader = new ByteReader(value);
-        Invariant.Require(reader.U8() == FormatVersion);
         var lane = new LaneRow(key)
         {
-            Terms = LaneTerms.Read(ref reader),
+            IsUpgraded = reader.Closed(FirstVersion, Version) == Version,
+            JobTerms = LaneTerms.Read(ref reader),
             TermsVersion = reader.Number(),
             Step = reader.Number(),
             GapEnd = reader.Time(),
         };
         for (var count = reader.VarInt(LaneTerms.ConcurrencyMax); count > 0; count--)
         {
-            lane.Holders.Add(new LaneHolder(LanePosition.Read(key, ref reader), reader.Bool()));
+            lane.Holders.Add(new LaneHolder(LanePosition.Read(key, ref reader), reader.Bool(), ArmedAt: default));
         }
 
         for (var count = reader.VarInt(ListedMax); count > 0; count--)
@@ -129,7 +192,36 @@ internal sealed class LaneRow(JobKey key)
             lane.Lowest = reader.Bool() ? LanePosition.Read(key, ref reader) : null;
         }
 
+        if (lane.IsUpgraded)
+        {
+            lane.ReadUpgrade(ref reader);
+        }
+
         Invariant.Require(reader.AtEnd);
         return lane;
+    }
+
+    private void WriteUpgrade(ByteWriter writer)
+    {
+        Holders.ForEach(holder => writer.VarI64(holder.ArmedAt.Value));
+        FixedTerms.WriteOptional(writer);
+        writer.Bool(LastDelayed is not null);
+        if (LastDelayed is { } last)
+        {
+            writer.VarI64(last.Version.Value);
+            writer.VarI64(last.TriggerTime.Value);
+            writer.VarI64(last.DelayMs);
+        }
+    }
+
+    private void ReadUpgrade(ref ByteReader reader)
+    {
+        for (var i = 0; i < Holders.Count; i++)
+        {
+            Holders[i] = Holders[i] with { ArmedAt = reader.Time() };
+        }
+
+        FixedTerms = LaneTerms.ReadOptional(ref reader);
+        LastDelayed = reader.Bool() ? new DelayedWrite(reader.Number(), reader.Time(), reader.VarI64()) : null;
     }
 }

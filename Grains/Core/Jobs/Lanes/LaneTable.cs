@@ -9,7 +9,8 @@ namespace TimeMachine.Core.Jobs.Lanes;
 internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts databases)
 {
     public static readonly byte[] TotalsKey = [RowSpace.Meta, (byte)'l'];
-    private const byte TotalsVersion = 1;
+    private const byte FirstTotalsVersion = 1;
+    private const byte TotalsVersion = 2;
     private readonly Dictionary<JobKey, (LaneRow Lane, Footprint Stored)> _open = [];
     private readonly ByteWriter _writer = new();
 
@@ -21,6 +22,14 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
 
     /// <summary>The empty lanes, by the end of their gaps.</summary>
     public LaneQueue Removals { get; } = new(store, probe, LaneKeys.Removals);
+
+    /// <summary>The upgraded lanes with parked jobs, by the trigger time of the first one.</summary>
+    public LaneQueue Waits { get; } = new(store, probe, LaneKeys.Waits);
+
+    public ClockSteps Clock { get; } = new();
+
+    /// <summary>The number of lanes whose limits an operator has set.</summary>
+    public long FixedCount { get; private set; }
 
     /// <summary>Whether the vnode has ever had a lane.</summary>
     public bool IsUsed { get; private set; }
@@ -70,6 +79,17 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
         return lane;
     }
 
+    /// <summary>Returns the end of an open lane's gap before the present command.</summary>
+    public UnixMs StoredGapEndOf(LaneRow lane) => _open[lane.Key].Stored.GapEnd;
+
+    /// <summary>Notes the time of a command that has the rules of <see cref="FeatureLevel.LaneOrder"/>. From then on,
+    /// each lane that is written is upgraded.</summary>
+    public void NoteTime(CommandNumber command, UnixMs time)
+    {
+        Clock.Note(command, time, hasOldLanes: IsUsed);
+        IsUsed = true;
+    }
+
     /// <summary>Writes the lanes that a command has opened. An empty lane is deleted once its gap is over.</summary>
     public void Close(CommandNumber command, UnixMs time)
     {
@@ -92,11 +112,18 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
         }
 
         _writer.Clear();
-        _writer.U8(TotalsVersion);
+        _writer.U8(Clock.IsWatching ? TotalsVersion : FirstTotalsVersion);
         _writer.U128(Hash);
         _writer.VarI64(ParkedCount);
         _writer.VarI64(Refills.Count);
         _writer.VarI64(Removals.Count);
+        if (Clock.IsWatching)
+        {
+            _writer.VarI64(Waits.Count);
+            _writer.VarI64(FixedCount);
+            Clock.Write(_writer);
+        }
+
         store.Put(TotalsKey, _writer.Written);
     }
 
@@ -109,16 +136,37 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
         }
 
         var reader = new ByteReader(totals.Span);
-        Invariant.Require(reader.U8() == TotalsVersion);
+        var version = reader.Closed(FirstTotalsVersion, TotalsVersion);
         Hash = reader.U128();
         ParkedCount = reader.VarI64();
         Refills.Count = reader.VarI64();
         Removals.Count = reader.VarI64();
+        if (version == TotalsVersion)
+        {
+            Waits.Count = reader.VarI64();
+            FixedCount = reader.VarI64();
+            Clock.Read(ref reader);
+        }
+
         Invariant.Require(reader.AtEnd);
+    }
+
+    private static void Upgrade(LaneRow lane, UnixMs time)
+    {
+        lane.IsUpgraded = true;
+        for (var i = 0; i < lane.Holders.Count; i++)
+        {
+            lane.Holders[i] = lane.Holders[i] with { ArmedAt = time };
+        }
     }
 
     private void Save(LaneRow lane, in Footprint old, CommandNumber command, UnixMs time)
     {
+        if (Clock.IsWatching && !lane.IsUpgraded)
+        {
+            Upgrade(lane, time);
+        }
+
         if (lane.NeedsRefill && old.RefillRank == 0)
         {
             // The leader scans for this step only after this command, so it will see all unlisted jobs.
@@ -127,7 +175,7 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
         }
 
         var next = default(Footprint);
-        if (!lane.IsEmpty || lane.GapEnd > time)
+        if (!lane.IsEmpty || lane.GapEnd > time || lane.FixedTerms.IsSet)
         {
             _writer.Clear();
             lane.Write(_writer);
@@ -142,11 +190,13 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
 
         Hash += next.Hash - old.Hash;
         ParkedCount += next.ParkedCount - old.ParkedCount;
+        FixedCount += next.FixedCount - old.FixedCount;
+        Waits.Move(lane.Key, old.WaitRank, next.WaitRank);
         Refills.Move(lane.Key, old.RefillRank, next.RefillRank);
         Removals.Move(lane.Key, old.RemovalRank, next.RemovalRank);
-        if (next.GapBytes != old.GapBytes)
+        if (next.EmptyBytes != old.EmptyBytes)
         {
-            databases.Add(lane.Key, new DatabaseUse(0, next.GapBytes - old.GapBytes));
+            databases.Add(lane.Key, new DatabaseUse(0, next.EmptyBytes - old.EmptyBytes));
         }
 
         MoveSize(lane.Key, LaneKeys.SizeClassOf(old.ParkedCount), LaneKeys.SizeClassOf(next.ParkedCount));
@@ -170,15 +220,24 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
     {
         /// <summary>The size of an empty lane's rows. They count for the database, as they may outlast its jobs.
         /// </summary>
-        public long GapBytes { get; private init; }
+        public long EmptyBytes { get; private init; }
+
+        public long WaitRank { get; private init; }
+
+        public int FixedCount { get; private init; }
+
+        public UnixMs GapEnd { get; private init; }
 
         public static Footprint Of(LaneRow lane, ReadOnlySpan<byte> value) => new(
             JobTable.HashOf(lane.Key, value),
             lane.ParkedCount,
             lane.NeedsRefill ? lane.Step.Value : 0,
-            lane.IsEmpty ? lane.GapEnd.Value : 0)
+            lane.IsEmpty && !lane.FixedTerms.IsSet ? lane.GapEnd.Value : 0)
         {
-            GapBytes = lane.IsEmpty ? (2 * lane.Key.Bytes.Length) + value.Length : 0,
+            EmptyBytes = lane.IsEmpty ? (2 * lane.Key.Bytes.Length) + value.Length : 0,
+            WaitRank = lane.IsUpgraded ? lane.FirstWait.Value : 0,
+            FixedCount = lane.FixedTerms.IsSet ? 1 : 0,
+            GapEnd = lane.GapEnd,
         };
     }
 }

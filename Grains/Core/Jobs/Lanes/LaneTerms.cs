@@ -2,9 +2,9 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs.Lanes;
 
-/// <summary>The limits that a job sets for its lane. The default value means that the job has no lane.</summary>
+/// <summary>The limits of a lane. On a job, the default value means that it has no lane.</summary>
 /// <param name="Concurrency">The number of places: 1 to <see cref="ConcurrencyMax"/>.</param>
-/// <param name="GapMs">The least time from the end of a sent job to the next start. It needs a single place.</param>
+/// <param name="GapMs">The least time from the end of an attempt to the next start. It needs a single place.</param>
 public readonly record struct LaneTerms(int Concurrency, long GapMs = 0)
 {
     public const int ConcurrencyMax = 64;
@@ -12,7 +12,21 @@ public readonly record struct LaneTerms(int Concurrency, long GapMs = 0)
     /// <summary>The longest gap: 30 days.</summary>
     public const long GapMsMax = 2_592_000_000;
 
+    /// <summary>One place, and no gap.</summary>
+    public static LaneTerms Default { get; } = new(Concurrency: 1);
+
     public bool IsSet => Concurrency > 0;
+
+    internal static LaneTerms ReadOptional(ref ByteReader reader) => reader.Bool() ? Read(ref reader) : default;
+
+    internal void WriteOptional(ByteWriter writer)
+    {
+        writer.Bool(IsSet);
+        if (IsSet)
+        {
+            Write(writer);
+        }
+    }
 
     internal void Write(ByteWriter writer)
     {

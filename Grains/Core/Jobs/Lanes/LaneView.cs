@@ -9,6 +9,15 @@ namespace TimeMachine.Core.Jobs.Lanes;
 /// <param name="HolderCount">The number of places that are taken.</param>
 public sealed record LaneView(JobKey Key, LaneTerms Terms, long ParkedCount, int HolderCount) : IListItem
 {
+    /// <summary>In the byte of the state: the fields of <see cref="FeatureLevel.LaneLimits"/> follow.</summary>
+    private const byte ExtendedFlag = 0x80;
+
+    /// <summary>The trigger time of the first job that waits for a place; 0 if none waits, or it is unknown.</summary>
+    public UnixMs FirstWait { get; init; }
+
+    /// <summary>Whether an operator has set the limits.</summary>
+    public bool IsFixed { get; init; }
+
     /// <summary>The job that has held its place longest; empty while the next job is being found.</summary>
     public JobKey Blocker { get; init; }
 
@@ -23,9 +32,16 @@ public sealed record LaneView(JobKey Key, LaneTerms Terms, long ParkedCount, int
 
     public int PayloadBytes => 0;
 
+    /// <summary>Returns whether a job that is due waits for a place.</summary>
+    public bool IsBlockedAt(UnixMs time) => FirstWait != default && FirstWait <= time;
+
     internal static LaneView Of(LaneRow lane, JobTable jobs)
     {
-        var view = new LaneView(lane.Key, lane.Terms, lane.ParkedCount, lane.Holders.Count);
+        var view = new LaneView(lane.Key, lane.Terms, lane.ParkedCount, lane.Holders.Count)
+        {
+            FirstWait = lane.IsUpgraded ? lane.FirstWait : default,
+            IsFixed = lane.FixedTerms.IsSet,
+        };
         if (lane.Holders is not [{ Position.Job: var job }, ..] || jobs.Find(job) is not { } row)
         {
             return view;
@@ -48,17 +64,38 @@ public sealed record LaneView(JobKey Key, LaneTerms Terms, long ParkedCount, int
         writer.VarI64(ParkedCount);
         writer.VarInt(HolderCount);
         writer.Bytes(Blocker.Bytes);
-        writer.U8((byte)BlockerState);
+        var isExtended = FirstWait != default || IsFixed;
+        writer.U8((byte)((byte)BlockerState | (isExtended ? ExtendedFlag : 0)));
         writer.VarInt(BlockerAttempts);
         writer.VarI64(BlockerDue.Value);
+        if (isExtended)
+        {
+            writer.VarI64(FirstWait.Value);
+            writer.Bool(IsFixed);
+        }
     }
 
-    internal static LaneView Read(ReadOnlyMemory<byte> _, ref ByteReader reader) =>
-        new(reader.Key(), LaneTerms.Read(ref reader), reader.VarI64(), reader.VarInt(LaneTerms.ConcurrencyMax))
+    internal static LaneView Read(ReadOnlyMemory<byte> _, ref ByteReader reader)
+    {
+        var view = new LaneView(
+            reader.Key(), LaneTerms.Read(ref reader), reader.VarI64(), reader.VarInt(LaneTerms.ConcurrencyMax));
+        var blocker = reader.Key(mayBeEmpty: true);
+        var stateAndFlag = reader.U8();
+        var state = (JobState)(stateAndFlag & ~ExtendedFlag);
+        if (state > JobState.Retrying)
         {
-            Blocker = reader.Key(mayBeEmpty: true),
-            BlockerState = (JobState)reader.Closed(0, (byte)JobState.Retrying),
+            reader.Fail();
+        }
+
+        var isExtended = (stateAndFlag & ExtendedFlag) != 0;
+        return view with
+        {
+            Blocker = blocker,
+            BlockerState = state,
             BlockerAttempts = reader.VarInt(),
             BlockerDue = reader.Time(),
+            FirstWait = isExtended ? reader.Time() : default,
+            IsFixed = isExtended && reader.Bool(),
         };
+    }
 }

@@ -17,6 +17,7 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     private readonly List<FoundJob> _found = [];
     private List<OperationItem> _items = [];
     private JobKey _marksAfter;
+    private JobKey _lanesAfter;
     private int _bytes;
     private int _readCount;
 
@@ -29,7 +30,12 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     /// must wait until that step is applied.</summary>
     public AdvanceOperation? Plan(OperationRow operation, Func<RouteKey, bool> hasRoute)
     {
-        var isAtEnd = operation.Cursor == JobPosition.End ? ReadMarks(operation, hasRoute) : Search(hasRoute);
+        var isAtEnd = operation switch
+        {
+            { HasJobsLeft: false } => ReadHeldLanes(operation),
+            _ when operation.Cursor == JobPosition.End => ReadMarks(operation, hasRoute),
+            _ => Search(hasRoute),
+        };
         if (vnode.Jobs.Probe.HasMissed)
         {
             return null;
@@ -72,6 +78,20 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
         _marksAfter = reached;
         keys.ForEach(key => Add(key, vnode.Jobs.Find(key), JobPosition.End, hasRoute));
         return _marksAfter.IsEmpty;
+    }
+
+    private bool ReadHeldLanes(OperationRow operation)
+    {
+        var notes = new List<JobKey>();
+        var reached = vnode.Holds.Scan(operation, _lanesAfter, MarksPerRead, notes);
+        if (vnode.Jobs.Probe.HasMissed)
+        {
+            return false;
+        }
+
+        _lanesAfter = reached;
+        notes.ForEach(note => _items.Add(new OperationItem(note, Due: default, MayWake: false)));
+        return _lanesAfter.IsEmpty;
     }
 
     private void Add(JobKey key, JobRow? row, JobPosition position, Func<RouteKey, bool> hasRoute)

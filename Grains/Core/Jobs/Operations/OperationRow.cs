@@ -7,7 +7,10 @@ namespace TimeMachine.Core.Jobs.Operations;
 /// <remarks>Format: docs/formats/search.md.</remarks>
 public sealed record OperationRow : IAnswerBody
 {
-    private const byte FormatVersion = 1;
+    private const byte FirstVersion = 1;
+
+    /// <summary>Only a row with one of the fields about lanes has this version.</summary>
+    private const byte LanesVersion = 2;
 
     public required OperationSpec Spec { get; init; }
 
@@ -31,6 +34,15 @@ public sealed record OperationRow : IAnswerBody
     /// <summary>The number of its marks; see <see cref="OperationTable"/>.</summary>
     public long MarkCount { get; init; }
 
+    /// <summary>The number of lanes that wait for its end; see <see cref="LaneHolds"/>.</summary>
+    public long HeldLaneCount { get; init; }
+
+    /// <summary>Whether a run has skipped a job because it waits in a lane.</summary>
+    public bool HasSkippedLane { get; init; }
+
+    /// <summary>For a replay: the one trigger time that all its jobs with lanes get; 0 before the first step.</summary>
+    public UnixMs ReplayTime { get; init; }
+
     /// <summary>Whether a client stopped it before it had changed all its jobs.</summary>
     public bool IsStopped { get; init; }
 
@@ -38,15 +50,22 @@ public sealed record OperationRow : IAnswerBody
     public UnixMs FinishedAt { get; init; }
 
     /// <summary>Whether the leader still has to propose steps. A finished operation may have marks to remove.</summary>
-    public bool NeedsSteps => Cursor != JobPosition.End || MarkCount > 0;
+    public bool NeedsSteps => HasJobsLeft || HeldLaneCount > 0;
 
     public bool IsFinished => FinishedAt != default;
 
     internal long QuotaLeft => IsStopped ? 0 : Quota - ChangedCount - SkippedCount;
 
+    /// <summary>Whether its steps still contain jobs. Later ones contain the lanes that it has held.</summary>
+    internal bool HasJobsLeft => Cursor != JobPosition.End || MarkCount > 0;
+
+    internal bool IsChanging => HasJobsLeft && QuotaLeft > 0;
+
+    private bool HasLanes => HeldLaneCount > 0 || HasSkippedLane || ReplayTime != default;
+
     internal static OperationRow Read(ref ByteReader reader)
     {
-        reader.Closed(FormatVersion, FormatVersion);
+        var hasLanes = reader.Closed(FirstVersion, LanesVersion) == LanesVersion;
         return new OperationRow
         {
             Spec = OperationSpec.Read(ref reader),
@@ -59,6 +78,9 @@ public sealed record OperationRow : IAnswerBody
             MarkCount = reader.VarI64(),
             IsStopped = reader.Bool(),
             FinishedAt = reader.Time(),
+            HeldLaneCount = hasLanes ? reader.VarI64() : 0,
+            HasSkippedLane = hasLanes && reader.Bool(),
+            ReplayTime = hasLanes ? reader.Time() : default,
         };
     }
 
@@ -69,7 +91,7 @@ public sealed record OperationRow : IAnswerBody
 
     public void Write(ByteWriter writer)
     {
-        writer.U8(FormatVersion);
+        writer.U8(HasLanes ? LanesVersion : FirstVersion);
         Spec.Write(writer);
         writer.VarI64(Start.Value);
         writer.VarI64(Quota);
@@ -80,5 +102,11 @@ public sealed record OperationRow : IAnswerBody
         writer.VarI64(MarkCount);
         writer.Bool(IsStopped);
         writer.VarI64(FinishedAt.Value);
+        if (HasLanes)
+        {
+            writer.VarI64(HeldLaneCount);
+            writer.Bool(HasSkippedLane);
+            writer.VarI64(ReplayTime.Value);
+        }
     }
 }

@@ -47,6 +47,9 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
 
     public OperationRow Running(int index) => _rows[_running[index].Start];
 
+    /// <summary>Returns whether a job's key matches the filter of a running operation.</summary>
+    public bool MatchesKey(int index, JobKey key) => _running[index].Matcher.MatchesKey(key.Bytes);
+
     public OperationRow? Find(CommandNumber start) => _rows.GetValueOrDefault(start);
 
     public List<OperationRow> Of(string database) =>
@@ -148,6 +151,11 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
             if (_rows[start].MarkCount > 0 && matcher.MatchesKey(key.Bytes))
             {
                 probe.Has(MarkKeyOf(start, key));
+            }
+
+            if (_rows[start].HeldLaneCount > 0 && key.PartBytes(2).Contains((byte)'{'))
+            {
+                probe.Has(LaneHolds.KeyOf(_rows[start], LaneHolds.NoteOf(key)));
             }
         }
     }

@@ -107,6 +107,12 @@ internal sealed class JobProbe(JobTable jobs)
             case AdvanceLane refill:
                 Lanes.Visit(refill);
                 break;
+            case FixLane fix:
+                Lanes.VisitWhole(fix.Key);
+                break;
+            case SweepLanes sweep:
+                new List<JobKey>(sweep.Lanes).ForEach(Lanes.VisitWhole);
+                break;
             case KeyedCommand keyed:
                 HasJob(keyed.Key);
                 VisitDependents(keyed.Key, command.Time);

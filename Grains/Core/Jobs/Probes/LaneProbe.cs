@@ -8,9 +8,10 @@ namespace TimeMachine.Core.Jobs;
 internal sealed class LaneProbe(JobTable jobs, JobProbe probe)
 {
     /// <summary>Returns a job's lane; null if it has none, or the probe has missed.</summary>
-    public LaneRow? PeekLaneOf(JobKey job) => jobs.Lanes.IsUsed && job.PartBytes(2).Contains((byte)'{')
-        ? jobs.Lanes.Peek(LaneRow.KeyOf(job))
-        : null;
+    public LaneRow? PeekLaneOf(JobKey job) => MayHaveLane(job) ? jobs.Lanes.Peek(LaneRow.KeyOf(job)) : null;
+
+    /// <summary>Returns whether reading a job's lane needs no disk.</summary>
+    public bool HasLaneOf(JobKey job) => !MayHaveLane(job) || jobs.Probe.Has(LaneKeys.Row(LaneRow.KeyOf(job)));
 
     /// <summary>Probes for a job that leaves its lane, or enters it with some terms.</summary>
     public void Visit(JobKey job, LaneTerms terms = default)
@@ -20,14 +21,24 @@ internal sealed class LaneProbe(JobTable jobs, JobProbe probe)
             return;
         }
 
-        var freeCount = (terms.IsSet ? terms : lane.Terms).Concurrency - lane.Holders.Count;
+        var freeCount = Math.Max(terms.Concurrency, lane.Terms.Concurrency) - lane.Holders.Count;
         VisitFirst(lane.Listed, freeCount + 1);
         foreach (var holder in lane.Holders)
         {
-            if (!holder.HasBegun && !jobs.IsClaimed(holder.Position.Job))
+            if ((!holder.HasBegun || lane.Terms.GapMs > 0) && !jobs.IsClaimed(holder.Position.Job))
             {
                 VisitJob(holder.Position.Job);
             }
+        }
+    }
+
+    /// <summary>Probes a lane by its own key, with all the jobs that its row names.</summary>
+    public void VisitWhole(JobKey key)
+    {
+        if (jobs.Lanes.Peek(key) is { } lane)
+        {
+            lane.Holders.ForEach(holder => VisitJob(holder.Position.Job));
+            VisitFirst(lane.Listed, lane.Listed.Count);
         }
     }
 
@@ -43,6 +54,8 @@ internal sealed class LaneProbe(JobTable jobs, JobProbe probe)
             VisitFirst(refill.Found, lane.Terms.Concurrency - lane.Holders.Count);
         }
     }
+
+    private bool MayHaveLane(JobKey job) => jobs.Lanes.IsUsed && job.PartBytes(2).Contains((byte)'{');
 
     private void VisitFirst(IReadOnlyList<LanePosition> positions, int count)
     {

@@ -58,6 +58,9 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>For a backfill: the last nominal time that it has handled.</summary>
     public UnixMs FilledThrough { get => TriggerTime; init => TriggerTime = value; }
 
+    /// <summary>For a new version of a job: a likely mistake. It shares a field too, and a repeat lacks it.</summary>
+    public JobWarning Warning { get => (JobWarning)RestoredCount; init => RestoredCount = (int)value; }
+
     /// <summary>Returns the body of the answer to a call; null if it has none, as after a refusal.</summary>
     /// <exception cref="InvariantViolationException">This is the answer to another kind of call.</exception>
     public TBody? BodyOf<TBody>(IReturns<TBody> call)

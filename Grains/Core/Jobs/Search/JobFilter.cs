@@ -9,6 +9,7 @@ public sealed record JobFilter
     /// <summary>The format has no flags. No database has these names, so each marks a condition.</summary>
     private const string ReplayableMark = "";
     private const string ReasonMark = "\u0001";
+    private const string LaneIdMark = "\u0002";
 
     public required string Database { get; init; }
 
@@ -16,6 +17,9 @@ public sealed record JobFilter
     public string Collection { get; init; } = "";
 
     public string IdPrefix { get; init; } = "";
+
+    /// <summary>The rest of an id that begins with a key in braces; empty for any id.</summary>
+    public string LaneId { get; init; } = "";
 
     /// <summary>Empty for any route.</summary>
     public RouteKey Route { get; init; }
@@ -40,7 +44,8 @@ public sealed record JobFilter
     /// <summary>The lowest feature level at which other nodes can read this filter.</summary>
     public FeatureLevel LevelNeeded => FeatureLevel.Search
         .With(FeatureLevel.History, IsReplayableOnly)
-        .With(FeatureLevel.Reasons, Reason.Length > 0);
+        .With(FeatureLevel.Reasons, Reason.Length > 0)
+        .With(FeatureLevel.LaneIds, LaneId.Length > 0);
 
     /// <summary>The states that a matching job can have.</summary>
     public StateSet PossibleStates => States
@@ -48,7 +53,7 @@ public sealed record JobFilter
         .Intersect(Reason.Length == 0 ? StateSet.All : StateSet.Failed);
 
     /// <summary>Whether the counters have the number of matching jobs, so that no job has to be read.</summary>
-    public bool HasCounters => !NeedsRows
+    public bool HasCounters => !NeedsRows && LaneId.Length == 0
         && IdPrefix.Length == 0 && Tags.IsEmpty && Due == TimeWindow.Always && Finished == TimeWindow.Always;
 
     /// <summary>Whether a condition can be tested only on the job's own row.</summary>
@@ -59,6 +64,12 @@ public sealed record JobFilter
 
     public void Write(ByteWriter writer)
     {
+        if (LaneId.Length > 0)
+        {
+            writer.Name(LaneIdMark);
+            writer.Name(LaneId);
+        }
+
         if (Reason.Length > 0)
         {
             writer.Name(ReasonMark);
@@ -82,14 +93,23 @@ public sealed record JobFilter
 
     internal static JobFilter Read(ref ByteReader reader)
     {
-        var firstName = reader.Name(mayBeEmpty: true);
-        if (firstName != ReasonMark)
+        var name = reader.Name(mayBeEmpty: true);
+        var laneId = ReadMarked(LaneIdMark, ref name, ref reader);
+        var reason = ReadMarked(ReasonMark, ref name, ref reader);
+        return Read(name, ref reader) with { LaneId = laneId, Reason = reason };
+    }
+
+    /// <summary>If the name is a mark, returns the text that follows, and reads the next name.</summary>
+    private static string ReadMarked(string mark, ref string name, ref ByteReader reader)
+    {
+        if (name != mark)
         {
-            return Read(firstName, ref reader);
+            return "";
         }
 
-        var reason = reader.Name();
-        return Read(reader.Name(mayBeEmpty: true), ref reader) with { Reason = reason };
+        var text = reader.Name();
+        name = reader.Name(mayBeEmpty: true);
+        return text;
     }
 
     private static JobFilter Read(string firstName, ref ByteReader reader) => new()

@@ -6,6 +6,7 @@ public sealed class JobMatcher(JobFilter filter)
 {
     private readonly byte[] _collection = RowKeys.Part(filter.Collection);
     private readonly byte[] _idPrefix = System.Text.Encoding.UTF8.GetBytes(filter.IdPrefix);
+    private readonly byte[] _laneId = System.Text.Encoding.UTF8.GetBytes(filter.LaneId);
 
     /// <inheritdoc cref="JobFilter.PossibleStates"/>
     public StateSet States { get; } = filter.PossibleStates;
@@ -21,7 +22,7 @@ public sealed class JobMatcher(JobFilter filter)
 
     /// <summary>Tests an encoded key without its database.</summary>
     internal bool MatchesName(ReadOnlySpan<byte> name) =>
-        name.StartsWith(_collection) && name[(name.IndexOf((byte)0) + 1)..].StartsWith(_idPrefix);
+        name.StartsWith(_collection) && MatchesId(name[(name.IndexOf((byte)0) + 1)..]);
 
     /// <summary>Returns the lowest key after this one that could have the id prefix.</summary>
     internal byte[] NextPossibleKey(ReadOnlySpan<byte> key)
@@ -48,4 +49,9 @@ public sealed class JobMatcher(JobFilter filter)
         && (!filter.IsReplayableOnly || row.IsReplayable)
         && (MatchesTags(row.Content.Tags) || (row.Successor is { } successor && MatchesTags(successor.Content.Tags)))
         && filter.MatchesReason(row);
+
+    private bool MatchesId(ReadOnlySpan<byte> id) => id.StartsWith(_idPrefix) && (_laneId.Length == 0 || HasLaneId(id));
+
+    private bool HasLaneId(ReadOnlySpan<byte> id) =>
+        id is [(byte)'{', ..] && id.IndexOf((byte)'}') is > 1 and var end && id[(end + 1)..].SequenceEqual(_laneId);
 }

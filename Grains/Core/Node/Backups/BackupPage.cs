@@ -1,6 +1,7 @@
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Node;
@@ -36,6 +37,10 @@ public sealed record BackupPage
     /// <summary>Encoded rows. Empty unless the kind is <see cref="BackupKind.Schedules"/>.</summary>
     public IReadOnlyList<(JobKey Key, ReadOnlyMemory<byte> Row)> Schedules { get; init; } = [];
 
+    /// <summary>The lanes whose limits an operator has set. Empty unless the kind is <see cref="BackupKind.Jobs"/>.
+    /// </summary>
+    public IReadOnlyList<(JobKey Key, LaneTerms Terms)> FixedLanes { get; init; } = [];
+
     /// <summary>Whether a job has a lane. A restore must not drop that, so it needs <see cref="FeatureLevel.Lanes"/>.
     /// </summary>
     public bool HasLanes => new List<StoredJob>(Jobs).Exists(
@@ -61,6 +66,11 @@ public sealed record BackupPage
     /// <summary>Encodes a page of jobs. Their vnode needs <see cref="FeatureLevel.Origins"/>.</summary>
     public static byte[] Encode(IReadOnlyList<BackupRow> jobs, VNodeId? vnode = null) =>
         Encode(BackupKind.Jobs, jobs, WriteJob, vnode);
+
+    /// <summary>Like the other overload, with lanes that need <see cref="FeatureLevel.LaneLimits"/>. They have no kind
+    /// of page, so that every release of <c>tm</c> passes them on.</summary>
+    public static byte[] Encode(IReadOnlyList<BackupRow> jobs, VNodeId vnode, IReadOnlyList<LaneView> fixedLanes) =>
+        Encode(BackupKind.Jobs, jobs, WriteJob, vnode, fixedLanes);
 
     public static byte[] Encode(IReadOnlyList<ScheduleView> schedules) =>
         Encode(BackupKind.Schedules, schedules, static (writer, schedule) =>
@@ -105,6 +115,7 @@ public sealed record BackupPage
         if (read is { Kind: BackupKind.Jobs } && reader.Remaining > 0)
         {
             read = read with { VNode = new VNodeId(reader.VarInt(JobPlacement.VNodesMax - 1)) };
+            read = reader.Remaining > 0 ? read with { FixedLanes = ReadLanes(ref reader) } : read;
         }
 
         page = reader.AtEnd ? read : null;
@@ -119,7 +130,11 @@ public sealed record BackupPage
     }
 
     private static byte[] Encode<T>(
-        BackupKind kind, IReadOnlyList<T> records, Action<ByteWriter, T> write, VNodeId? vnode = null)
+        BackupKind kind,
+        IReadOnlyList<T> records,
+        Action<ByteWriter, T> write,
+        VNodeId? vnode = null,
+        IReadOnlyList<LaneView>? lanes = null)
     {
         Invariant.Require(records.Count <= RecordsMax);
         var writer = new ByteWriter(64 * 1024);
@@ -137,8 +152,40 @@ public sealed record BackupPage
             writer.VarInt(source.Value);
         }
 
+        if (lanes is { Count: > 0 })
+        {
+            WriteLanes(writer, lanes);
+        }
+
         writer.U32(Crc32C.Of(writer.Written));
         return writer.Written.ToArray();
+    }
+
+    private static void WriteLanes(ByteWriter writer, IReadOnlyList<LaneView> lanes)
+    {
+        Invariant.Require(lanes.Count <= RecordsMax);
+        writer.VarInt(lanes.Count);
+        foreach (var lane in lanes)
+        {
+            writer.Bytes(lane.Key.Bytes);
+            lane.Terms.Write(writer);
+        }
+    }
+
+    private static List<(JobKey, LaneTerms)> ReadLanes(ref ByteReader reader)
+    {
+        var lanes = new List<(JobKey, LaneTerms)>();
+        for (var count = reader.VarInt(RecordsMax); count > 0 && !reader.Failed; count--)
+        {
+            var key = reader.Key();
+            lanes.Add((key, LaneTerms.Read(ref reader)));
+            if (!reader.Failed && key.PartBytes(2).Contains((byte)'}'))
+            {
+                reader.Fail();
+            }
+        }
+
+        return lanes;
     }
 
     private static BackupPage? Read(

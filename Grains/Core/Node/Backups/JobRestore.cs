@@ -98,6 +98,21 @@ public sealed record JobRestore
         return requests;
     }
 
+    /// <summary>Returns one request for each lane of a page that has fixed limits.</summary>
+    public IReadOnlyList<ChangeLane> RequestsForLanes(BackupPage page)
+    {
+        var requests = new List<ChangeLane>();
+        foreach (var (key, terms) in page.FixedLanes)
+        {
+            if (Database is null || Database == key.Database)
+            {
+                requests.Add(new ChangeLane { Key = key, Terms = terms, IsRestore = true });
+            }
+        }
+
+        return requests;
+    }
+
     /// <summary>Returns one request for each schedule of a page.</summary>
     public IReadOnlyList<ChangeSchedule> RequestsForSchedules(BackupPage page)
     {

@@ -53,6 +53,11 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
             ? request
             : request with { Content = request.Content.AtLevel(node.Engine.Level) };
         var command = asked.ToCommand(time, node.NextSalt(), node.Routes.Revision);
+        if (request.MayBeDelayedInLane && node.Engine.Level >= FeatureLevel.LaneOrder)
+        {
+            command = command with { HasDelay = true };
+        }
+
         limited.Add(new WriteCall(this, token, group, request), command, now, output);
     }
 

@@ -25,7 +25,7 @@ internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
     public void Add(in WriteCall call, KeyedCommand command, MonoMs now, NodeOutput output)
     {
         var (replica, reserved) = (node.Replicas[call.Group], default(Reservation));
-        var isExempt = call.Request is RestoreJobBlock { ChecksLimits: false }
+        var isExempt = call.Request is RestoreJobBlock { ChecksLimits: false } or ChangeLane { IsRestore: true }
             or ChangeSchedule { Command: RestoreSchedule, ChecksLimits: false };
         try
         {

@@ -13,6 +13,7 @@ internal sealed class VNodeCalls : IWriteOwner
     private readonly OperationWrites _operationWrites;
     private readonly LongReads _longReads;
     private readonly RestoreWrites _restoreWrites;
+    private readonly LaneChanges _laneChanges;
     private readonly LeaseCalls _leaseCalls;
     private readonly ColdCalls _coldCalls;
     private readonly MemoryWaits _memoryWaits;
@@ -29,6 +30,7 @@ internal sealed class VNodeCalls : IWriteOwner
         _operationWrites = new OperationWrites(node);
         _longReads = new LongReads(node);
         _restoreWrites = new RestoreWrites(node, limited);
+        _laneChanges = new LaneChanges(node, limited);
     }
 
     public bool HasWork => _longReads.HasWork;
@@ -83,6 +85,9 @@ internal sealed class VNodeCalls : IWriteOwner
                 break;
             case ChangeOperation change:
                 _operationWrites.Serve(token, group, change, now, output);
+                break;
+            case ChangeLane change:
+                _laneChanges.Serve(token, group, change, now, output);
                 break;
             case LeaseCall lease:
                 _leaseCalls.Serve(token, group, lease, now, output);

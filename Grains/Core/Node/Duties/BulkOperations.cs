@@ -127,8 +127,8 @@ internal sealed class BulkOperations(NodeContext node) : Duty, IWaiterOwner
         var group = upkeep.Replica.Group;
         var operation = upkeep.Jobs.IsIndexed ? upkeep.NextOperation() : null;
 
-        // A cancel or a delete is allowed on a full disk, because it frees space.
-        if (node.Room.IsFull(group, now) && operation is not { Spec.IsRemoval: true })
+        // A full disk allows a cancel or a delete, which frees space, and the steps that release lanes.
+        if (node.Room.IsFull(group, now) && operation is not ({ Spec.IsRemoval: true } or { IsChanging: false }))
         {
             Requeue(upkeep, isHeld: true, now);
             return;

@@ -5,8 +5,8 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Proposes the commands that <see cref="LanePlanner"/> plans for the vnodes that this node leads. A vnode's
-/// next round begins when all commands of its last one have been applied or lost.</summary>
+/// <summary>Proposes the commands that <see cref="LanePlanner"/> and <see cref="LaneSweeper"/> plan for the vnodes that
+/// this node leads. A vnode's next round begins when all commands of its last one have been applied or lost.</summary>
 internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
 {
     /// <summary>After this many vnodes, the others wait for the next turn.</summary>
@@ -18,19 +18,29 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
     /// <summary>How often a vnode looks for empty lanes whose gaps are over, in ms. No job waits for that.</summary>
     private const int RemovalEveryMs = 1_000;
 
+    /// <summary>How often the node looks for vnodes whose time has stepped back, in ms.</summary>
+    private const int ClockCheckEveryMs = 1_000;
+
     private readonly Dictionary<GroupId, LedLanes> _led = [];
     private readonly PriorityQueue<LedLanes, (long At, long Order)> _timers = new();
     private readonly Awaited<LedLanes> _openRounds = new();
     private long _timerCount;
+    private MonoMs _clockCheckAt = MonoMs.Never;
+
+    private MonoMs NextRound => _timers.TryPeek(out _, out var next) ? new MonoMs(next.At) : MonoMs.Never;
 
     public override bool HasWork(MonoMs now) => NextDeadline(now) <= now;
 
-    public override MonoMs NextDeadline(MonoMs now) =>
-        _timers.TryPeek(out _, out var next) ? new MonoMs(next.At) : MonoMs.Never;
+    public override MonoMs NextDeadline(MonoMs now) => NextRound < _clockCheckAt ? NextRound : _clockCheckAt;
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
-        for (var left = RoundsPerTurn; left > 0 && HasWork(now);)
+        if (_clockCheckAt <= now)
+        {
+            CheckClocks(now);
+        }
+
+        for (var left = RoundsPerTurn; left > 0 && NextRound <= now;)
         {
             _timers.TryDequeue(out var led, out var timer);
             if (led!.TimerAt.Value == timer.At && _led.GetValueOrDefault(led.Replica.Group) == led)
@@ -66,9 +76,30 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
         }
 
         led.OpenCount--;
-        led.HeldUntil = answer.Code is ErrorCode.None or ErrorCode.VersionMismatch ? led.HeldUntil : now + RetryMs;
+        if (answer.Code is not (ErrorCode.None or ErrorCode.VersionMismatch))
+        {
+            led.HeldUntil = now + RetryMs;
+            led.Sweeper = new LaneSweeper(led.VNode);
+        }
+
         SetTimer(led, now);
     }
+
+    private void CheckClocks(MonoMs now)
+    {
+        _clockCheckAt = _led.Count > 0 ? now + ClockCheckEveryMs : MonoMs.Never;
+        foreach (var led in _led.Values)
+        {
+            if (node.Clock.TryNow(led.Replica.Group, now, out var time) && NeedsSweep(led, time))
+            {
+                led.HasMore = true;
+                SetTimer(led, now);
+            }
+        }
+    }
+
+    private bool NeedsSweep(LedLanes led, UnixMs time) =>
+        node.Engine.Level >= FeatureLevel.LaneOrder && led.VNode.Jobs.Lanes.Clock.NeedsSweep(time);
 
     private void Watch(GroupReplica replica, MonoMs now)
     {
@@ -80,6 +111,7 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
         if (!_led.TryGetValue(replica.Group, out var led))
         {
             _led[replica.Group] = led = new LedLanes(replica, jobs.VNode);
+            _clockCheckAt = _clockCheckAt == MonoMs.Never ? now : _clockCheckAt;
         }
 
         SetTimer(led, now);
@@ -96,7 +128,8 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
     private void SetTimer(LedLanes led, MonoMs now)
     {
         var lanes = led.VNode.Jobs.Lanes;
-        if (led.OpenCount > 0 || led.Rows.IsWaiting || lanes.Refills.Count + lanes.Removals.Count == 0)
+        var hasWork = led.HasMore || lanes.Refills.Count + lanes.Removals.Count > 0;
+        if (led.OpenCount > 0 || led.Rows.IsWaiting || !hasWork)
         {
             return;
         }
@@ -133,7 +166,13 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
     {
         var probe = led.VNode.Jobs.Probe;
         led.Rows.Begin(probe);
-        var commands = LanePlanner.Plan(led.VNode, time, out var hasMore);
+        List<JobCommand> commands = [.. LanePlanner.Plan(led.VNode, time, out var hasMore)];
+        var needsSweep = NeedsSweep(led, time);
+        if (needsSweep && led.Sweeper.Plan(time) is { } sweep)
+        {
+            commands.Add(sweep);
+        }
+
         if (led.Rows.End(probe, led.Replica.Group) is { } fetch)
         {
             led.HasMore = true;
@@ -141,7 +180,7 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
             return;
         }
 
-        led.HasMore = hasMore;
+        led.HasMore = hasMore || needsSweep;
         led.OpenCount = commands.Count;
         foreach (var command in commands)
         {
@@ -157,6 +196,8 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
         public GroupReplica Replica => replica;
 
         public ApplyContext VNode => vnode;
+
+        public LaneSweeper Sweeper { get; set; } = new(vnode);
 
         public RowWait Rows { get; } = new(FetchPriority.Due);
 

@@ -47,6 +47,10 @@ internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
         {
             jobs.VNode.Probe.HasSchedule(call.Key);
         }
+        else if (call is GetLane or ChangeLane)
+        {
+            jobs.VNode.Probe.Lanes.VisitWhole(call.Key);
+        }
         else
         {
             jobs.VNode.Probe.HasJob(call.Key);

@@ -172,6 +172,9 @@ public sealed partial class JobChecker
             case FenceRoute fence:
                 RouteFenced(group, fence.Route.ToString(), fence.RouteRevision, answer.UnfinishedCount);
                 break;
+            case SweepLanes sweep:
+                Flow.Lanes.Swept(sweep);
+                break;
             case ScheduleCommand or AdvanceSchedule or AdvanceDueFloor:
             case PutOperation or AdvanceOperation or AdvanceFinishedFloor:
                 // Other checks follow these commands.

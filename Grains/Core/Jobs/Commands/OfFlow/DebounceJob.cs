@@ -9,7 +9,7 @@ public sealed record DebounceJob : WriteJob
 {
     public override JobCommandKind Kind => JobCommandKind.Debounce;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Debounce;
+    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.Debounce, isUsed: true);
 
     /// <summary>The job is due at most this long after the first request that is still unsent, in ms; null for no
     /// limit.</summary>

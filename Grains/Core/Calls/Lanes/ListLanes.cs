@@ -4,10 +4,11 @@ using TimeMachine.Core.Jobs.Lanes;
 
 namespace TimeMachine.Core.Calls;
 
-/// <summary>Lists a database's longest lanes in one vnode. The index orders lanes only to within a factor of two, so
-/// a lane may be left out for a somewhat shorter one.</summary>
+/// <summary>Lists the lanes of a database in one vnode that are the longest, and those whose first parked jobs are the
+/// oldest. The index orders lengths only to within a factor of two, so a lane may be left out for a somewhat shorter
+/// one.</summary>
 /// <param name="Database">The database's name.</param>
-/// <param name="Limit">The most lanes: 1 to <see cref="LimitMax"/>.</param>
+/// <param name="Limit">The most lanes of each of the two kinds: 1 to <see cref="LimitMax"/>.</param>
 public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<ListPage<LaneView>>
 {
     public const int LimitMax = 100;
@@ -16,6 +17,11 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
 
     /// <summary>The most index rows to read, including tombstones.</summary>
     private const int RowsMax = 16_384;
+
+    /// <summary>The index of waits has the lanes of all databases, so it is read further, in larger pages.</summary>
+    private const int WaitRowsMax = 131_072;
+
+    private const int WaitRowsPerTurn = 256;
 
     public override FeatureLevel LevelNeeded => FeatureLevel.Lanes;
 
@@ -37,6 +43,11 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
             yield return null;
         }
 
+        foreach (var step in FindOldest(vnode, keys))
+        {
+            yield return step;
+        }
+
         var lanes = new List<LaneView>();
         for (var first = 0; first < keys.Count;)
         {
@@ -45,14 +56,21 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
             yield return null;
         }
 
-        yield return new JobAnswer(ErrorCode.None) { Body = new ListPage<LaneView>(Longest(lanes, Limit), default) };
+        // Only the caller knows the time, and so which lanes are blocked.
+        var oldest = MostUrgent(lanes, Limit, new UnixMs(long.MaxValue));
+        var listed = MostUrgent(lanes, Limit, time: default);
+        listed.AddRange(oldest.FindAll(lane => !listed.Contains(lane)));
+        yield return new JobAnswer(ErrorCode.None) { Body = new ListPage<LaneView>(listed, default) };
     }
 
-    /// <summary>Sorts lanes by their length, and cuts the list.</summary>
-    public static List<LaneView> Longest(List<LaneView> lanes, int limit)
+    /// <summary>Sorts lanes, and cuts the list. Blocked lanes come first, by their waits. The others follow by length.
+    /// </summary>
+    public static List<LaneView> MostUrgent(List<LaneView> lanes, int limit, UnixMs time)
     {
-        lanes.Sort(static (a, b) => (b.ParkedCount, a.Key).CompareTo((a.ParkedCount, b.Key)));
+        lanes.Sort((a, b) => (WaitOf(a), b.ParkedCount, a.Key).CompareTo((WaitOf(b), a.ParkedCount, b.Key)));
         return lanes[..Math.Min(limit, lanes.Count)];
+
+        long WaitOf(LaneView lane) => lane.IsBlockedAt(time) ? lane.FirstWait.Value : long.MaxValue;
     }
 
     internal static ListLanes? Read(ReadOnlyMemory<byte> _, ref ByteReader reader)
@@ -66,6 +84,34 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
     {
         writer.Bytes(System.Text.Encoding.UTF8.GetBytes(Database));
         writer.VarInt(Limit);
+    }
+
+    /// <summary>Adds the lanes with the oldest waits to a list. Each item stands for one page.</summary>
+    private IEnumerable<JobAnswer?> FindOldest(JobStateMachine vnode, List<JobKey> keys)
+    {
+        var prefix = RowKeys.Part(Database);
+        var entries = new List<(long Rank, JobKey Lane)>();
+        byte[]? from = null;
+        for (var rowCount = 0; entries.Count < Limit && rowCount < WaitRowsMax;)
+        {
+            var next = vnode.VNode.Jobs.Lanes.Waits.ReadPage(from, WaitRowsPerTurn, entries);
+            entries.RemoveAll(entry => !entry.Lane.Bytes.StartsWith(prefix));
+            if (!vnode.Probe.HasMissed)
+            {
+                from = next;
+                rowCount = next is null ? WaitRowsMax : rowCount + WaitRowsPerTurn;
+            }
+
+            yield return null;
+        }
+
+        foreach (var (_, lane) in entries[..Math.Min(Limit, entries.Count)])
+        {
+            if (!keys.Contains(lane))
+            {
+                keys.Add(lane);
+            }
+        }
     }
 
     /// <returns>False if the probe has missed.</returns>

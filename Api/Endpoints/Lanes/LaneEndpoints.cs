@@ -1,0 +1,48 @@
+using TimeMachine.Api.Access;
+
+namespace TimeMachine.Api.Endpoints.Lanes;
+
+/// <summary>The operations on one lane.</summary>
+internal sealed class LaneEndpoints(IGrainFactory grains)
+{
+    private const string Lane = "/lane/{db}/{collection}/{key}";
+    private const string OwnLimits = "collection key concurrency gap_ms fixed_limits";
+
+    public void Map(RouteGroupBuilder api)
+    {
+        api.MapGet(Lane, GetAsync).WithName("getLane").RequireScope(ApiScope.Read);
+        api.MapPut(Lane, PutAsync).WithName("putLane").RequireScope(ApiScope.Write);
+        api.MapDelete(Lane, DeleteAsync).WithName("deleteLane").RequireScope(ApiScope.Write);
+    }
+
+    private static ApiResult<LaneSummaryResponse> ResultOf(LaneReply reply) =>
+        new(new LaneSummaryResponse(reply.Lane!), reply.Error);
+
+    /// <summary>Read a lane</summary>
+    /// <remarks>Shows the limits in force, the number of waiting jobs, and the job that they wait for. A lane without
+    /// jobs is empty. It needs feature level 5.</remarks>
+    private async Task<ApiResult<LaneSummaryResponse>> GetAsync(string db, string collection, string key) =>
+        FlowRules.CheckLimits(new LaneSpec { Key = key })
+            ?? ResultOf(await grains.Jobs(db, collection).GetLaneAsync(key));
+
+    /// <summary>Set the limits of a lane</summary>
+    /// <remarks>The limits apply at once, and hold until you delete them: no job changes them, and they outlast the
+    /// lane's jobs. It needs feature level 5.</remarks>
+    [Body("""{"concurrency":4}""")]
+    [WithoutRead("LaneChange", OwnLimits)]
+    [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseBytesFull)]
+    private async Task<ApiResult<LaneSummaryResponse>> PutAsync(
+        string db, string collection, string key, LaneLimitsRequest body)
+    {
+        var lane = body.ToSpec(key);
+        return FlowRules.CheckLimits(lane) ?? ResultOf(await grains.Jobs(db, collection).SetLaneLimitsAsync(lane));
+    }
+
+    /// <summary>Remove the limits of a lane</summary>
+    /// <remarks>The limits that the lane's jobs have set apply again. No job is deleted. It needs feature level 5.
+    /// </remarks>
+    [WithoutRead("LaneChange", OwnLimits)]
+    private async Task<ApiResult<LaneSummaryResponse>> DeleteAsync(string db, string collection, string key) =>
+        FlowRules.CheckLimits(new LaneSpec { Key = key })
+            ?? ResultOf(await grains.Jobs(db, collection).RemoveLaneLimitsAsync(key));
+}

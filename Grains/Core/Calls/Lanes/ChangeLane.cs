@@ -1,0 +1,36 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Lanes;
+
+namespace TimeMachine.Core.Calls;
+
+/// <summary>Sets or removes the fixed limits of a lane. The key is the lane's.</summary>
+public sealed record ChangeLane : KeyedCall, IReturns<LaneView>
+{
+    /// <inheritdoc cref="FixLane.Limits"/>
+    public LaneTerms Terms { get; init; }
+
+    /// <summary>Whether it comes from a backup. Limits that were set in this cluster are newer, and stay.</summary>
+    public bool IsRestore { get; init; }
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.LaneLimits;
+
+    public FixLane ToCommand(UnixMs time) => new() { Time = time, Key = Key, Limits = Terms, IfUnset = IsRestore };
+
+    internal static ChangeLane Read(ref ByteReader reader) => new()
+    {
+        Key = reader.Key(),
+        RequestId = new RequestId(reader.U128()),
+        Terms = LaneTerms.ReadOptional(ref reader),
+        IsRestore = reader.Bool(),
+    };
+
+    internal override void WriteFields(ByteWriter writer)
+    {
+        writer.Bytes(Key.Bytes);
+        writer.U128(RequestId.Value);
+        Terms.WriteOptional(writer);
+        writer.Bool(IsRestore);
+    }
+}

@@ -1,0 +1,56 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Lanes;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>Visits lanes that no other command may visit for a long time. Like any command, it upgrades their rows, and
+/// ends their waits if the clock has stepped back. See <see cref="ClockSteps"/>.</summary>
+public sealed record SweepLanes : JobCommand
+{
+    public const int LanesMax = 32;
+
+    public override JobCommandKind Kind => JobCommandKind.SweepLanes;
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.LaneOrder;
+
+    /// <summary>At most <see cref="LanesMax"/>.</summary>
+    public IReadOnlyList<JobKey> Lanes { get; init; } = [];
+
+    /// <summary>The sweep that this command ends; none if lanes are left.</summary>
+    public CommandNumber Ends { get; init; }
+
+    internal static SweepLanes Read(in CommandHead head, ref ByteReader reader)
+    {
+        var lanes = new List<JobKey>();
+        for (var count = reader.VarInt(LanesMax); count > 0 && !reader.Failed; count--)
+        {
+            lanes.Add(reader.Key());
+        }
+
+        return new SweepLanes { Head = head, Lanes = lanes, Ends = reader.Number() };
+    }
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        writer.VarInt(Lanes.Count);
+        foreach (var lane in Lanes)
+        {
+            writer.Bytes(lane.Bytes);
+        }
+
+        writer.VarI64(Ends.Value);
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        var lanes = vnode.Jobs.Lanes;
+        lanes.NoteTime(vnode.Number, Time);
+        lanes.Clock.EndSweep(Ends);
+        foreach (var key in Lanes)
+        {
+            lanes.Open(key);
+        }
+
+        return vnode.Done();
+    }
+}

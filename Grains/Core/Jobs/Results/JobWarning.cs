@@ -1,0 +1,16 @@
+namespace TimeMachine.Core.Jobs;
+
+/// <summary>A likely mistake in a change that was made. Numbers are stable and append-only.</summary>
+public enum JobWarning
+{
+    None = 0,
+
+    /// <summary>The job has replaced other limits of its lane by the default ones.</summary>
+    LimitsWereReset = 1,
+
+    /// <summary>The job's limits do not apply, because an operator has set others.</summary>
+    LimitsAreFixed = 2,
+
+    /// <summary>The job was in a lane, and its new version has none.</summary>
+    LeftLane = 3,
+}

@@ -1,0 +1,177 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Tests.Jobs;
+
+namespace TimeMachine.Core.Tests.Flow;
+
+/// <summary>Lanes while the clock falls or steps back, and the sweep of their rows.</summary>
+public sealed class LaneClockTests
+{
+    private const string A = "{k}a";
+    private const string B = "{k}b";
+    private const string C = "{k}c";
+    private const long HourMs = 3_600_000;
+    private readonly AVnode _vnode = new();
+
+    [Theory]
+    [InlineData(400, 5, A)]
+    [InlineData(HourMs, 5, A)]
+    [InlineData(400, 4, B)]
+    public void Jobs_with_one_delay_keep_their_order_when_the_clock_falls(long fallMs, ushort level, string first)
+    {
+        _vnode.Level = new FeatureLevel(level);
+        _vnode.EnterDelayed(A, delayMs: 10);
+        _vnode.Now -= fallMs;
+
+        _vnode.EnterDelayed(B, delayMs: 10);
+
+        Assert.Equal([first], _vnode.Due());
+    }
+
+    [Fact]
+    public void A_small_fall_keeps_the_order_whatever_was_written_in_between()
+    {
+        _vnode.EnterDelayed(A);
+        _vnode.EnterDelayed("{k}cancelled");
+        _vnode.Ask(JobCommandKind.Cancel, "{k}cancelled");
+        _vnode.EnterDelayed("{k}later", HourMs);
+        _vnode.Now -= 400;
+
+        var answer = _vnode.EnterDelayed(B);
+
+        Assert.Equal([A], _vnode.Due());
+        Assert.Equal(_vnode.Get(A)!.TriggerTime, answer.TriggerTime);
+    }
+
+    [Theory]
+    [InlineData(400)]
+    [InlineData(HourMs)]
+    public void A_fall_delays_no_job_that_can_overtake_nothing(long fallMs)
+    {
+        _vnode.EnterDelayed("{k}later", 24 * HourMs);
+        _vnode.EnterDelayed(A);
+        _vnode.Run(A);
+        _vnode.Now -= fallMs;
+
+        Assert.Equal(_vnode.Now, _vnode.EnterDelayed(B).TriggerTime);
+    }
+
+    [Fact]
+    public void A_job_that_is_written_again_counts_from_the_new_time()
+    {
+        _vnode.EnterDelayed(A);
+        _vnode.Now -= HourMs;
+
+        Assert.Equal(_vnode.Now, _vnode.EnterDelayed(A).TriggerTime);
+    }
+
+    [Theory]
+    [InlineData(0, 5, 0)]
+    [InlineData(2_000, 5, 2_000)]
+    [InlineData(0, 4, HourMs)]
+    public void A_step_back_ends_the_wait_of_the_next_job(long gapMs, ushort level, long waitMs)
+    {
+        _vnode.Level = new FeatureLevel(level);
+        _vnode.Enter(A, gapMs: gapMs);
+        _vnode.Enter(B, gapMs: gapMs);
+        _vnode.Now += HourMs;
+        _vnode.Run(A);
+        _vnode.Restart();
+
+        _vnode.Now -= HourMs;
+        _vnode.Sweep();
+
+        Assert.Equal(_vnode.Now + waitMs, _vnode.Get(B)!.Due);
+        Assert.Equal([B], _vnode.Due());
+    }
+
+    [Fact]
+    public void A_step_back_gives_a_backoff_its_own_length()
+    {
+        _vnode.Enter(A);
+        _vnode.Now += HourMs;
+        _vnode.Run(A, OutcomeKind.Retry);
+
+        _vnode.Now -= HourMs;
+        _vnode.Sweep();
+
+        Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
+    }
+
+    [Fact]
+    public void A_step_back_ends_the_gap_of_an_empty_lane()
+    {
+        _vnode.Enter(A, gapMs: 2_000);
+        _vnode.Now += HourMs;
+        _vnode.Run(A);
+        _vnode.Now -= HourMs;
+
+        _vnode.Enter(B, gapMs: 2_000);
+
+        Assert.Equal(_vnode.Now + 2_000, _vnode.Get(B)!.Due);
+    }
+
+    [Fact]
+    public void A_job_that_was_redriven_before_a_step_back_does_not_wait_for_it()
+    {
+        _vnode.Enter(A);
+        _vnode.Enter(B);
+        _vnode.Run(A, OutcomeKind.Dead);
+        var claim = _vnode.Claim(B);
+        _vnode.Now += HourMs;
+        _vnode.Ask(JobCommandKind.Redrive, A);
+        _vnode.Now -= HourMs;
+
+        _vnode.Resolve(B, claim, OutcomeKind.Complete);
+
+        Assert.Equal(_vnode.Now, _vnode.Get(A)!.Due);
+    }
+
+    [Fact]
+    public void A_step_back_moves_no_trigger_time()
+    {
+        _vnode.Now += HourMs;
+        _vnode.Enter(A, delayMs: 10);
+        var before = _vnode.Get(A)!.TriggerTime;
+
+        _vnode.Now -= HourMs;
+        _vnode.Sweep();
+
+        Assert.Equal((before, before), (_vnode.Get(A)!.TriggerTime, _vnode.Get(A)!.Due));
+    }
+
+    [Fact]
+    public void A_lagging_time_does_not_shorten_a_gap()
+    {
+        _vnode.Enter(A, gapMs: 10_000);
+        _vnode.Enter(B, gapMs: 10_000);
+        _vnode.Run(A);
+        var due = _vnode.Get(B)!.Due;
+
+        _vnode.Now -= 3_000;
+        _vnode.Enter(C, HourMs, gapMs: 10_000);
+
+        Assert.Equal((0, due), (_vnode.Sweep(), _vnode.Get(B)!.Due));
+    }
+
+    [Fact]
+    public void After_an_upgrade_one_sweep_lets_a_short_blocked_lane_come_before_long_ones()
+    {
+        _vnode.Level = FeatureLevel.Lanes;
+        var later = Enumerable.Range(0, 600).Select(i => _vnode.EntryOf($"{{{i % 150}}}{i}", HourMs));
+        _vnode.ApplyAll([.. later]);
+        _vnode.Enter(A);
+        _vnode.Enter(B);
+        _vnode.Restart();
+
+        _vnode.Level = FeatureLevel.Newest;
+        var commandCount = _vnode.Sweep();
+        _vnode.Restart();
+
+        var call = new ListLanes("shop", Limit: 2);
+        var found = call.Read(_vnode.Machine).Last()!.Value.BodyOf(call)!.Items;
+        var lanes = ListLanes.MostUrgent([.. found], call.Limit, _vnode.Now);
+        Assert.Equal([("k", true), ("0", false)], lanes.Select(lane => (lane.Key.Id, lane.IsBlockedAt(_vnode.Now))));
+        Assert.Equal((6, 0), (commandCount, _vnode.Sweep()));
+    }
+}
