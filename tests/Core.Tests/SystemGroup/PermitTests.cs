@@ -88,6 +88,29 @@ public sealed class PermitTests
     }
 
     [Fact]
+    public void The_slots_that_a_lost_node_leaves_are_shared_by_the_others()
+    {
+        var world = new PermitWorld(new PermitWorldOptions
+        {
+            Concurrency = 4,
+            TimeoutMs = 20_000,
+            AttemptMsMax = 10,
+            DriftPerMille = 0,
+            HasHangs = false,
+        });
+        world.Nodes[0].Demand = 50;
+        world.Nodes[1].Demand = 50;
+        world.RunFor(3_000);
+        PermitWorld.Crash(world.Nodes[1]);
+        world.RunFor(2_000);
+
+        world.Nodes[2].Demand = 50;
+        world.RunFor(1_000);
+
+        Assert.True(world.Nodes[2].Written > 0);
+    }
+
+    [Fact]
     public void A_lost_nodes_rate_comes_back_after_permit_and_rest()
     {
         var world = new PermitWorld(new PermitWorldOptions { Rate = 50, DriftPerMille = 0 });

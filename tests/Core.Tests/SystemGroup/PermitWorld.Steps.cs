@@ -85,7 +85,7 @@ internal sealed partial class PermitWorld
             Lateness.Add((NowUs - dueUs) / 1_000);
         }
 
-        var isHanging = _draws.Chance(1, 10);
+        var isHanging = Options.HasHangs && _draws.Chance(1, 10);
         var ms = isHanging ? Options.TimeoutMs : _draws.Between(1, Options.AttemptMsMax);
         After(ms * 1_000_000 / (1000 + node.DriftPerMille), () => End(node, session, route));
     }

@@ -21,5 +21,8 @@ internal sealed record PermitWorldOptions
 
     public int AttemptMsMax { get; init; } = 20;
 
+    /// <summary>Whether a tenth of the attempts last until their timeout.</summary>
+    public bool HasHangs { get; init; } = true;
+
     public ulong Seed { get; init; } = 1;
 }

@@ -131,8 +131,8 @@ public sealed partial class PermitGranter
                 : Math.Max(share.TimeoutMs, Math.Max(record.TimeoutMs, route?.TimeoutMs ?? 0));
         }
 
-        SetTargets(permits, limit, now);
         var isPull = route is { IsPull: true };
+        SetTargets(permits, isPull ? limit : permits.WithoutAbsentSlots(limit, now), now);
         if (isPull)
         {
             permits.WithdrawSlotsAbove(limit.Slots, now);

@@ -34,6 +34,20 @@ internal sealed class RoutePermits(RouteKey key)
         return Shares[place];
     }
 
+    /// <summary>Returns a limit without the slots that absent holders may still use for their requests.</summary>
+    /// <remarks>If those slots were divided too, a holder could keep spare slots while another waits for them.
+    /// </remarks>
+    public PermitAmount WithoutAbsentSlots(PermitAmount limit, MonoMs now)
+    {
+        var slots = limit.Slots;
+        foreach (var share in Shares)
+        {
+            slots -= share.Holder.IsAway ? share.Most(now).Slots : 0;
+        }
+
+        return new PermitAmount(Math.Max(0, slots), limit.Rate);
+    }
+
     /// <summary>Starts the cooldown of a part of the rate that a holder has given up.</summary>
     public void Rest(int rate, MonoMs until) => _resting.Add((rate, until));
 
