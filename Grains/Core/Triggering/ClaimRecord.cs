@@ -89,8 +89,15 @@ internal sealed class ClaimRecord
     /// <summary>When the job expires; 0 for never.</summary>
     public UnixMs ExpiresAt { get; init; }
 
-    /// <summary>The number of the hold that this claim probes; 0 if it is not a probe.</summary>
+    /// <summary>The number of the hold that this claim probes; 0 if it is not a probe. See also
+    /// <see cref="SendWindow.OvertakingProbe"/>.</summary>
     public int Probe { get; init; }
+
+    /// <summary>Whether the job was admitted as the newest untried one; see <see cref="Overtaking"/>.</summary>
+    public bool IsOvertaking { get; init; }
+
+    /// <summary>Known once the claim is committed.</summary>
+    public bool IsInLane { get; set; }
 
     /// <summary>Whether it has held its slot for <see cref="TriggerOptions.QuickMs"/> or longer.</summary>
     public bool IsLong { get; set; }
@@ -173,6 +180,9 @@ internal sealed class ClaimRecord
 
     /// <summary>The index in <see cref="LedGroup.Claims"/>.</summary>
     public int ListIndex { get; set; }
+
+    /// <summary>Valid once the claim is committed, unless it is inherited.</summary>
+    public AttemptTerms Terms => new(Route!.Key, FailedCount, TriedSince, TriedSince + Route.RetryForMs, ExpiresAt);
 
     public SendRequest ToRequest() =>
         new(Group.Id, Number, Key, Version, Attempt, Mode, Route!, TriggerTime, Due, Content, Salt)

@@ -60,17 +60,4 @@ public sealed class RouteHours
         queue.Adopt(route, _context.Routes);
         return queue.Hours;
     }
-
-    /// <summary>Returns whether a route is closed by a group's time, or by this node's own clock if that is later.
-    /// </summary>
-    internal bool IsClosed(RouteKey key, UnixMs time, MonoMs now)
-    {
-        if (Of(key) is not { } hours)
-        {
-            return false;
-        }
-
-        var own = _context.Clock.Own(now);
-        return !hours.At(time).IsOpen || (own > time && !hours.At(own).IsOpen);
-    }
 }

@@ -42,10 +42,11 @@ public sealed class TriggerEngine
         _context = new TriggerContext(options, seed, routes, gate, clock);
         (_groups, _buffer, _queues) = (new LedGroups(_context), new TurnBuffer(_context), new RouteQueues(_context));
         _due = new DueJobs(_context, _groups, _buffer, _queues);
-        _claims = new OpenClaims(_context, _buffer, _queues, _due);
+        Hours = new RouteHours(_context, _queues);
+        Policy = new AttemptPolicy(_context, Hours);
+        _claims = new OpenClaims(_context, _buffer, _queues, _due, Policy);
         _admission = new Admission(_context, _buffer, _queues, _due, _claims);
         Pull = new PullRoutes(_context, _queues, _due.Waiting, _claims);
-        Hours = new RouteHours(_context, _queues);
     }
 
     /// <summary>Totals since the start.</summary>
@@ -87,6 +88,8 @@ public sealed class TriggerEngine
     public MonoMs NextDeadline => _context.HasNews ? _context.Now : _nextDeadline;
 
     public RouteHours Hours { get; }
+
+    internal AttemptPolicy Policy { get; }
 
     /// <summary>The jobs of pull routes leave through this part instead of the sender.</summary>
     internal PullRoutes Pull { get; }

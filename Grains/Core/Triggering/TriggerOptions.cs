@@ -62,7 +62,7 @@ public sealed record TriggerOptions
     /// <summary>A route counts as slow if one of its claims holds a connection for longer than this, in ms.</summary>
     public int QuickMs { get; init; } = 1_000;
 
-    /// <summary>A route is held when this many different jobs fail in a row.</summary>
+    /// <summary>A route is held when this many different jobs or lanes fail in a row.</summary>
     public int FailuresToHold { get; init; } = 10;
 
     /// <summary>The length of a route's first hold, in ms. It doubles with each failed probe.</summary>
@@ -71,8 +71,8 @@ public sealed record TriggerOptions
     /// <summary>The longest hold, in ms, unless the recipient requests a longer one.</summary>
     public int HoldMaxMs { get; init; } = 5_000;
 
-    /// <summary>The longest hold of a route whose recipient responds but refuses every job, in ms.</summary>
-    public int HoldRespondingMs { get; init; } = 200;
+    /// <summary>The least interval at which a held route probes with untried jobs, in ms.</summary>
+    public int UntriedProbeMs { get; init; } = 200;
 
     /// <summary>If a recipient accepts only one job at a time, more are tried after this many jobs.</summary>
     public int PacedJobs { get; init; } = 16;

@@ -26,7 +26,7 @@ public sealed class BackoffTests
         var delays = new List<long>();
         for (var i = 0; i < 2_000; i++)
         {
-            delays.Add(Backoff.DelayMs(Route, failedCount, 0, ref draws));
+            delays.Add(Backoff.DrawMs(Route, failedCount, ref draws));
         }
 
         Assert.All(delays, delay => Assert.InRange(delay, 1, capMs));
@@ -37,8 +37,13 @@ public sealed class BackoffTests
     [Fact]
     public void What_the_recipient_asks_for_is_the_least()
     {
-        var draws = new SplitMix64(7);
+        var rig = TriggerEngineTests.ARig();
+        rig.Recipient = _ => (5, AttemptResult.Refused(AttemptVerdict.Retry, 500, 5, retryAfterMs: 5_000));
+        rig.Create("job", 1_000);
 
-        Assert.Equal(5_000, Backoff.DelayMs(Route, 1, 5_000, ref draws));
+        rig.RunTo(7_000);
+
+        Assert.Equal(2, rig.Arrivals.Count);
+        Assert.InRange(rig.Arrivals[1].At - rig.Arrivals[0].At, 5_000, 5_100);
     }
 }

@@ -47,7 +47,8 @@ public sealed class RouteHoldTests
         var claims = rig.Claims.Count;
         rig.RunTo(BackAt + 20_000);
 
-        Assert.InRange(claims, 100, 1_000);
+        // After status 500, each job gets its first attempt, in addition to a probe every 5 s.
+        Assert.InRange(claims, 100, status == 500 ? 300 + (BackAt / 5_000) : 1_000);
         Assert.Equal(300, CountOf(rig, 300, JobState.Delivered));
     }
 

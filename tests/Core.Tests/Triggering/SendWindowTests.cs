@@ -18,7 +18,7 @@ public sealed class SendWindowTests
         _window.OnHeld(probe: 0, askedMs: 2_000, isRepeated: false, _now);
         _now += 2_000 + idleMs;
 
-        _window.OnAccepted(_window.Begin(), openCount: 1, _now);
+        _window.OnAccepted(_window.Begin(isOvertaking: false, _now), openCount: 1, _now);
 
         Assert.Equal(isHeld, _window.IsHeld);
     }
@@ -89,7 +89,7 @@ public sealed class SendWindowTests
         Assert.False(_window.HasRoom(0, _now + 7_199_999));
         _now += 7_200_000;
         Assert.True(_window.HasRoom(0, _now));
-        var probe = _window.Begin();
+        var probe = _window.Begin(isOvertaking: false, _now);
         Assert.False(_window.HasRoom(1, _now));
 
         _window.OnAccepted(probe, openCount: 1, _now);
@@ -112,9 +112,9 @@ public sealed class SendWindowTests
             waits.Add(_window.HeldForMs(_now));
             _now += waits[^1];
             Assert.True(_window.HasRoom(0, _now));
-            var probe = _window.Begin();
+            var probe = _window.Begin(isOvertaking: false, _now);
             _window.OnHeld(probe, askedMs: 0, isRepeated: false, _now);
-            _window.EndProbe(probe);
+            _window.End(probe, isOvertaking: false);
         }
 
         Assert.Equal([0, 100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000], waits);
@@ -137,7 +137,7 @@ public sealed class SendWindowTests
     {
         _window.OnHeld(probe: 0, askedMs: 1_000, isRepeated: false, _now);
         _now += 1_000;
-        var probe = _window.Begin();
+        var probe = _window.Begin(isOvertaking: false, _now);
         _window.OnHeld(probe: 0, askedMs: 3_000, isRepeated: false, _now);
 
         _window.OnAccepted(probe, openCount: 1, _now);
@@ -151,7 +151,7 @@ public sealed class SendWindowTests
     {
         _window.OnHeld(probe: 0, askedMs: 1_000, isRepeated: false, _now);
         _now += 1_000;
-        var probe = _window.Begin();
+        var probe = _window.Begin(isOvertaking: false, _now);
         Assert.True(_window.MayWrite(probe, _now));
 
         _window.OnHeld(probe: 0, askedMs: 3_000, isRepeated: false, _now);
@@ -163,7 +163,7 @@ public sealed class SendWindowTests
     public void A_probe_of_an_earlier_hold_does_not_end_a_later_one()
     {
         _window.OnHeld(probe: 0, askedMs: 0, isRepeated: false, _now);
-        var early = _window.Begin();
+        var early = _window.Begin(isOvertaking: false, _now);
         _window.OnHeld(probe: 0, askedMs: 60_000, isRepeated: false, _now);
 
         _window.OnAccepted(early, openCount: 1, _now);
@@ -177,13 +177,13 @@ public sealed class SendWindowTests
     {
         for (var i = 0; i < 100; i++)
         {
-            _window.OnFailed(JobKey.Of("db", "jobs", "same"), probe: 0, hasResponse: false, _now);
+            _window.OnFailed(JobKey.Of("db", "jobs", "same"), probe: 0, askedMs: 0, _now);
         }
 
         Assert.False(_window.IsHeld);
         for (var i = 0; i < Options.FailuresToHold; i++)
         {
-            _window.OnFailed(JobKey.Of("db", "jobs", "j" + i), probe: 0, hasResponse: false, _now);
+            _window.OnFailed(JobKey.Of("db", "jobs", "j" + i), probe: 0, askedMs: 0, _now);
         }
 
         Assert.True(_window.IsHeld);

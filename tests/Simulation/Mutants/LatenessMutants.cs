@@ -5,11 +5,20 @@ internal static class LatenessMutants
 {
     public static IReadOnlyList<Mutant> All { get; } =
     [
-        new("webhooks-three-seconds-late", "SendCheck.cs",
-            "return time >= claim.Due;", "return time >= claim.Due + (claim.Route!.IsPull ? 0 : 3_000);")
+        Late("webhooks-three-seconds-late", "claim.Route!.Key.Id == \"hook\"", "late-in-calm"),
+        Late("retries-three-seconds-late", "claim.Attempt > 1", "late-retry"),
+        Late("schedules-three-seconds-late", "claim.Key.Id.Contains(\"}@\")", "late-schedule"),
+        Late("at-most-once-three-seconds-late", "claim.Mode == Jobs.DeliveryMode.AtMostOnce", "late-at-most-once"),
+        Late("limited-routes-three-seconds-late", "claim.Route!.IsLimited", "late-limited"),
+        Late("routes-with-hours-three-seconds-late", "claim.Route!.HasHours", "late-in-hours"),
+        new("failing-jobs-go-first", "Overtaking.cs", "=> _failedCount >= FailuresMin;", "=> _failedCount < 0;",
+            "A held route probes only with its oldest jobs, so a healthy job waits for all that fail.")
         {
-            Also = ("SendCheck.cs", "waitMs = claim.Due - time;", "waitMs = Math.Abs(claim.Due - time);"),
-            Rule = "late-in-calm",
+            Rule = "late-beside-failures",
+        },
+        new("refused-lane-holds-its-route", "Outcomes.cs", " && claim.IsInLane && ", " && claim.Attempt < 0 && ")
+        {
+            Rule = "late-beside-failures",
         },
         new("drain-never-ends", "PlannedStop.cs", "loop.Core.IsLeaving = false;", ""),
         new("leader-stays-beside-a-cut-link", "Fitness.cs", "IsImpaired => _cut.IsLasting || ", "IsImpaired => "),
@@ -22,4 +31,15 @@ internal static class LatenessMutants
         new("lost-job-waits-for-its-lease", "Workers/Leases.cs",
             "claim.AwaitsReceipt ? PullTiming.ReceiptMs : firstMs", "firstMs"),
     ];
+
+    /// <summary>Makes the last check before a request delay some webhooks by three seconds.</summary>
+    private static Mutant Late(string name, string condition, string rule) => new(
+        name,
+        "SendCheck.cs",
+        "claim.Due, time, context.Now)",
+        $"claim.Due + (!claim.Route!.IsPull && {condition} ? 3_000 : 0), time, context.Now)")
+    {
+        Also = ("SendCheck.cs", "AskAgain(claim.Due - time)", "AskAgain(Math.Abs(claim.Due - time))"),
+        Rule = rule,
+    };
 }

@@ -38,7 +38,7 @@ internal static class TriggerMutants
         new("sent-at-its-claim-not-at-its-due", Claims,
             "var waitMs = Math.Max(0, claim.Due - claim.Group.Clock.Now);", "var waitMs = 0;")
         {
-            Also = (Sends, "return time >= claim.Due;", "return time >= claim.Due - 20;"),
+            Also = (Sends, "claim.Due, time, context.Now)", "claim.Due - 20, time, context.Now)"),
         },
         new("inherited-claim-sent-before-its-time", Inherited, "view.Key, view.Version, view.Due, view.Route,",
             "view.Key, view.Version, claim.Group.Clock.Now, view.Route,"),
@@ -104,11 +104,10 @@ internal static class TriggerMutants
         new("stale-clock-counts", "DueClock.cs", "mono - peer.ReceivedAt <= options.ReadingAgeMs;",
             "true;", "Clocks of nodes not heard for long still make a majority."),
         new("retry-without-a-wait", "Outcomes.cs",
-            "OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default;",
-            "OutcomeKind.Postpone ? dueNow - 600_000 : default;"),
+            "DueNowOf(claim) + DelayMs(claim, kind, result)", "DueNowOf(claim) - 600_000"),
         new("timeout-counts-as-unwritten", "Outcomes.cs", "WroteNothing = result.WroteNothing,",
             "WroteNothing = true,"),
-        new("outcome-of-one-failure-is-dead", "Outcomes.cs",
+        new("outcome-of-one-failure-is-dead", "AttemptPolicy.cs",
             "return isOfJob ? OutcomeKind.Retry : OutcomeKind.Postpone;", "return OutcomeKind.Dead;"),
     ];
 }

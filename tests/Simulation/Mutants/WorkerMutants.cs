@@ -32,7 +32,7 @@ internal static class WorkerMutants
             "if (view.IsLease)", "if (view.IsLease && now == MonoMs.Never)"),
         new("leases-never-lapse", "Workers/Leases.cs", "SetTimer(lease, lease.Deadline);\n", "\n") { Rule = Stuck },
         new("lapse-is-no-failure", "Workers/Leases.cs",
-            "Outcome = OutcomeKind.Retry,", "Outcome = OutcomeKind.Postpone,")
+            "isOfJob: hasArrived", "isOfJob: false")
         {
             Rule = "lease-attempts",
         },
@@ -41,8 +41,8 @@ internal static class WorkerMutants
             Rule = "lease-progress",
         },
         new("inherited-leases-take-no-slots", "Workers/Leases.cs",
-            "Slots.Take(Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now), now);",
-            "Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now);")
+            "Slots.Take(Add(replica, claim, (view.Salt, view.Due, terms), now), now);",
+            "Add(replica, claim, (view.Salt, view.Due, terms), now);")
         {
             Rule = "lease-concurrency",
         },

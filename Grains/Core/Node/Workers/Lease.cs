@@ -1,5 +1,6 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
@@ -24,11 +25,10 @@ internal sealed class Lease
     /// <summary>The time from which the attempt's lateness counts.</summary>
     public UnixMs LateFrom => OpenedAt > Due ? OpenedAt : Due;
 
-    /// <summary>When the job expires; 0 for never.</summary>
-    public required UnixMs ExpiresAt { get; init; }
+    public required AttemptTerms Terms { get; init; }
 
-    /// <summary>Counts the job's earlier attempts that failed.</summary>
-    public required int FailedCount { get; init; }
+    /// <inheritdoc cref="ClaimRecord.IsOvertaking"/>
+    public bool IsOvertaking { get; set; }
 
     /// <summary>When the attempt reaches the route's timeout.</summary>
     public required UnixMs TimeoutAt { get; init; }

@@ -3,6 +3,7 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Permits;
+using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
@@ -10,7 +11,7 @@ namespace TimeMachine.Core.Node;
 internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 {
     private readonly Awaited<(ulong Token, GroupId Group, ExtendLease Call, Lease? Receipt)> _extends = new();
-    private readonly WorkReports _reports = new(node, leases);
+    private readonly WorkReports _reports = new(node);
 
     public void Serve(ulong token, GroupId group, LeaseCall call, MonoMs now, NodeOutput output)
     {
@@ -122,15 +123,9 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 
         lease.IsAtWorker = true;
         var claim = leases.ClaimOf(lease);
-        if (claim.AwaitsReceipt && lease.Due - time > PullTiming.EarlyReceiptMsMax)
+        if (claim.AwaitsReceipt && !MayBegin(lease, now, time))
         {
-            // The clocks were set back since the job left. It will be released, and waits for its time again.
-            return null;
-        }
-
-        if (claim.AwaitsReceipt && node.Trigger.Hours.IsClosed(claim.Route, time, now))
-        {
-            // The route has closed since the job left. It will be released, and waits for the next opening.
+            // The clocks were set back or the route has closed since the job left. It will be released.
             return null;
         }
 
@@ -143,5 +138,13 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         var deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : PermitTiming.Waited(claim.LeaseMs));
         lease.Deadline = deadline > lease.Deadline ? deadline : lease.Deadline;
         return new LeaseView(claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held, claim.LeaseMs);
+    }
+
+    /// <summary>Unlike a request, a receipt cannot wait for its time. It may reach a new leader whose reading of the
+    /// clocks is slightly behind, so it may be slightly early.</summary>
+    private bool MayBegin(Lease lease, MonoMs now, UnixMs time)
+    {
+        var due = lease.Due - PullTiming.EarlyReceiptMsMax;
+        return node.Trigger.Policy.CheckStart(lease.Id.Route, due, time, now) == AttemptStart.Allowed;
     }
 }

@@ -18,9 +18,10 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     private readonly Dictionary<(GroupId Group, CommandNumber Claim), Lease> _leases = [];
     private readonly PriorityQueue<Lease, (long At, long Claim, int Group)> _timers = new();
     private readonly Awaited<(Lease? Lease, SettleLease Command, ulong? Call)> _settles = new();
-    private SplitMix64 _draws = new(node.Gate.Session);
 
     public LeaseSlots Slots { get; } = new(node.Gate);
+
+    private AttemptPolicy Policy => node.Trigger.Policy;
 
     public override MonoMs NextDeadline(MonoMs now) =>
         _timers.TryPeek(out _, out var first) ? new MonoMs(first.At) : MonoMs.Never;
@@ -46,6 +47,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     {
         var lease = _leases[(claim.Group.Id, claim.Number)];
         lease.HandedTo = (front, now);
+        lease.IsOvertaking = claim.IsOvertaking;
         Slots.Take(lease, now);
         if (lease.BeginsWithReceipt)
         {
@@ -79,26 +81,9 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         DurationMs = (int)Math.Clamp(time - (lease?.SentAt ?? time), 0, int.MaxValue),
     };
 
-    /// <summary>Returns when a failed job is due again.</summary>
-    public UnixMs RetryTimeOf(Lease lease, UnixMs time, long? delayMs) =>
-        Backoff.CutAtExpiry(time + (delayMs ?? BackoffMs(lease)), time, lease.ExpiresAt, node.Options.Trigger);
-
-    /// <summary>Draws the backoff after a failure, in ms. A job whose route is gone has none, and ends at once.
-    /// </summary>
-    private long BackoffMs(Lease lease) => node.Routes.TryGet(lease.Id.Route, out var route)
-        ? Backoff.DelayMs(route, lease.FailedCount + 1, retryAfterMs: 0, ref _draws)
-        : 0;
-
     /// <summary>Proposes the end of a lease. The result goes to the open call, if there is one.</summary>
-    public void Settle(GroupId group, Lease? lease, SettleLease command, ulong? call, MonoMs now, NodeOutput output)
-    {
-        if (lease is not null && command.Outcome is OutcomeKind.Retry or OutcomeKind.Postpone)
-        {
-            command = command with { ClosedMs = ClosedMsOf(lease, command.Time) };
-        }
-
+    public void Settle(GroupId group, Lease? lease, SettleLease command, ulong? call, MonoMs now, NodeOutput output) =>
         node.Proposer.Add(node.Replicas[group], command, new(this, _settles.Add((lease, command, call))), now, output);
-    }
 
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
@@ -154,7 +139,9 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             if (effect.Kind == JobEffectKind.Claimed && jobs.VNode.Jobs.ClaimOf(effect.Key) is { LeaseMs: > 0 } claim
                 && claim.Number == effect.Claim)
             {
-                Add(applied.Replica, claim, (effect.Salt, effect.Due, effect.FailedCount, effect.ExpiresAt), now);
+                var terms = new AttemptTerms(
+                    claim.Route, effect.FailedCount, effect.TriedSince, claim.GiveUpAt, effect.ExpiresAt);
+                Add(applied.Replica, claim, (effect.Salt, effect.Due, terms), now);
             }
             else if (effect.Kind == JobEffectKind.Settled && _leases.Count > 0
                 && _leases.TryGetValue((applied.Replica.Group, effect.Claim), out var lease))
@@ -178,26 +165,15 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             if (view.IsLease)
             {
                 var claim = jobs.VNode.Jobs.ClaimOf(view.Key)!;
-                Slots.Take(Add(replica, claim, (view.Salt, view.Due, view.FailedCount, view.ExpiresAt), now), now);
+                var terms = new AttemptTerms(
+                    claim.Route, view.FailedCount, view.TriedSince, claim.GiveUpAt, view.ExpiresAt);
+                Slots.Take(Add(replica, claim, (view.Salt, view.Due, terms), now), now);
             }
         }
     }
 
     public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) =>
         RemoveAll(replica.Group, now);
-
-    /// <summary>The closed time matters only once the job is as old as its route's time for retries.</summary>
-    private long ClosedMsOf(Lease lease, UnixMs time)
-    {
-        var key = lease.Id.Route;
-        if (node.Trigger.Hours.Of(key) is not { } hours || !node.Routes.TryGet(key, out var route))
-        {
-            return 0;
-        }
-
-        var giveUpAt = ClaimOf(lease).GiveUpAt;
-        return time < giveUpAt ? 0 : hours.ClosedMsBetween(giveUpAt - route.RetryForMs, time);
-    }
 
     private void Record(Lease lease, SettleLease command, NodeOutput output)
     {
@@ -210,12 +186,16 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, latenessMs, result));
         if (isDone)
         {
-            node.Trigger.Pull.NoteDone(lease.Id.Route, lease.SentAt);
+            node.Trigger.Pull.NoteDone(lease.Id.Route, lease.SentAt, lease.IsOvertaking);
+        }
+        else if (command.Error is AttemptError.Worker or AttemptError.Timeout or AttemptError.LeaseExpired)
+        {
+            node.Trigger.Pull.NoteFailed(lease.Id.Route);
         }
     }
 
     private Lease Add(
-        GroupReplica replica, OpenClaim claim, (ulong Salt, UnixMs Due, int FailedCount, UnixMs Expiry) job, MonoMs now)
+        GroupReplica replica, OpenClaim claim, (ulong Salt, UnixMs Due, AttemptTerms Terms) job, MonoMs now)
     {
         var sentAt = claim.At > job.Due ? claim.At : job.Due;
         var firstMs = PermitTiming.Waited(PullTiming.ArrivalMs + claim.LeaseMs);
@@ -227,9 +207,8 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             Id = new LeaseId(claim.Route, claim.Version, claim.Number, job.Salt),
             Mode = claim.Mode,
             Due = job.Due,
-            OpenedAt = node.Trigger.Hours.Of(claim.Route)?.OpeningAfter(job.Due, claim.At) ?? default,
-            ExpiresAt = job.Expiry,
-            FailedCount = job.FailedCount,
+            OpenedAt = Policy.OpenedAt(claim.Route, job.Due, claim.At),
+            Terms = job.Terms,
             SentAt = sentAt,
             TimeoutAt = sentAt + claim.TimeoutMs,
             Deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : firstMs),
@@ -286,15 +265,17 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             return command with { Outcome = OutcomeKind.Release };
         }
 
-        if (!HasArrived(lease, now))
+        // A lapse at a worker counts as a failure, so that a job that kills its workers becomes dead.
+        var hasArrived = HasArrived(lease, now);
+        command = command with
         {
-            // The job keeps its due time, so the next attempt shows how late it is.
-            return command with { Outcome = OutcomeKind.Postpone, Error = AttemptError.LeaderLost, Due = lease.Due };
-        }
+            Outcome = AttemptPolicy.Judge(lease.Mode, AttemptVerdict.Unknown, hasBegun: true, isOfJob: hasArrived),
+            Error = hasArrived ? AttemptError.LeaseExpired : AttemptError.LeaderLost,
+        };
 
-        // This lapse counts as a failure, so that a job that kills its workers becomes dead.
-        var due = RetryTimeOf(lease, time, delayMs: null);
-        return command with { Outcome = OutcomeKind.Retry, Error = AttemptError.LeaseExpired, Due = due };
+        // A job that was lost on its way keeps its due time, so the next attempt shows how late it is.
+        var due = hasArrived ? time + Policy.DrawBackoffMs(lease.Id.Route, lease.Terms.FailedCount + 1) : lease.Due;
+        return Policy.WithRetry(command, lease.Terms, due);
     }
 
     /// <summary>Without a call of its worker, a job counts as arrived if no node or link on its way has failed.

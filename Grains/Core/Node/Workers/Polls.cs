@@ -211,9 +211,8 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases, 
     /// <summary>Returns whether a route has closed while its jobs were on their way. If this node does not know the
     /// clock of their vnode, the leader's check stands.</summary>
     private bool HasClosed(RoutePolls route, MonoMs now) =>
-        node.Trigger.Hours.Of(route.Key) is { IsZoneKnown: true } hours
-        && node.Clock.TryNow(route.Jobs.Peek().Job.Group, now, out var time)
-        && !hours.At(time).IsOpen;
+        node.Clock.TryNow(route.Jobs.Peek().Job.Group, now, out var time)
+        && node.Trigger.Policy.HasClosedInTransit(route.Key, time);
 
     private void Grant(RoutePolls route, MonoMs now, NodeOutput output)
     {

@@ -1,11 +1,12 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
 /// <summary>Turns a worker's report into the command that ends its lease.</summary>
-internal sealed class WorkReports(NodeContext node, Leases leases)
+internal sealed class WorkReports(NodeContext node)
 {
     /// <summary>A job that returns without a failure waits at least this long, so it cannot cause a tight loop.
     /// </summary>
@@ -15,6 +16,8 @@ internal sealed class WorkReports(NodeContext node, Leases leases)
 
     /// <summary>A declined job waits for this fraction of the time since its first try.</summary>
     private const int DeclinedDivisor = 4;
+
+    private AttemptPolicy Policy => node.Trigger.Policy;
 
     /// <summary>Without an open lease, only the state machine knows whether the report is a repeat, late or wrong.
     /// </summary>
@@ -36,7 +39,7 @@ internal sealed class WorkReports(NodeContext node, Leases leases)
     /// <summary>Most delivered jobs keep no attempts, so their details would only fill the log.</summary>
     private SettleLease Done(SettleLease command, EndLease end, Lease? lease)
     {
-        var isKept = node.Routes.TryGet(command.Route, out var route) && node.Routes.KeepsDelivered(route);
+        var isKept = Policy.KeepsDelivered(command.Route);
         return command with
         {
             Outcome = OutcomeKind.Complete,
@@ -45,44 +48,51 @@ internal sealed class WorkReports(NodeContext node, Leases leases)
         };
     }
 
+    /// <summary>A worker's delay replaces the backoff, because the handler knows its own job.</summary>
     private SettleLease Failed(SettleLease command, EndLease end, Lease? lease)
     {
-        var mayRetry = end.Result == WorkResult.Retry && lease?.Mode == DeliveryMode.AtLeastOnce;
-        return command with
+        var verdict = end.Result == WorkResult.Retry ? AttemptVerdict.Retry : AttemptVerdict.Never;
+        var failed = command with
         {
-            Outcome = mayRetry ? OutcomeKind.Retry : OutcomeKind.Dead,
+            Outcome = AttemptPolicy.Judge(ModeOf(lease), verdict, hasBegun: true, isOfJob: true),
             Error = command.Time >= lease?.TimeoutAt ? AttemptError.Timeout : AttemptError.Worker,
-            Due = mayRetry ? leases.RetryTimeOf(lease!, command.Time, end.DelayMs) : default,
         };
+        return WithRetry(failed, lease, end.DelayMs);
     }
 
-    /// <summary>The job has begun, so the mode at most once allows no other attempt.</summary>
     private SettleLease Postponed(SettleLease command, EndLease end, Lease? lease)
     {
-        var mayRetry = lease?.Mode == DeliveryMode.AtLeastOnce;
-        var delayMs = Math.Max(end.DelayMs ?? 0, ReturnMsMin);
-        return command with
+        var postponed = command with
         {
-            Outcome = mayRetry ? OutcomeKind.Postpone : OutcomeKind.Dead,
+            Outcome = AttemptPolicy.Judge(ModeOf(lease), AttemptVerdict.Retry, hasBegun: true, isOfJob: false),
             Error = AttemptError.Postponed,
-            Due = mayRetry ? leases.RetryTimeOf(lease!, command.Time, delayMs) : default,
         };
+        return WithRetry(postponed, lease, Math.Max(end.DelayMs ?? 0, ReturnMsMin));
     }
 
     private SettleLease Declined(SettleLease command, Lease? lease)
     {
-        var delayMs = Math.Clamp(TriedForMs(lease, command.Time) / DeclinedDivisor, ReturnMsMin, DeclinedMsMax);
-        return command with
+        var declined = command with
         {
-            Outcome = OutcomeKind.Postpone,
+            Outcome = AttemptPolicy.Judge(ModeOf(lease), AttemptVerdict.Retry, hasBegun: false, isOfJob: false),
             Error = AttemptError.Declined,
             WroteNothing = true,
-            Due = lease is null ? default : leases.RetryTimeOf(lease, command.Time, delayMs),
         };
+        var triedForMs = lease is null ? 0 : command.Time - lease.Terms.TriedSince;
+        return WithRetry(declined, lease, Math.Clamp(triedForMs / DeclinedDivisor, ReturnMsMin, DeclinedMsMax));
     }
 
-    private long TriedForMs(Lease? lease, UnixMs time) =>
-        lease is not null && node.Routes.TryGet(lease.Id.Route, out var route)
-            ? time - leases.ClaimOf(lease).GiveUpAt + route.RetryForMs
-            : 0;
+    /// <summary>A report without an open lease must cause no further attempt.</summary>
+    private static DeliveryMode ModeOf(Lease? lease) => lease?.Mode ?? DeliveryMode.AtMostOnce;
+
+    private SettleLease WithRetry(SettleLease command, Lease? lease, long? delayMs)
+    {
+        if (lease is null)
+        {
+            return command;
+        }
+
+        var waitMs = delayMs ?? Policy.DrawBackoffMs(lease.Id.Route, lease.Terms.FailedCount + 1);
+        return Policy.WithRetry(command, lease.Terms, command.Time + waitMs);
+    }
 }

@@ -77,9 +77,12 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
             queue.Standing.OnLongClaimEnded(claim.HasResponse, context.Now);
         }
 
-        claim.Window!.EndProbe(claim.Probe);
+        claim.Window!.End(claim.Probe, claim.IsOvertaking);
         queues.Unblock(queue);
     }
+
+    /// <summary>Lets the route of a claim check its limits again.</summary>
+    public void Unblock(ClaimRecord claim) => queues.Unblock(claim.Queue!);
 
     public void Settle(ClaimRecord claim)
     {

@@ -103,13 +103,14 @@ internal sealed class InheritedClaims(
             return;
         }
 
-        var isGone = why == JobCommandKind.RouteGone;
-        outcomes.Resolve(claim, claim.OutcomeOf(isGone ? OutcomeKind.Dead : OutcomeKind.Postpone) with
+        if (why == JobCommandKind.RouteGone)
         {
-            Error = isGone ? AttemptError.RouteDeleted : AttemptError.LeaderLost,
-            Due = isGone ? default : group.Clock.Now,
-            ClosedMs = isGone ? 0 : outcomes.ClosedMsOf(claim.Inherited, group.Clock.Now),
-        });
+            outcomes.Resolve(claim, claim.OutcomeOf(OutcomeKind.Dead) with { Error = AttemptError.RouteDeleted });
+        }
+        else
+        {
+            outcomes.PostponeInherited(claim);
+        }
     }
 
     private void BeginWait(ClaimRecord claim, int usualMs, int handedOverMs)

@@ -11,17 +11,19 @@ internal sealed class OpenClaims
     private readonly TriggerContext _context;
     private readonly TurnBuffer _buffer;
     private readonly DueJobs _due;
+    private readonly AttemptPolicy _policy;
     private readonly ClaimTable _table;
     private readonly Outcomes _outcomes;
     private readonly SendCheck _sendCheck;
 
-    public OpenClaims(TriggerContext context, TurnBuffer buffer, RouteQueues queues, DueJobs due)
+    public OpenClaims(TriggerContext context, TurnBuffer buffer, RouteQueues queues, DueJobs due, AttemptPolicy policy)
     {
         (_context, _buffer, _due) = (context, buffer, due);
+        _policy = policy;
         _table = new ClaimTable(context, queues);
         Deposed = new DeposedClaims(context, buffer);
-        _outcomes = new Outcomes(context, buffer, queues, _table, Deposed);
-        _sendCheck = new SendCheck(context, _table, _outcomes);
+        _outcomes = new Outcomes(context, buffer, _table, Deposed, policy);
+        _sendCheck = new SendCheck(context, _table, _outcomes, policy);
         Inherited = new InheritedClaims(context, due.Waiting, _table, Deposed, _outcomes);
     }
 
@@ -36,7 +38,7 @@ internal sealed class OpenClaims
     private TriggerOptions Options => _context.Options;
 
     /// <summary>Proposes a claim for an admitted job. From now on, it counts towards the claim limits.</summary>
-    public void Propose(int id, Route route)
+    public void Propose(int id, Route route, bool isOvertaking)
     {
         ref var job = ref _due.Waiting[id];
         var group = job.Group;
@@ -52,13 +54,14 @@ internal sealed class OpenClaims
             Attempt = job.AttemptCount + 1,
             Mode = job.Mode == DeliveryMode.RouteDefault ? route.Mode : job.Mode,
             Due = job.Due,
-            OpenedAt = job.Queue.Hours?.OpeningAfter(job.Due, group.Clock.Now) ?? default,
+            OpenedAt = _policy.OpenedAt(route.Key, job.Due, group.Clock.Now),
             ExpiresAt = job.ExpiresAt,
             Bytes = job.Bytes,
             Route = route,
             Queue = job.Queue,
             Window = job.Queue.Window,
-            Probe = job.Queue.Window.Begin(),
+            Probe = job.Queue.Window.Begin(isOvertaking, _context.Now),
+            IsOvertaking = isOvertaking,
             Stage = ClaimStage.Proposed,
             Supersedes = job.Supersedes,
             SendDeadline = _context.Now + Options.SendWithinMs,
@@ -309,6 +312,7 @@ internal sealed class OpenClaims
         claim.TriedAt = effect.TriedAt;
         claim.TriedSince = effect.TriedSince;
         claim.Content = effect.Content!;
+        claim.IsInLane = claim.Content.Lane.IsSet;
         claim.Group.ClaimsByNumber.Add(claim.Number, claim);
         _table.SetTimer(claim, _context.Now + Options.ConnectWithinMs);
         var waitMs = Math.Max(0, claim.Due - claim.Group.Clock.Now);

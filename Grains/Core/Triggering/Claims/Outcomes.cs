@@ -1,11 +1,12 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Lanes;
 
 namespace TimeMachine.Core.Triggering.Claims;
 
 /// <summary>Turns the result of an attempt into an outcome for the log, and updates the route's send window.</summary>
 internal sealed class Outcomes(
-    TriggerContext context, TurnBuffer buffer, RouteQueues queues, ClaimTable table, DeposedClaims deposed)
+    TriggerContext context, TurnBuffer buffer, ClaimTable table, DeposedClaims deposed, AttemptPolicy policy)
 {
     /// <summary>The claims whose responses are still arriving.</summary>
     private readonly Dictionary<(GroupId Group, CommandNumber Claim), ClaimRecord> _responding = [];
@@ -27,13 +28,9 @@ internal sealed class Outcomes(
         }
 
         var isOfJob = NoteResult(claim, result);
-        var kind = Judge(claim, result, isOfJob);
-        var dueNow = context.Clock.TryNow(claim.Group.Clock.Voters, context.Now, out var time)
-            ? time
-            : claim.Group.Clock.Now;
+        var kind = AttemptPolicy.Judge(claim.Mode, result.Verdict, hasBegun: !result.WroteNothing, isOfJob);
         var hasHistory = buffer.Level >= FeatureLevel.History
-            && (kind != OutcomeKind.Complete || context.Routes.KeepsDelivered(claim.Route!));
-        var due = kind is OutcomeKind.Retry or OutcomeKind.Postpone ? dueNow + DelayMs(claim, kind, result) : default;
+            && (kind != OutcomeKind.Complete || policy.KeepsDelivered(claim.Route!.Key));
         var outcome = claim.OutcomeOf(kind) with
         {
             HttpStatus = result.HttpStatus,
@@ -43,11 +40,9 @@ internal sealed class Outcomes(
             KeepsDelivered = hasHistory && kind == OutcomeKind.Complete,
             Message = hasHistory ? result.Message : null,
             TraceId = hasHistory ? result.TraceId : 0,
-            Due = Backoff.CutAtExpiry(due, dueNow, claim.ExpiresAt, Options),
             OpenedAt = claim.OpenedAt,
-            ClosedMs = kind == OutcomeKind.Complete ? 0 : ClosedMsOf(claim),
         };
-        Resolve(claim, outcome);
+        Resolve(claim, policy.WithRetry(outcome, claim.Terms, DueNowOf(claim) + DelayMs(claim, kind, result)));
     }
 
     public void OnResponseClosed(GroupId groupId, CommandNumber claim)
@@ -67,9 +62,15 @@ internal sealed class Outcomes(
         Resolve(claim, claim.OutcomeOf(OutcomeKind.Release));
     }
 
-    /// <summary>Returns how long the route of an inherited claim was closed since the job's first attempt.</summary>
-    public long ClosedMsOf(in ClaimView claim, UnixMs time) =>
-        queues.Find(claim.Route)?.Hours?.ClosedMsBetween(claim.TriedSince, time) ?? 0;
+    /// <summary>Ends an inherited claim without a failure, so that its job can expire.</summary>
+    public void PostponeInherited(ClaimRecord claim)
+    {
+        // The claim's time for retries is not known here, so the closed time is always computed.
+        var view = claim.Inherited;
+        var terms = new AttemptTerms(view.Route, view.FailedCount, view.TriedSince, GiveUpAt: default, view.ExpiresAt);
+        var outcome = claim.OutcomeOf(OutcomeKind.Postpone) with { Error = AttemptError.LeaderLost };
+        Resolve(claim, policy.WithRetry(outcome, terms, outcome.Time));
+    }
 
     /// <summary>Proposes an outcome or forwards it to the new leader. The claim keeps it until it is applied.</summary>
     public void Resolve(ClaimRecord claim, RecordOutcome outcome)
@@ -92,97 +93,124 @@ internal sealed class Outcomes(
         }
     }
 
-    /// <summary>An at-least-once job is retried until the recipient accepts it or rejects it permanently, or until it
-    /// reaches its limit of age or attempts. An at-most-once job is retried only if it is certain that no byte was
-    /// sent.</summary>
-    private static OutcomeKind Judge(ClaimRecord claim, in AttemptResult result, bool isOfJob)
-    {
-        if (result.Verdict == AttemptVerdict.Done)
-        {
-            return OutcomeKind.Complete;
-        }
+    /// <summary>A group that this node no longer leads has an old reading of its clock.</summary>
+    private UnixMs DueNowOf(ClaimRecord claim) =>
+        context.Clock.TryNow(claim.Group.Clock.Voters, context.Now, out var time) ? time : claim.Group.Clock.Now;
 
-        if (claim.Mode == DeliveryMode.AtMostOnce && !result.WroteNothing)
-        {
-            return result.Verdict == AttemptVerdict.Unknown ? OutcomeKind.Unknown : OutcomeKind.Dead;
-        }
-
-        if (result.Verdict == AttemptVerdict.Never)
-        {
-            return OutcomeKind.Dead;
-        }
-
-        return isOfJob ? OutcomeKind.Retry : OutcomeKind.Postpone;
-    }
-
-    /// <summary>The closed time matters only once the job is as old as its route's time for retries.</summary>
-    private static long ClosedMsOf(ClaimRecord claim)
-    {
-        var time = claim.Group.Clock.Now;
-        var isOld = time - claim.TriedSince >= claim.Route!.RetryForMs;
-        return isOld && claim.Queue!.Hours is { } hours ? hours.ClosedMsBetween(claim.TriedSince, time) : 0;
-    }
-
-    /// <summary>A failed job waits for its backoff. A job of a held route waits until the route's next probe.</summary>
+    /// <summary>A failed job waits for its backoff. A job of a held route waits until the route's next probe. Unlike a
+    /// worker's delay, Retry-After is only a minimum, as in HTTP.</summary>
     /// <remarks>A job that fails during a hold may still be at fault. Its backoff lets other jobs go first.</remarks>
     private long DelayMs(ClaimRecord claim, OutcomeKind kind, in AttemptResult result)
     {
-        var askedMs = (int)Math.Clamp(result.RetryAfterMs, 0, Options.RetryAfterMaxMs);
-        if (kind == OutcomeKind.Retry)
+        if (kind is not (OutcomeKind.Retry or OutcomeKind.Postpone))
         {
-            return Backoff.DelayMs(claim.Route!, claim.FailedCount + 1, askedMs, ref context.Draws);
+            return 0;
         }
 
-        var leastMs = result.Verdict == AttemptVerdict.HoldRoute
-            ? askedMs
-            : Backoff.DelayMs(claim.Route!, claim.Attempt, askedMs, ref context.Draws);
-        return Math.Max(leastMs, Math.Max(claim.Window!.HeldForMs(context.Now), Options.HoldMinMs));
+        var askedMs = AskedMs(result);
+        if (kind == OutcomeKind.Retry)
+        {
+            return Math.Max(askedMs, policy.DrawBackoffMs(claim.Route!.Key, claim.FailedCount + 1));
+        }
+
+        var isRefusal = result.Verdict == AttemptVerdict.HoldRoute;
+        var backoffMs = isRefusal ? 0 : policy.DrawBackoffMs(claim.Route!.Key, claim.Attempt);
+
+        // A longer hold may be due to other jobs, and may end early.
+        var heldMs = Math.Min(claim.Window!.HeldForMs(context.Now), Options.HoldMaxMs);
+        return Math.Max(Math.Max(askedMs, backoffMs), Math.Max(heldMs, Options.HoldMinMs));
     }
+
+    private long AskedMs(in AttemptResult result) => Math.Clamp(result.RetryAfterMs, 0, Options.RetryAfterMaxMs);
 
     /// <summary>Updates the route's send window.</summary>
     /// <returns>Whether a failure counts against the job: it was sent, and the route is not held.</returns>
     private bool NoteResult(ClaimRecord claim, in AttemptResult result)
     {
-        var (queue, window) = (claim.Queue!, claim.Window!);
+        var queue = claim.Queue!;
         if (!result.WroteNothing && !result.IsResponseOpen && result.Verdict != AttemptVerdict.Unknown)
         {
             NoteResponse(claim);
         }
 
-        queues.Unblock(queue);
-        if (result.Verdict is AttemptVerdict.Done)
+        table.Unblock(claim);
+        if (result.Verdict == AttemptVerdict.Done)
         {
-            window.NoteDuration(result.DurationMs, claim.Route!.TimeoutMs, context.Now);
-
-            // Responses often arrive together, before waiting jobs have filled the room that the first one adds.
-            var waitingCount = Math.Min(queue.Jobs.Count, queue.ClaimCount - 1);
-            window.OnAccepted(claim.Probe, queue.ClaimCount + waitingCount, context.Now);
-            window.NoteAccepted(claim.SentAt);
-        }
-        else
-        {
-            (queue.LastError, queue.LastStatus) = (result.Error, result.HttpStatus);
+            NoteAccepted(claim, result);
+            return true;
         }
 
-        if (result.Verdict is AttemptVerdict.Done or AttemptVerdict.Never)
+        queue.LastError = result.Error;
+        queue.LastStatus = result.HttpStatus;
+        if (result.Verdict == AttemptVerdict.Never)
         {
             return true;
         }
 
-        if (result.Verdict != AttemptVerdict.HoldRoute && !result.WroteNothing)
+        var isRefusal = result.Verdict == AttemptVerdict.HoldRoute || result.WroteNothing;
+        return isRefusal ? NoteRefusal(claim, result) : NoteFailure(claim);
+    }
+
+    private void NoteAccepted(ClaimRecord claim, in AttemptResult result)
+    {
+        var (queue, window) = (claim.Queue!, claim.Window!);
+        window.NoteDuration(result.DurationMs, claim.Route!.TimeoutMs, context.Now);
+
+        // Responses often arrive together, before waiting jobs have filled the room that the first one adds.
+        var waitingCount = Math.Min(queue.Jobs.Count, queue.ClaimCount - 1);
+        window.OnAccepted(claim.Probe, queue.ClaimCount + waitingCount, context.Now);
+        window.NoteAccepted(claim.SentAt);
+        window.Lanes.OnAccepted(claim.Key, context.Now);
+        window.Overtaking.OnAccepted(isOldest: !claim.IsOvertaking && (claim.Probe != 0 || !window.IsHeld));
+    }
+
+    /// <summary>Notes a status that is about one job, a timeout or a broken connection.</summary>
+    private bool NoteFailure(ClaimRecord claim)
+    {
+        var window = claim.Window!;
+        window.Overtaking.OnFailed();
+        if (claim is { Probe: SendWindow.OvertakingProbe, Mode: DeliveryMode.AtMostOnce })
         {
-            window.OnFailed(claim.Key, claim.Probe, result.HttpStatus > 0, context.Now);
-            return !window.IsHeld;
+            window.Overtaking.OnCostlyProbe(context.Now);
         }
 
-        // A refusal counts against the job only if the recipient has accepted another job since this job's
-        // previous attempt.
-        var isRepeated = !result.WroteNothing && !window.IsHeld && claim.Attempt > 1
-            && claim.TriedAt <= window.AcceptedSentAt;
-        var askedMs = Math.Min(result.RetryAfterMs, Options.RetryAfterMaxMs);
-        window.OnHeld(claim.Probe, askedMs, isRepeated, context.Now);
+        // A job that fails again while others are accepted says nothing about the recipient.
+        if (!HasFailedBesideOthers(claim) || !window.IsAccepting(context.Now))
+        {
+            window.OnFailed(claim.Key, claim.Probe, askedMs: 0, context.Now);
+        }
+
+        return !window.IsHeld;
+    }
+
+    /// <summary>Notes that the recipient cannot be reached, or has asked for less load.</summary>
+    private bool NoteRefusal(ClaimRecord claim, in AttemptResult result)
+    {
+        var window = claim.Window!;
+        var isRepeated = !result.WroteNothing && HasFailedBesideOthers(claim);
+        var askedMs = AskedMs(result);
+        var isOfLane = !result.WroteNothing && claim.IsInLane && window.Lanes.TryDelay(claim.Key, askedMs, context.Now);
+        if (isOfLane)
+        {
+            window.OnLaneRefused(LaneRow.KeyOf(claim.Key), claim.Probe, askedMs, context.Now);
+        }
+        else
+        {
+            window.OnHeld(claim.Probe, askedMs, isRepeated, context.Now);
+        }
+
+        if (isOfLane || (!result.WroteNothing && askedMs == 0))
+        {
+            window.Overtaking.OnFailed();
+        }
+
         return isRepeated && askedMs == 0;
     }
+
+    /// <summary>Returns whether the recipient has accepted another job since this job's previous attempt, and the route
+    /// is not held.</summary>
+    private static bool HasFailedBesideOthers(ClaimRecord claim) =>
+        !claim.Window!.IsHeld && claim.Attempt > 1 && claim.TriedAt <= claim.Window.AcceptedSentAt;
 
     private void NoteResponse(ClaimRecord claim)
     {

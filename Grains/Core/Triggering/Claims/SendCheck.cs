@@ -4,7 +4,7 @@ namespace TimeMachine.Core.Triggering.Claims;
 /// <remarks>A committed claim is not enough. Connecting can take seconds, and the process may pause at any time.
 /// Meanwhile a client may cancel the job or change the route, the route may close, a clock may be set back, or
 /// another node may become the leader. So the sender connects first and runs this check afterwards.</remarks>
-internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcomes outcomes)
+internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcomes outcomes, AttemptPolicy policy)
 {
     private const int WriteRetryMs = 4;
     private const int LeaderRetryMs = 10;
@@ -15,8 +15,7 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
     {
         if (!MayStillSend(claim))
         {
-            outcomes.Release(claim);
-            return SendAnswer.No;
+            return Release(claim);
         }
 
         if (!isStillLeader || !context.Gate.IsConfirmed(context.Now))
@@ -26,30 +25,28 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
             return AskAgain(LeaderRetryMs);
         }
 
-        if (!IsDueReached(claim, out var time, out var waitMs))
+        // The voters' clocks may have been set back since the claim was made.
+        if (!context.Clock.TryNow(claim.Group.Clock.Voters, context.Now, out var time))
         {
-            return AskAgain(waitMs);
-        }
-
-        if (!claim.Queue!.IsOpenAt(time))
-        {
-            outcomes.Release(claim);
-            return SendAnswer.No;
-        }
-
-        if (MayHaveClosed(claim, time))
-        {
-            // After a release, the job would be claimed again until the group's time reaches the closing.
             return AskAgain(ClockView.RetryMs);
         }
 
-        if (!context.Gate.TryTakeWriteSlot(claim.Route!, context.Now))
+        return policy.CheckStart(claim.Route!.Key, claim.Due, time, context.Now) switch
         {
-            return AskAgain(WriteRetryMs);
-        }
+            AttemptStart.Allowed => TryBegin(claim, time),
+            AttemptStart.Early => AskAgain(claim.Due - time),
 
-        Begin(claim, time);
-        return SendAnswer.Write;
+            // After a release, the job would be claimed again until the group's time reaches the closing.
+            AttemptStart.Closing => AskAgain(ClockView.RetryMs),
+            AttemptStart.Closed => Release(claim),
+            _ => throw new InvariantViolationException("An attempt has an unknown start."),
+        };
+    }
+
+    private SendAnswer Release(ClaimRecord claim)
+    {
+        outcomes.Release(claim);
+        return SendAnswer.No;
     }
 
     private SendAnswer AskAgain(long delayMs) => new(SendDecision.Wait, context.Now + Math.Max(1, delayMs));
@@ -59,31 +56,22 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
         var isInTime = context.Now < claim.SendDeadline;
         var isRouteSame = context.Routes.TryGet(claim.Route!.Key, out var route)
             && route.Revision == claim.Route.Revision;
-        return !claim.IsStopped && isInTime && isRouteSame && claim.Window!.MayWrite(claim.Probe, context.Now);
+        var isHeld = !claim.Window!.MayWrite(claim.Probe, context.Now)
+            || claim.Window.Lanes.WaitMsOf(claim.Key, context.Now) > 0;
+        return !claim.IsStopped && isInTime && isRouteSame && !isHeld;
     }
 
-    /// <summary>Reads the voters' clocks again: they may have been set back since the claim was made.</summary>
-    private bool IsDueReached(ClaimRecord claim, out UnixMs time, out long waitMs)
+    private SendAnswer TryBegin(ClaimRecord claim, UnixMs time)
     {
-        waitMs = ClockView.RetryMs;
-        if (!context.Clock.TryNow(claim.Group.Clock.Voters, context.Now, out time))
+        if (!context.Gate.TryTakeWriteSlot(claim.Route!, context.Now))
         {
-            return false;
+            return AskAgain(WriteRetryMs);
         }
 
-        waitMs = claim.Due - time;
-        return time >= claim.Due;
-    }
-
-    /// <summary>Slow links make the group's time lag, so this node's own clock may see a closing first.</summary>
-    private bool MayHaveClosed(ClaimRecord claim, UnixMs time) => claim.Route!.HasHours
-        && context.Clock.Own(context.Now) is var own && own > time && !claim.Queue!.IsOpenAt(own);
-
-    private void Begin(ClaimRecord claim, UnixMs time)
-    {
         claim.Stage = ClaimStage.Sending;
         claim.SentAt = time;
         context.Counters.SendsBegun++;
         table.SetTimer(claim, context.Now + claim.Route!.TimeoutMs + (Options.AttemptGraceMs / 2));
+        return SendAnswer.Write;
     }
 }

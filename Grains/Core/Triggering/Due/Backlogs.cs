@@ -10,6 +10,9 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
     /// <summary>If a route has backlogs in more groups, their pages are smaller.</summary>
     private const int FullPagesMax = 64;
 
+    /// <summary>While older jobs fail, this many of the newest untried jobs stay in memory to overtake them.</summary>
+    private const int OvertakersKept = 128;
+
     private readonly Dictionary<long, (RouteQueue Queue, GroupBacklog Backlog)> _backlogScans = [];
     private readonly List<int> _leaving = [];
 
@@ -157,6 +160,7 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
         }
 
         _leaving.Clear();
+        var untriedLeft = queue.Window.Overtaking.IsOn ? Math.Min(keep, OvertakersKept) : 0;
         foreach (var queued in queue.Jobs.Reverse())
         {
             var isDone = _leaving.Count >= buffer.MaintenanceLeft || _leaving.Count >= queue.Jobs.Count - keep;
@@ -165,7 +169,11 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
                 break;
             }
 
-            if (MaySpill(waiting[queued.Id]))
+            if (queued.AttemptCount == 0 && untriedLeft > 0)
+            {
+                untriedLeft--;
+            }
+            else if (MaySpill(waiting[queued.Id]))
             {
                 _leaving.Add(queued.Id);
             }
@@ -225,7 +233,8 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
         }
 
         // An overflow keeps the due floor from advancing, and hides the newer jobs that follow it.
-        if (queue.OverflowLateMs >= (queue.PrefersNew ? Options.RefileAfterMs : Options.RefileOverflowAfterMs))
+        var lateMsMax = queue.PrefersNew ? Options.RefileAfterMs : Options.RefileOverflowAfterMs;
+        if (queue.OverflowLateMs >= (queue.Window.Overtaking.IsOn ? 0 : lateMsMax))
         {
             return Options.RouteQueueKeep;
         }

@@ -138,7 +138,10 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
     private int RoomOf(RouteQueue queue, long dueInMs)
     {
         var shares = dueInMs switch { <= ImminentMs => 3, <= NearMs => 2, _ => 1 };
-        return (shares * RouteShare) - queue.PendingCount;
+
+        // Jobs that may overtake need room beside the failing ones, of which a route keeps a full queue in memory.
+        var share = queue.Window.Overtaking.IsOn ? Math.Max(RouteShare, Options.RouteQueueKeep) : RouteShare;
+        return (shares * share) - queue.PendingCount;
     }
 
     /// <summary>Reads a page from as many groups as the route has room for, oldest jobs first.</summary>

@@ -235,7 +235,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         job.IsQueued = true;
         job.QueuedAt = context.Now;
         job.Rank = job.Queue.RankOf(job);
-        job.Queue.Jobs.Add(new QueuedJob(job.Rank, job.Order, id));
+        job.Queue.Jobs.Add(QueuedJob.Of(job, id));
         QueuedCount++;
         if (job.ExpiresAt != default)
         {
@@ -250,7 +250,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         ref var job = ref _pending[id];
         if (job.IsQueued)
         {
-            job.Queue.Jobs.Remove(new QueuedJob(job.Rank, job.Order, id));
+            job.Queue.Jobs.Remove(QueuedJob.Of(job, id));
             job.IsQueued = false;
             QueuedCount--;
         }

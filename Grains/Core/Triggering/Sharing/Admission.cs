@@ -113,7 +113,8 @@ internal sealed class Admission(
     {
         for (var turns = 0; turns < Options.RouteQuantum; turns++)
         {
-            if (due.Backlogs.MustRead(queue))
+            var overtaker = queue.FindOvertaker(context.Now);
+            if (overtaker is null && due.Backlogs.MustRead(queue))
             {
                 ReadBacklogs(queue);
                 return false;
@@ -125,7 +126,7 @@ internal sealed class Admission(
                 return false;
             }
 
-            if (!TryAdmit(queue, queue.Jobs.Min.Id))
+            if (!TryAdmit(queue, overtaker ?? queue.FindFirst(context.Now), isOvertaking: overtaker is not null))
             {
                 return false;
             }
@@ -134,9 +135,9 @@ internal sealed class Admission(
         return true;
     }
 
-    /// <summary>Claims, postpones or ends the first job of a route.</summary>
+    /// <summary>Claims, postpones or ends the next job of a route.</summary>
     /// <returns>False if the job stays in the queue; the route is then blocked.</returns>
-    private bool TryAdmit(RouteQueue queue, int id)
+    private bool TryAdmit(RouteQueue queue, int id, bool isOvertaking)
     {
         ref var job = ref due.Waiting[id];
         var waitMs = due.Waiting.WaitMs(job);
@@ -151,7 +152,14 @@ internal sealed class Admission(
             return ContinueIf(TryEnd(id, JobCommandKind.Expire), queue);
         }
 
-        var reason = FindObstacle(queue, job.Group.Clock.Now, out var route);
+        if (queue.Window.Lanes.WaitMsOf(job.Key, context.Now) is > 0 and var laneMs)
+        {
+            // A change of the route ends the delay, so it is checked again soon.
+            due.Waiting.Postpone(id, Math.Min(laneMs, Options.BlockedRetryMs));
+            return true;
+        }
+
+        var reason = FindObstacle(queue, job.Group.Clock.Now, isOvertaking, out var route);
         var needsLease = reason == LateReason.None && route.IsPull && job.Supersedes == CommandNumber.None;
         if (needsLease && !queues.VNodeLeases.TryEnter(job.Group.Id, queue))
         {
@@ -169,10 +177,9 @@ internal sealed class Admission(
         reason = mustYield ? LateReason.Herd : reason;
         if (reason == LateReason.None && context.Gate.TryReserve(route, context.Now))
         {
-            (queue.WaitsFor, queue.BlockedSince) = (reason, null);
-            _claimsLeft--;
+            OnAdmitted(queue, isOvertaking);
             queues.Pace.OnAdmitted(queue, lateMs);
-            claims.Propose(id, route);
+            claims.Propose(id, route, isOvertaking);
             return true;
         }
 
@@ -186,13 +193,25 @@ internal sealed class Admission(
         return false;
     }
 
+    /// <summary>The frequent probes of untried jobs leave a held route blocked, so its jobs still move to disk.
+    /// </summary>
+    private void OnAdmitted(RouteQueue queue, bool isOvertaking)
+    {
+        _claimsLeft--;
+        if (!isOvertaking || !queue.Window.IsHeld)
+        {
+            queue.WaitsFor = LateReason.None;
+            queue.BlockedSince = null;
+        }
+    }
+
     /// <summary>The jobs of a lane become due one after another, and must not each wait for the route again.</summary>
     private bool IsRouteGone(RouteQueue queue, in PendingJob job) =>
         context.Now - job.QueuedAt >= Options.RouteGoneMs
         || (queue.EndedAt.TryGetValue(job.Group.Id, out var endedAt) && job.QueuedAt - endedAt < Options.RouteGoneMs);
 
     /// <summary>Returns why a route cannot make another claim. Its permits are not checked here.</summary>
-    private LateReason FindObstacle(RouteQueue queue, UnixMs time, out Route route)
+    private LateReason FindObstacle(RouteQueue queue, UnixMs time, bool isOvertaking, out Route route)
     {
         if (!context.Routes.TryGet(queue.Key, out route))
         {
@@ -215,7 +234,7 @@ internal sealed class Admission(
             return LateReason.NoWorker;
         }
 
-        if (!route.IsPull && !queue.Window.HasRoom(queue.ClaimCount, context.Now))
+        if (!route.IsPull && !isOvertaking && !queue.Window.HasRoom(queue.ClaimCount, context.Now))
         {
             return queue.Window.IsHeld ? LateReason.Held : LateReason.RouteLimit;
         }
@@ -254,8 +273,7 @@ internal sealed class Admission(
             LateReason.Paused when queue.OpensAt is { } opensAt && opensAt > context.Now =>
                 Math.Min(opensAt - context.Now, Options.BlockedRetryMs),
             LateReason.Herd => RecentCommands.CountedMs,
-            LateReason.Held when queue.Window.HeldForMs(context.Now) is var heldMs and > 0 =>
-                Math.Min(heldMs, Options.BlockedRetryMs),
+            LateReason.Held => Math.Min(queue.UntilNextProbeMs(context.Now), Options.BlockedRetryMs),
             _ => Options.BlockedRetryMs,
         };
         queues.Block(queue, hasMore ? 1 : retryMs);
@@ -275,7 +293,7 @@ internal sealed class Admission(
 
     private void ReadBacklogs(RouteQueue queue)
     {
-        var reason = FindObstacle(queue, context.DueNow, out var route);
+        var reason = FindObstacle(queue, context.DueNow, isOvertaking: false, out var route);
         if (reason is not (LateReason.None or LateReason.RouteUnknown) || IsAwaitingPermit(route))
         {
             Block(queue, reason);

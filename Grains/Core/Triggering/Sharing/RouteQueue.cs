@@ -2,16 +2,6 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>A job in its route's queue. The lowest rank goes first.</summary>
-internal readonly record struct QueuedJob(long Rank, long Order, int Id) : IComparable<QueuedJob>
-{
-    public int CompareTo(QueuedJob other)
-    {
-        var order = Rank.CompareTo(other.Rank);
-        return order != 0 ? order : Order.CompareTo(other.Order);
-    }
-}
-
 /// <summary>The due jobs of one route across all groups on this node, and the route's send limits.</summary>
 internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOptions options)
 {
@@ -19,7 +9,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public DatabaseShare Database { get; } = database;
 
-    public SortedSet<QueuedJob> Jobs { get; } = [];
+    public QueuedJobs Jobs { get; } = new();
 
     public List<GroupBacklog> Backlogs { get; } = [];
 
@@ -132,6 +122,39 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         Revision = route.Revision;
         Hours = routes.OpeningTimesOf(route);
         (PrefersNew, IsPull) = (route.PrefersNew, route.IsPull);
+    }
+
+    /// <summary>Returns the untried job that goes before the older jobs now; null if none does.</summary>
+    public int? FindOvertaker(MonoMs now)
+    {
+        if (!Window.Overtaking.IsOn || !Jobs.HasUntried || !(IsPull || Window.HasRoomToOvertake(ClaimCount, now)))
+        {
+            return null;
+        }
+
+        var hasTurn = Window.Overtaking.HasTurn || Jobs.Count == 1 || !(IsPull || Window.HasRoom(ClaimCount, now));
+        return hasTurn ? (PrefersNew ? Jobs.FirstUntried : Jobs.LastUntried).Id : null;
+    }
+
+    /// <summary>Returns the job that goes next unless another overtakes it. The queue must not be empty.</summary>
+    /// <remarks>A job that has failed once by chance would wait for one probe of each job that fails all the time. So
+    /// every second probe with a retry takes the job with the fewest attempts.</remarks>
+    public int FindFirst(MonoMs now)
+    {
+        var first = Jobs.Min;
+        var isChoice = Window.IsHeld && Window.Overtaking is { IsOn: true, PrefersFewAttempts: true };
+        return isChoice && first.AttemptCount > 0 && Window.HasRoom(ClaimCount, now)
+            ? Jobs.FindLeastTried().Id
+            : first.Id;
+    }
+
+    /// <summary>Returns how long a held route waits for the time of a probe, in ms. If it waits only for open probes to
+    /// end, the result is <see cref="long.MaxValue"/>.</summary>
+    public long UntilNextProbeMs(MonoMs now)
+    {
+        var oldestMs = Window.HeldForMs(now);
+        var untriedMs = Window.Overtaking.IsOn && Jobs.HasUntried ? Window.HeldForUntriedMs(now) : 0;
+        return Math.Min(oldestMs > 0 ? oldestMs : long.MaxValue, untriedMs > 0 ? untriedMs : long.MaxValue);
     }
 
     /// <summary>Sorts by due time. If new jobs are preferred, first attempts come first, newest first.</summary>

@@ -57,7 +57,8 @@ internal sealed class RouteQueues(TriggerContext context)
         return queue;
     }
 
-    /// <summary>Notes that a route has another due job. A blocked route stays blocked.</summary>
+    /// <summary>Notes that a route has another due job. A blocked route stays blocked, unless a job may overtake.
+    /// </summary>
     public void OnSupplied(RouteQueue queue)
     {
         if (queue.IsPull)
@@ -65,7 +66,7 @@ internal sealed class RouteQueues(TriggerContext context)
             Supplied.Add(queue.Key);
         }
 
-        if (queue.RetryAt is null)
+        if (queue.RetryAt is null || (queue.Window.Overtaking.IsOn && queue.Jobs.HasUntried))
         {
             Activate(queue);
         }

@@ -5,18 +5,26 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>Limits the open attempts of one route on this node. The limit grows while the recipient accepts jobs. If
 /// the recipient accepts nothing, the route is held: after a delay, it sends one probe at a time until one is
 /// accepted.</summary>
+/// <remarks>Failing jobs look like a failing recipient. So <see cref="Overtaking"/> lets untried jobs pass them, with
+/// room and probes of their own, and <see cref="Lanes"/> keeps the refusals of a lane from the route.</remarks>
 internal sealed class SendWindow(TriggerOptions options)
 {
-    private const int FastestPeriodMs = 10_000;
-    private const int QuickProbesMax = 100;
+    /// <summary>Takes the place of a hold's number for the probe of an overtaking job.</summary>
+    public const int OvertakingProbe = -1;
 
-    /// <summary>The jobs that have failed since the recipient last accepted one, until they are enough for a hold.
-    /// </summary>
+    private const int FastestPeriodMs = 10_000;
+
+    /// <summary>The jobs and lanes that have failed since the recipient last accepted a job, until they are enough for
+    /// a hold.</summary>
     private readonly HashSet<JobKey> _failedJobs = [];
     private int _size = Math.Min(options.ConnectionsAtStart, options.ConnectionsPerRouteMax);
     private long _holdMs;
     private MonoMs _heldUntil;
     private MonoMs _acceptedAt;
+
+    /// <summary>Until when no untried job may probe, because the recipient has requested a delay for the whole route.
+    /// The oldest job probes first after such a delay.</summary>
+    private MonoMs _askedUntil;
 
     /// <summary>The number of the current hold. A probe of an earlier hold cannot end it.</summary>
     private int _hold;
@@ -27,9 +35,6 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>The delay that the recipient requests after each accepted job, in ms; 0 for none.</summary>
     private long _paceMs;
     private int _acceptedCount;
-
-    /// <summary>The number of jobs that the recipient has refused since it last accepted one.</summary>
-    private int _refusedProbes;
 
     /// <summary>Set after a single refusal. The job may be the cause, so the next job is tried at once.</summary>
     private bool _isDoubt;
@@ -46,13 +51,24 @@ internal sealed class SendWindow(TriggerOptions options)
 
     public bool IsHeld { get; private set; }
 
+    public Overtaking Overtaking { get; } = new(options);
+
+    public LaneDelays Lanes { get; } = new(options);
+
     /// <summary>How many attempts may be open while the route is not held.</summary>
     public int Size => _size;
 
     /// <summary>How long until the next probe may be sent, in ms.</summary>
     public long HeldForMs(MonoMs now) => IsHeld ? Math.Max(0, _heldUntil - now) : 0;
 
-    /// <summary>Whether one more attempt may start, given the route's open attempts on this node.</summary>
+    /// <summary>How long until an untried job may be sent as a probe, in ms.</summary>
+    public long HeldForUntriedMs(MonoMs now) => Math.Max(0, Later(_askedUntil, Overtaking.ProbeAt) - now);
+
+    /// <summary>Whether the recipient has accepted a job a moment ago.</summary>
+    public bool IsAccepting(MonoMs now) => now - _acceptedAt < options.QuickMs;
+
+    /// <summary>Whether the oldest job may start, given the route's open attempts on this node. While the oldest jobs
+    /// fail, they get half of the window, so that those that hang cannot fill it.</summary>
     public bool HasRoom(int openCount, MonoMs now)
     {
         if (IsHeld)
@@ -60,28 +76,42 @@ internal sealed class SendWindow(TriggerOptions options)
             return _probing == 0 && now >= _heldUntil;
         }
 
-        if (now - _acceptedAt >= options.ProvenForMs)
-        {
-            _size = Math.Min(_size, options.ConnectionsAtStart);
-        }
-
-        return openCount < _size;
+        var isInShare = !Overtaking.IsOn || openCount - Overtaking.OpenCount < Math.Max(1, _size / 2);
+        return openCount < RoomAt(now) && isInShare;
     }
 
+    /// <summary>Whether the newest untried job may start before older jobs.</summary>
+    public bool HasRoomToOvertake(int openCount, MonoMs now) =>
+        IsHeld ? !Overtaking.IsProbing && HeldForUntriedMs(now) == 0 : openCount < RoomAt(now);
+
     /// <summary>Starts an attempt.</summary>
-    /// <returns>The number of the hold that it probes; 0 if it is not a probe. Pass this to <see cref="EndProbe"/> when
-    /// the attempt ends, whatever its outcome.</returns>
-    public int Begin()
+    /// <returns>The number of the hold that it probes; 0 if it is not a probe. Pass this to <see cref="End"/> when the
+    /// attempt ends, whatever its outcome.</returns>
+    public int Begin(bool isOvertaking, MonoMs now)
     {
+        Overtaking.OnBegun(isOvertaking, isProbe: IsHeld, now);
+        if (isOvertaking)
+        {
+            return IsHeld ? OvertakingProbe : 0;
+        }
+
         _probing = IsHeld ? _hold : 0;
         return _probing;
     }
 
-    public void EndProbe(int probe) => _probing = probe == _probing ? 0 : _probing;
+    public void End(int probe, bool isOvertaking)
+    {
+        _probing = probe == _probing ? 0 : _probing;
+        if (isOvertaking)
+        {
+            Overtaking.OnEnded(isProbe: probe == OvertakingProbe);
+        }
+    }
 
     /// <summary>Whether an attempt that has a connection may still be written. A probe may not be written if the
     /// response to an earlier request has extended the hold in the meantime.</summary>
-    public bool MayWrite(int probe, MonoMs now) => !IsHeld || _isDoubt || (probe == _hold && now >= _heldUntil);
+    public bool MayWrite(int probe, MonoMs now) =>
+        !IsHeld || _isDoubt || IsOvertakingProbe(probe, now) || (probe == _hold && now >= _heldUntil);
 
     public void NoteAccepted(UnixMs sentAt) => AcceptedSentAt = sentAt > AcceptedSentAt ? sentAt : AcceptedSentAt;
 
@@ -106,10 +136,13 @@ internal sealed class SendWindow(TriggerOptions options)
     public void OnAccepted(int probe, int openCount, MonoMs now)
     {
         _failedJobs.Clear();
-        _refusedProbes = 0;
         _acceptedAt = now;
         _acceptedCount++;
-        if (IsHeld)
+        if (IsHeld && IsOvertakingProbe(probe, now))
+        {
+            LiftHold(now);
+        }
+        else if (IsHeld)
         {
             if (_isDoubt || probe == _hold)
             {
@@ -126,15 +159,12 @@ internal sealed class SendWindow(TriggerOptions options)
         }
     }
 
-    /// <summary>Called when a job was refused or timed out. Enough different failed jobs in a row hold the
-    /// route.</summary>
-    /// <remarks>If the recipient responded, the jobs may be at fault. The next probes then follow quickly, so that a
-    /// run of bad jobs does not delay the good jobs after it for long.
-    /// <para>Failures do not count during a hold. So the hold ends if the probes come back to a failed job before
-    /// enough different ones have failed: a few bad jobs would otherwise keep it up, and never end.</para></remarks>
-    public void OnFailed(JobKey job, int probe, bool hasResponse, MonoMs now)
+    /// <summary>Called when a job has failed or timed out. Enough different failed jobs in a row hold the route.
+    /// </summary>
+    /// <remarks>Failures do not count during a hold. So the hold ends if the probes come back to a failed job before
+    /// enough different ones have failed: a few bad jobs would otherwise keep it up, and never end.</remarks>
+    public void OnFailed(JobKey job, int probe, long askedMs, MonoMs now)
     {
-        var isQuick = hasResponse && ++_refusedProbes <= QuickProbesMax;
         var isRepeated = _failedJobs.Count < options.FailuresToHold && !_failedJobs.Add(job);
         if (IsHeld && probe != _hold)
         {
@@ -143,11 +173,24 @@ internal sealed class SendWindow(TriggerOptions options)
 
         if (IsHeld && isRepeated && _heldUntil <= now)
         {
-            (IsHeld, _isDoubt, _probing, _holdMs) = (false, false, 0, 0);
+            LiftHold(now);
         }
         else if (IsHeld || _failedJobs.Count >= options.FailuresToHold)
         {
-            Hold(askedMs: 0, isQuick ? options.HoldRespondingMs : options.HoldMaxMs, now);
+            Hold(askedMs, now);
+        }
+    }
+
+    /// <summary>Called when the recipient has refused a job of a lane, as a quota for one customer does. The lane
+    /// counts like one failed job. If that holds the route, untried jobs still probe during the requested delay.
+    /// </summary>
+    public void OnLaneRefused(JobKey lane, int probe, long askedMs, MonoMs now)
+    {
+        OnFailed(lane, probe, askedMs, now);
+        _paceMs = 0;
+        if (probe == OvertakingProbe)
+        {
+            Overtaking.OnCostlyProbe(now);
         }
     }
 
@@ -156,6 +199,16 @@ internal sealed class SendWindow(TriggerOptions options)
     /// means that it refused the same job before, and has accepted others since.</remarks>
     public void OnHeld(int probe, long askedMs, bool isRepeated, MonoMs now)
     {
+        if (probe == OvertakingProbe)
+        {
+            Overtaking.SlowDown(now);
+        }
+
+        if (askedMs > 0 && (IsHeld || !isRepeated))
+        {
+            _askedUntil = Later(_askedUntil, now + askedMs + options.UntriedProbeMs);
+        }
+
         if (!IsHeld && (isRepeated || askedMs == 0))
         {
             (IsHeld, _isDoubt, _probing, _heldUntil) = (true, true, 0, now);
@@ -167,8 +220,31 @@ internal sealed class SendWindow(TriggerOptions options)
         }
         else
         {
-            Hold(askedMs, options.HoldMaxMs, now);
+            Hold(askedMs, now);
         }
+    }
+
+    private bool IsOvertakingProbe(int probe, MonoMs now) => probe == OvertakingProbe && now >= _askedUntil;
+
+    /// <summary>Overtaking needs room for two attempts, even right after a hold.</summary>
+    private int RoomAt(MonoMs now)
+    {
+        if (now - _acceptedAt >= options.ProvenForMs)
+        {
+            _size = Math.Min(_size, options.ConnectionsAtStart);
+        }
+
+        return Overtaking.IsOn ? Math.Min(Math.Max(2, _size), options.ConnectionsPerRouteMax) : _size;
+    }
+
+    /// <summary>Ends a hold that was caused by jobs, and not by the recipient.</summary>
+    private void LiftHold(MonoMs now)
+    {
+        IsHeld = false;
+        _isDoubt = false;
+        _probing = 0;
+        _holdMs = 0;
+        _heldUntil = now;
     }
 
     /// <summary>If the recipient accepted exactly one job between two holds, the route stays held and sends one job per
@@ -196,14 +272,14 @@ internal sealed class SendWindow(TriggerOptions options)
         (IsHeld, _isDoubt) = (false, false);
     }
 
-    private void Hold(long askedMs, int mostMs, MonoMs now)
+    private void Hold(long askedMs, MonoMs now)
     {
         if (!IsHeld || _isDoubt)
         {
             _paceMs = _acceptedCount == 1 && askedMs <= options.HoldMaxMs ? askedMs : 0;
         }
 
-        _holdMs = Math.Clamp(_holdMs * 2, options.HoldMinMs, mostMs);
+        _holdMs = Math.Clamp(_holdMs * 2, options.HoldMinMs, options.HoldMaxMs);
         (IsHeld, _isDoubt, _size) = (true, false, 1);
         _hold++;
         _heldUntil = Later(_heldUntil, now + Math.Max(askedMs, _holdMs));

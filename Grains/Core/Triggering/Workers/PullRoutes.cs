@@ -64,7 +64,15 @@ internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, Wai
     public void OnHandedOver(ClaimRecord claim) => claims.OnHandedOver(claim);
 
     /// <summary>Notes that a worker has done a job, for <see cref="TriggerEngine.AcceptedSentAt"/>.</summary>
-    public void NoteDone(RouteKey route, UnixMs sentAt) => queues.Find(route)?.Window.NoteAccepted(sentAt);
+    public void NoteDone(RouteKey route, UnixMs sentAt, bool isOvertaking)
+    {
+        var window = queues.Find(route)?.Window;
+        window?.NoteAccepted(sentAt);
+        window?.Overtaking.OnAccepted(isOldest: !isOvertaking);
+    }
+
+    /// <summary>Notes that a job has failed at a worker.</summary>
+    public void NoteFailed(RouteKey route) => queues.Find(route)?.Window.Overtaking.OnFailed();
 
     /// <summary>The number of jobs that workers hold in the vnodes that this node leads.</summary>
     public int LeaseCount => queues.Shares.LeaseCount;

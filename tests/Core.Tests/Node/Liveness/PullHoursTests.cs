@@ -50,5 +50,24 @@ public sealed class PullHoursTests
         Assert.Equal(ErrorCode.Overloaded, _pull.Finish(job).Code);
     }
 
+    [Fact]
+    public void Closed_time_counts_from_the_first_attempt_even_if_the_time_for_retries_changes_during_a_lease()
+    {
+        _pull.ChangeRoute(3, static route => route with
+        {
+            Mode = DeliveryMode.AtLeastOnce,
+            AttemptsMax = 10,
+            RetryForMs = 30_000,
+        });
+        RunTo(10_000);
+        _pull.CreateDue();
+        var job = _pull.PullOne(_pull.Front);
+        _pull.ChangeRoute(4, static route => route with { RetryForMs = 1_000 });
+
+        RunTo(OpeningMs + 5_000);
+
+        Assert.Equal(JobState.Retrying, _pull.Fail(job).State);
+    }
+
     private void RunTo(long ms) => _pull.World.Run((int)(ms - _pull.World.Now.Value));
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Calls;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
@@ -53,15 +54,28 @@ internal sealed class PullWorld
 
     public JobState State() => World.Answer(World.Get(Leader, VNode, "1")).State;
 
-    public ulong BeginPull(TestNode node, bool sendsReceipts = false, int waitMs = 2_000)
+    public ulong BeginPull(TestNode node, bool sendsReceipts = false, int waitMs = 2_000, int jobsMax = 100)
     {
-        var poll = new PollRequest(NodeWorld.Mail, JobsMax: 100, waitMs) { SendsReceipts = sendsReceipts };
+        var poll = new PollRequest(NodeWorld.Mail, jobsMax, waitMs) { SendsReceipts = sendsReceipts };
         node.Core.Pull(++_token, poll, World.Now, node.Output);
         return _token;
     }
 
     public IReadOnlyList<PulledJob> Pull(TestNode node, bool sendsReceipts = false, int waitMs = 2_000) =>
         Assert.IsType<PulledJobs>(World.Answer(BeginPull(node, sendsReceipts, waitMs)).Body).Jobs;
+
+    public PulledJob PullOne(TestNode node) =>
+        Assert.Single(Assert.IsType<PulledJobs>(World.Answer(BeginPull(node, jobsMax: 1)).Body).Jobs);
+
+    public void ChangeRoute(ulong number, Func<Route, Route> change)
+    {
+        Assert.True(Leader.Core.Routes.TryGet(NodeWorld.Mail, out var route));
+        Assert.True(World.Answer(World.Ask(World.Leader!, NodeWorld.Put(number) with { Route = change(route) })).IsOk);
+        World.Run(200);
+    }
+
+    public JobAnswer Fail(PulledJob job) =>
+        Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Retry });
 
     public JobAnswer Extend(PulledJob job, WorkNote? note = null) =>
         Call(new ExtendLease { Key = job.Key, Lease = job.Lease, Note = note });

@@ -3,7 +3,7 @@ using TimeMachine.Simulation.Recipients;
 namespace TimeMachine.Simulation.Checkers.Jobs;
 
 /// <summary>What a recipient that asks for time may expect of each node: silence for so long, then a few requests at a
-/// time.</summary>
+/// time. If it asks for a job of a lane, only that lane must be silent.</summary>
 public sealed class HoldChecker
 {
     /// <summary>A node counts on its own clock, which may be fast, and in whole milliseconds.</summary>
@@ -13,11 +13,19 @@ public sealed class HoldChecker
     private const int AcceptedMax = 9;
 
     private readonly Dictionary<(NodeId Node, string Route), Hold> _holds = [];
+    private readonly Dictionary<(NodeId Node, string Route, string Lane), Hold> _lanes = [];
 
     /// <summary>A request was written.</summary>
     public void Begin(SendRecord send, ViolationLog violations)
     {
         var info = send.Info;
+        if (info.IsInLane && _lanes.TryGetValue(LaneOf(info), out var lane) && lane.Revision == info.RouteRevision
+            && send.StartUs < lane.UntilUs)
+        {
+            violations.Add("lane-hold", $"node {info.Node} sends {info.Key} "
+                + $"{(lane.UntilUs - send.StartUs) / 1_000} ms before the time that was asked of its lane is over");
+        }
+
         if (!_holds.TryGetValue((info.Node, info.Route), out var hold) || hold.Revision != info.RouteRevision)
         {
             return;
@@ -48,13 +56,21 @@ public sealed class HoldChecker
             _holds.Remove(key);
         }
 
-        // A job that was refused before may be the cause itself: its refusal alone does not count.
-        var asksForTime = send.SawStatus == 429 && send.Plan.RetryAfterSeconds > 0 && info.Attempt == 1;
-        if (asksForTime && !(_holds.TryGetValue(key, out hold) && hold.Revision > info.RouteRevision))
+        if (send.SawStatus != 429 || send.Plan.RetryAfterSeconds == 0)
         {
-            var untilUs = nowUs + (send.Plan.RetryAfterSeconds * 10_000L * (100 - FastClockPercent));
-            var isSameRoute = hold is not null && hold.Revision == info.RouteRevision;
-            _holds[key] = new Hold(info.RouteRevision, isSameRoute ? Math.Max(untilUs, hold!.UntilUs) : untilUs);
+            return;
+        }
+
+        var asked = new Hold(
+            info.RouteRevision, nowUs + (send.Plan.RetryAfterSeconds * 10_000L * (100 - FastClockPercent)));
+        if (info.IsInLane)
+        {
+            _lanes[LaneOf(info)] = Later(_lanes.GetValueOrDefault(LaneOf(info)), asked);
+        }
+        else if (info.Attempt == 1)
+        {
+            // A job that was refused before may be the cause itself: its refusal alone does not count.
+            _holds[key] = Later(_holds.GetValueOrDefault(key), asked);
         }
     }
 
@@ -65,7 +81,28 @@ public sealed class HoldChecker
         {
             _holds.Remove(key);
         }
+
+        foreach (var key in _lanes.Keys.Where(key => key.Node == node).ToList())
+        {
+            _lanes.Remove(key);
+        }
     }
+
+    private static Hold Later(Hold? known, Hold asked)
+    {
+        if (known?.Revision > asked.Revision)
+        {
+            return known!;
+        }
+
+        return known?.Revision == asked.Revision
+            ? new Hold(asked.Revision, Math.Max(asked.UntilUs, known.UntilUs))
+            : asked;
+    }
+
+    /// <summary>The ids of the simulator's lanes begin with their key in braces.</summary>
+    private static (NodeId Node, string Route, string Lane) LaneOf(SendInfo info) =>
+        (info.Node, info.Route, info.Key.Split('}')[0]);
 
     private sealed class Hold(CommandNumber revision, long untilUs)
     {
