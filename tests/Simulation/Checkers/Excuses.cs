@@ -6,12 +6,19 @@ namespace TimeMachine.Simulation.Checkers;
 /// a rule never judges. docs/develop/invariants.md explains each excuse.</summary>
 internal static class Excuses
 {
-    public static readonly Counter CalmJudged = Judged("late-in-calm");
-    public static readonly Counter FaultJudged = Judged("late-after-fault");
+    /// <summary>The counter of each rule that bounds lateness.</summary>
+    public static readonly Dictionary<string, Counter> LateJudged = new[]
+    {
+        "late-in-calm", "late-after-fault", "late-retry", "late-schedule", "late-at-most-once", "late-limited",
+        "late-in-hours", "late-beside-failures",
+    }.ToDictionary(static rule => rule, Judged);
+
     public static readonly Counter HiddenJudged = Judged("late-unreported");
     public static readonly Counter BusyWorker = Excused("late-in-calm", "busy-worker");
     public static readonly Counter NoReceipt = Excused("late-after-fault", "no-receipt");
     public static readonly Counter OverlappingFaults = Excused("late-after-fault", "overlapping-faults");
+    public static readonly Counter InheritedClaim = Excused("late-at-most-once", "inherited-claim");
+    public static readonly Counter LimitedTurn = Excused("late-limited", "permit-turn");
     public static readonly Counter CatchingUp = Excused("late-unreported", "catching-up");
     public static readonly Counter UnknownLoss = Excused("late-unreported", "no-receipt");
 

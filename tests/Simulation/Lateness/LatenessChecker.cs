@@ -1,9 +1,10 @@
-using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Simulation.Checkers;
+using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Nodes;
+using TimeMachine.Simulation.Recipients;
 
 namespace TimeMachine.Simulation.Lateness;
 
@@ -26,8 +27,13 @@ internal sealed class LatenessChecker(TimedCluster cluster)
     /// <summary>After a repair, the health is green before the workers have repeated their lost pulls.</summary>
     private const long CatchUpUs = 2_500_000;
 
+    /// <summary>A node without a share of a route's limits waits for its own and the holder's next request.</summary>
+    private const long PermitTurnUs = 750_000;
+
     private const long PlainLeaseUs = 1_100L * (PullTiming.ArrivalMs + Target.PlainLeaseMs);
+    private const string RetrySuffix = " (retry)";
     private readonly List<Expected> _waiting = [];
+    private readonly HashSet<string> _failed = [];
     private readonly HashSet<string> _arrived = [];
     private int _sendCount;
     private long _recoveredUs;
@@ -57,11 +63,11 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         _caughtUpUs = World.NowUs + CatchUpUs;
     }
 
-    public void Expect(JobRequest create, Target target)
+    public void Expect(JobKey key, UnixMs due, Target target)
     {
         World.Count(NodeCounters.Jobs);
-        var dueUs = (1_000 * create.TriggerTime!.Value.Value) - NodeSetup.EpochUs;
-        _waiting.Add(new Expected(create.Key, dueUs, target));
+        var dueUs = (1_000 * due.Value) - NodeSetup.EpochUs;
+        _waiting.Add(new Expected(key, key.ToString(), Math.Max(dueUs, target.OpensUs), target));
     }
 
     public void OnArrived(string key, int attempt)
@@ -77,11 +83,34 @@ internal sealed class LatenessChecker(TimedCluster cluster)
     {
         for (var sends = cluster.Observer.Recipients.Sends; _sendCount < sends.Count; _sendCount++)
         {
-            OnArrived(sends[_sendCount].Info.Key, sends[_sendCount].Info.Attempt);
+            OnSent(sends[_sendCount]);
         }
 
         _recoveredUs = IsSuspended ? World.NowUs + RecoveryUs : _recoveredUs;
         _waiting.RemoveAll(job => World.NowUs >= job.DueUs && IsOver(job));
+    }
+
+    private void OnSent(SendRecord send)
+    {
+        var key = send.Info.Key;
+        if (WebhookKinds.IsBad(send.Info))
+        {
+            return;
+        }
+
+        if (_failed.Contains(key))
+        {
+            OnArrived(key + RetrySuffix, send.Info.Attempt - 1);
+            return;
+        }
+
+        OnArrived(key, send.Info.Attempt);
+        if (send.Plan.Status == 500 && _waiting.Find(job => job.Name == key) is { } first)
+        {
+            var dueUs = send.StartUs - NodeSetup.EpochUs + (1_000 * (WebhookKinds.RefusalMs + WebhookKinds.BackoffMs));
+            _failed.Add(key);
+            _waiting.Add(new Expected(first.Key, key + RetrySuffix, dueUs, first.Target));
+        }
     }
 
     private bool IsOver(Expected job)
@@ -89,16 +118,23 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         var isAfterFault = job.DueUs < _recoveredUs;
         if (_arrived.Remove(job.Name))
         {
-            World.Count(isAfterFault ? Excuses.FaultJudged : Excuses.CalmJudged);
+            World.Count(Excuses.LateJudged[WebhookKinds.RuleOf(job.Target.Kind, isAfterFault)]);
             World.Count(Excuses.OverlappingFaults, job.WasSuspended ? 1 : 0);
-            World.Count(Excuses.BusyWorker, !isAfterFault && World.NowUs - job.DueUs > CalmUsMax ? 1 : 0);
+            var isLate = !isAfterFault && World.NowUs - job.DueUs > CalmUsMax;
+            World.Count(job.Target.Route.IsLimited ? Excuses.LimitedTurn : Excuses.BusyWorker, isLate ? 1 : 0);
+            return true;
+        }
+
+        if (isAfterFault && IsUnknown(job))
+        {
+            World.Count(Excuses.InheritedClaim);
             return true;
         }
 
         CheckReported(job);
         job.WasSuspended |= IsSuspended;
         job.WaitedUs += World.NowUs < _recoveredUs || job.Target.IsBusy ? 0 : TickUs;
-        if (job.WaitedUs <= CalmUsMax)
+        if (job.WaitedUs <= CalmUsMax + (job.Target.Route.IsLimited ? PermitTurnUs : 0))
         {
             return false;
         }
@@ -111,10 +147,14 @@ internal sealed class LatenessChecker(TimedCluster cluster)
             return job.Target.Route.Mode == DeliveryMode.AtMostOnce;
         }
 
-        var rule = isAfterFault ? "late-after-fault" : "late-in-calm";
+        var rule = WebhookKinds.RuleOf(job.Target.Kind, isAfterFault);
         World.Violate(rule, $"{job.Name} has not arrived {(World.NowUs - job.DueUs) / 1_000} ms after its time");
         return true;
     }
+
+    /// <summary>If a leader fails between a claim and its request, an at-most-once job is never sent.</summary>
+    private bool IsUnknown(Expected job) => _hasFailed && job.Target.Kind == WebhookKind.AtMostOnce
+        && cluster.Observer.Jobs.Keys.GetValueOrDefault(job.Name)?.Row.Status == JobStatus.Unknown;
 
     /// <summary>Without a receipt, no node can know whether a job reached its worker when something failed.</summary>
     private bool MayBeLost(Expected job) =>
@@ -149,11 +189,11 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         }
     }
 
-    private sealed class Expected(JobKey key, long dueUs, Target target)
+    private sealed class Expected(JobKey key, string name, long dueUs, Target target)
     {
         public JobKey Key { get; } = key;
 
-        public string Name { get; } = key.ToString();
+        public string Name => name;
 
         public long DueUs => dueUs;
 

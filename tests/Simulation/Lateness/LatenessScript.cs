@@ -65,7 +65,10 @@ internal sealed class LatenessScript : IEventTarget, IChecker
             _producer.CreateHoard();
         }
 
-        yield return Pause(8_000);
+        _producer.CreateSchedules();
+        yield return Pause(4_000);
+        _producer.CreateBadJobs();
+        yield return Pause(6_000);
     }
 
     /// <summary>The first drain ends with a restart. The others are undone, and a stop follows the last of them, while

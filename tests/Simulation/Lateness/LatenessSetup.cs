@@ -6,8 +6,9 @@ using TimeMachine.Simulation.Runner;
 
 namespace TimeMachine.Simulation.Lateness;
 
-/// <summary>Builds a cluster with the product's timing, healthy recipients, and workers on every node. It goes through
-/// drains, restarts and faults that are repaired, and then gets one fault that is never repaired.</summary>
+/// <summary>Builds a cluster with the product's timing, recipients that are up, and workers on every node. It goes
+/// through drains, restarts and faults that are repaired, and then gets one fault that is never repaired.
+/// </summary>
 public sealed class LatenessSetup : ISimulationSetup
 {
     /// <summary>One ordinary seed in this many judges lateness.</summary>
@@ -52,9 +53,11 @@ public sealed class LatenessSetup : ISimulationSetup
         var plan = new ClusterPlan(run);
         var (nodes, observer) = PlainNodes.Start(run, () => plan);
         observer.Recipients.Calm();
+        observer.Recipients.Refuse = WebhookKinds.Refuse;
         var cluster = new TimedCluster(run, plan, nodes, observer);
         var checker = new LatenessChecker(cluster);
         var targets = Target.AllOf(nodes.Count);
+        targets.AddRange(WebhookKinds.All());
         foreach (var target in targets.Where(static target => target.Route.IsPull))
         {
             cluster.Workers.Add(new TimedWorker(cluster, target, checker));

@@ -1,7 +1,6 @@
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Simulation.Workers;
-using TimeMachine.Simulation.Workload;
 
 namespace TimeMachine.Simulation.Lateness;
 
@@ -12,6 +11,11 @@ internal sealed class Target(Route route)
     public const int PlainLeaseMs = 2_000;
 
     public Route Route => route;
+
+    public WebhookKind Kind { get; init; }
+
+    /// <summary>When the route opens, in true time. Lateness counts from there.</summary>
+    public long OpensUs { get; init; }
 
     /// <summary>The node on which the worker pulls; 0 for a webhook.</summary>
     public int Home { get; private init; }
@@ -28,9 +32,8 @@ internal sealed class Target(Route route)
     /// </summary>
     public static List<Target> AllOf(int nodeCount)
     {
-        var hook = new Route { Key = RouteKey.Of(JobPlan.Database, "hook"), WebhookUrl = "http://recipient.test/hook" };
         var hoard = PullRoute("hoard", kind: 0) with { AttemptsMax = WorkPlan.AttemptsMax };
-        List<Target> all = [new(hook), new(hoard) { Home = 1, IsHoarding = true }];
+        List<Target> all = [new(WebhookKinds.Hook("hook")), new(hoard) { Home = 1, IsHoarding = true }];
         for (var node = 1; node <= nodeCount; node++)
         {
             all.Add(new(PullRoute($"plain-{node}", node) with { LeaseMs = PlainLeaseMs }) { Home = node });
