@@ -29,6 +29,7 @@ const string Usage = """
       slow     of 12,000 due jobs whose recipient needs 2 s for each
       silent   of a healthy load, while 200 routes of another database have a silent recipient
       away     of 1,000 jobs whose recipient refuses connections for ten minutes, and is overloaded for ten more
+      failing  of healthy jobs, while 1,000 others of their route get status 500
       schedules  kills leaders while 1,000 schedules (--jobs) run every second
       clocks   when all clocks step an hour forward, and back (needs a C compiler)
       logs     after all nodes were started without their logs, and the logs are back

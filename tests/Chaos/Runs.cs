@@ -26,6 +26,8 @@ internal static class Runs
                 AloneAsync(options, cluster => new SilentRun(Lighter(options), cluster, output).RunAsync()),
             [AwayRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new AwayRun(options, cluster, output).RunAsync()),
+            [FailingRun.Name] = static (options, output) =>
+                AloneAsync(options, cluster => new FailingRun(options, cluster, output).RunAsync()),
             [SchedulesRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new SchedulesRun(options, cluster, output).RunAsync()),
             [BusyRun.Name] = static (options, output) =>
