@@ -8,7 +8,8 @@ public sealed partial class TimeMachineClient
     public BulkClient Operations(string? database = null) => new(this, database ?? Database);
 
     /// <summary>Cancels the unfinished jobs that have a tag, by default in all collections, and waits until that is
-    /// done. A running attempt may still reach its recipient. Schedules continue to create jobs.</summary>
+    /// done. A running attempt may still reach its recipient. Schedules continue to create jobs: if one has the
+    /// tag, the result has a <see cref="BulkProgress.Warning"/>.</summary>
     /// <returns>The operation. <see cref="BulkProgress.Skipped"/> counts the jobs that finished first.</returns>
     /// <exception cref="TimeMachineException">A request failed, or the operation ended before it was done.</exception>
     public Task<BulkProgress> CancelAllAsync(
@@ -16,8 +17,8 @@ public sealed partial class TimeMachineClient
         string value,
         string? collection = null,
         string? database = null,
-        CancellationToken cancellationToken = default) => Operations(database).RunAsync(
-        new(BulkAction.Cancel, JobSearch.ByTag(tag, value) with { Collection = collection }), cancellationToken);
+        CancellationToken cancellationToken = default) =>
+        new TagCancel(this, tag, value, database).RunAsync(collection, cancellationToken);
 
     /// <summary>Finds jobs. Unfinished jobs come first, in the order in which they are due. Finished jobs follow,
     /// newest first. Pages are read as the caller proceeds.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Client;
 
@@ -13,6 +14,11 @@ public sealed partial class TimeMachineClient : IDisposable
     /// <summary>Creates a client. It connects at the first request.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
     public TimeMachineClient(TimeMachineOptions options)
+        : this(options, applicationLog: null)
+    {
+    }
+
+    internal TimeMachineClient(TimeMachineOptions options, ILogger? applicationLog)
     {
         ArgumentNullException.ThrowIfNull(options);
         if (options.FindProblem() is { } problem)
@@ -21,10 +27,13 @@ public sealed partial class TimeMachineClient : IDisposable
         }
 
         (_connection, Database) = (new RestConnection(options), options.Database);
+        Warnings = new WarningLog(options.Logger ?? applicationLog);
     }
 
     /// <summary>The database that is used if a call names none.</summary>
     public string Database { get; }
+
+    internal WarningLog Warnings { get; }
 
     internal TimeProvider Time => _connection.Time;
 
@@ -71,6 +80,17 @@ public sealed partial class TimeMachineClient : IDisposable
     public void Dispose() => _connection.Dispose();
 
     private async Task<RestResponse> RunAsync(RestRequest request, CancellationToken token)
+    {
+        var response = await RunWithRoutesAsync(request, token).ConfigureAwait(false);
+        if (request.IsChange)
+        {
+            Warnings.Note(request, response);
+        }
+
+        return response;
+    }
+
+    private async Task<RestResponse> RunWithRoutesAsync(RestRequest request, CancellationToken token)
     {
         try
         {

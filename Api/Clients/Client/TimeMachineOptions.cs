@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Client;
 
@@ -54,6 +55,10 @@ public sealed class TimeMachineOptions
     /// <summary>Replaces the HTTP handler, for example to trust a private certificate authority. It chooses its own
     /// proxy, and must not repeat requests. The client does not dispose of it.</summary>
     public HttpMessageHandler? Handler { get; set; }
+
+    /// <summary>Gets each distinct warning about a likely mistake once. After <c>AddTimeMachine</c>, the default is the
+    /// application's log.</summary>
+    public ILogger? Logger { get; set; }
 
     /// <summary>The clock for timeouts and for the pauses between tries. It has no effect on trigger times.</summary>
     public TimeProvider RetryClock { get; set; } = TimeProvider.System;

@@ -47,6 +47,8 @@ public sealed class DeclarationTests : IAsyncLifetime
         var declared = (isPull ? RouteSpec.ForWorkers : Hook) with { IsPaused = false };
         await Build(declared).StartAsync();
         await Routes.PatchAsync("shop", RouteSpec.Unchanged with { RatePerSecond = 5, IsPaused = true });
+        var hours = new OpenHours { Open = [HoursRange.OnWeekdays("09:00", "17:00")] };
+        await Routes.PatchAsync("shop", RouteSpec.Unchanged with { Hours = hours });
         await Schedules.PatchAsync("hourly", new SchedulePatch { KeepLast = 99, Every = 2 * Hour });
         await Schedules.PauseAsync("hourly");
 
@@ -55,6 +57,7 @@ public sealed class DeclarationTests : IAsyncLifetime
 
         var (route, schedule) = ((await Routes.GetAsync("shop"))!.Spec, (await Schedules.GetAsync("hourly"))!);
         Assert.Equal((7, 5, true), (route.AttemptsMax, route.RatePerSecond, route.IsPaused));
+        Assert.Equal("17:00", Assert.Single(route.Hours!.Open).To);
         Assert.Equal((Hour, 99, ScheduleState.Paused), (schedule.Every, schedule.KeepLast, schedule.State));
     }
 

@@ -34,7 +34,7 @@ public sealed class SearchTests
     }
 
     [Fact]
-    public async Task Only_a_declared_schedule_gets_the_tags_of_its_type()
+    public async Task Each_schedule_gets_the_tags_of_its_type()
     {
         await using var app = await StartAsync();
         var daily = new Recurrence { Cron = "@daily", Tags = new Dictionary<string, string> { ["plan"] = "gold" } };
@@ -42,7 +42,7 @@ public sealed class SearchTests
         var repeated = await app.Jobs.RepeatAsync(new Reminder("Bob"), daily, "daily");
         var declared = await app.Jobs.SchedulesOf<Reminder>().GetAsync("weekly");
 
-        Assert.Equal(daily.Tags, repeated.Tags);
+        Assert.Equal(("gold", "Bob"), (repeated.Tags!["plan"], repeated.Tags["customer"]));
         Assert.Equal("Ada", declared!.Tags!["customer"]);
     }
 

@@ -34,6 +34,9 @@ public sealed class HowToTests : IAsyncLifetime
         var builder = services.AddTimeMachine(_ => { }).AddWorkerMiddleware<ReplacedOutcomes>();
         Payments.AddTo(builder);
         Reports.AddTo(builder);
+        Pager.AddTo(builder);
+        Basics.AddSlowRetries(builder);
+        builder.AddJob<string>("emails", route: "emails").AddHandler<string, Bouncing>().AddWorker("emails");
         builder.AddJob<Credit>("credits", route: "credits").AddHandler<Credit, Credits>().AddWorker("credits");
         _cluster.AddTo(services);
         _shop = services.BuildServiceProvider();
@@ -98,6 +101,20 @@ public sealed class HowToTests : IAsyncLifetime
         Assert.Equal([0], HoursOf("{bob}"));
     }
 
+    [Fact]
+    public async Task Slow_retries_last_for_hours_and_then_the_pager_is_notified()
+    {
+        await _cluster.Client.Routes().PatchAsync(
+            "emails", RouteSpec.Unchanged with { OnDead = "alerts" }, cancellationToken: Token);
+        await Jobs.ScheduleAsync("hello", TimeSpan.Zero, "a", Token);
+
+        await _cluster.AdvanceAsync(TimeSpan.FromDays(1), Token);
+
+        Assert.Equal(11, HoursOf("a").Count());
+        var notified = Assert.Single(_cluster.Deliveries, delivery => delivery.Route == "alerts");
+        Assert.InRange(notified.SentAt - Start, TimeSpan.FromMinutes(20), TimeSpan.FromHours(9));
+    }
+
     [Theory]
     [InlineData("""{"customer":"ada","cents":500,"reason":"gift"}""")]
     [InlineData("""{"user":"ada","cents":500}""")]
@@ -123,6 +140,12 @@ public sealed class HowToTests : IAsyncLifetime
     {
         await using var command = new SqliteCommand(sql, _db);
         return await command.ExecuteScalarAsync(Token);
+    }
+
+    private sealed class Bouncing : JobHandler<string>
+    {
+        public override Task<JobOutcome> HandleAsync(string job, AttemptContext context, CancellationToken token) =>
+            throw new InvalidOperationException("The mailbox is full.");
     }
 
     /// <summary>Runs the handler, but reports the next outcome of the queue if there is one.</summary>

@@ -14,6 +14,9 @@ internal sealed record Declaration(
     /// <summary>Returns the declaration to apply, if its meta depends on the application's services.</summary>
     public Func<JobTypes, Declaration>? WithTypes { get; init; }
 
+    /// <summary>Returns a text for each of the application's settings that does not apply to it.</summary>
+    public Func<JobTypes, IEnumerable<string>> WarningsOf { get; init; } = static _ => [];
+
     /// <summary>Runs first, and throws if the declaration must not be applied.</summary>
     public Func<TimeMachineClient, CancellationToken, Task>? CheckAsync { get; init; }
 

@@ -64,8 +64,14 @@ internal sealed partial class Declarations(
 
     private async Task ApplyAsync(IEnumerable<Declaration> declarations, CancellationToken token)
     {
-        foreach (var declaration in declarations.Select(one => one.WithTypes?.Invoke(types) ?? one))
+        foreach (var declared in declarations)
         {
+            foreach (var warning in declared.WarningsOf(types))
+            {
+                client.Warnings.Note($"The {declared.Name}", warning);
+            }
+
+            var declaration = declared.WithTypes?.Invoke(types) ?? declared;
             if (!await declaration.ApplyAsync(client, options.Value, token).ConfigureAwait(false) && log is not null)
             {
                 LogEnded(log, declaration.Name);

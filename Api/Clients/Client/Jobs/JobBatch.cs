@@ -33,6 +33,7 @@ internal sealed class JobBatch
             }
         }
 
+        results.ForEach(result => client.Warnings.Note(path, result.Job?.Warning));
         return results.Exists(static result => result.Error is not null)
             ? throw new JobBatchException(results)
             : results.ConvertAll(static result => result.Job!);
@@ -162,9 +163,13 @@ internal sealed record BatchItem(
     int EarlierAttempts = 0,
     string? Error = null,
     string? Code = null,
-    ErrorDetails? Details = null)
+    ErrorDetails? Details = null,
+    string? Warning = null)
 {
     public BatchResult ToResult(string url) => Code is null
-        ? new(new JobChange(Id!, Version, State, TriggerTime, Created) { EarlierAttempts = EarlierAttempts }, null)
+        ? new(ToChange(), null)
         : new(null, RequestError.Of(Status, new Problem(Error!, Code, Details), url));
+
+    private JobChange ToChange() =>
+        new(Id!, Version, State, TriggerTime, Created) { EarlierAttempts = EarlierAttempts, Warning = Warning };
 }

@@ -55,4 +55,5 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(SettleBody))]
 [JsonSerializable(typeof(StoredRoutePage))]
 [JsonSerializable(typeof(WaitingLaneList))]
+[JsonSerializable(typeof(WarnedResponse))]
 internal sealed partial class ClientJson : JsonSerializerContext;

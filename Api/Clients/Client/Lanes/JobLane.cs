@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace TimeMachine.Client;
 
 /// <summary>The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A
-/// text converts to a lane: <c>Lane = "customer-7"</c>. The limits of the job that was written last apply.</summary>
+/// text converts to a lane: <c>Lane = "customer-7"</c>. A job that names a limit sets both limits for the
+/// whole lane. A job that names none leaves them as they are.</summary>
 /// <param name="Key">Not empty, and without <c>}</c>. It becomes a part of each id: see <see cref="IdOf"/>.</param>
 public sealed record JobLane(string Key)
 {
@@ -15,7 +16,7 @@ public sealed record JobLane(string Key)
     [JsonPropertyName("gap_ms")]
     public TimeSpan? Gap { get; init; }
 
-    /// <summary>Returns the lane with this key and the default limits; null for null.</summary>
+    /// <summary>Returns the lane with this key, and without limits; null for null.</summary>
     [return: NotNullIfNotNull(nameof(key))]
     public static implicit operator JobLane?(string? key) => key is null ? null : new JobLane(key);
 
@@ -46,6 +47,7 @@ public sealed record JobLane(string Key)
         return end > start ? end + 1 : 0;
     }
 
-    private static string? KeyOf(string id) =>
+    /// <summary>Returns the first key in braces; null if the id has none.</summary>
+    internal static string? KeyOf(string id) =>
         EndOfKey(id) is > 0 and var end ? id[(id.IndexOf('{', StringComparison.Ordinal) + 1)..(end - 1)] : null;
 }

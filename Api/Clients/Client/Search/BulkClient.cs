@@ -62,7 +62,8 @@ public sealed class BulkClient
         var operation = await StartAsync(change, null, token).ConfigureAwait(false);
         try
         {
-            operation = await WaitAsync(operation.Id!, token).ConfigureAwait(false);
+            var ended = await WaitAsync(operation.Id!, token).ConfigureAwait(false);
+            operation = ended with { Warning = ended.Warning ?? operation.Warning };
         }
         catch (TimeMachineException failure)
         {
@@ -81,8 +82,12 @@ public sealed class BulkClient
         });
     }
 
-    private Task<BulkProgress> SendAsync(RestRequest request, CancellationToken token) =>
-        _client.ReadAsync(request, ClientJson.Default.BulkProgress, token);
+    private async Task<BulkProgress> SendAsync(RestRequest request, CancellationToken token)
+    {
+        var operation = await _client.ReadAsync(request, ClientJson.Default.BulkProgress, token).ConfigureAwait(false);
+        _client.Warnings.Note(request.Path, operation.Warning);
+        return operation;
+    }
 
     private string PathOf(string id) => _path + RestPath.Of(id);
 }

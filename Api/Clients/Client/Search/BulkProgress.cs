@@ -44,6 +44,10 @@ public sealed record BulkProgress
 
     /// <summary>When it ended; null while it runs.</summary>
     public DateTimeOffset? FinishedAt { get; init; }
+
+    /// <summary>Why the operation may not have the intended effect; null for no reason. The client also logs it.
+    /// </summary>
+    public string? Warning { get; init; }
 }
 
 /// <summary>The states of a bulk operation.</summary>

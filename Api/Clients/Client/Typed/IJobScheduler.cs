@@ -57,7 +57,8 @@ public interface IJobScheduler
         JobFilter? filter = null, CancellationToken cancellationToken = default);
 
     /// <summary>Creates or replaces a schedule that sends this object at each of its times. An equal schedule is left
-    /// as it is, so an application can call this at each start.</summary>
+    /// as it is, so an application can call this at each start. Its jobs get the tags of the type and of the
+    /// recurrence, but no lane.</summary>
     public Task<Schedule> RepeatAsync<T>(
         T job, Recurrence recurrence, string id, CancellationToken cancellationToken = default);
 
@@ -83,6 +84,11 @@ public interface IJobScheduler
     /// <summary>Schedules a job with further settings. The rules for the id are those of the overload with a delay.
     /// </summary>
     public Task<JobChange> ScheduleAsync<T>(
+        T job, NewJobOptions options, CancellationToken cancellationToken = default) => throw Missing();
+
+    /// <summary>Replaces a job with further settings, which must have an id. The rules are those of the overload with a
+    /// delay.</summary>
+    public Task<JobChange> ReplaceAsync<T>(
         T job, NewJobOptions options, CancellationToken cancellationToken = default) => throw Missing();
 
     /// <summary>Schedules a job unless the same one was scheduled before, even if that has finished or was cancelled.
@@ -114,8 +120,8 @@ public interface IJobScheduler
     public Task<BulkProgress> CancelAllAsync<T>(
         string tag, string value, CancellationToken cancellationToken = default) => throw Missing();
 
-    /// <summary>Returns the full id of a job that is scheduled with a lane. The methods that take only an id need it.
-    /// It is also the id that scheduling returns, and that the handler gets. No request is sent.</summary>
+    /// <summary>Returns the full id of a job that is scheduled with a lane. It is the id that scheduling returns, and
+    /// that the handler gets. No request is sent. <see cref="JobSchedulerLanes"/> calls it for you.</summary>
     /// <exception cref="ArgumentException">The key is invalid, or the id has another key in braces.</exception>
     public string IdOf<T>(JobLane lane, string id) => throw Missing();
 
@@ -123,7 +129,8 @@ public interface IJobScheduler
     /// never during another attempt of the id. So a handler can schedule its own id again.</summary>
     /// <param name="job">The object that the handler gets.</param>
     /// <param name="after">The time from this call until the job is due.</param>
-    /// <param name="id">The job's id. One that begins with a key in braces needs the overload with options.</param>
+    /// <param name="id">The job's id. One that begins with a key in braces needs the overload with options, unless
+    /// the type declares its lane.</param>
     /// <param name="waitMax">The job is due at most this long after the first call that is still unsent. If it equals
     /// <paramref name="after"/>, the job runs once in each such period. Null sets no limit.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -152,4 +159,9 @@ public sealed record NewJob<T>(T Data, DateTimeOffset At, string? Id = null)
 {
     /// <inheritdoc cref="NewJobOptions.Lane"/>
     public JobLane? Lane { get; init; }
+
+    /// <inheritdoc cref="NewJobOptions.Tags"/>
+    public IReadOnlyDictionary<string, string>? Tags { get; init; }
+
+    internal NewJobOptions ToOptions() => new() { Id = Id, At = At, Lane = Lane, Tags = Tags };
 }

@@ -27,15 +27,20 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     }
 
     public Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
-        IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken) => Of<T>().CreateManyAsync(
-        [.. jobs.Select(job => specs.Create(job.Data, new() { Id = job.Id, At = job.At, Lane = job.Lane }))],
-        cancellationToken);
+        IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken) =>
+        Of<T>().CreateManyAsync([.. jobs.Select(job => specs.Create(job.Data, job.ToOptions()))], cancellationToken);
 
     public Task<JobChange> ReplaceAsync<T>(T job, TimeSpan after, string id, CancellationToken cancellationToken) =>
         ReplaceAsync(job, new NewJobOptions { Id = id, After = after }, cancellationToken);
 
     public Task<JobChange> ReplaceAsync<T>(T job, DateTimeOffset at, string id, CancellationToken cancellationToken) =>
         ReplaceAsync(job, new NewJobOptions { Id = id, At = at }, cancellationToken);
+
+    public Task<JobChange> ReplaceAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
+    {
+        var spec = specs.Create(job, options);
+        return Of<T>().ChangeAsync(spec.Id, jobs => jobs.PutAsync(spec, null, cancellationToken), cancellationToken);
+    }
 
     public Task<CancelOutcome> CancelAsync<T>(string id, CancellationToken cancellationToken) =>
         Of<T>().CancelAsync(id, cancellationToken);
@@ -86,17 +91,13 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         client.CancelAllAsync(tag, value, null, null, cancellationToken);
 
     public Task<BulkProgress> CancelAllAsync<T>(string tag, string value, CancellationToken cancellationToken) =>
-        Searches<T>().CancelAsync(JobSearch.ByTag(tag, value), cancellationToken);
+        Searches<T>().CancelAsync(tag, value, cancellationToken);
 
-    public string IdOf<T>(JobLane lane, string id)
-    {
-        ArgumentNullException.ThrowIfNull(lane);
-        return types.Of<T>().Shared?.IdOf(lane, id) ?? lane.IdOf(id);
-    }
+    public string IdOf<T>(JobLane lane, string id) => types.Of<T>().IdOf(lane, id);
 
     public Task<JobChange> DebounceAsync<T>(
         T job, TimeSpan after, string id, TimeSpan? waitMax, CancellationToken cancellationToken) =>
-        id is ['{', ..]
+        id is ['{', ..] && types.Of<T>().LaneOf?.Invoke(job) is null
             ? throw new ArgumentException(
                 "The id has a key in braces, and the job would leave its lane. Pass NewJobOptions with its Lane.",
                 nameof(id))
@@ -116,15 +117,9 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
 
     public Task<Schedule> RepeatAsync<T>(
         T job, Recurrence recurrence, string id, CancellationToken cancellationToken) =>
-        Of<T>().RepeatAsync(specs.CreateSchedule(job, recurrence, id), cancellationToken);
+        Of<T>().RepeatAsync(specs.CreateSchedule(job, recurrence, id, client.Warnings), cancellationToken);
 
     public SchedulesClient SchedulesOf<T>() => client.Schedules(types.Of<T>().Collection);
-
-    private Task<JobChange> ReplaceAsync<T>(T job, NewJobOptions options, CancellationToken token)
-    {
-        var spec = specs.Create(job, options);
-        return Of<T>().ChangeAsync(spec.Id, jobs => jobs.PutAsync(spec, null, token), token);
-    }
 
     private StoredJobs<T> Of<T>() => new(client, types.Of<T>());
 

@@ -18,33 +18,53 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
         }
 
         var type = types.Of<T>();
-        var spec = type.SpecOf(job).WithTags(options.Tags) with
+        var ofType = type.SpecOf(job);
+        var spec = ofType.WithTags(options.Tags) with
         {
             Id = options.Id,
             TriggerTime = options.At,
             Delay = options.At is null ? NotNegative(options.After ?? TimeSpan.Zero) : null,
             Mode = options.Mode,
             ExpireAfter = options.ExpireAfter,
-            Lane = options.Lane,
+            Lane = options.Lane ?? ofType.Lane,
         };
         var prepared = Prepare(spec, job!);
         return type.Shared?.Place(prepared) ?? prepared with { Id = prepared.FullId };
     }
 
-    /// <summary>Returns a schedule that sends the object. It does not get the tags of the type.</summary>
-    internal ScheduleSpec CreateSchedule<T>(T job, Recurrence recurrence, string id)
+    /// <summary>Returns a schedule that sends the object, and warns of each setting that it cannot have.</summary>
+    internal ScheduleSpec CreateSchedule<T>(T job, Recurrence recurrence, string id, WarningLog warnings)
     {
         ArgumentNullException.ThrowIfNull(recurrence);
-        var first = types.Of<T>().SpecOf(job) with
+        var ofType = types.Of<T>().SpecOf(job);
+        var first = ofType.WithTags(recurrence.Tags) with
         {
             Id = id,
-            Tags = recurrence.Tags,
             ExpireAfter = recurrence.ExpireAfter,
+            Lane = null,
         };
         var spec = Prepare(first, job!);
         if (spec.Lane is not null)
         {
             throw new InvalidOperationException("A middleware has set Lane for a schedule. Use Recurrence.Overlap.");
+        }
+
+        if (ofType.Lane is not null)
+        {
+            warnings.Note(id, ScheduleWarnings.NoLane(typeof(T)));
+        }
+
+        if (spec is not { TriggerTime: null, Delay: null })
+        {
+            warnings.Note(id, ScheduleWarnings.NoTime(typeof(T)));
+        }
+
+        // Earlier releases left the type's tags out, and a schedule that they stored must not be refused now.
+        if (ofType.Tags is { Count: > 0 } && !JobSpecTags.AreValid(spec.Tags))
+        {
+            warnings.Note(id, ScheduleWarnings.NoTags(typeof(T)));
+            var onlyOfType = ofType.Tags.Where(tag => recurrence.Tags?.ContainsKey(tag.Key) != true);
+            spec = spec with { Tags = spec.Tags!.Except(onlyOfType).ToDictionary() };
         }
 
         return new ScheduleSpec(recurrence)
@@ -53,7 +73,7 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
             Route = spec.Route,
             Meta = spec.Meta,
             Mode = spec.Mode,
-            Tags = spec.Tags,
+            Tags = spec.Tags is { Count: 0 } ? null : spec.Tags,
             ExpireAfter = spec.ExpireAfter,
         };
     }

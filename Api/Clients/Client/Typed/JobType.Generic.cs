@@ -25,6 +25,9 @@ public sealed class JobType<T> : JobType
 
     internal JobFormat<T> Format { get; private init; }
 
+    /// <summary>Returns the lane of an object; null if the type declares none.</summary>
+    internal Func<T, JobLane?>? LaneOf { get; private init; }
+
     /// <summary>Creates the format of a type that is not stored as plain JSON; null for other types.</summary>
     internal Func<IServiceProvider, JobDataReport, JobFormat<T>>? FormatOf { get; init; }
 
@@ -35,12 +38,13 @@ public sealed class JobType<T> : JobType
         return visitor.Visit(this);
     }
 
-    /// <summary>Returns a job with this type's route and tags, and the object as its meta. It has no id and no time.
-    /// <see cref="JobSpecFactory"/> adds those, and runs the middleware.</summary>
+    /// <summary>Returns a job with this type's route, tags and lane, and the object as its meta. It has no id and no
+    /// time. <see cref="JobSpecFactory"/> adds those, and runs the middleware.</summary>
     public JobSpec SpecOf(T data)
     {
         ArgumentNullException.ThrowIfNull(data);
-        return new JobSpec { Route = Route, Meta = Format.Write(data) }.WithTags(_tags?.Invoke(data));
+        var spec = new JobSpec { Route = Route, Meta = Format.Write(data), Lane = LaneOf?.Invoke(data) };
+        return spec.WithTags(_tags?.Invoke(data));
     }
 
     /// <summary>Returns the object of a stored job, as its handler gets it.</summary>
@@ -68,6 +72,7 @@ public sealed class JobType<T> : JobType
             Losses = Losses,
             FormerCollections = [.. formers.Select(static former => former.Name)],
             Shared = services.GetServices<SharedLanes>().FirstOrDefault(static lanes => lanes.DataType == typeof(T)),
+            LaneOf = services.GetService<DeclaredLane<T>>()?.LaneOf,
             Format = FormatOf?.Invoke(services, report) ?? new JobFormat<T>(Json, report),
         };
     }

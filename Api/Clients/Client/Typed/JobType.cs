@@ -29,6 +29,13 @@ public abstract class JobType
     public string CollectionOf(string? id) =>
         id is not null && Shared is { } shared && shared.Has(id) ? shared.Collection : Collection;
 
+    /// <inheritdoc cref="IJobScheduler.IdOf"/>
+    public string IdOf(JobLane lane, string id)
+    {
+        ArgumentNullException.ThrowIfNull(lane);
+        return Shared?.IdOf(lane, id) ?? lane.IdOf(id);
+    }
+
     /// <summary>Calls generic code with the type as its argument, without reflection.</summary>
     public abstract TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor);
 
@@ -45,6 +52,9 @@ public interface IJobTypeVisitor<out TResult>
 
 /// <summary>Registered by <see cref="TimeMachineBuilder.AddFormerCollection"/>.</summary>
 internal sealed record FormerCollection(Type DataType, string Name);
+
+/// <summary>Registered by <see cref="TimeMachineBuilder.AddLane"/>.</summary>
+internal sealed record DeclaredLane<T>(Func<T, JobLane?> LaneOf);
 
 /// <summary>Registered by <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
 internal sealed record LossyJobsRefused;

@@ -15,8 +15,8 @@ public sealed record NewJobOptions
     /// <summary>Tags beside those of the job's type. If both have a tag, this value is used.</summary>
     public IReadOnlyDictionary<string, string>? Tags { get; init; }
 
-    /// <summary>The job's lane, such as <c>"customer-7"</c>; null for none. The key becomes a part of the id: see
-    /// <see cref="IJobScheduler.IdOf"/>. A job that replaces this one must name the lane again.</summary>
+    /// <summary>The job's lane, such as <c>"customer-7"</c>; null for the lane of its type, or for none. The key
+    /// becomes a part of the id: see <see cref="JobSchedulerLanes"/>.</summary>
     public JobLane? Lane { get; init; }
 
     /// <inheritdoc cref="JobSpec.Mode"/>

@@ -44,17 +44,29 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
             : Array.ConvertAll(results, static result => result.Job!);
     }
 
-    public async Task<Job<T>?> GetAsync(string id, CancellationToken token) =>
-        (await FindAsync(id, token).ConfigureAwait(false)).Job is { } job && IsOfType(job)
-            ? Typed(job, requireFit: !JobNotification.IsId(job.Id))
-            : null;
+    public async Task<Job<T>?> GetAsync(string id, CancellationToken token)
+    {
+        if ((await FindAsync(id, token).ConfigureAwait(false)).Job is { } job && IsOfType(job))
+        {
+            return Typed(job, requireFit: !JobNotification.IsId(job.Id));
+        }
+
+        WarnIfKeyIsMissing(id);
+        return null;
+    }
 
     public async Task<CancelOutcome> CancelAsync(string id, CancellationToken token)
     {
         var (jobs, job) = await LocateAsync(id, token).ConfigureAwait(false);
-        return job is null || IsOwn(job)
+        var outcome = job is null || IsOwn(job)
             ? await jobs.CancelAsync(id, null, token).ConfigureAwait(false)
             : CancelOutcome.NotFound;
+        if (outcome == CancelOutcome.NotFound)
+        {
+            WarnIfKeyIsMissing(id);
+        }
+
+        return outcome;
     }
 
     /// <summary>Changes a job in the collection that has it.</summary>
@@ -103,6 +115,15 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
 
     private Job<T> Typed(Job job, bool requireFit) =>
         new(job.Meta is null ? default : type.Format.Read(job.Meta, requireFit), job);
+
+    private void WarnIfKeyIsMissing(string id)
+    {
+        if ((type.LaneOf is not null || type.Shared is not null) && JobLane.KeyOf(id) is null)
+        {
+            client.Warnings.Note(
+                id, $"No {typeof(T).Name} has this id. If the job has a lane, pass the lane's key before the id.");
+        }
+    }
 
     private JobsClient HomeOf(string? id) => client.Jobs(type.CollectionOf(id));
 

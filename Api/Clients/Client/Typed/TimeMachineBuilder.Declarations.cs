@@ -53,7 +53,21 @@ public sealed partial class TimeMachineBuilder
         return Declare(Declaration.OfSchedule(type.Collection, schedule) with
         {
             WithTypes = type.FormatOf is null ? null : WithFinalMeta,
+            WarningsOf = FindWarnings,
         });
+
+        IEnumerable<string> FindWarnings(JobTypes types)
+        {
+            if (types.Of<T>().LaneOf?.Invoke(job) is not null)
+            {
+                yield return ScheduleWarnings.NoLane(typeof(T));
+            }
+
+            if (Services.Any(static service => service.ServiceType == typeof(ISchedulingMiddleware)))
+            {
+                yield return ScheduleWarnings.NoMiddleware(typeof(T));
+            }
+        }
 
         Declaration WithFinalMeta(JobTypes types) =>
             Declaration.OfSchedule(type.Collection, schedule with { Meta = types.Of<T>().Format.Write(job) }) with

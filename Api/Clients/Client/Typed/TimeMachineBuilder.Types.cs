@@ -17,6 +17,25 @@ public sealed partial class TimeMachineBuilder
         return this;
     }
 
+    /// <summary>Gives each job of a type its lane, however it is scheduled. <see cref="NewJobOptions.Lane"/> takes
+    /// precedence. The jobs of a schedule have no lane, so a schedule of this type logs a warning.</summary>
+    /// <param name="lane">Returns the lane of a job, such as <c>job => job.Customer</c>; null for none. The key becomes
+    /// a part of the id, so pass it to the methods of <see cref="JobSchedulerLanes"/> too.</param>
+    /// <exception cref="ArgumentException">The type already has a lane.</exception>
+    /// <exception cref="InvalidOperationException">The type is not registered yet.</exception>
+    public TimeMachineBuilder AddLane<T>(Func<T, JobLane?> lane)
+    {
+        ArgumentNullException.ThrowIfNull(lane);
+        _ = new JobTypes(Registered<JobType>()).Of<T>();
+        if (Registered<DeclaredLane<T>>().Any())
+        {
+            throw new ArgumentException($"{typeof(T).Name} already has a lane.");
+        }
+
+        Services.AddSingleton(new DeclaredLane<T>(lane));
+        return this;
+    }
+
     /// <summary>Lets a job type share its lanes with other types: jobs with the same key then wait for each other.
     /// Only its jobs with a lane are stored in the shared collection. They get the tag <c>job-type</c>, and ids like
     /// <c>{customer-7}invoices:3</c>, where <c>invoices</c> is the type's own collection.</summary>

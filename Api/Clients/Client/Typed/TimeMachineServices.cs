@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace TimeMachine.Client;
@@ -16,7 +17,9 @@ public static class TimeMachineServices
         services.AddOptions<TimeMachineOptions>().Configure(configure).ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TimeMachineOptions>, Validator>());
         services.TryAddSingleton(static provider =>
-            new TimeMachineClient(provider.GetRequiredService<IOptions<TimeMachineOptions>>().Value)
+            new TimeMachineClient(
+                provider.GetRequiredService<IOptions<TimeMachineOptions>>().Value,
+                provider.GetService<ILogger<TimeMachineClient>>())
             {
                 SupplyRoutes = provider.GetServices<Declaration>().Any()
                     ? (refusal, token) => provider.GetRequiredService<Declarations>().SupplyRoutesAsync(refusal, token)

@@ -23,21 +23,21 @@ internal sealed class TypeSearches(TimeMachineClient client, JobType type)
         return new JobCount(own.Total + other.Total, states, own.IsExact && other.IsExact);
     }
 
-    public async Task<BulkProgress> CancelAsync(JobSearch filter, CancellationToken token)
+    public async Task<BulkProgress> CancelAsync(string tag, string value, CancellationToken token)
     {
-        var operations = client.Operations();
-        var own = await operations.RunAsync(new(BulkAction.Cancel, Own(filter)), token).ConfigureAwait(false);
-        if (Shared(filter) is not { } shared)
+        var own = await client.CancelAllAsync(tag, value, type.Collection, null, token).ConfigureAwait(false);
+        if (Shared(JobSearch.ByTag(tag, value)) is not { } shared)
         {
             return own;
         }
 
-        var other = await operations.RunAsync(new(BulkAction.Cancel, shared), token).ConfigureAwait(false);
+        var other = await client.Operations().RunAsync(new(BulkAction.Cancel, shared), token).ConfigureAwait(false);
         return other with
         {
             Expected = own.Expected + other.Expected,
             Changed = own.Changed + other.Changed,
             Skipped = own.Skipped + other.Skipped,
+            Warning = own.Warning ?? other.Warning,
         };
     }
 

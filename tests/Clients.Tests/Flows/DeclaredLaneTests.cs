@@ -1,0 +1,92 @@
+using Shop;
+
+namespace TimeMachine.Clients.Tests.Flows;
+
+/// <summary>A job of a lane is found by the lane's key and by the id with which it was scheduled.</summary>
+public sealed class DeclaredLaneTests
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Each_method_that_takes_an_id_takes_it_with_a_key(bool sharesLanes)
+    {
+        await using var app = await TestApplication.StartAsync(builder =>
+        {
+            builder.AddRoute("hook", new RouteSpec { WebhookUrl = "https://shop.example", KeepDelivered = true });
+            builder.AddJob<Invoice>("invoices", route: "hook").AddLane<Invoice>(job => job.Customer);
+            _ = sharesLanes ? builder.ShareLanes<Invoice>("customers") : builder;
+        });
+        var (jobs, later) = (app.Jobs, app.Cluster.Time.GetUtcNow() + (3 * Hour));
+        await jobs.ScheduleAsync(new Invoice("ada"), Hour, "march");
+
+        Assert.Equal(later - Hour, (await jobs.MoveAsync<Invoice>("ada", "march", 2 * Hour)).TriggerTime);
+        Assert.Equal(later, (await jobs.MoveAsync<Invoice>("ada", "march", later)).TriggerTime);
+        await jobs.RunAsync<Invoice>("ada", "march");
+        await SendAsync(app, HttpStatusCode.Conflict);
+        Assert.Equal(JobState.Dead, (await jobs.GiveUpAsync<Invoice>("ada", "march")).State);
+        await jobs.RedriveAsync<Invoice>("ada", "march");
+        await SendAsync(app, HttpStatusCode.OK);
+        Assert.Equal(JobState.Delivered, (await jobs.GetAsync<Invoice>("ada", "march"))!.Details.State);
+        await jobs.ReplayAsync<Invoice>("ada", "march");
+        await jobs.CancelAsync<Invoice>(lane: "ada", id: "march");
+        Assert.Equal(JobState.Cancelled, (await jobs.GetAsync<Invoice>("ada", "march"))!.Details.State);
+    }
+
+    [Fact]
+    public void No_method_that_takes_only_an_id_lacks_its_form_with_a_key()
+    {
+        var byId = typeof(IJobScheduler).GetMethods().Where(method => method.GetParameters() is [{ Name: "id" }, ..]);
+
+        var byKey = typeof(JobSchedulerLanes).GetMethods().Where(method => method.IsStatic);
+
+        Assert.Equal(byId.Select(method => method.Name).Order(), byKey.Select(method => method.Name).Order());
+    }
+
+    [Fact]
+    public async Task A_miss_without_the_key_is_logged_once()
+    {
+        using var log = new LogLines();
+        await using var app = await TestApplication.StartAsync(builder => log.AddTo(AddInvoices(builder)));
+        await app.Jobs.ScheduleAsync(new Invoice("ada"), Hour, "march");
+
+        Assert.Null(await app.Jobs.GetAsync<Invoice>("ada", "april"));
+        Assert.Empty(log);
+        Assert.Equal(CancelOutcome.NotFound, await app.Jobs.CancelAsync<Invoice>("march"));
+        Assert.Null(await app.Jobs.GetAsync<Invoice>("march"));
+        Assert.Contains("pass the lane's key", Assert.Single(log), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_full_id_stays_in_its_lane_and_the_options_can_name_another_lane()
+    {
+        await using var app = await TestApplication.StartAsync(builder => AddInvoices(builder));
+
+        var debounced = await app.Jobs.DebounceAsync(new Invoice("ada"), Hour, "{ada}march");
+        var other = await app.Jobs.ScheduleAsync(new Invoice("ada"), new NewJobOptions { Id = "a", Lane = "bob" });
+
+        Assert.Equal("ada", (await app.Jobs.GetAsync<Invoice>(debounced.Id))!.Details.Lane!.Key);
+        Assert.Equal("{bob}a", other.Id);
+    }
+
+    [Fact]
+    public void A_lane_needs_a_registered_type_that_has_none_yet()
+    {
+        var builder = AddInvoices(new ServiceCollection().AddTimeMachine(_ => { }));
+
+        Assert.Throws<ArgumentException>(() => builder.AddLane<Invoice>(_ => "k"));
+        Assert.Throws<InvalidOperationException>(() => builder.AddLane<Edit>(_ => "k"));
+    }
+
+    private static TimeMachineBuilder AddInvoices(TimeMachineBuilder builder) =>
+        builder.AddJob<Invoice>("invoices", "hook").AddLane<Invoice>(job => job.Customer);
+
+    private static Task SendAsync(TestApplication app, HttpStatusCode status)
+    {
+        app.Cluster.RespondWith(status);
+        return app.Cluster.AdvanceAsync(TimeSpan.FromSeconds(5));
+    }
+
+    private sealed record Invoice(string Customer);
+}
