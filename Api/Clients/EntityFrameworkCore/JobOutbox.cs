@@ -1,11 +1,14 @@
 using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace TimeMachine.EntityFrameworkCore;
 
 /// <summary>Schedules and cancels jobs together with the other changes of a context. Nothing happens until the context
 /// is saved and its transaction is committed. It is a scoped service that writes into the context of its scope. For any
 /// other context, use <see cref="JobOutboxFactory"/>.</summary>
-/// <remarks>The changes of one job take effect in order. A schedule replaces an earlier job with the same id.</remarks>
+/// <remarks>The changes of one job take effect in order, and so do the jobs of one lane. A schedule replaces an earlier
+/// job with the same id.</remarks>
 public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimeProvider time)
     where TContext : DbContext
 {
@@ -16,11 +19,14 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
     /// <summary>An outbox that is created with <c>new</c> runs no middleware.</summary>
     internal JobSpecFactory Specs { get; init; } = new(types, []);
 
+    internal ILogger Log { get; init; } = NullLogger.Instance;
+
     /// <summary>Schedules a job that is due after a delay from now, by this application's clock.</summary>
     /// <returns>The job's id; a new one if <paramref name="id"/> is null.</returns>
     /// <exception cref="ArgumentException">The cluster would refuse the id, time, size or tags, or a column is too
     /// short for the job.</exception>
-    public string Schedule<T>(T job, TimeSpan after, string? id = null) => Schedule(job, time.GetUtcNow() + after, id);
+    public string Schedule<T>(T job, TimeSpan after, string? id = null) =>
+        Schedule(job, new NewJobOptions { Id = id, After = after });
 
     /// <summary>Schedules a job that is due at a time.</summary>
     /// <returns>The job's id; a new one if <paramref name="id"/> is null.</returns>
@@ -41,12 +47,10 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
             throw new ArgumentException("An outbox cannot store Mode or ExpireAfter.", nameof(options));
         }
 
-        if (options.At is null)
-        {
-            options = options with { At = time.GetUtcNow() + (options.After ?? TimeSpan.Zero), After = null };
-        }
-
-        var spec = Specs.Create(job, options);
+        var timed = options.At is null
+            ? options with { At = time.GetUtcNow() + (options.After ?? TimeSpan.Zero), After = null }
+            : options;
+        var spec = Specs.Create(job, timed);
         if (spec is not { TriggerTime: { } due, Delay: null, Mode: null, ExpireAfter: null })
         {
             throw new InvalidOperationException(
@@ -61,7 +65,7 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
         }
 
         var id = spec.Id ?? Guid.CreateVersion7().ToString("N");
-        return Add(new OutboxEntry
+        var entry = new OutboxEntry
         {
             Collection = types.Of<T>().CollectionOf(id),
             JobId = spec.Lane?.IdOf(id) ?? id,
@@ -70,14 +74,26 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
             Tags = OutboxLanes.Join(OutboxTags.Format(spec.Tags), spec.Lane),
             TriggerTimeMs = due.AddTicks(TimeSpan.TicksPerMillisecond - 1).ToUnixTimeMilliseconds(),
             TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null,
-        });
+        };
+        Add(entry);
+        if (options.Id is null)
+        {
+            UnsavedEntries.Of(context).Unnamed.Add(entry, options, Log);
+        }
+
+        return entry.JobId;
     }
 
     /// <summary>Cancels a job. The cancel reaches the cluster after the commit, so it can be too late. The job's
-    /// handler must check whether the job is still wanted.</summary>
+    /// handler must check whether the job is still wanted. A cancel that finds no job is logged.</summary>
     /// <exception cref="ArgumentException">The cluster would refuse the id.</exception>
     public void Cancel<T>(string id) =>
         Add(new OutboxEntry { Collection = types.Of<T>().CollectionOf(id), JobId = id });
+
+    /// <summary>Cancels a job of a lane, by the lane's key and the id with which it was scheduled. The rules are those
+    /// of the overload without a lane.</summary>
+    /// <exception cref="ArgumentException">The cluster would refuse the key or the id.</exception>
+    public void Cancel<T>(JobLane lane, string id) => Cancel<T>(types.Of<T>().IdOf(lane, id));
 
     private void RequireInRange(DateTimeOffset at)
     {
@@ -85,7 +101,7 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
         ArgumentOutOfRangeException.ThrowIfLessThan(at, Earliest);
     }
 
-    private string Add(OutboxEntry entry)
+    private void Add(OutboxEntry entry)
     {
         _ = RestPath.Of(entry.JobId);
         if (entry.JobId.Length > OutboxEntry.NameLengthMax || entry.JobId.Any(char.IsControl))
@@ -95,6 +111,5 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
 
         OutboxColumns.RequireFit(context.Model, entry);
         UnsavedEntries.Of(context).Add(entry);
-        return entry.JobId;
     }
 }

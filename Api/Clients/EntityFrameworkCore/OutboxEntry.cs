@@ -8,7 +8,7 @@ public class OutboxEntry
     internal const int NameLengthMax = 256;
     internal const int ErrorLengthMax = 1_000;
 
-    /// <summary>Orders the entries of one job.</summary>
+    /// <summary>Orders the entries of one job, and those of one lane that have the same trigger time.</summary>
     public long Id { get; init; }
 
     /// <summary>The job's collection.</summary>

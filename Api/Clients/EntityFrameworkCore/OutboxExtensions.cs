@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.EntityFrameworkCore;
 
@@ -13,7 +14,7 @@ public static class OutboxExtensions
     /// <param name="builder">The result of <c>AddTimeMachine</c>.</param>
     /// <param name="pollEvery">The pause when the outbox is empty: 1 s by default. With
     /// <see cref="Timeout.InfiniteTimeSpan"/>, entries are sent only by <see cref="OutboxRelay{TContext}.FlushAsync"/>.
-    /// </param>
+    /// Otherwise a test server sends them while it advances its clock.</param>
     public static TimeMachineBuilder AddOutbox<TContext>(this TimeMachineBuilder builder, TimeSpan? pollEvery = null)
         where TContext : DbContext
     {
@@ -24,6 +25,7 @@ public static class OutboxExtensions
             new JobOutboxFactory(provider.GetRequiredService<JobTypes>(), provider.GetRequiredService<TimeProvider>())
             {
                 Specs = provider.GetRequiredService<JobSpecFactory>(),
+                Log = provider.GetRequiredService<ILogger<JobOutboxFactory>>(),
             });
         services.TryAddScoped<ScopedOutbox<TContext>>();
         services.TryAddScoped(static provider => provider.GetRequiredService<ScopedOutbox<TContext>>().Outbox);
@@ -32,8 +34,11 @@ public static class OutboxExtensions
         {
             var pause = pollEvery ?? TimeSpan.FromSeconds(1);
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(pause, TimeSpan.Zero, nameof(pollEvery));
-            services.AddHostedService(
+            services.TryAddSingleton(
                 provider => ActivatorUtilities.CreateInstance<OutboxService<TContext>>(provider, pause));
+            services.AddHostedService(static provider => provider.GetRequiredService<OutboxService<TContext>>());
+            services.AddSingleton<ISteppedOutbox>(
+                static provider => provider.GetRequiredService<OutboxService<TContext>>());
         }
 
         return builder;

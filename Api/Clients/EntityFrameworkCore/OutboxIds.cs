@@ -4,7 +4,8 @@ using Microsoft.EntityFrameworkCore.ValueGeneration;
 
 namespace TimeMachine.EntityFrameworkCore;
 
-/// <summary>Keeps the ids of a job's entries in the order of saving, if the application generates them.</summary>
+/// <summary>Keeps the ids of the entries of a job or a lane in the order of saving, if the application generates them.
+/// </summary>
 /// <remarks>With <c>UseHiLo</c>, each process takes ids from its own block, so a later entry can get a lower id. Such a
 /// table cannot generate ids without a migration. The entry therefore skips the rest of the block: the next block is
 /// above all ids in use.</remarks>
@@ -13,24 +14,38 @@ internal static class OutboxIds
     /// <summary>The save fails if a generator stays below the stored ids for this many values.</summary>
     private const int SkippedIdsMax = 1_000_000;
 
-    /// <summary>Raises the ids of new entries above those of the stored entries of their jobs. It runs no query if the
-    /// database generates the ids.</summary>
+    /// <summary>Raises the ids of new entries above those of the stored entries of their jobs and lanes. It runs no
+    /// query if the database generates the ids.</summary>
     public static void PlaceAfterStored(DbContext context, IEnumerable<OutboxEntry> added)
     {
         var ids = added.Select(entry => context.Entry(entry).Property(static row => row.Id))
-            .Where(static id => !id.IsTemporary && id.CurrentValue != 0).ToList();
+            .Where(static id => !id.IsTemporary && id.CurrentValue != 0)
+            .OrderBy(static id => id.CurrentValue).ToList();
         if (ids.Count == 0)
         {
             return;
         }
 
-        var jobIds = ids.ConvertAll(static id => id.EntityEntry.Entity.JobId);
-        var lastId = context.Set<OutboxEntry>().IgnoreQueryFilters().Where(stored => jobIds.Contains(stored.JobId))
-            .Max(static stored => (long?)stored.Id) ?? 0;
-        foreach (var id in ids.Where(id => id.CurrentValue < lastId))
+        var lastId = ReadLastId(context, ids.ConvertAll(static id => id.EntityEntry.Entity));
+        foreach (var id in ids)
         {
-            id.CurrentValue = NextAbove(lastId, id);
+            if (id.CurrentValue < lastId)
+            {
+                id.CurrentValue = NextAbove(lastId, id);
+            }
+
+            // A raised entry must not overtake the entries that were added after it.
+            lastId = id.CurrentValue;
         }
+    }
+
+    /// <summary>No index finds the entries of a lane, so the highest id of the table stands for them.</summary>
+    private static long ReadLastId(DbContext context, List<OutboxEntry> added)
+    {
+        var jobIds = added.ConvertAll(static entry => entry.JobId);
+        var all = context.Set<OutboxEntry>().IgnoreQueryFilters();
+        var related = added.Exists(OutboxLanes.HasLane) ? all : all.Where(stored => jobIds.Contains(stored.JobId));
+        return related.Max(static stored => (long?)stored.Id) ?? 0;
     }
 
     private static long NextAbove(long lastId, PropertyEntry id)

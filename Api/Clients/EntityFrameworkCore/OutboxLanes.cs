@@ -8,11 +8,15 @@ namespace TimeMachine.EntityFrameworkCore;
 internal static class OutboxLanes
 {
     private const string Mark = "{lane}=";
+    private const string NoConcurrency = "c";
+    private const string NoGap = "g";
     private const int ConcurrencyMax = 64;
     private static readonly TimeSpan GapMax = TimeSpan.FromDays(30);
 
     /// <summary>Returns the tags and the lane's limits, such as <c>region=eu,{lane}=1;500</c>. The id has the key.
     /// </summary>
+    /// <remarks>A relay of the release 0.3 needs both numbers. So a limit that the caller has not named is stored as
+    /// its default, and a third part lists such limits, as in <c>{lane}=1;0;cg</c>.</remarks>
     /// <exception cref="ArgumentException">The cluster would refuse the limits.</exception>
     public static string? Join(string? tags, JobLane? lane)
     {
@@ -35,6 +39,8 @@ internal static class OutboxLanes
 
         var gapMs = (long)Math.Ceiling(gap.TotalMilliseconds);
         var limits = string.Create(CultureInfo.InvariantCulture, $"{Mark}{concurrency};{gapMs}");
+        var unnamed = (lane.Concurrency is null ? NoConcurrency : "") + (lane.Gap is null ? NoGap : "");
+        limits += unnamed.Length == 0 ? "" : $";{unnamed}";
         return tags is null ? limits : $"{tags},{limits}";
     }
 
@@ -46,12 +52,32 @@ internal static class OutboxLanes
         }
 
         var limits = last[Mark.Length..].Split(';');
-        var key = entry.JobId.Split('{', 2)[1].Split('}')[0];
-        var lane = new JobLane(key)
+        var concurrency = int.Parse(limits[0], CultureInfo.InvariantCulture);
+        var gap = TimeSpan.FromMilliseconds(long.Parse(limits[1], CultureInfo.InvariantCulture));
+        var unnamed = limits.ElementAtOrDefault(2) ?? "";
+        var lane = new JobLane(JobLane.KeyOf(entry.JobId)!)
         {
-            Concurrency = int.Parse(limits[0], CultureInfo.InvariantCulture),
-            Gap = TimeSpan.FromMilliseconds(long.Parse(limits[1], CultureInfo.InvariantCulture)),
+            Concurrency = unnamed.Contains(NoConcurrency, StringComparison.Ordinal) ? null : concurrency,
+            Gap = unnamed.Contains(NoGap, StringComparison.Ordinal) ? null : gap,
         };
         return (tags.Length == 0 ? null : string.Join(',', tags), lane);
+    }
+
+    public static bool HasLane(OutboxEntry entry) => Split(entry).Lane is not null;
+
+    /// <summary>Selects the entries that schedule a job in the lane of one of some entries. The database may select a
+    /// few more, for example if it ignores case.</summary>
+    public static IQueryable<OutboxEntry> InLanesOf(this IQueryable<OutboxEntry> entries, List<OutboxEntry> members)
+    {
+        var collections = members.Select(static entry => entry.Collection).Distinct().ToList();
+        var keys = members.Select(static entry => JobLane.KeyOf(entry.JobId) + "}").Distinct().ToList();
+
+#pragma warning disable CA1307, CA1310, CA1866 // Each provider translates these overloads to SQL.
+        return from entry in entries
+               where collections.Contains(entry.Collection) && entry.Tags!.Contains(Mark)
+               let rest = entry.JobId.Substring(entry.JobId.IndexOf("{") + 1)
+               where keys.Contains(rest.Substring(0, rest.IndexOf("}") + 1))
+               select entry;
+#pragma warning restore CA1307, CA1310, CA1866
     }
 }

@@ -20,6 +20,17 @@ internal static partial class OutboxLog
         + "was not saved. If you save another context, use JobOutboxFactory.For(context).")]
     public static partial void NeverSaved(ILogger logger, string collection, string jobId, string context);
 
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The job {Collection}/{JobId} is scheduled beside another unsaved job of its collection, which is left from a "
+        + "failed try. Both will be saved. If they are the same job, give it an id.")]
+    public static partial void MayBeDoubled(ILogger logger, string collection, string jobId);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The cancel of {Collection}/{JobId} has found no job. If the job has a lane, pass the lane's key to Cancel.")]
+    public static partial void NotFound(ILogger logger, string collection, string jobId);
+
     [LoggerMessage(LogLevel.Information, "The job {Collection}/{JobId} was cancelled too late: {Outcome}.")]
     public static partial void TooLate(ILogger logger, string collection, string jobId, CancelOutcome outcome);
 }

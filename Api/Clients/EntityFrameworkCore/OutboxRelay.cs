@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +9,8 @@ namespace TimeMachine.EntityFrameworkCore;
 /// A relay can crash, or pause for any time, after it has read an entry. Another relay then sends that entry and the
 /// following ones. Three rules keep the repeated and the late requests harmless:
 /// <list type="number">
-/// <item>An entry is sent only after all earlier entries of its job are gone.</item>
+/// <item>An entry is sent only after all earlier entries of its job are gone, and those before it in its lane: see
+/// <see cref="OutboxOrder"/>.</item>
 /// <item>A schedule first tries to create the job, which changes nothing if the job exists.</item>
 /// <item>A replace or a cancel names the job's version, which was read while the entry still existed. So it cannot
 /// affect the job of a later entry.</item>
@@ -18,9 +20,9 @@ public sealed class OutboxRelay<TContext>(
     IServiceScopeFactory scopes, TimeMachineClient client, TimeProvider time, ILogger<OutboxRelay<TContext>> log)
     where TContext : DbContext
 {
+    internal const int EntriesAtOnce = 16;
     private const string JobExists = "E003";
     private const string RouteNotFound = "E010";
-    private const int EntriesAtOnce = 16;
     private const int EntriesPerRead = 256;
     private const long LeaseMs = 60_000;
     private const long BackoffMaxMs = 60_000;
@@ -30,28 +32,81 @@ public sealed class OutboxRelay<TContext>(
     /// <summary>Sends the entries that are ready now. An entry that fails stays in the outbox with its error. It is
     /// ready again after a pause of one second to one minute.</summary>
     /// <returns>The number of entries that were sent.</returns>
-    public async Task<int> FlushAsync(CancellationToken cancellationToken = default)
+    public Task<int> FlushAsync(CancellationToken cancellationToken = default) =>
+        SendReadyAsync(EntriesAtOnce, cancellationToken);
+
+    internal async Task<int> SendReadyAsync(int entriesAtOnce, CancellationToken token)
     {
-        var options = new ParallelOptions
+        var options = new ParallelOptions { MaxDegreeOfParallelism = entriesAtOnce, CancellationToken = token };
+        var lastId = await ReadLastIdAsync(token).ConfigureAwait(false);
+        var totalCount = 0;
+        while (true)
         {
-            MaxDegreeOfParallelism = EntriesAtOnce,
-            CancellationToken = cancellationToken,
-        };
-        var (afterId, sentCount) = (0L, 0);
-        var lastId = await ReadLastIdAsync(cancellationToken).ConfigureAwait(false);
-        while (await ReadReadyAsync(afterId, lastId, cancellationToken).ConfigureAwait(false) is { Count: > 0 } ready)
-        {
-            // The next read starts after the first of these entries, so that it finds those that they have blocked.
-            afterId = ready[0].Id;
-            await Parallel.ForEachAsync(ready, options, async (entry, token) =>
+            // An entry may wait for a later one of its lane that is due earlier. It is then sent in the next pass.
+            var (sentCount, hasSkipped) = await PassAsync(lastId, options).ConfigureAwait(false);
+            totalCount += sentCount;
+            if (sentCount == 0 || !hasSkipped)
             {
-                using var table = new OutboxTable<TContext>(scopes);
-                var isSent = await TrySendAsync(table, entry, token).ConfigureAwait(false);
-                Interlocked.Add(ref sentCount, isSent ? 1 : 0);
-            }).ConfigureAwait(false);
+                return totalCount;
+            }
+        }
+    }
+
+    /// <summary>Returns the time until the next entry is ready that is not ready now; null if there is none.</summary>
+    internal async Task<TimeSpan?> FindNextTryAsync(CancellationToken token)
+    {
+        using var table = new OutboxTable<TContext>(scopes);
+        var nowMs = NowMs;
+        var nextMs = await table.Entries.Where(entry => entry.NextTryAtMs > nowMs)
+            .MinAsync(static entry => (long?)entry.NextTryAtMs, token).ConfigureAwait(false);
+        return nextMs is { } ms ? TimeSpan.FromMilliseconds(ms - nowMs) : null;
+    }
+
+    /// <summary>Reads the table once from its start, and sends the entries that may be sent.</summary>
+    private async Task<(int SentCount, bool HasSkipped)> PassAsync(long lastId, ParallelOptions options)
+    {
+        var token = options.CancellationToken;
+        var afterId = 0L;
+        var sentCount = 0;
+        var hasSkipped = false;
+        while (await ReadReadyAsync(afterId, lastId, token).ConfigureAwait(false) is { Count: > 0 } ready)
+        {
+            var sequences = await PlanAsync(ready, token).ConfigureAwait(false);
+            var sentIds = await SendAsync(sequences, options).ConfigureAwait(false);
+            sentCount += sentIds.Count;
+            hasSkipped |= sequences.Sum(static sequence => sequence.Count) < ready.Count;
+
+            // The next read starts after the first entry that is gone, so that it finds those that it has blocked.
+            afterId = sentIds.IsEmpty ? ready[^1].Id : sentIds.Min();
         }
 
-        return sentCount;
+        return (sentCount, hasSkipped);
+    }
+
+    private async Task<List<List<OutboxEntry>>> PlanAsync(List<OutboxEntry> ready, CancellationToken token)
+    {
+        using var table = new OutboxTable<TContext>(scopes);
+        return await OutboxOrder.PlanAsync(table.Entries, ready, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends each sequence up to its first entry that fails, or that another relay has taken.</summary>
+    private async Task<ConcurrentBag<long>> SendAsync(List<List<OutboxEntry>> sequences, ParallelOptions options)
+    {
+        var sentIds = new ConcurrentBag<long>();
+        await Parallel.ForEachAsync(sequences, options, async (sequence, token) =>
+        {
+            foreach (var entry in sequence)
+            {
+                using var table = new OutboxTable<TContext>(scopes);
+                if (!await TrySendAsync(table, entry, token).ConfigureAwait(false))
+                {
+                    return;
+                }
+
+                sentIds.Add(entry.Id);
+            }
+        }).ConfigureAwait(false);
+        return sentIds;
     }
 
     /// <summary>A flush ignores newer entries. Otherwise it would never end under load, and failed entries would never
@@ -140,15 +195,20 @@ public sealed class OutboxRelay<TContext>(
     private async Task CancelAsync(IQueryable<OutboxEntry> row, OutboxEntry entry, CancellationToken token)
     {
         var jobs = client.Jobs(entry.Collection);
-        if (await jobs.GetAsync(entry.JobId, token).ConfigureAwait(false) is not { } job
-            || !await row.AnyAsync(token).ConfigureAwait(false))
+        var job = await jobs.GetAsync(entry.JobId, token).ConfigureAwait(false);
+        if (!await row.AnyAsync(token).ConfigureAwait(false))
         {
             return;
         }
 
-        var outcome = await jobs.CancelAsync(entry.JobId, new ChangeOptions { IfVersion = job.Version }, token)
-            .ConfigureAwait(false);
-        if (outcome is CancelOutcome.Stopped or CancelOutcome.Delivered)
+        var outcome = job is null
+            ? CancelOutcome.NotFound
+            : await jobs.CancelAsync(entry.JobId, new() { IfVersion = job.Version }, token).ConfigureAwait(false);
+        if (outcome == CancelOutcome.NotFound)
+        {
+            OutboxLog.NotFound(log, entry.Collection, entry.JobId);
+        }
+        else if (outcome is CancelOutcome.Stopped or CancelOutcome.Delivered)
         {
             OutboxLog.TooLate(log, entry.Collection, entry.JobId, outcome);
         }
@@ -164,16 +224,25 @@ public sealed class OutboxRelay<TContext>(
             later => later.JobId == entry.JobId && later.Collection == entry.Collection && later.Id > entry.Id,
             token).ConfigureAwait(false);
 
-    private Task<int> KeepAsync(
+    private async Task KeepAsync(
         OutboxTable<TContext> table, OutboxEntry entry, TimeMachineException failure, CancellationToken token)
     {
         var level = failure.Error.IsTransient || failure.Error.Status is 409 or 412 ? LogLevel.Warning : LogLevel.Error;
         OutboxLog.Kept(log, level, entry.Collection, entry.JobId, failure.Message);
         var nextMs = NowMs + Math.Min(1_000L << Math.Min(entry.TryCount, 10), BackoffMaxMs);
         var error = OutboxColumns.FitError(table.Model, failure.Message);
-        return table.Entries.Where(other => other.Id == entry.Id).ExecuteUpdateAsync(
+        await table.Entries.Where(other => other.Id == entry.Id).ExecuteUpdateAsync(
             set => set.SetProperty(static other => other.NextTryAtMs, nextMs)
                 .SetProperty(static other => other.LastError, error),
-            token);
+            token).ConfigureAwait(false);
+
+        // This only saves work: during an outage, each flush would read all entries that wait in the lane.
+        if (OutboxLanes.HasLane(entry))
+        {
+            await table.Entries.InLanesOf([entry])
+                .Where(other => other.TriggerTimeMs >= entry.TriggerTimeMs && other.NextTryAtMs < nextMs)
+                .ExecuteUpdateAsync(set => set.SetProperty(static other => other.NextTryAtMs, nextMs), token)
+                .ConfigureAwait(false);
+        }
     }
 }

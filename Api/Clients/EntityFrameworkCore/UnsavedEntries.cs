@@ -13,12 +13,16 @@ internal sealed class UnsavedEntries
     private UnsavedEntries(DbContext context)
     {
         (_context, _contextId) = (context, context.ContextId);
+        Unnamed = new UnnamedEntries(context);
         context.SavingChanges += (_, _) => PrepareSave();
 
         // An interceptor can add entries after the first event, for example when it dispatches domain events.
         context.SavedChanges += (_, _) => EndSave();
         context.SaveChangesFailed += (_, _) => EndSave();
+        context.SaveChangesFailed += (_, _) => Unnamed.EndTry();
     }
+
+    public UnnamedEntries Unnamed { get; }
 
     /// <summary>The first entry that was added since the application last tried to save; null if there is none.
     /// </summary>
@@ -37,7 +41,7 @@ internal sealed class UnsavedEntries
 
     public void Add(OutboxEntry entry)
     {
-        // EF Core does not promise to insert rows in the order in which they were added. Only the last change counts.
+        // Only the last change of a job counts.
         var job = (entry.Collection, entry.JobId);
         if (_latest.TryGetValue(job, out var earlier) && IsUnsaved(earlier))
         {
@@ -56,6 +60,7 @@ internal sealed class UnsavedEntries
     private void EndSave()
     {
         FirstSinceSave = null;
+        Unnamed.ForgetSaved();
         foreach (var (job, _) in _latest.Where(latest => !IsUnsaved(latest.Value)).ToList())
         {
             _latest.Remove(job);

@@ -58,11 +58,11 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
     }
 
     /// <summary>Makes an application use this test server and its clock. Call it after <c>AddTimeMachine</c>. An
-    /// application without a webhook secret gets one. Its workers no longer run by themselves: see
+    /// application without a webhook secret gets one. Its workers and its outbox no longer run by themselves: see
     /// <see cref="ConnectWorkersAsync"/>.</summary>
     public void AddTo(IServiceCollection services) => services
         .Replace(ServiceDescriptor.Singleton<TimeProvider>(Time))
-        .AddSingleton<SteppedWorkers>()
+        .AddSingleton(_cluster.Applications)
         .PostConfigure<TimeMachineOptions>(options => Configure(options));
 
     /// <summary>Sends webhooks to an application, and creates the routes of its job types with its secrets.</summary>
@@ -98,7 +98,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
 
     /// <summary>Creates the pull routes of an application's workers, and runs their handlers during
     /// <see cref="AdvanceAsync"/>, one job after the other. It also creates the routes and schedules that the
-    /// application declares. <see cref="ConnectAsync"/> includes this.</summary>
+    /// application declares, and connects its outbox. <see cref="ConnectAsync"/> includes this.</summary>
     /// <param name="services">The application's services. Its host need not run.</param>
     public async Task ConnectWorkersAsync(IServiceProvider services)
     {
@@ -116,6 +116,11 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
             _cluster.Workers[route] = token => worker.RunOneAsync(WithRecordedExceptions(handler), token);
         }
 
+        foreach (var outbox in services.GetServices<ISteppedOutbox>())
+        {
+            _cluster.Applications.Outboxes.TryAdd(outbox, true);
+        }
+
         if (services.GetService<Declarations>() is { } declarations)
         {
             await declarations.ApplyAllAsync(CancellationToken.None).ConfigureAwait(false);
@@ -131,7 +136,8 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
         DeliverTo((_, _) => Task.FromResult(new HttpResponseMessage(status)));
 
     /// <summary>Advances the clock. It stops at each due job, sends it, and waits for the response. So handlers run one
-    /// after the other, see the time at which their job is sent, and may schedule further jobs.</summary>
+    /// after the other, see the time at which their job is sent, and may schedule further jobs. Outboxes are flushed
+    /// first, and after each job.</summary>
     /// <remarks>The clock stands still while a handler runs. A handler that waits for this clock never ends.</remarks>
     /// <exception cref="InvalidOperationException">Another call is still running.</exception>
     public Task AdvanceAsync(TimeSpan by, CancellationToken cancellationToken = default) =>

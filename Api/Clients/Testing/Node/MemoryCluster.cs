@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using TimeMachine.Client;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Sealing;
 
@@ -8,6 +9,9 @@ namespace TimeMachine.Testing.Node;
 internal sealed class MemoryCluster : IDisposable
 {
     private readonly SemaphoreSlim _advancing = new(1);
+
+    /// <summary>When a failed entry of an outbox is ready again.</summary>
+    private DateTimeOffset _nextFlush = DateTimeOffset.MaxValue;
 
     public MemoryCluster(FakeTimeProvider time)
     {
@@ -27,6 +31,8 @@ internal sealed class MemoryCluster : IDisposable
     /// <summary>For each pull route, a function that runs one due job. It returns false if there was none.</summary>
     public Dictionary<RouteKey, Func<CancellationToken, Task<bool>>> Workers { get; } = [];
 
+    public SteppedWorkers Applications { get; } = new();
+
     /// <inheritdoc cref="TimeMachineTestServer.AdvanceAsync"/>
     public async Task AdvanceAsync(TimeSpan by, CancellationToken cancellationToken)
     {
@@ -39,10 +45,16 @@ internal sealed class MemoryCluster : IDisposable
         try
         {
             var end = Time.GetUtcNow() + by;
+            await FlushAsync(cancellationToken).ConfigureAwait(false);
             await SendDueAsync(cancellationToken).ConfigureAwait(false);
             while (Time.GetUtcNow() < end)
             {
-                Time.SetUtcNow(Node.NextEvent is var next && next < end ? next : end);
+                Time.SetUtcNow(new[] { Node.NextEvent, _nextFlush, end }.Min());
+                if (Time.GetUtcNow() >= _nextFlush)
+                {
+                    await FlushAsync(cancellationToken).ConfigureAwait(false);
+                }
+
                 await SendDueAsync(cancellationToken).ConfigureAwait(false);
             }
         }
@@ -67,6 +79,7 @@ internal sealed class MemoryCluster : IDisposable
             {
                 Node.End(attempt, await Sender.SendAsync(attempt.Request, cancellationToken).ConfigureAwait(false));
                 cancellationToken.ThrowIfCancellationRequested();
+                await FlushAsync(cancellationToken).ConfigureAwait(false);
             }
         }
         while (await RunWorkersAsync(cancellationToken).ConfigureAwait(false));
@@ -78,9 +91,24 @@ internal sealed class MemoryCluster : IDisposable
         var hasRun = false;
         foreach (var (route, runOne) in Workers)
         {
-            hasRun |= Node.HasDueJob(route) && await runOne(cancellationToken).ConfigureAwait(false);
+            if (Node.HasDueJob(route) && await runOne(cancellationToken).ConfigureAwait(false))
+            {
+                hasRun = true;
+                await FlushAsync(cancellationToken).ConfigureAwait(false);
+            }
         }
 
         return hasRun;
+    }
+
+    /// <summary>Sends what the test or a handler has saved in an outbox.</summary>
+    private async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        _nextFlush = DateTimeOffset.MaxValue;
+        foreach (var (outbox, _) in Applications.Outboxes)
+        {
+            var next = Time.GetUtcNow() + await outbox.StepAsync(cancellationToken).ConfigureAwait(false);
+            _nextFlush = next < _nextFlush ? next.Value : _nextFlush;
+        }
     }
 }

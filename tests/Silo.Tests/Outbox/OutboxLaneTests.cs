@@ -1,0 +1,234 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text.Json.Nodes;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using TimeMachine.Client;
+using TimeMachine.EntityFrameworkCore;
+using TimeMachine.Silo.Tests.Clients;
+using TimeMachine.Silo.Tests.Sql;
+
+namespace TimeMachine.Silo.Tests.Outbox;
+
+/// <summary>A job that is due begins as soon as it arrives, so these tests check the order of arrival.</summary>
+[Collection(nameof(SharedPostgres))]
+public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private readonly Network _network = new();
+    private string _database = "";
+    private string _features = "";
+    private ShopHost _app = null!;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        _database = await server.CreateConnectionStringAsync();
+        _app = await ShopHost.StartAsync(builder => builder
+            .AddJob<Invoice>("invoices", "shop").AddLane<Invoice>(job => job.Customer)
+            .AddOutbox<ModelDb>(pollEvery: Timeout.InfiniteTimeSpan)
+            .Services.AddScoped(_ => new ModelDb(_database, _features))
+            .AddSingleton(_ => new TimeMachineClient(new()
+            {
+                Urls = { _app.Cluster.Url },
+                Handler = _network,
+                RetryFor = TimeSpan.Zero,
+                TryTimeout = TimeSpan.FromHours(1),
+            })));
+        _app.Cluster.RespondWith(HttpStatusCode.OK);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _app.DisposeAsync();
+        _network.Dispose();
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("hilo")]
+    public async Task Lanes_keep_their_order_across_transactions_and_reads(string features)
+    {
+        await CreateTableAsync(features);
+        string[] customers = ["ada", "Ada", "100%_{a\\"];
+        foreach (var numbers in Enumerable.Range(0, 100).Chunk(50))
+        {
+            await SaveAsync([.. numbers.SelectMany(_ => customers, (number, name) => new Invoice(name, number))]);
+        }
+
+        Assert.Equal(300, await FlushAsync());
+
+        Assert.All(customers, customer => Assert.Equal(Enumerable.Range(0, 100), ArrivedFor(customer)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failed_entry_holds_back_only_its_own_lane_and_no_cancel(bool hasArrived)
+    {
+        await CreateTableAsync();
+        await SaveAsync(new Invoice("ada", 0));
+        await FlushAsync();
+        await SaveAsync(new("ada", 1), new("ada", 2), new("ada", 3), new("bob", 1));
+        _network.FailOnce[new("ada", 2)] = hasArrived;
+
+        await FlushAsync();
+        await SaveAsync(new("ada", 4), new("bob", 2));
+        await ChangeAsync(outbox => outbox.Cancel<Invoice>("ada", "0"));
+        await FlushAsync();
+
+        Assert.Equal(hasArrived ? [0, 1, 2] : [0, 1], ArrivedFor("ada"));
+        Assert.Equal([1, 2], ArrivedFor("bob"));
+
+        await _app.AdvanceAsync(Minute);
+        await FlushAsync();
+        await _app.AdvanceAsync(Minute);
+
+        var sent = _app.Cluster.Deliveries.Select(delivery => delivery.JobId).Where(id => id[1] == 'a');
+        Assert.Equal(["{ada}1", "{ada}2", "{ada}3", "{ada}4"], sent);
+    }
+
+    [Fact]
+    public async Task A_second_relay_does_not_overtake_the_first_in_a_lane()
+    {
+        await CreateTableAsync();
+        await SaveAsync(new("ada", 1), new("ada", 2), new("ada", 3));
+        _network.BeforeNext = async () => Assert.Equal(0, await FlushAsync());
+
+        Assert.Equal(3, await FlushAsync());
+
+        Assert.Equal([1, 2, 3], ArrivedFor("ada"));
+    }
+
+    [Fact]
+    public async Task A_backlog_arrives_by_trigger_time_even_if_it_was_saved_in_reverse()
+    {
+        await CreateTableAsync();
+        await ChangeAsync(outbox =>
+        {
+            foreach (var number in Enumerable.Range(0, 300).Reverse())
+            {
+                outbox.Schedule(new Invoice("ada", number), (number - 300) * Minute);
+            }
+        });
+
+        Assert.Equal(300, await FlushAsync());
+
+        Assert.Equal(Enumerable.Range(0, 300), ArrivedFor("ada"));
+    }
+
+    [Fact]
+    public async Task A_job_that_is_replaced_by_an_earlier_one_does_not_block_its_lane_for_ever()
+    {
+        await CreateTableAsync();
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 1), 5 * Minute, "b"));
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 2), 10 * Minute, "a"));
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 3), Minute, "a"));
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 4), 20 * Minute, "c"));
+
+        Assert.Equal(4, await FlushAsync());
+
+        Assert.Equal([1, 2, 3, 4], ArrivedFor("ada").Distinct());
+    }
+
+    [Fact]
+    public async Task With_HiLo_a_lane_follows_the_entries_of_a_process_with_higher_ids()
+    {
+        await CreateTableAsync("hilo");
+        await using var first = new ModelDb(_database, "hilo other-process");
+        await using var second = new ModelDb(_database, "hilo other-process");
+        var outboxes = _app.Services.GetRequiredService<JobOutboxFactory>();
+        outboxes.For(first).Schedule(new Invoice("ada", 2), TimeSpan.Zero);
+        outboxes.For(second).Schedule(new Invoice("ada", 1), TimeSpan.Zero);
+        await second.SaveChangesAsync(Token);
+
+        outboxes.For(first).Schedule(new Invoice("ada", 3), TimeSpan.Zero);
+        await first.SaveChangesAsync(Token);
+        await FlushAsync();
+
+        Assert.Equal([1, 2, 3], ArrivedFor("ada"));
+    }
+
+    [Theory]
+    [InlineData("{lane}=4;0", """{"key":"ada","concurrency":4,"gap_ms":0}""")]
+    [InlineData("{lane}=1;0;cg", """{"key":"ada"}""")]
+    [InlineData("a=b,{lane}=1;500;c", """{"key":"ada","gap_ms":500}""")]
+    public async Task An_entry_of_any_release_sends_the_limits_that_it_names(string tags, string lane)
+    {
+        await CreateTableAsync();
+        await SaveAsync(new Invoice("ada", 1));
+        await using var db = new ModelDb(_database, _features);
+        Assert.Equal("{lane}=1;0;cg", (await db.Set<OutboxEntry>().SingleAsync(Token)).Tags);
+        await db.Set<OutboxEntry>().ExecuteUpdateAsync(set => set.SetProperty(entry => entry.Tags, tags), Token);
+
+        await FlushAsync();
+
+        Assert.Equal(lane, Assert.Single(_network.Arrived)["lane"]!.ToJsonString());
+    }
+
+    private IEnumerable<int> ArrivedFor(string customer) => _network.Arrived.Select(InvoiceOf)
+        .Where(invoice => invoice.Customer == customer).Select(invoice => invoice.Number);
+
+    private static Invoice InvoiceOf(JsonNode job) =>
+        new((string)job["meta"]!["customer"]!, (int)job["meta"]!["number"]!);
+
+    private async Task CreateTableAsync(string features = "")
+    {
+        _features = features;
+        await using var db = new ModelDb(_database, $"{features} released");
+        await db.Database.EnsureCreatedAsync(Token);
+    }
+
+    private Task<int> FlushAsync() => _app.Services.GetRequiredService<OutboxRelay<ModelDb>>().FlushAsync(Token);
+
+    private Task SaveAsync(params Invoice[] invoices) => ChangeAsync(outbox =>
+        Array.ForEach(invoices, invoice => outbox.Schedule(invoice, TimeSpan.Zero, $"{invoice.Number}")));
+
+    /// <summary>Each database has its own sequence, so the context must not use a cached block of HiLo ids.</summary>
+    private async Task ChangeAsync(Action<JobOutbox<ModelDb>> change)
+    {
+        await using var db = new ModelDb(_database, _features == "hilo" ? "hilo other-process" : _features);
+        change(_app.Services.GetRequiredService<JobOutboxFactory>().For(db));
+        await db.SaveChangesAsync(Token);
+    }
+
+    private sealed record Invoice(string Customer, int Number);
+
+    /// <summary>Notes the jobs that reach the cluster, and loses chosen requests or responses.</summary>
+    private sealed class Network() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        public ConcurrentQueue<JsonNode> Arrived { get; } = [];
+
+        /// <summary>For each job, whether its request arrives before the connection breaks.</summary>
+        public ConcurrentDictionary<Invoice, bool> FailOnce { get; } = [];
+
+        public Func<Task>? BeforeNext { get; set; }
+
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken token)
+        {
+            if (BeforeNext is { } before)
+            {
+                BeforeNext = null;
+                await before();
+            }
+
+            if (request.Content is not StringContent content)
+            {
+                return await base.SendAsync(request, token);
+            }
+
+            var job = JsonNode.Parse(await content.ReadAsStringAsync(token))!;
+            var fails = FailOnce.TryRemove(InvoiceOf(job), out var arrives);
+            if (fails && !arrives)
+            {
+                throw new HttpRequestException(HttpRequestError.ConnectionError);
+            }
+
+            var response = await base.SendAsync(request, token);
+            Arrived.Enqueue(job);
+            return fails ? throw new HttpRequestException(HttpRequestError.ResponseEnded) : response;
+        }
+    }
+}
