@@ -48,7 +48,8 @@ public sealed partial class TimeMachineClient
             static page => (page.Schedules, page.Cursor),
             cancellationToken);
 
-    /// <summary>Lists 1 to 100 of the lanes in which the most jobs wait, with the longest first.</summary>
+    /// <summary>Lists 1 to 100 lanes in which jobs wait. Those with due jobs come first, with the longest wait first.
+    /// The others follow by length.</summary>
     public async Task<IReadOnlyList<WaitingLane>> ListLanesAsync(
         int limit = 20, string? database = null, CancellationToken cancellationToken = default)
     {

@@ -13,6 +13,7 @@ public sealed class GatheringTests : IAsyncLifetime
 {
     private static readonly JobSpec Job = new() { Route = "hook", Meta = "1", Delay = TimeSpan.FromDays(1) };
     private readonly FakeTimeProvider _clock = new();
+    private readonly LogLines _log = new();
     private TimeMachineTestServer _cluster = null!;
     private TimeMachineClient _client = null!;
 
@@ -31,6 +32,7 @@ public sealed class GatheringTests : IAsyncLifetime
     {
         _client.Dispose();
         Wire.Dispose();
+        _log.Dispose();
         await _cluster.DisposeAsync();
     }
 
@@ -47,6 +49,19 @@ public sealed class GatheringTests : IAsyncLifetime
         Assert.Equal("E010", (await Assert.ThrowsAsync<TimeMachineException>(() => bad)).Code);
         var calls = Assert.Single(Wire.Gatherings);
         Assert.Equal([null, null, activity.Id], calls.Select(call => (string?)call!["traceparent"]));
+    }
+
+    [Fact]
+    public async Task The_warning_of_gathered_calls_is_logged_once()
+    {
+        var body = ScriptedNodes.Change.Replace("}", ""","warning":"Look."}""", StringComparison.Ordinal);
+        var lines = Enumerable.Range(0, 2).Select(index => $$"""{"index":{{index}},"status":201,"body":{{body}}}""");
+        Wire.Response = ScriptedNodes.Responds(200, $"[\n{string.Join(",\n", lines)}\n]");
+
+        var changes = await CreateAsync(2);
+
+        Assert.Equal(["Look.", "Look."], changes.Select(change => change.Warning));
+        Assert.Single(_log);
     }
 
     [Fact]
@@ -152,6 +167,7 @@ public sealed class GatheringTests : IAsyncLifetime
         {
             Urls = { _cluster.Url },
             Handler = Wire,
+            Logger = _log,
             Gather = gathers,
             GatherClock = _clock,
             RetryFor = patience,

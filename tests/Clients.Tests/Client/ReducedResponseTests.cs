@@ -23,6 +23,16 @@ public sealed class ReducedResponseTests
         Assert.Equal(new BackfillResult(2, -1), result);
     }
 
+    [Fact]
+    public async Task A_change_of_a_lane_has_only_its_limits()
+    {
+        using var client = ClientOf("""{"collection":"c","key":"k","concurrency":4,"gap_ms":0,"fixed_limits":true}""");
+
+        var lane = await client.Jobs("c").SetLaneLimitsAsync(new JobLane("k") { Concurrency = 4 });
+
+        Assert.Equal(new WaitingLane("c", "k", 4, TimeSpan.Zero, 0, 0) { HasFixedLimits = true }, lane);
+    }
+
     private static TimeMachineClient ClientOf(string body) =>
         new(new TimeMachineOptions { Urls = { "http://127.0.0.1:1" }, Handler = new Fixed(body) });
 

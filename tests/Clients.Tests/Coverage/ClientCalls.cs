@@ -17,6 +17,9 @@ internal static class ClientCalls
         ["replayJob"] = (null, typeof(JobChange)),
         ["giveUpJob"] = (null, typeof(JobChange)),
         ["listLanes"] = (null, typeof(WaitingLaneList)),
+        ["getLane"] = (null, typeof(WaitingLane)),
+        ["putLane"] = (typeof(LaneLimits), typeof(WaitingLane)),
+        ["deleteLane"] = (null, typeof(WaitingLane)),
         ["getForecast"] = (null, typeof(JobForecast)),
         ["searchJobs"] = (null, typeof(JobPage)),
         ["countJobs"] = (null, typeof(JobCount)),
@@ -66,6 +69,7 @@ internal static class ClientCalls
         Route = "r",
         States = [JobState.Dead],
         IdPrefix = "a",
+        LaneId = "a",
     };
 
     private static readonly JobSearch Filter = EventFilter with
@@ -105,6 +109,9 @@ internal static class ClientCalls
         await jobs.RunAsync("a", Conditions);
         await jobs.RedriveAsync("a", Conditions);
         await jobs.ReplayAsync("a", Conditions);
+        await jobs.GetLaneAsync("k");
+        await jobs.SetLaneLimitsAsync("k");
+        await jobs.RemoveLaneLimitsAsync("k");
     }
 
     private static async Task CallSchedulesAsync(SchedulesClient schedules)
@@ -118,6 +125,7 @@ internal static class ClientCalls
         await schedules.PauseAsync("a", Conditions);
         await schedules.ResumeAsync("a", Conditions);
         await schedules.RunAsync("a");
+        await schedules.RunIfIdleAsync("a");
         await schedules.BackfillAsync("a", Time, Time);
     }
 

@@ -71,6 +71,40 @@ public sealed class DeclaredLaneTests
     }
 
     [Fact]
+    public async Task A_job_that_names_only_its_key_keeps_the_limits_and_fixed_ones_hold_until_they_are_removed()
+    {
+        await using var app = await TestApplication.StartAsync(builder => AddInvoices(builder));
+        var (lanes, invoice) = (app.Cluster.Client.Jobs("invoices"), new Invoice("ada"));
+        var wide = new NewJobOptions { After = Hour, Lane = new("ada") { Concurrency = 4 } };
+        await app.Jobs.ScheduleAsync(invoice, wide);
+
+        await app.Jobs.ScheduleAsync(invoice, Hour);
+        await app.Jobs.ScheduleManyAsync([new NewJob<Invoice>(invoice, app.Cluster.Time.GetUtcNow() + Hour)]);
+        await app.Jobs.SetAsync(invoice, Hour, "march");
+        var kept = await lanes.GetLaneAsync("ada");
+        await lanes.SetLaneLimitsAsync(new JobLane("ada") { Gap = Hour });
+        await app.Jobs.ScheduleAsync(invoice, wide);
+        var held = await lanes.GetLaneAsync("ada");
+        var removed = await lanes.RemoveLaneLimitsAsync("ada");
+
+        Assert.Equal((4, false), (kept.Concurrency, kept.HasFixedLimits));
+        Assert.Equal((1, Hour, true), (held.Concurrency, held.Gap, held.HasFixedLimits));
+        Assert.Equal((4, TimeSpan.Zero, false), (removed.Concurrency, removed.Gap, removed.HasFixedLimits));
+    }
+
+    [Fact]
+    public async Task A_blocked_lane_says_since_when_a_job_waits()
+    {
+        await using var app = await TestApplication.StartAsync(builder => AddInvoices(builder));
+        await app.Jobs.ScheduleAsync(new Invoice("ada"), TimeSpan.Zero);
+        var second = await app.Jobs.ScheduleAsync(new Invoice("ada"), TimeSpan.FromSeconds(1));
+
+        await SendAsync(app, HttpStatusCode.Conflict);
+
+        Assert.Equal(second.TriggerTime, Assert.Single(await app.Cluster.Client.ListLanesAsync()).WaitingSince);
+    }
+
+    [Fact]
     public void A_lane_needs_a_registered_type_that_has_none_yet()
     {
         var builder = AddInvoices(new ServiceCollection().AddTimeMachine(_ => { }));

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Options;
 using TimeMachine.Clients.Tests.Reminders;
 using TimeMachine.Clients.Tests.Silos;
 using TimeMachine.MassTransit;
@@ -97,6 +98,30 @@ public sealed class NotificationTests
         Assert.Equal([new Obituary("a", "dead", Missing: 0)], _inbox);
     }
 
+    [Theory]
+    [InlineData("work", false, "Purge")]
+    [InlineData("newer", true, "Purge JobNotification")]
+    [InlineData("alerts", false, "Purge Purge")]
+    public async Task Without_the_scope_read_only_a_type_of_another_route_can_get_a_webhooks_notification(
+        string route, bool hasPager, string handled)
+    {
+        using var network = new WithoutReads();
+        await using var app = await StartAsync(hasWorker: false, builder =>
+        {
+            builder.AddJob<Purge>("purges", route).AddHandler<Purge, Failing>();
+            builder.Services.AddSingleton(services => new TimeMachineClient(new()
+            {
+                Urls = { services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Urls[0] },
+                Handler = network,
+            }));
+            _ = hasPager ? AddPager(builder) : builder;
+        });
+
+        await KillUntypedAsync(app);
+
+        Assert.Equal(handled, string.Join(' ', _inbox.Select(job => job!.GetType().Name)));
+    }
+
     [Fact]
     public async Task A_notification_does_not_reach_a_grain()
     {
@@ -177,6 +202,14 @@ public sealed class NotificationTests
     private sealed record Purge(int OlderThanDays = 0);
 
     private sealed record Obituary(string Id, string State, int Missing);
+
+    private sealed class WithoutReads() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken token) =>
+            request.Method == HttpMethod.Get
+                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.Forbidden))
+                : base.SendAsync(request, token);
+    }
 
     private sealed class Failing(Inbox inbox) : JobHandler<Purge>
     {

@@ -2,7 +2,7 @@ namespace TimeMachine.Client;
 
 /// <summary>The operations on the jobs of one collection. Thread-safe.</summary>
 /// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails.</remarks>
-public sealed class JobsClient
+public sealed partial class JobsClient
 {
     /// <summary>A set gives up after this many tries. It needs more than two only if others change the job.</summary>
     private const int SetTriesMax = 8;

@@ -35,6 +35,8 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(JobNotification))]
 [JsonSerializable(typeof(JobPage))]
 [JsonSerializable(typeof(JobSpec))]
+[JsonSerializable(typeof(LaneChange))]
+[JsonSerializable(typeof(LaneLimits))]
 [JsonSerializable(typeof(LeaseResults))]
 [JsonSerializable(typeof(PreviewSpec))]
 [JsonSerializable(typeof(Problem))]

@@ -36,10 +36,17 @@ public record Recurrence : ScheduleTiming
 }
 
 /// <summary>Creates one job if neither a time's job nor a later one is delivered before a deadline.</summary>
-/// <param name="After">The time from when a job is due to its deadline: at least a second.</param>
+/// <param name="After">The time from when a job is due to its deadline: at least a second. Time outside the hours of
+/// the schedule's route does not count.</param>
 /// <param name="Route">The id of the route that gets the alert. In .NET, the handler of
 /// <see cref="JobNotification"/> receives it.</param>
-public sealed record OverdueAlert([property: JsonPropertyName("after_ms")] TimeSpan After, string Route);
+public sealed record OverdueAlert([property: JsonPropertyName("after_ms")] TimeSpan After, string Route)
+{
+    /// <summary>Whether the route gets a second job when the schedule is no longer overdue. It needs feature level 5.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnRecovery { get; init; }
+}
 
 /// <summary>Which of the times that passed during a pause or an outage get a job.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<MissedPolicy>))]

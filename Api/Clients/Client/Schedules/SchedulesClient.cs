@@ -72,6 +72,12 @@ public sealed class SchedulesClient
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         _client.ReadAsync(ActionOf(id, "run", options), ClientJson.Default.JobChange, cancellationToken);
 
+    /// <summary>Like <see cref="RunAsync"/>, but fails with E005 while a job of the schedule is unfinished. It needs
+    /// feature level 5.</summary>
+    public Task<JobChange> RunIfIdleAsync(
+        string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        _client.ReadAsync(ActionOf(id, "run?if_idle=true", options), ClientJson.Default.JobChange, cancellationToken);
+
     /// <summary>Creates a job that is due now for each past time of a range, unless that time has had one. The range
     /// includes both ends, and may have up to 1,000 times. After an error, call it again for the missing
     /// jobs.</summary>

@@ -85,6 +85,9 @@ public sealed record RouteDelay
     /// <summary>When the last job that waits over a second is sent; null in the same cases, and if no job waits.
     /// </summary>
     public DateTimeOffset? BacklogEndsAt { get; init; }
+
+    /// <summary>The causes of delay that the estimate ignores, such as <c>lanes</c>; null from an older node.</summary>
+    public IReadOnlyList<string>? LeftOut { get; init; }
 }
 
 /// <summary>The range of a forecast.</summary>

@@ -16,6 +16,9 @@ public sealed record JobSearch
     /// <summary>Selects jobs whose ids begin with this text.</summary>
     public string? IdPrefix { get; init; }
 
+    /// <summary>Selects jobs with this id after any key in braces: <c>42</c> selects <c>{ada}42</c>.</summary>
+    public string? LaneId { get; init; }
+
     /// <summary>Selects jobs with all of these tags. At least one is required.</summary>
     public IReadOnlyDictionary<string, string>? Tags { get; init; }
 
@@ -44,6 +47,7 @@ public sealed record JobSearch
         ("route", Route),
         ("state", States is null ? null : string.Join(',', States).ToLowerInvariant()),
         ("id_prefix", IdPrefix),
+        ("lane_id", LaneId),
         ("tags", Tags is null ? null : TagsConverter.TextOf(Tags)),
         ("reason", Reason),
         ("due_from", TimeConverter.TextOf(DueFrom)),
