@@ -56,7 +56,7 @@ public sealed class HandlerTests
     {
         var error = new IOException("", new AggregateException("Two.", new FormatException("a"), new OddException()));
         await using var app = await TestApplication.StartAsync(builder => builder
-            .AddJob<int>("numbers", "work").AddWorker("work", new(), _ => (_, _) => Fail(depth: 20)));
+            .AddJob<int>("numbers", "work").AddWorker("work", new(), _ => (_, _) => Fail(error, depth: 20)));
         await app.Jobs.ScheduleAsync(1, TimeSpan.Zero, "a");
 
         await app.Cluster.AdvanceAsync(TimeSpan.Zero);
@@ -69,9 +69,6 @@ public sealed class HandlerTests
         Assert.Equal("System.IO.IOException", attempt.ErrorType);
         Assert.Equal(10, attempt.ErrorStack!.Split('\n').Length);
         Assert.Contains(nameof(Fail), attempt.ErrorStack.Split('\n')[0], StringComparison.Ordinal);
-
-        [MethodImpl(MethodImplOptions.NoOptimization)]
-        Task<JobResult> Fail(int depth) => depth == 0 ? throw error : Fail(depth - 1);
     }
 
     [Theory]
@@ -95,6 +92,11 @@ public sealed class HandlerTests
 
         Assert.Equal(JobOutcome.Done, outcome);
     }
+
+    /// <summary>The frames of a local function are so long that, in a long directory, ten would not fit.</summary>
+    [MethodImpl(MethodImplOptions.NoOptimization)]
+    private static Task<JobResult> Fail(Exception error, int depth) =>
+        depth == 0 ? throw error : Fail(error, depth - 1);
 
     private sealed record Export(string Customer, int PageCount);
 
