@@ -23,7 +23,10 @@ public static class Flow
     public static void AddReports(this TimeMachineBuilder builder)
     {
         var hours = new OpenHours { TimeZone = "Europe/Berlin", Open = [HoursRange.OnWeekdays("09:00", "17:00")] };
-        var nightly = new Recurrence { Cron = "0 2 * * *", Alert = new(TimeSpan.FromHours(8), Route: "alerts") };
+
+        // The report waits for the office to open. An alert follows if it has not succeeded after two open hours.
+        var alert = new OverdueAlert(TimeSpan.FromHours(2), Route: "alerts") { OnRecovery = true };
+        var nightly = new Recurrence { Cron = "0 2 * * *", Alert = alert };
         builder.AddRoute("office", RouteSpec.ForWorkers with { Hours = hours })
             .AddRoute("alerts", "https://pager.example/hook")
             .AddJob<SalesReport>("reports", route: "office")

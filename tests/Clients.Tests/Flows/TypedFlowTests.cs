@@ -1,4 +1,5 @@
 using Shop;
+using TimeMachine.Clients.Tests.Typed;
 
 namespace TimeMachine.Clients.Tests.Flows;
 
@@ -79,7 +80,32 @@ public sealed class TypedFlowTests
         Assert.Equal("alerts", Assert.Single(app.Cluster.Deliveries).Route);
         var schedule = await app.Cluster.Client.ListOverdueSchedulesAsync().SingleAsync();
         Assert.Equal((true, deadline, null), (schedule.IsOverdue, schedule.OverdueSince, schedule.LastSuccessAt));
-        Assert.Equal(new OverdueAlert(8 * Hour, "alerts"), schedule.Alert);
+        Assert.Equal(new OverdueAlert(2 * Hour, "alerts") { OnRecovery = true }, schedule.Alert);
+    }
+
+    [Fact]
+    public async Task The_end_of_a_declared_alert_reaches_the_handler_of_notifications()
+    {
+        var inbox = new Inbox();
+        await using var app = await TestApplication.StartAsync(builder =>
+        {
+            builder.AddReports();
+            builder.AddHandler<SalesReport, SlowReport>().AddWorker("office");
+            builder.AddHandler<JobNotification, InboxHandler<JobNotification>>().Services.AddSingleton(inbox);
+        });
+
+        await app.Cluster.AdvanceAsync(12 * Hour);
+
+        Assert.Equal(
+            [NotificationKind.ScheduleOverdue, NotificationKind.ScheduleRecovered],
+            inbox.Cast<JobNotification>().Select(notification => notification.Kind));
+    }
+
+    private sealed class SlowReport : JobHandler<SalesReport>
+    {
+        public override Task<JobOutcome> HandleAsync(
+            SalesReport job, AttemptContext context, CancellationToken cancellationToken) =>
+            Task.FromResult(context.Attempt == 1 ? JobOutcome.Postpone(3 * Hour) : JobOutcome.Done);
     }
 
     private sealed class Repeating(IJobScheduler jobs) : JobHandler<Edit>
