@@ -75,6 +75,14 @@ class FlowTests(unittest.TestCase):
             self.client.throttle("c", 1, route="hook", id="a")
         self.assertEqual(self.lines, [])
 
+    def test_the_limits_of_a_lane_are_set_read_and_removed(self):
+        self.client.set_lane_limits("c", "k", gap=SOON)
+        self.client.get_lane("c", "k")
+        self.client.remove_lane_limits("c", "k")
+
+        self.assertEqual(self.lines, [f"{method} /lane/default/c/k" for method in ("PUT", "GET", "DELETE")])
+        self.assertEqual(self.bodies, [{"gap_ms": 5}])
+
     def test_the_other_operations_of_flow_control_send_their_parameters(self):
         self.client.debounce("c", 1, route="hook", id="a", after=SOON, wait_max=timedelta())
         self.client.give_up("c", "a")

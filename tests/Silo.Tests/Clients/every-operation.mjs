@@ -12,7 +12,7 @@ const operations = new Map(Object.entries(paths).flatMap(([path, methods]) =>
 async function send(step) {
   const [method, path] = operations.get(step.operation);
   const client = new TimeMachine({ urls: values.url, apiKey: step.key, tryTimeoutMs: 300_000, retryForMs: 300_000 });
-  const params = { path: { db: values.db, collection: 'things', id: step.id }, query: step.query };
+  const params = { path: { db: values.db, collection: 'things', id: step.id, key: step.id }, query: step.query };
   const { data } = await client.api[method](path, { params, body: step.body });
   assert.notDeepEqual(data ?? {}, {});
   return data;

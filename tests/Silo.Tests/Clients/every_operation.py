@@ -15,7 +15,8 @@ values = {"url": sys.argv[1], "db": "python"}
 def send(step):
     client = TimeMachine(values["url"], step.get("key"), try_timeout=300, retry_for=300)
     method = getattr(client.api, re.sub("(?<=[a-z])(?=[A-Z])", "_", step["operation"]).lower())
-    given = {"db": values["db"], "collection": "things", "id": step.get("id"), "body": step.get("body")}
+    given = {"db": values["db"], "collection": "things", "id": step.get("id"), "key": step.get("id"),
+             "body": step.get("body")}
     parameters = inspect.signature(method).parameters.values()
     result = method(*(given[p.name] for p in parameters if p.kind != p.KEYWORD_ONLY), **step.get("query", {}))
     assert result

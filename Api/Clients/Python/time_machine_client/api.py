@@ -14,6 +14,8 @@ class Activity(TypedDict):
     """The last 60 minutes, oldest first. The last one has not ended yet."""
     lateness: NotRequired['Lateness | None']
     """The lateness of all routes. Absent if no request was sent."""
+    expired: 'int'
+    """The jobs that have expired, even if they are no longer stored. A node forgets its count when it restarts."""
     routes: 'list[RouteActivity]'
     """The routes: held ones first, then by failed attempts, dead jobs, succeeded attempts, and id."""
 
@@ -32,16 +34,20 @@ class AlertSpec(TypedDict):
     """Reports that a schedule has not succeeded in time, whatever the cause. A run of failures has one alert."""
     after_ms: 'int'
     """The alert is sent if neither a time's job nor a later one is delivered within this many milliseconds after
-    the job was due."""
+    the job was due. Time outside the `hours` of the schedule's route does not count."""
     route: 'str'
-    """The route that gets the alert. It must exist. 1 to 256 code points, no control characters, not one or two
-    dots alone."""
+    """The route that gets the alert. It must exist, and should not be the schedule's own. 1 to 256 code points, no
+    control characters, not one or two dots alone."""
+    on_recovery: NotRequired['bool | None']
+    """True to send the route a second job, with the state `recovered`, when the schedule is no longer overdue.
+    Default: false."""
 
 
 class Attempt(TypedDict):
     """An attempt."""
     n: 'int'
-    """The number of the attempt, from 1."""
+    """The number of the attempt, from 1. A debounced job shows the last failure of the version that it has replaced
+    as number 0."""
     at: 'int'
     """When it was sent, in milliseconds since 1970."""
     status: NotRequired['int | None']
@@ -118,6 +124,8 @@ class BatchResult(TypedDict):
     earlier_attempts: NotRequired['int | None']
     """How many requests of the replaced version were sent. They may have arrived, with another `webhook-id`. Absent
     if there were none."""
+    warning: NotRequired['str | None']
+    """A likely mistake in the job, which was created anyway. Usually absent."""
     error: NotRequired['str | None']
     """The error message."""
     code: NotRequired['str | None']
@@ -348,7 +356,11 @@ class DelayEstimate(TypedDict):
     wait_max_ms: NotRequired['int | None']
     """The longest wait of a due job, with closed hours. Absent in the same cases."""
     backlog_ends_at: NotRequired['int | None']
-    """When the last job that waits over a second is sent. Absent in the same cases, and if no job waits."""
+    """When the last job that waits over a second is sent. Absent in the same cases, and if no job waits for the
+    rate or hours."""
+    left_out: NotRequired['list[str] | None']
+    """The causes of delay that the estimate ignores, so jobs may wait longer: the order and gaps of `lanes`,
+    `retries`, the speed of the `recipient` or `workers`, and the route's `concurrency` if it has one."""
 
 
 class Disk(TypedDict):
@@ -434,6 +446,8 @@ class Filter(TypedDict):
     """Only jobs in one of these states."""
     id_prefix: NotRequired['str | None']
     """Only jobs whose ids begin with this text."""
+    lane_id: NotRequired['str | None']
+    """Only jobs with this id after any key in braces."""
     tags: NotRequired['dict[str, Any] | None']
     """Only jobs that have all of these tags."""
     reason: NotRequired['str | None']
@@ -460,6 +474,8 @@ class FilterSpec(TypedDict):
     their meta, and `delete` all."""
     id_prefix: NotRequired['str | None']
     """Only jobs whose ids begin with this text."""
+    lane_id: NotRequired['str | None']
+    """Only jobs with this id after any key in braces: `42` selects `{a}42`."""
     tags: NotRequired['dict[str, Any] | None']
     """Only jobs that have all of these tags."""
     reason: NotRequired['str | None']
@@ -671,7 +687,7 @@ class Job(TypedDict):
     """For a job that waits in its lane: the id of the job that has held its place longest. Absent in lists and
     searches."""
     successor: NotRequired['Successor | None']
-    """The debounced version that follows the present attempt. Absent if there is none."""
+    """The debounced version that follows this one. Absent if there is none."""
 
 
 class JobChange(TypedDict):
@@ -688,11 +704,16 @@ class JobChange(TypedDict):
     """The state of the job."""
     created: 'bool'
     """True if the request created the job, false if a job with this id existed."""
+    warning: NotRequired['str | None']
+    """A likely mistake in the change, which was made anyway. Usually absent."""
     trigger_time: 'int'
     """The trigger time, in milliseconds since 1970."""
     earlier_attempts: NotRequired['int | None']
     """How many requests of the replaced version were sent. They may have arrived, with another `webhook-id`. Absent
     if there were none."""
+    successor: NotRequired['Successor | None']
+    """The new version, if it waits behind an earlier one that may still be sent. Absent if it has replaced the
+    job."""
 
 
 class JobDeletion(TypedDict):
@@ -837,7 +858,7 @@ class Lane(TypedDict):
     concurrency: 'int'
     """How many jobs of the lane may run at once."""
     gap_ms: 'int'
-    """The least time from the end of a job to the start of the next, in milliseconds."""
+    """The least time from the end of an attempt to the start of the next, in milliseconds."""
 
 
 class LaneBlocker(TypedDict):
@@ -852,22 +873,9 @@ class LaneBlocker(TypedDict):
     """When the next attempt is due, in milliseconds since 1970. Absent during an attempt."""
 
 
-class LaneSpec(TypedDict):
-    """A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger
-    times. A job keeps its place until it is finished, also between attempts. The limits of the job that was written
-    last apply to the whole lane."""
-    key: NotRequired['str | None']
-    """The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no
-    id. The chosen id then begins with the key in braces."""
-    concurrency: NotRequired['int | None']
-    """How many jobs of the lane may run at once. With more than one, there is no order. Default: 1."""
-    gap_ms: NotRequired['int | None']
-    """The least time from the end of a job to the start of the next, in milliseconds. At most 30 days. It needs a
-    concurrency of 1. Default: 0."""
-
-
-class LaneSummary(TypedDict):
-    """A lane in which jobs wait."""
+class LaneChange(TypedDict):
+    """The state of a lane. A key without the scope `read` gets only `collection`, `key`, `concurrency`, `gap_ms`,
+    `fixed_limits`."""
     collection: 'str'
     """The collection of the lane's jobs."""
     key: 'str'
@@ -875,7 +883,58 @@ class LaneSummary(TypedDict):
     concurrency: 'int'
     """How many jobs of the lane may run at once."""
     gap_ms: 'int'
-    """The least time from the end of a job to the start of the next, in milliseconds."""
+    """The least time from the end of an attempt to the start of the next, in milliseconds."""
+    fixed_limits: 'bool'
+    """True if `PUT /lane` has set the limits. No job can then change them."""
+    waiting_since: NotRequired['int | None']
+    """The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it has
+    passed."""
+    waiting_count: NotRequired['int']
+    """The number of jobs that wait for a place, whether or not they are due."""
+    holder_count: NotRequired['int']
+    """The number of jobs that hold a place."""
+    blocker: NotRequired['LaneBlocker | None']
+    """The job that has held its place longest. Absent for a moment between two jobs."""
+
+
+class LaneLimits(TypedDict):
+    """The limits of a lane. Unknown fields are refused."""
+    concurrency: NotRequired['int | None']
+    """How many jobs of the lane may run at once. With more than one, there is no order. Default: 1."""
+    gap_ms: NotRequired['int | None']
+    """The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. It
+    needs a concurrency of 1. Default: 0."""
+
+
+class LaneSpec(TypedDict):
+    """A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger
+    times. A job keeps its place until it is finished, also between attempts. A job sets the limits of the whole
+    lane, unless `PUT /lane` has fixed them."""
+    key: NotRequired['str | None']
+    """The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no
+    id. The chosen id then begins with the key in braces."""
+    concurrency: NotRequired['int | None']
+    """How many jobs of the lane may run at once. With more than one, there is no order. Default: 1."""
+    gap_ms: NotRequired['int | None']
+    """The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. It
+    needs a concurrency of 1. Default: 0."""
+
+
+class LaneSummary(TypedDict):
+    """The state of a lane."""
+    collection: 'str'
+    """The collection of the lane's jobs."""
+    key: 'str'
+    """The key of the lane."""
+    concurrency: 'int'
+    """How many jobs of the lane may run at once."""
+    gap_ms: 'int'
+    """The least time from the end of an attempt to the start of the next, in milliseconds."""
+    fixed_limits: 'bool'
+    """True if `PUT /lane` has set the limits. No job can then change them."""
+    waiting_since: NotRequired['int | None']
+    """The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it has
+    passed."""
     waiting_count: 'int'
     """The number of jobs that wait for a place, whether or not they are due."""
     holder_count: 'int'
@@ -885,9 +944,9 @@ class LaneSummary(TypedDict):
 
 
 class Lanes(TypedDict):
-    """The longest lanes of a database."""
+    """The blocked and the longest lanes of a database."""
     lanes: 'list[LaneSummary]'
-    """The lanes in which jobs wait, with the longest first."""
+    """The lanes in which due jobs wait, with the longest wait first. The others follow by length."""
 
 
 class Lateness(TypedDict):
@@ -909,7 +968,7 @@ class LeaseResult(TypedDict):
     lease_ms: NotRequired['int | None']
     """The length of a renewed lease, in milliseconds from when the request was sent."""
     state: NotRequired['JobState | None']
-    """The state of a settled job."""
+    """The state of a settled job. It is `scheduled` if a successor has replaced the unfinished job."""
 
 
 class LeaseResults(TypedDict):
@@ -1026,6 +1085,8 @@ class Operation(TypedDict):
     skipped: 'int'
     """The number of jobs that matched at the start, but that it could not change. For example, they were delivered
     or replaced meanwhile, or their route no longer exists."""
+    warning: NotRequired['str | None']
+    """Why it has skipped jobs that you probably meant. Usually absent."""
     started_by: NotRequired['str | None']
     """The name of the key that has started it, or `oidc:` and the name of a token's subject. Absent if it is not
     known."""
@@ -1059,6 +1120,8 @@ class OperationChange(TypedDict):
     skipped: NotRequired['int']
     """The number of jobs that matched at the start, but that it could not change. For example, they were delivered
     or replaced meanwhile, or their route no longer exists."""
+    warning: NotRequired['str | None']
+    """Why it has skipped jobs that you probably meant. Usually absent."""
     started_by: NotRequired['str | None']
     """The name of the key that has started it, or `oidc:` and the name of a token's subject. Absent if it is not
     known."""
@@ -1201,6 +1264,8 @@ class PulledJobs(TypedDict):
     protocol: NotRequired['int | None']
     """2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise
     absent."""
+    warning: NotRequired['str | None']
+    """A likely mistake in the request. Usually absent."""
 
 
 class ReasonCount(TypedDict):
@@ -1390,7 +1455,7 @@ class RouteChange(TypedDict):
     version: 'int'
     """The current version of the route."""
     warning: NotRequired['str | None']
-    """The change was made, but deliveries will probably fail for this reason."""
+    """The change was made, but is probably a mistake for this reason."""
 
 
 class RouteEvent(TypedDict):
@@ -1600,7 +1665,7 @@ class Schedule(TypedDict):
     description: NotRequired['str | None']
     """The timing in plain English. The wording may change."""
     warning: NotRequired['str | None']
-    """Why the times may not be the intended ones, and what to do. Usually absent."""
+    """Why the schedule may not do what is intended, and what to do. Usually absent."""
     cron: NotRequired['str | None']
     """The cron expression, if it has one."""
     dialect: NotRequired['Literal["crontab", "quartz", "spring", "hangfire", "aws"] | None']
@@ -1684,6 +1749,8 @@ class ScheduleAlert(TypedDict):
     """How long after a job is due a success is still in time, in milliseconds."""
     route: 'str'
     """The route that gets the alert."""
+    on_recovery: NotRequired['bool | None']
+    """True if the end of an alert is reported too. Otherwise absent."""
 
 
 class ScheduleChange(TypedDict):
@@ -1704,7 +1771,7 @@ class ScheduleChange(TypedDict):
     description: NotRequired['str | None']
     """The timing in plain English. The wording may change."""
     warning: NotRequired['str | None']
-    """Why the times may not be the intended ones, and what to do. Usually absent."""
+    """Why the schedule may not do what is intended, and what to do. Usually absent."""
     cron: NotRequired['str | None']
     """The cron expression, if it has one."""
     dialect: NotRequired['Literal["crontab", "quartz", "spring", "hangfire", "aws"] | None']
@@ -2108,7 +2175,7 @@ class StopCheck(TypedDict):
 
 
 class Successor(TypedDict):
-    """A debounced version that replaces its job when the present attempt has ended."""
+    """A debounced version that replaces its job when the job is finished, or when this version is due."""
     version: 'int'
     """Its version. It is the job's ETag, and `If-Match` must name it."""
     trigger_time: 'int'
@@ -2157,7 +2224,7 @@ class WrittenSchedule(TypedDict):
     description: NotRequired['str | None']
     """The timing in plain English. The wording may change."""
     warning: NotRequired['str | None']
-    """Why the times may not be the intended ones, and what to do. Usually absent."""
+    """Why the schedule may not do what is intended, and what to do. Usually absent."""
     cron: NotRequired['str | None']
     """The cron expression, if it has one."""
     dialect: NotRequired['Literal["crontab", "quartz", "spring", "hangfire", "aws"] | None']
@@ -2257,13 +2324,14 @@ class Api:
         body: JobSpec,
         *,
         idempotency_key: str | None = None,
+        time_machine_keep_limits: str | None = None,
     ) -> JobChange:
         """Create a job"""
         return cast("JobChange", self._send(
             "POST", "/job/{db}/{collection}",
             {"db": db, "collection": collection},
             {},
-            {"Idempotency-Key": idempotency_key},
+            {"Idempotency-Key": idempotency_key, "Time-Machine-Keep-Limits": time_machine_keep_limits},
             body))
 
     def list_jobs(
@@ -2293,13 +2361,14 @@ class Api:
         body: JobBatch,
         *,
         idempotency_key: str | None = None,
+        time_machine_keep_limits: str | None = None,
     ) -> BatchResults:
         """Create up to 10,000 jobs"""
         return cast("BatchResults", self._send(
             "POST", "/job/{db}/{collection}/batch",
             {"db": db, "collection": collection},
             {},
-            {"Idempotency-Key": idempotency_key},
+            {"Idempotency-Key": idempotency_key, "Time-Machine-Keep-Limits": time_machine_keep_limits},
             body))
 
     def gather_calls(
@@ -2309,13 +2378,14 @@ class Api:
         body: Gathering,
         *,
         idempotency_key: str | None = None,
+        time_machine_keep_limits: str | None = None,
     ) -> GatheredResults:
         """Send up to 256 creates and cancels together"""
         return cast("GatheredResults", self._send(
             "POST", "/job/{db}/{collection}/gather",
             {"db": db, "collection": collection},
             {},
-            {"Idempotency-Key": idempotency_key},
+            {"Idempotency-Key": idempotency_key, "Time-Machine-Keep-Limits": time_machine_keep_limits},
             body))
 
     def get_job(
@@ -2345,13 +2415,14 @@ class Api:
         if_match: str | None = None,
         if_none_match: str | None = None,
         idempotency_key: str | None = None,
+        time_machine_keep_limits: str | None = None,
     ) -> JobChange:
         """Create or replace a job"""
         return cast("JobChange", self._send(
             "PUT", "/job/{db}/{collection}/{id}",
             {"db": db, "collection": collection, "id": id},
             {"if_waiting": if_waiting, "debounce": debounce, "wait_max_ms": wait_max_ms},
-            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key, "Time-Machine-Keep-Limits": time_machine_keep_limits},
             body))
 
     def delete_job(
@@ -2463,6 +2534,53 @@ class Api:
             {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
             None))
 
+    def get_lane(
+        self,
+        db: str,
+        collection: str,
+        key: str,
+    ) -> LaneSummary:
+        """Read a lane"""
+        return cast("LaneSummary", self._send(
+            "GET", "/lane/{db}/{collection}/{key}",
+            {"db": db, "collection": collection, "key": key},
+            {},
+            {},
+            None))
+
+    def put_lane(
+        self,
+        db: str,
+        collection: str,
+        key: str,
+        body: LaneLimits,
+        *,
+        idempotency_key: str | None = None,
+    ) -> LaneChange:
+        """Set the limits of a lane"""
+        return cast("LaneChange", self._send(
+            "PUT", "/lane/{db}/{collection}/{key}",
+            {"db": db, "collection": collection, "key": key},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
+
+    def delete_lane(
+        self,
+        db: str,
+        collection: str,
+        key: str,
+        *,
+        idempotency_key: str | None = None,
+    ) -> LaneChange:
+        """Remove the limits of a lane"""
+        return cast("LaneChange", self._send(
+            "DELETE", "/lane/{db}/{collection}/{key}",
+            {"db": db, "collection": collection, "key": key},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            None))
+
     def search_jobs(
         self,
         db: str,
@@ -2471,6 +2589,7 @@ class Api:
         route: str | None = None,
         state: str | None = None,
         id_prefix: str | None = None,
+        lane_id: str | None = None,
         tags: str | None = None,
         reason: str | None = None,
         due_from: str | None = None,
@@ -2484,7 +2603,7 @@ class Api:
         return cast("JobPage", self._send(
             "GET", "/job/{db}",
             {"db": db},
-            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "limit": limit, "cursor": cursor},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "lane_id": lane_id, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "limit": limit, "cursor": cursor},
             {},
             None))
 
@@ -2496,6 +2615,7 @@ class Api:
         route: str | None = None,
         state: str | None = None,
         id_prefix: str | None = None,
+        lane_id: str | None = None,
         tags: str | None = None,
         reason: str | None = None,
         due_from: str | None = None,
@@ -2507,7 +2627,7 @@ class Api:
         return cast("Count", self._send(
             "GET", "/count/{db}",
             {"db": db},
-            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "lane_id": lane_id, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to},
             {},
             None))
 
@@ -2519,6 +2639,7 @@ class Api:
         route: str | None = None,
         state: str | None = None,
         id_prefix: str | None = None,
+        lane_id: str | None = None,
         tags: str | None = None,
         reason: str | None = None,
         due_from: str | None = None,
@@ -2531,7 +2652,7 @@ class Api:
         return cast("Histogram", self._send(
             "GET", "/count/{db}/due",
             {"db": db},
-            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "step_ms": step_ms},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "lane_id": lane_id, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to, "step_ms": step_ms},
             {},
             None))
 
@@ -2543,6 +2664,7 @@ class Api:
         route: str | None = None,
         state: str | None = None,
         id_prefix: str | None = None,
+        lane_id: str | None = None,
         tags: str | None = None,
         reason: str | None = None,
         due_from: str | None = None,
@@ -2554,7 +2676,7 @@ class Api:
         return cast("ReasonCounts", self._send(
             "GET", "/count/{db}/reasons",
             {"db": db},
-            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to},
+            {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "lane_id": lane_id, "tags": tags, "reason": reason, "due_from": due_from, "due_to": due_to, "finished_from": finished_from, "finished_to": finished_to},
             {},
             None))
 
@@ -2594,7 +2716,7 @@ class Api:
         *,
         limit: int | None = None,
     ) -> Lanes:
-        """List the longest lanes"""
+        """List the blocked and the longest lanes"""
         return cast("Lanes", self._send(
             "GET", "/count/{db}/lanes",
             {"db": db},
@@ -2850,13 +2972,14 @@ class Api:
         collection: str,
         id: str,
         *,
+        if_idle: bool | None = None,
         idempotency_key: str | None = None,
     ) -> JobChange:
         """Run a schedule now"""
         return cast("JobChange", self._send(
             "POST", "/schedule/{db}/{collection}/{id}/run",
             {"db": db, "collection": collection, "id": id},
-            {},
+            {"if_idle": if_idle},
             {"Idempotency-Key": idempotency_key},
             None))
 
@@ -3425,18 +3548,21 @@ class Api:
 
 
 RESPONSE_MARKS: dict[str, list[str]] = {
-    "POST /job/{db}/{collection}": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
+    "POST /job/{db}/{collection}": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
     "POST /job/{db}/{collection}/gather": ["results"],
     "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_for_opening", "waits_in_lane", "webhook_id", "worker"],
-    "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
+    "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],
-    "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
-    "POST /job/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
-    "POST /job/{db}/{collection}/{id}/redrive": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
-    "POST /job/{db}/{collection}/{id}/replay": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
-    "POST /job/{db}/{collection}/{id}/give-up": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
+    "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
+    "POST /job/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
+    "POST /job/{db}/{collection}/{id}/redrive": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
+    "POST /job/{db}/{collection}/{id}/replay": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
+    "POST /job/{db}/{collection}/{id}/give-up": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
+    "GET /lane/{db}/{collection}/{key}": ["blocker", "collection", "concurrency", "fixed_limits", "gap_ms", "holder_count", "key", "waiting_count", "waiting_since"],
+    "PUT /lane/{db}/{collection}/{key}": ["blocker", "collection", "concurrency", "fixed_limits", "gap_ms", "holder_count", "key", "waiting_count", "waiting_since"],
+    "DELETE /lane/{db}/{collection}/{key}": ["blocker", "collection", "concurrency", "fixed_limits", "gap_ms", "holder_count", "key", "waiting_count", "waiting_since"],
     "GET /job/{db}": ["cursor", "jobs"],
     "GET /count/{db}": ["exact", "states", "total"],
     "GET /count/{db}/due": ["counts", "exact", "from", "step_ms"],
@@ -3445,10 +3571,10 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /count/{db}/routes": ["cursor", "groups"],
     "GET /count/{db}/lanes": ["lanes"],
     "GET /count/{db}/forecast": ["coming", "exact", "from", "overdue", "routes", "routes_omitted", "step_ms", "stored", "window_ms"],
-    "POST /operation/{db}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state"],
+    "POST /operation/{db}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
     "GET /operation/{db}": ["operations"],
-    "GET /operation/{db}/{id}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state"],
-    "POST /operation/{db}/{id}/stop": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state"],
+    "GET /operation/{db}/{id}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
+    "POST /operation/{db}/{id}/stop": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
     "POST /schedule/{db}/{collection}/preview": ["description", "time_zone_data", "times", "warning"],
     "POST /schedule/{db}/{collection}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "GET /schedule/{db}/{collection}": ["cursor", "schedules"],
@@ -3459,7 +3585,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "DELETE /schedule/{db}/{collection}/{id}": ["id"],
     "POST /schedule/{db}/{collection}/{id}/pause": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "POST /schedule/{db}/{collection}/{id}/resume": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "POST /schedule/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "trigger_time", "version"],
+    "POST /schedule/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count"],
     "POST /route/{db}": ["version", "warning"],
     "GET /route/{db}": ["cursor", "routes"],
@@ -3470,10 +3596,10 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /route/{db}/{id}/test": ["error", "message", "ms"],
     "POST /route/{db}/{id}/pause": ["version", "warning"],
     "POST /route/{db}/{id}/resume": ["version", "warning"],
-    "POST /route/{db}/{id}/pull": ["awaits_receipts", "jobs", "protocol"],
+    "POST /route/{db}/{id}/pull": ["awaits_receipts", "jobs", "protocol", "warning"],
     "POST /route/{db}/{id}/extend": ["results"],
     "POST /route/{db}/{id}/settle": ["results"],
-    "GET /activity/{db}": ["complete", "lateness", "minutes", "now", "routes"],
+    "GET /activity/{db}": ["complete", "expired", "lateness", "minutes", "now", "routes"],
     "GET /activity/{db}/history": ["attempts", "changes", "complete", "now", "points", "step_ms"],
     "GET /event/{db}": ["cursor", "events", "gap", "more"],
     "GET /database": ["cursor", "databases"],

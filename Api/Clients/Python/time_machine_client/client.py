@@ -10,7 +10,7 @@ from typing import Any, Literal, TypeAlias, TypedDict, Unpack, cast
 
 from .api import (
     Activity, Api, BatchResult, Count, Forecast, Group, Histogram, History, Job, JobChange, JobMove, JobSpec, JobState,
-    LaneSummary, Operation, RouteChange, RouteSpec, Schedule,
+    LaneChange, LaneSummary, Operation, RouteChange, RouteSpec, Schedule,
 )
 from .connections import Connections, proxies_of
 from .errors import BatchError, TimeMachineError
@@ -241,8 +241,24 @@ class TimeMachine:
         return items_of("groups", self.api.count_by_route, self.database)
 
     def list_lanes(self, limit: int | None = None) -> list[LaneSummary]:
-        """Lists the longest lanes, each with the job that blocks it: by default 20, and at most 100."""
+        """Lists lanes, each with the job in front: by default 20, and at most 100. Blocked ones come first."""
         return self.api.list_lanes(self.database, limit=limit)["lanes"]
+
+    def get_lane(self, collection: str, key: str) -> LaneSummary:
+        """Reads a lane with its limits. It needs feature level 5, as do the next two methods."""
+        return self.api.get_lane(self.database, collection, key)
+
+    def set_lane_limits(
+        self, collection: str, key: str, *, concurrency: int | None = None, gap: timedelta | None = None
+    ) -> LaneChange:
+        """Sets the limits of a lane, even an empty one. They hold until they are removed, whatever its jobs say."""
+        limits = {"concurrency": concurrency, "gap_ms": _optional_ms_of(gap)}
+        named: Any = {name: value for name, value in limits.items() if value is not None}
+        return self.api.put_lane(self.database, collection, key, named)
+
+    def remove_lane_limits(self, collection: str, key: str) -> LaneChange:
+        """Removes the limits that set_lane_limits has set."""
+        return self.api.delete_lane(self.database, collection, key)
 
     def get_forecast(
         self, *, window: timedelta | None = None, step: timedelta | None = None, route: str | None = None

@@ -4,7 +4,8 @@ from .errors import DELAY_MS_MAX, RetryLater
 ERROR_BYTES_MAX = 1024
 TYPE_BYTES_MAX = 128
 INNER_ERRORS_MAX = 10
-CUT_DELAY = "runs again after a day, because a handler cannot choose a longer delay. To wait longer, schedule a new job."
+CUT_DELAY = ("runs again after a day, because a handler cannot choose a longer delay. "
+             "To wait longer, schedule a new job.")
 
 
 def text_of(error: BaseException, ending: str) -> str:

@@ -35,6 +35,8 @@ class JobSearch(EventFilter, total=False):
     finished_from: Time
     finished_to: Time
     reason: str
+    lane_id: str
+    """Only jobs with this id behind the key of any lane."""
 
 
 def ms_of(value: timedelta | datetime) -> int:

@@ -4,7 +4,7 @@ import { follow, type ChangeEvent, type EventFilter } from './events.js';
 import type { RunningHandler, WorkerHandlers, WorkOptions } from './handler.js';
 import { Workers, type Health } from './health.js';
 import { stringifyExact, withExactJson } from './json.js';
-import { fullIdOf, specOf, type JobId, type NewJob } from './lanes.js';
+import { fullIdOf, specOf, type JobId, type LaneLimits, type NewJob } from './lanes.js';
 import { Operations } from './operations.js';
 import { dataOf, dataUnless, itemsOf } from './responses.js';
 import { Retries, type Options } from './retries.js';
@@ -210,9 +210,25 @@ export class TimeMachine {
     return itemsOf((page) => this.api.GET('/count/{db}/routes', this.#query(page)), (page) => page.groups);
   }
 
-  /** Lists the longest lanes, each with the job that blocks it: by default 20, and at most 100. */
+  /** Lists lanes, each with the job in front: by default 20, and at most 100. Blocked ones come first. */
   async listLanes(limit?: number): Promise<Schemas['LaneSummary'][]> {
     return (await dataOf(this.api.GET('/count/{db}/lanes', this.#query({ limit })))).lanes;
+  }
+
+  /** Reads a lane with its limits. It needs feature level 5, as do the next two methods. */
+  getLane(collection: string, key: string): Promise<Schemas['LaneSummary']> {
+    return dataOf(this.api.GET('/lane/{db}/{collection}/{key}', this.#lane(collection, key)));
+  }
+
+  /** Sets the limits of a lane, even an empty one. They hold until they are removed, whatever its jobs say. */
+  async setLaneLimits(collection: string, key: string, limits: LaneLimits): Promise<Schemas['LaneChange']> {
+    const body = toRest<LaneLimits>(limits);
+    return dataOf(this.api.PUT('/lane/{db}/{collection}/{key}', { ...this.#lane(collection, key), body }));
+  }
+
+  /** Removes the limits that setLaneLimits has set. */
+  removeLaneLimits(collection: string, key: string): Promise<Schemas['LaneChange']> {
+    return dataOf(this.api.DELETE('/lane/{db}/{collection}/{key}', this.#lane(collection, key)));
   }
 
   /** Counts the stored and coming jobs, by default of the next day, and estimates the delay on each route. */
@@ -297,6 +313,10 @@ export class TimeMachine {
 
   #query<Query>(query: Query) {
     return { params: { path: { db: this.#db }, query } };
+  }
+
+  #lane(collection: string, key: string) {
+    return { params: { path: { db: this.#db, collection, key } } };
   }
 
   #job(collection: string, id: JobId) {

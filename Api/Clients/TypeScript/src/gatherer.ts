@@ -1,7 +1,6 @@
 import { TimeMachineError } from './errors.js';
 import { parseExact, stringifyExact } from './json.js';
 import { errorOf, tryOnce, type Outcome, type Try } from './tries.js';
-import type { Warnings } from './warnings.js';
 
 const callsMax = 256;
 /** A node reserves memory for bodies up to this size, so batches cannot block them. */
@@ -78,7 +77,7 @@ export class Gatherer {
     const open = new Map(calls.map((call, index) => [index, call.end]));
     const body = `[${calls.map((call) => call.json).join()}]`;
     const init = { ...alone.init, method: 'POST', headers: sharedHeadersOf(alone.init), body };
-    const readBody = (response: Response) => readResults(url, response, open, alone.warnings);
+    const readBody = (response: Response) => readResults({ ...alone, url }, response, open);
     const outcome = await tryOnce({ ...alone, url, init, signal: undefined, readBody });
     if (open.size === 0) return;
 
@@ -122,7 +121,7 @@ function sharedHeadersOf(init: RequestInit): Headers {
 }
 
 /** Ends each call as soon as the line with its result arrives. */
-async function readResults(url: string, response: Response, open: Map<number, End>, warnings?: Warnings): Promise<void> {
+async function readResults({ url, warnings }: Try, response: Response, open: Map<number, End>): Promise<void> {
   // The response of a replaced fetch may lack a web stream.
   const stream = response.body instanceof ReadableStream ? response.body : new Blob([await response.text()]).stream();
   const reader = stream.getReader();

@@ -2,10 +2,12 @@ export { TimeMachine, type CancelOutcome, type Job, type JobChange, type JobFilt
 export type { ForecastOptions, SetOutcome } from './client.js';
 export { BatchError, Decline, GiveUp, Postpone, RetryLater, TimeMachineError, WebhookError } from './errors.js';
 export type { ChangeEvent, EventFilter } from './events.js';
-export type { Handler, Middleware, RunningHandler, RunningJob, WorkerHandlers, WorkerJob, WorkOptions } from './handler.js';
+export type {
+  Handler, Middleware, RunningHandler, RunningJob, WorkerHandlers, WorkerJob, WorkOptions,
+} from './handler.js';
 export type { Health, HealthStatus, WorkerHealth } from './health.js';
 export { jobContext, type JobContext } from './job-context.js';
-export { laneId, type JobId, type NewJob } from './lanes.js';
+export { laneId, type JobId, type LaneLimits, type NewJob } from './lanes.js';
 export { notificationOf, type DeadJobNotification, type JobNotification, type ScheduleAlert } from './notifications.js';
 export type { BulkChange, Operations } from './operations.js';
 export { handleWebhook, type WebhookHandlers, type WebhookReply } from './recipient.js';

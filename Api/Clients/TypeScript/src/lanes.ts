@@ -6,6 +6,9 @@ export type NewJob = Omit<WithDates<Schemas['JobSpec']>, 'lane'> & { lane?: stri
 /** The id of a job. For a job of a lane, it is the full id, or the `id` and the `lane` with which it was written. */
 export type JobId = string | { id: string; lane?: NewJob['lane'] };
 
+/** How many jobs of a lane may run at once, or the gap between them. */
+export type LaneLimits = Omit<Schemas['LaneSpec'], 'key'>;
+
 /** As in the cluster, only the first braces of an id count. */
 const keyInBraces = /^[^{]*\{([^}]+)\}/;
 

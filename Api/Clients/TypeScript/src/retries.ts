@@ -119,7 +119,8 @@ export class Retries {
     let lost: TimeMachineError | undefined; // Without a key, a later refusal may be the result of this try.
     const marks = responseMarks[`${init.method} ${template}`];
     const warnings = warnsOfChange(request.method, template) ? this.#warnings : undefined;
-    const shared = { init, timeoutMs, marks, warnings, signal: request.signal, fetch: this.#fetch, tokens: this.tokens };
+    const { signal } = request;
+    const shared = { init, timeoutMs, marks, warnings, signal, fetch: this.#fetch, tokens: this.tokens };
     for (let failureCount = 0, node = this.#node; ; failureCount++) {
       const sentAt = performance.now();
       const alone = { ...shared, url: this.#urls[node] + pathname + search };

@@ -210,6 +210,34 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/lane/{db}/{collection}/{key}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a lane
+         * @description Shows the limits in force, the number of waiting jobs, and the job that they wait for. A lane without jobs is empty. It needs feature level 5.
+         */
+        get: operations["getLane"];
+        /**
+         * Set the limits of a lane
+         * @description The limits apply at once, and hold until you delete them: no job changes them, and they outlast the lane's jobs. It needs feature level 5.
+         */
+        put: operations["putLane"];
+        post?: never;
+        /**
+         * Remove the limits of a lane
+         * @description The limits that the lane's jobs have set apply again. No job is deleted. It needs feature level 5.
+         */
+        delete: operations["deleteLane"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/job/{db}": {
         parameters: {
             query?: never;
@@ -340,8 +368,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * List the longest lanes
-         * @description Shows the lanes in which the most jobs wait, each with the job that blocks it. Give that job up or cancel it to free the lane. Among many lanes, one may be left out for another of at least half its length.
+         * List the blocked and the longest lanes
+         * @description Lanes in which due jobs wait come first, with the longest wait first. The others follow by length, but one may be left out for another of at least half its length. Each lane names the job that blocks it. Give that job up or cancel it to free the lane.
          */
         get: operations["listLanes"];
         put?: never;
@@ -587,7 +615,7 @@ export interface paths {
         put?: never;
         /**
          * Run a schedule now
-         * @description Creates an extra job that is due now, even during a pause or an overlap. The schedule's times do not change. The response describes the job.
+         * @description Creates an extra job that is due now, even during a pause or an overlap. The schedule's times do not change. The response describes the job, and warns if it starts beside another one despite `overlap`.
          */
         post: operations["runSchedule"];
         delete?: never;
@@ -654,13 +682,13 @@ export interface paths {
         get: operations["getRoute"];
         /**
          * Create or replace a route
-         * @description Absent fields are reset to their defaults, except `paused`, `headers`, `authorities`, `client_certificate` and `secrets`, which keep their values. After the response, no node uses the old settings.
+         * @description Absent fields are reset to their defaults, except `paused`, `headers`, `authorities`, `client_certificate` and `secrets`, which keep their values. So absent `hours` are removed, with a `warning`; PATCH keeps them. After the response, no node uses the old settings.
          */
         put: operations["putRoute"];
         post?: never;
         /**
          * Delete a route
-         * @description A route with unfinished jobs is deleted only if `force` is true. Each of these jobs becomes `dead` at its trigger time.
+         * @description A route with unfinished jobs is deleted only if `force` is true. Each of these jobs becomes `dead` at its trigger time. A `warning` says if alerts or notifications still use the route.
          */
         delete: operations["deleteRoute"];
         options?: never;
@@ -1329,6 +1357,11 @@ export interface components {
             minutes: components["schemas"]["ActivityMinute"][];
             /** @description The lateness of all routes. Absent if no request was sent. */
             lateness?: components["schemas"]["Lateness"] | null;
+            /**
+             * Format: int64
+             * @description The jobs that have expired, even if they are no longer stored. A node forgets its count when it restarts.
+             */
+            expired: number;
             /** @description The routes: held ones first, then by failed attempts, dead jobs, succeeded attempts, and id. */
             routes: components["schemas"]["RouteActivity"][];
         };
@@ -1354,21 +1387,23 @@ export interface components {
         AlertSpec: {
             /**
              * Format: int64
-             * @description The alert is sent if neither a time's job nor a later one is delivered within this many milliseconds after the job was due.
+             * @description The alert is sent if neither a time's job nor a later one is delivered within this many milliseconds after the job was due. Time outside the `hours` of the schedule's route does not count.
              * @example 1800000
              */
             after_ms: number;
             /**
-             * @description The route that gets the alert. It must exist. 1 to 256 code points, no control characters, not one or two dots alone.
+             * @description The route that gets the alert. It must exist, and should not be the schedule's own. 1 to 256 code points, no control characters, not one or two dots alone.
              * @example hook
              */
             route: string;
+            /** @description True to send the route a second job, with the state `recovered`, when the schedule is no longer overdue. Default: false. */
+            on_recovery?: boolean | null;
         };
         /** @description An attempt. */
         Attempt: {
             /**
              * Format: int64
-             * @description The number of the attempt, from 1.
+             * @description The number of the attempt, from 1. A debounced job shows the last failure of the version that it has replaced as number 0.
              */
             n: number;
             /**
@@ -1502,6 +1537,8 @@ export interface components {
              * @description How many requests of the replaced version were sent. They may have arrived, with another `webhook-id`. Absent if there were none.
              */
             earlier_attempts?: number | null;
+            /** @description A likely mistake in the job, which was created anyway. Usually absent. */
+            warning?: string | null;
             /** @description The error message. */
             error?: string | null;
             /** @description The stable code of the error. */
@@ -1909,9 +1946,11 @@ export interface components {
             wait_max_ms?: number | null;
             /**
              * Format: int64
-             * @description When the last job that waits over a second is sent. Absent in the same cases, and if no job waits.
+             * @description When the last job that waits over a second is sent. Absent in the same cases, and if no job waits for the rate or hours.
              */
             backlog_ends_at?: number | null;
+            /** @description The causes of delay that the estimate ignores, so jobs may wait longer: the order and gaps of `lanes`, `retries`, the speed of the `recipient` or `workers`, and the route's `concurrency` if it has one. */
+            left_out?: string[] | null;
         };
         /** @description The disk of one of a node's directories. */
         Disk: {
@@ -2030,6 +2069,8 @@ export interface components {
             states?: string[] | null;
             /** @description Only jobs whose ids begin with this text. */
             id_prefix?: string | null;
+            /** @description Only jobs with this id after any key in braces. */
+            lane_id?: string | null;
             /** @description Only jobs that have all of these tags. */
             tags?: {
                 [key: string]: string;
@@ -2070,6 +2111,8 @@ export interface components {
             states?: string[] | null;
             /** @description Only jobs whose ids begin with this text. */
             id_prefix?: string | null;
+            /** @description Only jobs with this id after any key in braces: `42` selects `{a}42`. */
+            lane_id?: string | null;
             /** @description Only jobs that have all of these tags. */
             tags?: {
                 [key: string]: string;
@@ -2400,7 +2443,7 @@ export interface components {
             waits_in_lane?: boolean | null;
             /** @description For a job that waits in its lane: the id of the job that has held its place longest. Absent in lists and searches. */
             blocked_by?: string | null;
-            /** @description The debounced version that follows the present attempt. Absent if there is none. */
+            /** @description The debounced version that follows this one. Absent if there is none. */
             successor?: components["schemas"]["Successor"] | null;
         };
         /** @description The jobs to create. */
@@ -2433,6 +2476,8 @@ export interface components {
             state: components["schemas"]["JobState"];
             /** @description True if the request created the job, false if a job with this id existed. */
             created: boolean;
+            /** @description A likely mistake in the change, which was made anyway. Usually absent. */
+            warning?: string | null;
             /**
              * Format: int64
              * @description The trigger time, in milliseconds since 1970.
@@ -2444,6 +2489,8 @@ export interface components {
              * @description How many requests of the replaced version were sent. They may have arrived, with another `webhook-id`. Absent if there were none.
              */
             earlier_attempts?: number | null;
+            /** @description The new version, if it waits behind an earlier one that may still be sent. Absent if it has replaced the job. */
+            successor?: components["schemas"]["Successor"] | null;
         };
         /** @description The result of a delete. */
         JobDeletion: {
@@ -2686,7 +2733,7 @@ export interface components {
             concurrency: number;
             /**
              * Format: int64
-             * @description The least time from the end of a job to the start of the next, in milliseconds.
+             * @description The least time from the end of an attempt to the start of the next, in milliseconds.
              */
             gap_ms: number;
         };
@@ -2710,7 +2757,62 @@ export interface components {
              */
             next_attempt_at?: number | null;
         };
-        /** @description A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A job keeps its place until it is finished, also between attempts. The limits of the job that was written last apply to the whole lane. */
+        /** @description The state of a lane. A key without the scope `read` gets only `collection`, `key`, `concurrency`, `gap_ms`, `fixed_limits`. */
+        LaneChange: {
+            /**
+             * @description The collection of the lane's jobs.
+             * @example orders
+             */
+            collection: string;
+            /**
+             * @description The key of the lane.
+             * @example customer-7
+             */
+            key: string;
+            /**
+             * Format: int64
+             * @description How many jobs of the lane may run at once.
+             */
+            concurrency: number;
+            /**
+             * Format: int64
+             * @description The least time from the end of an attempt to the start of the next, in milliseconds.
+             */
+            gap_ms: number;
+            /** @description True if `PUT /lane` has set the limits. No job can then change them. */
+            fixed_limits: boolean;
+            /**
+             * Format: int64
+             * @description The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it has passed.
+             */
+            waiting_since?: number | null;
+            /**
+             * Format: int64
+             * @description The number of jobs that wait for a place, whether or not they are due.
+             */
+            waiting_count?: number;
+            /**
+             * Format: int64
+             * @description The number of jobs that hold a place.
+             */
+            holder_count?: number;
+            /** @description The job that has held its place longest. Absent for a moment between two jobs. */
+            blocker?: components["schemas"]["LaneBlocker"] | null;
+        };
+        /** @description The limits of a lane. Unknown fields are refused. */
+        LaneLimits: {
+            /**
+             * Format: int64
+             * @description How many jobs of the lane may run at once. With more than one, there is no order. Default: 1.
+             */
+            concurrency?: number | null;
+            /**
+             * Format: int64
+             * @description The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. It needs a concurrency of 1. Default: 0.
+             */
+            gap_ms?: number | null;
+        };
+        /** @description A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A job keeps its place until it is finished, also between attempts. A job sets the limits of the whole lane, unless `PUT /lane` has fixed them. */
         LaneSpec: {
             /**
              * @description The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no id. The chosen id then begins with the key in braces.
@@ -2724,11 +2826,11 @@ export interface components {
             concurrency?: number | null;
             /**
              * Format: int64
-             * @description The least time from the end of a job to the start of the next, in milliseconds. At most 30 days. It needs a concurrency of 1. Default: 0.
+             * @description The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. It needs a concurrency of 1. Default: 0.
              */
             gap_ms?: number | null;
         };
-        /** @description A lane in which jobs wait. */
+        /** @description The state of a lane. */
         LaneSummary: {
             /**
              * @description The collection of the lane's jobs.
@@ -2747,9 +2849,16 @@ export interface components {
             concurrency: number;
             /**
              * Format: int64
-             * @description The least time from the end of a job to the start of the next, in milliseconds.
+             * @description The least time from the end of an attempt to the start of the next, in milliseconds.
              */
             gap_ms: number;
+            /** @description True if `PUT /lane` has set the limits. No job can then change them. */
+            fixed_limits: boolean;
+            /**
+             * Format: int64
+             * @description The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it has passed.
+             */
+            waiting_since?: number | null;
             /**
              * Format: int64
              * @description The number of jobs that wait for a place, whether or not they are due.
@@ -2763,9 +2872,9 @@ export interface components {
             /** @description The job that has held its place longest. Absent for a moment between two jobs. */
             blocker?: components["schemas"]["LaneBlocker"] | null;
         };
-        /** @description The longest lanes of a database. */
+        /** @description The blocked and the longest lanes of a database. */
         Lanes: {
-            /** @description The lanes in which jobs wait, with the longest first. */
+            /** @description The lanes in which due jobs wait, with the longest wait first. The others follow by length. */
             lanes: components["schemas"]["LaneSummary"][];
         };
         /** @description How late requests were sent. Percentiles are rounded up by at most a quarter. */
@@ -2798,7 +2907,7 @@ export interface components {
              * @description The length of a renewed lease, in milliseconds from when the request was sent.
              */
             lease_ms?: number | null;
-            /** @description The state of a settled job. */
+            /** @description The state of a settled job. It is `scheduled` if a successor has replaced the unfinished job. */
             state?: components["schemas"]["JobState"] | null;
         };
         /** @description The results of an extend or a settle. */
@@ -3011,6 +3120,8 @@ export interface components {
              * @description The number of jobs that matched at the start, but that it could not change. For example, they were delivered or replaced meanwhile, or their route no longer exists.
              */
             skipped: number;
+            /** @description Why it has skipped jobs that you probably meant. Usually absent. */
+            warning?: string | null;
             /**
              * @description The name of the key that has started it, or `oidc:` and the name of a token's subject. Absent if it is not known.
              * @example checkout
@@ -3076,6 +3187,8 @@ export interface components {
              * @description The number of jobs that matched at the start, but that it could not change. For example, they were delivered or replaced meanwhile, or their route no longer exists.
              */
             skipped?: number;
+            /** @description Why it has skipped jobs that you probably meant. Usually absent. */
+            warning?: string | null;
             /**
              * @description The name of the key that has started it, or `oidc:` and the name of a token's subject. Absent if it is not known.
              * @example checkout
@@ -3287,6 +3400,8 @@ export interface components {
              * @description 2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise absent.
              */
             protocol?: number | null;
+            /** @description A likely mistake in the request. Usually absent. */
+            warning?: string | null;
         };
         /** @description A reason, with the number of its jobs. */
         ReasonCount: {
@@ -3590,7 +3705,7 @@ export interface components {
              * @example 65536
              */
             version: number;
-            /** @description The change was made, but deliveries will probably fail for this reason. */
+            /** @description The change was made, but is probably a mistake for this reason. */
             warning?: string | null;
         };
         /** @description An event of a route. */
@@ -3908,7 +4023,7 @@ export interface components {
              * @example At 09:30 on Monday to Friday (Europe/Berlin)
              */
             description?: string | null;
-            /** @description Why the times may not be the intended ones, and what to do. Usually absent. */
+            /** @description Why the schedule may not do what is intended, and what to do. Usually absent. */
             warning?: string | null;
             /**
              * @description The cron expression, if it has one.
@@ -4072,6 +4187,8 @@ export interface components {
              * @example hook
              */
             route: string;
+            /** @description True if the end of an alert is reported too. Otherwise absent. */
+            on_recovery?: boolean | null;
         };
         /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`. */
         ScheduleChange: {
@@ -4111,7 +4228,7 @@ export interface components {
              * @example At 09:30 on Monday to Friday (Europe/Berlin)
              */
             description?: string | null;
-            /** @description Why the times may not be the intended ones, and what to do. Usually absent. */
+            /** @description Why the schedule may not do what is intended, and what to do. Usually absent. */
             warning?: string | null;
             /**
              * @description The cron expression, if it has one.
@@ -4762,7 +4879,7 @@ export interface components {
              */
             memberships: number;
         };
-        /** @description A debounced version that replaces its job when the present attempt has ended. */
+        /** @description A debounced version that replaces its job when the job is finished, or when this version is due. */
         Successor: {
             /**
              * Format: int64
@@ -4843,7 +4960,7 @@ export interface components {
              * @example At 09:30 on Monday to Friday (Europe/Berlin)
              */
             description?: string | null;
-            /** @description Why the times may not be the intended ones, and what to do. Usually absent. */
+            /** @description Why the schedule may not do what is intended, and what to do. Usually absent. */
             warning?: string | null;
             /**
              * @description The cron expression, if it has one.
@@ -5072,6 +5189,8 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
+                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one place and no gap. */
+                "Time-Machine-Keep-Limits"?: string;
             };
             path: {
                 /**
@@ -5168,6 +5287,8 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
+                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one place and no gap. */
+                "Time-Machine-Keep-Limits"?: string;
             };
             path: {
                 /**
@@ -5251,6 +5372,8 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
+                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one place and no gap. */
+                "Time-Machine-Keep-Limits"?: string;
             };
             path: {
                 /**
@@ -5398,6 +5521,8 @@ export interface operations {
                 "If-None-Match"?: string;
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
+                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one place and no gap. */
+                "Time-Machine-Keep-Limits"?: string;
             };
             path: {
                 /**
@@ -6079,6 +6204,187 @@ export interface operations {
             };
         };
     };
+    getLane: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The lane: the text between the braces of its jobs' ids. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger
+                 */
+                key: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LaneSummary"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    putLane: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The lane: the text between the braces of its jobs' ids. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger
+                 */
+                key: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "concurrency": 4
+                 *     }
+                 */
+                "application/json": components["schemas"]["LaneLimits"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LaneChange"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    deleteLane: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+                /**
+                 * @description The lane: the text between the braces of its jobs' ids. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger
+                 */
+                key: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LaneChange"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     searchJobs: {
         parameters: {
             query?: {
@@ -6090,6 +6396,8 @@ export interface operations {
                 state?: string;
                 /** @description Only jobs whose ids begin with this text. */
                 id_prefix?: string;
+                /** @description Only jobs with this id after any key in braces: `42` finds `{a}42`. */
+                lane_id?: string;
                 /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
                 tags?: string;
                 /** @description Only dead and unknown jobs with this `reason`, such as `status 404`. */
@@ -6160,6 +6468,8 @@ export interface operations {
                 state?: string;
                 /** @description Only jobs whose ids begin with this text. */
                 id_prefix?: string;
+                /** @description Only jobs with this id after any key in braces: `42` finds `{a}42`. */
+                lane_id?: string;
                 /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
                 tags?: string;
                 /** @description Only dead and unknown jobs with this `reason`, such as `status 404`. */
@@ -6226,6 +6536,8 @@ export interface operations {
                 state?: string;
                 /** @description Only jobs whose ids begin with this text. */
                 id_prefix?: string;
+                /** @description Only jobs with this id after any key in braces: `42` finds `{a}42`. */
+                lane_id?: string;
                 /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
                 tags?: string;
                 /** @description Only dead and unknown jobs with this `reason`, such as `status 404`. */
@@ -6303,6 +6615,8 @@ export interface operations {
                 state?: string;
                 /** @description Only jobs whose ids begin with this text. */
                 id_prefix?: string;
+                /** @description Only jobs with this id after any key in braces: `42` finds `{a}42`. */
+                lane_id?: string;
                 /** @description Only jobs with all of these tags, such as `customer=7,region=eu`. */
                 tags?: string;
                 /** @description Only dead and unknown jobs with this `reason`, such as `status 404`. */
@@ -7610,7 +7924,10 @@ export interface operations {
     };
     runSchedule: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description True to refuse the run while a job of the schedule is unfinished. Default: false. */
+                if_idle?: boolean;
+            };
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
@@ -7664,7 +7981,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description E011 Route deleted */
+            /** @description E011 Route deleted, E005 Too late */
             409: {
                 headers: {
                     [name: string]: unknown;

@@ -9,7 +9,7 @@ function connect(options) {
   const seen = [];
   const fetch = async (url, { method, headers, body }) => {
     seen.push({ line: `${method} ${decodeURIComponent(url.slice('http://a'.length))}`, headers, body: JSON.parse(body) });
-    if (!url.endsWith('/gather')) return Response.json({ version: 1, results: [], lanes: [], schedules: [], routes: [] });
+    if (!url.endsWith('/gather')) return Response.json({ version: 1, results: [], lanes: [], key: 'k', schedules: [], routes: [] });
     return new Response(JSON.parse(body).map((_, index) => `{"index":${index},"status":201,"body":{}}\n`).join(''));
   };
   return [new TimeMachine({ urls: 'http://a', fetch, ...options }), seen];
@@ -90,6 +90,16 @@ test('a key that is a number and a throttle without a delay are refused before a
   await assert.rejects(client.schedule('c', { ...job, lane: 7 }), /key of a lane/);
   await assert.rejects(client.throttle('c', { id: 'a', route: 'hook', trigger_time: 1 }), /delay_ms/);
   assert.deepEqual(seen, []);
+});
+
+test('the limits of a lane are set, read and removed', async () => {
+  const [client, seen] = connect();
+  await client.setLaneLimits('c', 'k', { gap_ms: 0.5 });
+  await client.getLane('c', 'k');
+  await client.removeLaneLimits('c', 'k');
+
+  assert.deepEqual(seen.map(({ line }) => line), ['PUT', 'GET', 'DELETE'].map((method) => `${method} /lane/default/c/k`));
+  assert.deepEqual(seen[0].body, { gap_ms: 1 });
 });
 
 test('the other operations of flow control send their parameters in whole milliseconds', async () => {
