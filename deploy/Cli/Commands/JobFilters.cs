@@ -19,6 +19,7 @@ internal sealed class JobFilters(Session session)
         Field.Text("--route", "route", "id", "Only jobs of this route"),
         Field.Tags("Only jobs with this tag, such as customer=7. Repeat it to require several"),
         Field.Text("--id-prefix", "id_prefix", "text", "Only jobs whose ids begin with this text"),
+        Field.Text("--lane-id", "lane_id", "id", "Only jobs with this id behind the key of any lane"),
         Field.Text("--reason", "reason", "text", "Only dead and unknown jobs with this reason of 'tm job reasons'"),
         Field.Time("--due-from", "due_from", "Only jobs due at this time or later, such as now or 2030-01-31T18:00Z")
             .WithAlias("--from"),

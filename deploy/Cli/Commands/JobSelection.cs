@@ -7,6 +7,8 @@ internal sealed class JobSelection(Session session, Symbols shared)
     private static readonly TimeSpan CountTime = TimeSpan.FromSeconds(20);
 
     private readonly JobFilters _filters = new(session);
+    private readonly LaneOptions _lane = new(session);
+    private readonly NodeWarnings _warnings = new(session);
     private readonly Argument<string?> _id = new("id")
     {
         Description = "The job's id. Leave it out to select many jobs with the options",
@@ -54,13 +56,15 @@ internal sealed class JobSelection(Session session, Symbols shared)
         action,
         description,
         [
-            shared.Database, _filters.Collection, _id, .. options, .. _filters.Options, _all, _limit, shared.DryRun,
-            _yes, _noWait, shared.IfVersion, shared.IdempotencyKey,
+            shared.Database, _filters.Collection, _id, _lane.OfExistingJob, .. options, .. _filters.Options, _all,
+            _limit, shared.DryRun, _yes, _noWait, shared.IfVersion, shared.IdempotencyKey,
         ],
         () => (session.Get(_id), _filters.HasOption || session.Get(_all)) switch
         {
             ({ }, _) when actOnOne is null =>
                 throw new FormatException($"'tm job {action}' takes filters. 'tm job cancel' ends one job."),
+            (null, _) when session.Get(_lane.OfExistingJob) is { } key => throw new FormatException(
+                $"--lane needs the id of one job. To select the jobs of the lane, use --id-prefix '{{{key}}}'."),
             ({ } id, false) when _limit.JsonIn(session) is null => ActOnOneAsync(id, actOnOne),
             (null, true) when shared.Change.IfVersion is null => ActOnManyAsync(action, readFields()),
             (null, true) => throw new FormatException("--if-version needs the id of one job."),
@@ -77,7 +81,8 @@ internal sealed class JobSelection(Session session, Symbols shared)
 
     private async Task<int> ActOnOneAsync(string id, Func<string, Task<int>> act)
     {
-        var path = RestPath.Of("job", session.Get(shared.Database), session.Get(_filters.Collection)!, id);
+        var collection = session.Get(_filters.Collection)!;
+        var path = RestPath.Of("job", session.Get(shared.Database), collection, _lane.StoredIdOf(id));
         if (!session.Get(shared.DryRun))
         {
             return await act(path);
@@ -91,7 +96,7 @@ internal sealed class JobSelection(Session session, Symbols shared)
     private async Task<int> ChangeAsync(RestRequest request)
     {
         var response = await session.SendAsync(request);
-        session.Output.WriteObject(response);
+        _warnings.Show(response);
         session.Note((response.TryGetProperty("outcome", out var outcome) ? outcome.GetString() : null) switch
         {
             "won" => "The job was never sent, and never will be.",
@@ -120,12 +125,12 @@ internal sealed class JobSelection(Session session, Symbols shared)
         if (session.Get(shared.DryRun))
         {
             var dryRun = await CountAsync(fields);
-            session.Output.WriteObject(dryRun);
+            _warnings.Show(dryRun);
             session.Note($"Dry run: without --dry-run, this would {action} {JobsOf(dryRun)}.");
             return ExitStatus.Done;
         }
 
-        return session.Get(_yes) || Confirm($"This will {action} {JobsOf(await CountAsync(fields))}.")
+        return session.Get(_yes) || Confirm(action, await CountAsync(fields))
             ? await StartAsync(fields)
             : ExitStatus.Refused;
     }
@@ -140,7 +145,11 @@ internal sealed class JobSelection(Session session, Symbols shared)
         !dryRun.TryGetProperty("expected", out var expected) ? "more jobs than could be counted in time"
         : Plural.Of(expected.GetInt64(), "job");
 
-    private bool Confirm(string warning) => Input.Confirm(session, warning, "'tm job search' lists them.");
+    private bool Confirm(string action, JsonElement dryRun)
+    {
+        _warnings.Note(dryRun);
+        return Input.Confirm(session, $"This will {action} {JobsOf(dryRun)}.", "'tm job search' lists them.");
+    }
 
     /// <summary>The client repeats the start with one idempotency key, so there is only one operation.</summary>
     private async Task<int> StartAsync(Dictionary<string, string> fields)
@@ -154,10 +163,10 @@ internal sealed class JobSelection(Session session, Symbols shared)
         var operation = await session.SendAsync(request, client);
         if (session.Get(_noWait))
         {
-            session.Output.WriteObject(operation);
+            _warnings.Show(operation);
             return ExitStatus.Done;
         }
 
-        return await OperationCommands.WaitAsync(session, client, operation);
+        return await OperationCommands.WaitAsync(session, client, operation, _warnings);
     }
 }

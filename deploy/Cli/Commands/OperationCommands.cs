@@ -16,11 +16,13 @@ internal sealed class OperationCommands(Session session)
     public static Command Create(Session session) => new OperationCommands(session).Group();
 
     /// <summary>Shows the progress of an operation until it has ended, and then its result.</summary>
-    public static async Task<int> WaitAsync(Session session, TimeMachineClient client, JsonElement operation)
+    public static async Task<int> WaitAsync(
+        Session session, TimeMachineClient client, JsonElement operation, NodeWarnings warnings)
     {
+        warnings.Note(operation);
         if (!operation.TryGetProperty("changed", out _))
         {
-            session.Output.WriteObject(operation);
+            warnings.Show(operation);
             session.Note("The key does not have the scope read, so tm cannot show the progress or the result.");
             return operation.GetProperty("state").GetString() is "running" or "done"
                 ? ExitStatus.Done
@@ -45,7 +47,7 @@ internal sealed class OperationCommands(Session session)
                 reported = handled;
             }
         });
-        session.Output.WriteObject(operation);
+        warnings.Show(operation);
         var problem = ProblemOf(operation);
         session.Note(problem);
         return problem is null ? ExitStatus.Done : ExitStatus.Refused;
@@ -57,11 +59,15 @@ internal sealed class OperationCommands(Session session)
         (operation.GetProperty("state").GetString(), operation.GetProperty("skipped").GetInt64()) switch
         {
             ("done", 0) => null,
-            ("done", 1) => "1 job was skipped: it had changed or finished, or has no route.",
-            ("done", var count) => $"{count:N0} jobs were skipped: they had changed or finished, or have no route.",
+            ("done", 1) => $"1 job was skipped. {SkipRuleOf(operation)}",
+            ("done", var count) => $"{count:N0} jobs were skipped. {SkipRuleOf(operation)}",
             ("stopped", _) => "The operation was stopped.",
             _ => "The operation did not start on all vnodes, so it does not reach all matching jobs.",
         };
+
+    private static string SkipRuleOf(JsonElement operation) => operation.GetProperty("action").ValueEquals("run")
+        ? "A job is skipped if it has changed or finished, has no route, or is a scheduled job of a lane."
+        : "A job is skipped if it has changed or finished, or has no route.";
 
     private Command Group() => Symbols.Group(
         "operation",
@@ -90,6 +96,6 @@ internal sealed class OperationCommands(Session session)
     private async Task<int> WaitAsync()
     {
         var operation = await session.SendAsync(new(HttpMethod.Get, Path));
-        return await WaitAsync(session, await session.PatientClientAsync(), operation);
+        return await WaitAsync(session, await session.PatientClientAsync(), operation, new NodeWarnings(session));
     }
 }

@@ -17,6 +17,7 @@ internal sealed class WorkCommand(Session session)
         Exit status 0 means done, and 65 that the job can never succeed. Any other status fails the attempt, and the
         job keeps the end of the standard error. A job that is cancelled or times out gets SIGTERM.
         To report progress, write a JSON value to $TM_JOB_PROGRESS_FILE. The next attempt finds it in TM_JOB_PROGRESS.
+        If TM_JOB_NOTIFICATION is not empty, the input is a notification or an alert, and not a job's data.
         """;
 
     private static readonly TimeSpan PostponeDefault = TimeSpan.FromMinutes(1);
@@ -85,7 +86,7 @@ internal sealed class WorkCommand(Session session)
     {
         var log = new WorkLog(session.Terminal.Error, session.Get(_verbose));
         using var signals = new StopSignals(session.Get(_trustStatus), session.Token, session.Terminal.Aborted);
-        var program = new JobProgram(session.Get(_program), ReadMeanings(), signals, log);
+        var program = new JobProgram(session.Get(_route), session.Get(_program), ReadMeanings(), signals, log);
         var usual = new WorkerOptions();
         var options = usual with
         {

@@ -1,5 +1,3 @@
-using System.IO.Hashing;
-using System.Runtime.InteropServices;
 using TimeMachine.Cli.Files;
 using TimeMachine.Grains.Interfaces.Validation;
 
@@ -8,19 +6,11 @@ namespace TimeMachine.Cli.Imports;
 /// <summary>Finds the well-formed jobs that the cluster would refuse, before any job is sent.</summary>
 internal sealed class JobChecks(Problems problems, DateTimeOffset now)
 {
-    /// <summary>Later ids are compared with these, but not with each other. The cluster still finds those.</summary>
-    private const int IdsMax = 1_500_000;
-
-    private const int IdSlots = 1 << 21;
-
     /// <summary>No cluster has more routes, so one of these is already missing.</summary>
     private const int RoutesMax = 100_001;
 
-    /// <summary>A hash table of a fixed size, so that memory does not grow with the file. 0 is a free slot.</summary>
-    private readonly ulong[] _idHashes = new ulong[IdSlots];
-
+    private readonly SeenIds _ids = new();
     private readonly Dictionary<string, string> _placesByRoute = [];
-    private int _idCount;
 
     public void Check(Entry entry, JobSpec job)
     {
@@ -39,7 +29,7 @@ internal sealed class JobChecks(Problems problems, DateTimeOffset now)
         {
             problems.Add($"{entry.PlaceOf(refusal.Details.GetValueOrDefault("field", "meta"))}: {refusal.Message}");
         }
-        else if (job.Id is { } id && IsRepeated(id))
+        else if (job.Id is { } id && _ids.IsRepeated(id))
         {
             problems.Add($"{entry.PlaceOf("id")}: An earlier job of the file also has the id '{id}'.");
         }
@@ -71,20 +61,4 @@ internal sealed class JobChecks(Problems problems, DateTimeOffset now)
 
     private static Grains.Interfaces.LaneSpec SpecOf(JobLane lane) =>
         new() { Key = lane.Key, Concurrency = lane.Concurrency ?? 1, GapMs = (long?)lane.Gap?.TotalMilliseconds ?? 0 };
-
-    private bool IsRepeated(string id)
-    {
-        var hash = XxHash128.HashToUInt128(MemoryMarshal.AsBytes(id.AsSpan()));
-        var (slot, mark) = ((int)(hash % IdSlots), (ulong)(hash >> 64) | 1);
-        for (; _idHashes[slot] != 0; slot = (slot + 1) % IdSlots)
-        {
-            if (_idHashes[slot] == mark)
-            {
-                return true;
-            }
-        }
-
-        _idHashes[slot] = ++_idCount <= IdsMax ? mark : 0;
-        return false;
-    }
 }

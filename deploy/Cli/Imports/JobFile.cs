@@ -19,16 +19,19 @@ internal sealed class JobFile(TextFile file, Func<StrictReader, IEnumerable<Entr
         HashSet<string> warnings = [];
         if (start.Length == 0 || JsonEntries.HasLines(file))
         {
+            options.NoteUnusedColumns([]);
             return new(file, reader => new JsonEntries(reader, WarnOnce).ReadLines()) { IsJsonLines = true };
         }
 
         if (JsonEntries.IsJson(start))
         {
+            options.NoteUnusedColumns([]);
             return new(file, reader => new JsonEntries(reader, WarnOnce).ReadAll());
         }
 
         var table = CsvTable.Find(file, options.FieldOf) ?? throw new InvalidDataException(Explain(file));
         var columns = table.ColumnsOf(options.FieldOf, Advice);
+        options.NoteUnusedColumns(table.Titles);
         session.Note(table.HeaderLine > 1 ? $"Lines above the header in line {table.HeaderLine} are ignored." : null);
         foreach (var title in table.Titles.Where(static title => title.Split('.') is ["META" or "TAGS", _, ..]))
         {

@@ -62,6 +62,16 @@ internal sealed class JobFileOptions(Session session)
             ?? NamedBy(title) ?? PutBody.ShownJobFields.FirstOrDefault(shown => CsvTable.AreAlike(shown, title));
     }
 
+    /// <summary>Names each <c>--column</c> that has no effect, because the file has no such title.</summary>
+    public void NoteUnusedColumns(string[] titles)
+    {
+        var wanted = session.Get(_columns)!.Select(static text => text[..Math.Max(0, text.LastIndexOf('='))]);
+        foreach (var missing in wanted.Where(one => !titles.Any(title => CsvTable.AreAlike(one, title))))
+        {
+            session.Note($"--column is ignored for '{missing}', because the file has no such CSV column.");
+        }
+    }
+
     private static (string Title, string Field) MappingOf(string text) =>
         text.LastIndexOf('=') is > 0 and var index && NamedBy(text[(index + 1)..]) is { } field
             ? (text[..index], field)

@@ -4,8 +4,8 @@ using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Imports;
 
-/// <summary>Creates the jobs of a file. It reads the file twice, to check it and to send it, and keeps no job.
-/// </summary>
+/// <summary>Creates the jobs of a file. It reads the file twice, to check it and to send it, and keeps no job in
+/// memory.</summary>
 internal sealed class JobImport(Session session, Symbols shared, Argument<string> collection)
 {
     private readonly JobFileOptions _options = new(session);
@@ -16,6 +16,7 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
         new("--replace") { Description = "Replaces waiting jobs that have the same id and other content" };
 
     private JobFile _file = null!;
+    private LaneOrder _order = null!;
     private JobChecks? _checks;
     private int _jobCount;
     private int _skippedCount;
@@ -35,7 +36,8 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
 
         Further fields are mode, expire_after_ms, tags and lane. Nothing is sent if the file has an error. In JSON
         Lines, an unknown route, a repeated id or a value out of range fails only its line, without --on-error stop.
-        If all jobs have ids, you can repeat the import without creating a job twice.
+        If all jobs have ids, you can repeat the import without creating a job twice. The jobs of a lane run in order
+        of their times, whatever their order in the file.
         """,
         [shared.Database, collection, .. _options.Symbols, _replace, _onError, shared.DryRun],
         RunAsync);
@@ -75,6 +77,7 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
     private void Check(TextFile text, Action<long> report)
     {
         _file = JobFile.Of(text, _options, session);
+        _order = new LaneOrder(_options.Times.Now);
 
         // Scripts rely on JSON Lines as it was released: a refused job fails alone, and a dry run needs no cluster.
         var isStrict = session.Get(_onError) is { } choice ? choice == Problems.Stop : !_file.IsJsonLines;
@@ -90,6 +93,7 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
                     break;
                 case ({ } job, _):
                     _jobCount++;
+                    _order.Note(job);
                     _checks?.Check(entry, job);
                     break;
                 default:
@@ -105,11 +109,13 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
         _checks = null;
         GC.Collect();
         var client = (await session.PatientClientAsync()).Jobs(session.Get(collection), session.Get(shared.Database));
-        var sender = new JobSender(client, _problems, session.Get(_replace), session.Token);
+        var sender = new JobSender(client, _problems, session.Get(_replace), session);
+        var lines = _order.Apply(ReadAgain(), entry => _options.JobOf(entry, _file.IsJsonLines)!)
+            .Select(static line => (line.Entry.Place, line.Job));
         var malformedCount = _problems.Count;
         try
         {
-            await Progress.ShowAsync(session, "jobs", _jobCount, report => sender.SendAsync(ReadAgain(), report));
+            await Progress.ShowAsync(session, "jobs", _jobCount, report => sender.SendAsync(lines, report));
             return sender.Status;
         }
         finally
@@ -119,7 +125,7 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
     }
 
     /// <summary>Lines that were appended after the check are not sent.</summary>
-    private IEnumerable<(string Place, JobSpec Job)> ReadAgain()
+    private IEnumerable<(Entry Entry, JobSpec Job)> ReadAgain()
     {
         using var entries = _file.Read().GetEnumerator();
         for (var left = _jobCount; left > 0;)
@@ -130,7 +136,7 @@ internal sealed class JobImport(Session session, Symbols shared, Argument<string
             if (Read(entry).Job is { } job)
             {
                 left--;
-                yield return (entry.Place, job);
+                yield return (entry, job);
             }
         }
     }

@@ -1,15 +1,20 @@
 using System.Text.Json.Nodes;
+using TimeMachine.Cli.Commands;
 using TimeMachine.Cli.Files;
 
 namespace TimeMachine.Cli.Imports;
 
 /// <summary>Sends the jobs of an import in steps, and keeps only the counts of their results.</summary>
-internal sealed class JobSender(JobsClient client, Problems problems, bool replaces, CancellationToken token)
+internal sealed class JobSender(JobsClient client, Problems problems, bool replaces, Session session)
 {
     private const int StepJobsMax = 1_000;
     private const int StepCharsMax = 1_000_000;
     private const int ReplacementsAtOnce = 16;
 
+    /// <summary>A job that is due within this time may begin before its step has ended.</summary>
+    private static readonly TimeSpan DueSoon = TimeSpan.FromMinutes(1);
+
+    private readonly NodeWarnings _warnings = new(session);
     private int _sentCount;
     private int _createdCount;
     private int _existingCount;
@@ -53,17 +58,29 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
         ["skipped"] = skippedCount,
     });
 
-    private static IEnumerable<List<(string Place, JobSpec Job)>> StepsOf(IEnumerable<(string Place, JobSpec Job)> jobs)
+    private IEnumerable<List<(string Place, JobSpec Job)>> StepsOf(IEnumerable<(string Place, JobSpec Job)> jobs)
     {
-        var (step, chars) = (new List<(string, JobSpec)>(), 0);
+        List<(string, JobSpec)> step = [];
+        HashSet<string> dueLanes = [];
+        var chars = 0;
         foreach (var line in jobs)
         {
-            step.Add(line);
-            chars += line.Job.Meta.Length;
-            if (step.Count == StepJobsMax || chars >= StepCharsMax)
+            // A step creates its new jobs before it replaces the others, so they could overtake those of their lane.
+            var dueLane = replaces && IsDueSoon(line.Job) ? line.Job.Lane?.Key : null;
+            var isFull = step.Count == StepJobsMax || chars >= StepCharsMax;
+            if (isFull || (dueLane is not null && dueLanes.Contains(dueLane)))
             {
                 yield return step;
-                (step, chars) = ([], 0);
+                step = [];
+                dueLanes.Clear();
+                chars = 0;
+            }
+
+            step.Add(line);
+            chars += line.Job.Meta.Length;
+            if (dueLane is not null)
+            {
+                dueLanes.Add(dueLane);
             }
         }
 
@@ -73,11 +90,15 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
         }
     }
 
+    private static bool IsDueSoon(JobSpec job) =>
+        (job.Delay ?? job.TriggerTime - TimeProvider.System.GetUtcNow()) < DueSoon;
+
     private async Task<List<BatchResult>> CreateAsync(IEnumerable<JobSpec> jobs)
     {
         try
         {
-            return [.. (await client.CreateManyAsync(jobs, token)).Select(static job => new BatchResult(job, null))];
+            var created = await client.CreateManyAsync(jobs, session.Token);
+            return [.. created.Select(static job => new BatchResult(job, null))];
         }
         catch (JobBatchException failure)
         {
@@ -93,7 +114,7 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
     private Task ReplaceAllAsync(List<JobSpec> jobs, HashSet<int> changed, List<BatchResult> results) =>
         Parallel.ForEachAsync(
             changed.Order().GroupBy(index => (object?)jobs[index].Lane?.Key ?? index),
-            new ParallelOptions { MaxDegreeOfParallelism = ReplacementsAtOnce, CancellationToken = token },
+            new ParallelOptions { MaxDegreeOfParallelism = ReplacementsAtOnce, CancellationToken = session.Token },
             async (indexes, _) =>
             {
                 foreach (var index in indexes)
@@ -106,7 +127,8 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
     {
         try
         {
-            return new(await client.PutAsync(job, new() { IfVersion = conflict.Details!.Version }, token), null);
+            var options = new ChangeOptions { IfVersion = conflict.Details!.Version };
+            return new(await client.PutAsync(job, options, session.Token), null);
         }
         catch (TimeMachineException failure)
         {
@@ -126,6 +148,7 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
             return;
         }
 
+        _warnings.Note(result.Job?.Warning);
         _ = isReplacement ? _replacedCount++ : result.Job is { IsCreated: true } ? _createdCount++ : _existingCount++;
     }
 }

@@ -21,7 +21,8 @@ internal static class Hints
         { Code: "E001", Details.Field: { } field } when session.OptionFor(field) is { } option
             && option != $"--{field}" => $"The option {option} sets {field}.",
         { Code: "E002" } => "'tm job list DATABASE COLLECTION' shows the jobs. Finished jobs disappear after a day. "
-            + "A schedule keeps only its last ten, unless --keep-last says otherwise.",
+            + "A schedule keeps only its last ten, unless --keep-last says otherwise. "
+            + "For a job of a lane, add --lane KEY. 'tm job search DATABASE --lane-id ID' finds it in any lane.",
         { Code: "E003" } => "'tm job replace' replaces the job, and 'tm job move' changes its time.",
         { Code: "E004", Details.Version: { } version } => $"The current version is {version}.",
         { Code: "E005", Details.Version: { } version, Details.State: JobState.Retrying } =>

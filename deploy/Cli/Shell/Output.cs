@@ -88,7 +88,8 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
         WriteListAsync(array.EnumerateArray().ToAsyncEnumerable(), columns);
 
     public static bool IsTime(string name) => name is "trigger_time" or "nominal_time" or "at" or [.., '_', 'a', 't']
-        or "from" or "due_from" or "due_to" or "finished_from" or "finished_to" or "overdue_since";
+        or "from" or "due_from" or "due_to" or "finished_from" or "finished_to" or "overdue_since"
+        or "waiting_since";
 
     private static string JsonOf(JsonElement value) => PrintableText.Escape(value.GetRawText());
 

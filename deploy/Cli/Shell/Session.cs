@@ -151,6 +151,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
             ("job" or "route" or "database", _) => ["version", "cursor", "ms"],
             ("schedule", _) => ["version", "cursor", "times", "status"],
             ("count", _) => ["exact", "cursor", "lanes"],
+            ("lane", _) => ["fixed_limits"],
             ("operation", _) => ["action", "operations"],
             ("activity", _) => ["minutes", "points"],
             ("key" or "whoami", true) => ["scopes", "keys"],

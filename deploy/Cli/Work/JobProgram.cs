@@ -17,16 +17,21 @@ internal sealed class JobProgram
     private static readonly JobResult CutOff = JobResult.Postpone(TimeSpan.Zero)
         .Because("The command may have got the signal that stops its worker, so its exit status does not count.");
 
+    private static readonly JobResult AlertOnOwnRoute = JobResult.Never.Because(
+        "The alert is about the jobs of this route, so their command must not run it. Give the alert another route.");
+
+    private readonly string _route;
     private readonly string[] _command;
     private readonly StatusMeanings _meanings;
     private readonly StopSignals _signals;
     private readonly WorkLog _log;
 
     /// <exception cref="FormatException">The program does not exist. It would fail every job.</exception>
-    public JobProgram(string[] command, StatusMeanings meanings, StopSignals signals, WorkLog log)
+    public JobProgram(string route, string[] command, StatusMeanings meanings, StopSignals signals, WorkLog log)
     {
         var path = Executables.Find(command[0]) ?? throw new FormatException(
             $"'{command[0]}' is not a program that can be run. Give its path, or a name from the PATH.");
+        _route = route;
         _command = [path, .. command[1..]];
         _meanings = meanings;
         _signals = signals;
@@ -36,9 +41,15 @@ internal sealed class JobProgram
 
     public async Task<JobResult> RunAsync(PulledJob job, CancellationToken cancellationToken)
     {
+        var notification = JobNotification.Of(job.Id, job.Meta);
+        if (notification?.Route == _route)
+        {
+            return AlertOnOwnRoute;
+        }
+
         await using var progress = new ProgressFile(job, _log);
         var witness = _signals.Witness();
-        using var process = Process.Start(StartOf(job, progress.Path))!;
+        using var process = Process.Start(StartOf(job, notification, progress.Path))!;
         var family = new ProcessFamily(process);
         using var aborting = _signals.Aborted.Register(family.Kill);
         _log.Detail($"The command has begun as process {process.Id}.");
@@ -77,7 +88,7 @@ internal sealed class JobProgram
         return _meanings.ResultOf(new ExitStatusException(process.ExitCode, errors.Tail));
     }
 
-    private ProcessStartInfo StartOf(PulledJob job, string progressPath)
+    private ProcessStartInfo StartOf(PulledJob job, JobNotification? notification, string progressPath)
     {
         var start = Executables.StartOf(_command);
         start.RedirectStandardInput = true;
@@ -90,10 +101,20 @@ internal sealed class JobProgram
             ("TM_JOB_TRIGGER_TIME", $"{job.TriggerTime.ToUnixTimeMilliseconds()}"),
             ("TM_JOB_NOMINAL_TIME", $"{job.NominalTime?.ToUnixTimeMilliseconds()}"), ("TRACEPARENT", job.TraceParent),
             ("TRACESTATE", job.TraceState), ("TM_JOB_PROGRESS", job.Progress), ("TM_JOB_PROGRESS_FILE", progressPath),
+            ("TM_JOB_NOTIFICATION", notification is null ? null : TypeOf(notification.Kind)),
         ];
         Array.ForEach(variables, variable => start.Environment[variable.Name] = variable.Value ?? "");
         return start;
     }
+
+    private static string TypeOf(NotificationKind kind) => kind switch
+    {
+        NotificationKind.JobDead => "timemachine.job.dead",
+        NotificationKind.JobUnknown => "timemachine.job.unknown",
+        NotificationKind.ScheduleOverdue => "timemachine.schedule.overdue",
+        NotificationKind.ScheduleRecovered => "timemachine.schedule.recovered",
+        _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+    };
 
     /// <summary>Writes one whole line, as <c>read</c> expects. JSON has line breaks only between its tokens.</summary>
     private static async Task WriteInputAsync(StreamWriter writer, string meta)

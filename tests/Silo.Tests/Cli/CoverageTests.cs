@@ -20,7 +20,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
 
     private const string Filter = """
         --state scheduled,dead --route hook --id-prefix a --tag a=1 --tag b=2 --due-from -1d --due-to +1d
-        --finished-from -1d --finished-to now --reason timeout
+        --finished-from -1d --finished-to now --reason timeout --lane-id a
         """;
 
     private const string Timing = "--every 1h --anchor -9d --zone Asia/Tokyo --start -9d --end +9d --count 9";
@@ -59,6 +59,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, "job move shop c a --in 3h"), (0, "job move shop c a --at 2090-01-01T00:00+01:00"),
         (0, $"job create shop c --in 1h --lane k --lane-concurrency 2 {Job}"), (1, "job give-up shop c a"),
         (0, $"job replace shop c b --in 1h --lane l --lane-gap 1s --debounce --wait-max 2h {Job}"),
+        (0, "lane set shop c k --concurrency 1 --gap 1s"), (0, "lane get shop c k"), (0, "lane reset shop c k"),
         (0, "lane list shop"), (0, "forecast shop --route hook --window 2h --step 1h"),
         (0, "job get shop c a"), (0, "job list shop c --state scheduled --route hook --from -1d --to +1d"),
         (0, "job import shop c ~/jobs.ndjson"), (0, "job list shop c --limit 1500"), (0, "job run shop c a"),

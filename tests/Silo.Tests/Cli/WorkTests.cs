@@ -123,6 +123,34 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
     }
 
     [Fact]
+    public async Task A_command_is_told_that_its_input_is_a_notification()
+    {
+        await _tm.OutputAsync("route set shop told --pull");
+        await _tm.OutputAsync("route set shop doomed --pull --on-dead told");
+        await _tm.OutputAsync("job create shop c --id doomed --in 0s --route doomed");
+        await _tm.OutputAsync("job create shop c --id plain --in 0s --route told");
+
+        using var failing = _tm.Start("work shop doomed -- sh -c 'exit 65'");
+        using var worker = Start("told", """echo "$TM_JOB_ID <$TM_JOB_NOTIFICATION>" """);
+
+        await worker.WaitForOutputAsync("plain <>");
+        await worker.WaitForOutputAsync("<timemachine.job.dead>");
+    }
+
+    [Fact]
+    public async Task An_alert_does_not_run_the_command_of_the_jobs_that_it_is_about()
+    {
+        await _tm.OutputAsync("route set shop own --pull");
+        await _tm.OutputAsync(
+            "schedule create shop own s --every 1s --count 1 --route own --alert-after 1s --alert-route own");
+        await _probe.WaitForAsync("/job/shop/own", () => false, "@dead-");
+
+        using var worker = Start("own", "true");
+
+        await _probe.WaitForAsync("/job/shop/own?state=dead", () => worker.HasEnded, "their command must not run it");
+    }
+
+    [Fact]
     public async Task The_probe_shows_the_health_and_the_metrics_of_the_worker()
     {
         using var worker = Start("probed --probe-port 0", "true");

@@ -7,7 +7,7 @@ internal sealed class LaneCommands(Session session)
     private static readonly string[] Columns =
     [
         "collection", "key", "waiting_count", "holder_count", "concurrency", "blocker.id", "blocker.state",
-        "blocker.attempt_count", "blocker.next_attempt_at",
+        "blocker.attempt_count", "blocker.next_attempt_at", "waiting_since", "gap_ms", "fixed_limits",
     ];
 
     private readonly Symbols _shared = new(session);
@@ -15,15 +15,21 @@ internal sealed class LaneCommands(Session session)
     private readonly Argument<string> _key = new("key") { Description = "The lane's key, such as customer-7" };
     private readonly Option<int> _limit = Values.Count("--limit", "The most lanes to show", 20, 1, ListedMax);
 
+    private string LanePath =>
+        RestPath.Of("lane", session.Get(_shared.Database), session.Get(_collection), session.Get(_key));
+
     public static Command Create(Session session)
     {
         var lanes = new LaneCommands(session);
-        return Symbols.Group("lane", "Find and free lanes in which jobs wait", lanes.List(), lanes.Free());
+        return Symbols.Group(
+            "lane",
+            "Find and free lanes in which jobs wait, and set their limits",
+            [lanes.List(), lanes.Get(), lanes.Set(), lanes.Reset(), lanes.Free()]);
     }
 
     private Command List() => session.ListCommand(
         "list",
-        "List the longest lanes of a database, each with the job that blocks it",
+        "List the lanes of a database, each with the job in front. Those with the longest wait come first",
         [_shared.Database, _limit],
         async () =>
         {
@@ -31,6 +37,40 @@ internal sealed class LaneCommands(Session session)
             return ExitStatus.Done;
         },
         idField: "key");
+
+    private Command Get() => session.Command(
+        "get",
+        "Show a lane with its limits, and the job that blocks it",
+        [_shared.Database, _collection, _key],
+        () => session.ShowAsync(new(HttpMethod.Get, LanePath)));
+
+    private Command Set()
+    {
+        Field[] limits =
+        [
+            Field.Number("--concurrency", "concurrency", "How many jobs of the lane may run at once. Default: 1"),
+            Field.Duration("--gap", "gap_ms", "The least time from the end of an attempt to the next. Default: 0s"),
+        ];
+        return session.Command(
+            "set",
+            """
+            Set the limits of a lane, whatever its jobs say
+
+              tm lane set shop orders customer-7 --concurrency 4
+
+            They hold until 'tm lane reset', even while the lane is empty.
+            """,
+            [_shared.Database, _collection, _key, .. limits],
+            () => Field.Read(session, limits) is { Count: > 0 } given
+                ? new NodeWarnings(session).ShowAsync(new(HttpMethod.Put, LanePath, Field.ObjectOf(given)))
+                : throw new FormatException("Give --concurrency or --gap. 'tm lane reset' removes the limits."));
+    }
+
+    private Command Reset() => session.Command(
+        "reset",
+        "Remove the limits that 'tm lane set' has set, so that those of the lane's jobs apply again",
+        [_shared.Database, _collection, _key],
+        () => session.ShowAsync(new(HttpMethod.Delete, LanePath)));
 
     private Command Free() => session.Command(
         "free",
@@ -62,6 +102,21 @@ internal sealed class LaneCommands(Session session)
 
     private async Task<JsonElement> FindAsync()
     {
+        try
+        {
+            return await session.SendAsync(new(HttpMethod.Get, LanePath));
+        }
+        catch (TimeMachineException failure) when (IsOfOlderCluster(failure.Error))
+        {
+            return await FindInListAsync();
+        }
+    }
+
+    private static bool IsOfOlderCluster(RequestError error) =>
+        error.Code == "E026" || error.Message.Contains("feature level", StringComparison.Ordinal);
+
+    private async Task<JsonElement> FindInListAsync()
+    {
         foreach (var lane in (await ReadAsync(ListedMax)).EnumerateArray())
         {
             if (lane.GetProperty("collection").ValueEquals(session.Get(_collection))
@@ -80,7 +135,9 @@ internal sealed class LaneCommands(Session session)
     {
         if (!lane.TryGetProperty("blocker", out var blocker))
         {
-            throw new InvalidDataException("No job blocks the lane at this moment. Nothing was changed.");
+            throw new InvalidDataException(lane.GetProperty("waiting_count").GetInt64() == 0
+                ? "No job waits in this lane. Nothing was changed."
+                : "No job blocks the lane at this moment. Nothing was changed.");
         }
 
         var id = blocker.GetProperty("id").GetString()!;
