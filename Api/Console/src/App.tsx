@@ -17,6 +17,7 @@ import { Empty, Failure, Note } from "./parts/basics";
 import { NoDatabase, useDatabases } from "./parts/Databases";
 import { Dialogs } from "./parts/Dialog";
 import { Footer, Header, sections } from "./parts/Header";
+import { Warnings } from "./parts/Warnings";
 import { address, type Params } from "./state/address";
 import { showsUtc } from "./state/clock";
 import { caller, hasScope, may } from "./state/session";
@@ -54,6 +55,7 @@ function Console() {
       <button class="skip" onClick={() => main.current!.focus()}>Skip to the page</button>
       <Header section={section?.name} db={params.db} databases={databases.names ?? []} />
       <main ref={main} tabIndex={-1}>
+        <Warnings />
         {(databases.names || params.db) && (
           <Page key={subject + isUtc} page={page} params={params} listError={databases.error} />
         )}

@@ -1,8 +1,9 @@
 // Lanes, debounce, opening hours, alerts and the forecast.
 import assert from "node:assert/strict";
 import { button, confirm, link, region, show } from "./browser.mjs";
-import { alter, cluster, createBlockedLane, createClosedRoute, recipient, scenario, screenshot, waitForState }
-  from "./scenario.mjs";
+import {
+  alter, cluster, createBlockedLane, createClosedRoute, createJobs, recipient, scenario, screenshot, waitForState,
+} from "./scenario.mjs";
 import { range } from "./shop.mjs";
 
 const hour = 3_600_000;
@@ -25,7 +26,12 @@ scenario("A waiting job links to its blocker, and giving that up frees the lane"
   await screenshot(page, "job-in-lane");
   await link(page, "{customer-7}first").click();
   await button(page, "Give up").waitFor();
-  await link(page, "Lanes").click();
+  await link(page, "Now").click();
+  const blocked = link(region(page, "Needs attention"), "Lane customer-7 is blocked, 1 job waits");
+  await blocked.waitFor();
+  await screenshot(page, "now-blocked-lane");
+  await blocked.click();
+  await page.getByRole("row", { name: /^customer-7.* ago / }).waitFor();
   await page.getByRole("row", { name: /customer-8.*The job is unsent/ }).waitFor();
   await screenshot(page, "lanes");
   await button(page, "Give up {customer-7}first").click();
@@ -63,6 +69,88 @@ scenario("A new job gets a lane, and a copy and an edit keep it", async (page) =
   await field(page, "Gap between jobs").fill("");
   await confirm(page, "Save");
   assert.equal((await read("/job/keyed/c/{k}b")).lane, undefined);
+});
+
+scenario("The search finds a job of a lane by its id alone, also in another database", async (page) => {
+  await createJobs("nearby", 1);
+  await cluster.send("PUT", "/route/behind/idle", { type: "pull" });
+  await cluster.send("POST", "/job/behind/invoices/batch", ["{ada}invoice-71", "{ada}invoice-72"]
+    .map((id) => ({ id, route: "idle", delay_ms: hour, lane: {} })));
+
+  await show(page, "jobs", { db: "nearby", id_prefix: "invoice-71" });
+  await link(page, "Found in the database behind").click();
+  const found = region(page, "Jobs with this id in a lane");
+  await page.getByText("No other job was found.").waitFor();
+  await screenshot(page, "job-found-in-lane");
+
+  assert.deepEqual(await found.locator("li a").allTextContents(), ["{ada}invoice-71"]);
+  await link(found, "Show as a list").click();
+  await page.getByText("1 job matches").waitFor();
+  await link(page.getByRole("table"), "{ada}invoice-71").click();
+  await page.getByRole("heading", { name: "Job {ada}invoice-71" }).waitFor();
+});
+
+scenario("The limits of a lane are set and removed, and neither a new job nor an edit resets them", async (page) => {
+  const limits = async () => {
+    const { concurrency, fixed_limits } = await read("/lane/limited/c/k");
+    return [concurrency, fixed_limits];
+  };
+  const save = async (label, text) => {
+    await field(page, label).fill(text);
+    await confirm(page, "Save");
+  };
+  await cluster.send("PUT", "/route/limited/idle", { type: "pull" });
+  await cluster.send("POST", "/job/limited/c/batch", range(9).map((n) => (
+    { id: `{k}${n}`, route: "idle", delay_ms: hour, lane: { concurrency: n === 0 ? 3 : 2 } })));
+
+  await show(page, "job", { db: "limited", collection: "c", id: "{k}0" });
+  await button(page, "Edit").click();
+  await save("Meta", "2");
+  await show(page, "jobs", { db: "limited" });
+  await button(page, "New job").click();
+  const typed = { Collection: "c", Route: "idle", Lane: "k" };
+  for (const [label, text] of Object.entries(typed)) await field(page, label).fill(text);
+  await confirm(page, "Create");
+  assert.deepEqual(await limits(), [2, false]);
+
+  await show(page, "lanes", { db: "limited" });
+  await button(page, "Change the limits of k").click();
+  await screenshot(page, "lane-limits");
+  await save("Jobs at once", "4");
+  await page.getByRole("row", { name: /4 at a time fixed/ }).waitFor();
+  assert.deepEqual(await limits(), [4, true]);
+  await button(page, "Change the limits of k").click();
+  await save("Jobs at once", "");
+  assert.equal((await limits())[1], false);
+});
+
+scenario("The warning of a change stays until it is dismissed", async (page) => {
+  await createClosedRoute("warned");
+  await cluster.send("PUT", "/job/warned/letters/later", { route: "office", delay_ms: hour });
+  const warning = page.getByRole("alert", { name: "Warning" });
+
+  await show(page, "job", { db: "warned", collection: "letters", id: "later" });
+  await button(page, "Run").click();
+  await confirm(page, "Run 1 job");
+  await warning.getByText(/route is closed/).waitFor();
+  await screenshot(page, "warning");
+  await show(page, "routes", { db: "warned" });
+  await button(warning, "Dismiss").click();
+
+  await warning.waitFor({ state: "detached" });
+});
+
+scenario("Now counts the expired jobs that are no longer stored", async (page) => {
+  await cluster.send("PUT", "/route/lost/idle", { type: "pull" });
+  for (const meta of [1, 2, 3]) {
+    await cluster.send("PUT", "/job/lost/ticks/tick", { route: "idle", delay_ms: 0, expire_after_ms: 1_000, meta });
+    await waitForState("lost", "expired", 1);
+  }
+
+  await show(page, "now", { db: "lost" });
+
+  await link(region(page, "Needs attention"), /3 jobs expired in the last hour/).waitFor();
+  assert.equal((await read("/count/lost")).total, 1);
 });
 
 scenario("A running job shows its successor, and can be cancelled with it", async (page) => {
@@ -132,6 +220,7 @@ scenario("An alert is set in the form, and its overdue schedule needs attention"
   await field(page, "Alert if no success within").fill("1s");
   assert.match(await refusalOf(page, "Save"), /both its time and its route/);
   await field(page, "Send the alert to").fill("pager");
+  await field(page, "After an alert, also report the recovery").check();
   await confirm(page, "Save");
   await recipient.waitFor(1, ({ id, path }) => path === "/pager" && id.includes("@dead-"));
 
@@ -141,7 +230,13 @@ scenario("An alert is set in the form, and its overdue schedule needs attention"
   await screenshot(page, "schedule-overdue");
   await button(page, "Pause").click();
   await confirm(page, "Pause");
-  assert.deepEqual((await read("/schedule/alerts/reports/sales")).alert, { after_ms: 1_000, route: "pager" });
+  await button(page, "Resume").waitFor();
+  await button(page, "Edit").click();
+  await page.getByText("More settings").click();
+  await field(page, "Alert if no success within").fill("2s");
+  await confirm(page, "Save");
+  const { alert } = await read("/schedule/alerts/reports/sales");
+  assert.deepEqual(alert, { after_ms: 2_000, route: "pager", on_recovery: true });
 });
 
 scenario("The charts include schedules, and the forecast warns of a rate and marks a sample", async (page) => {

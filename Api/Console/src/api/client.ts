@@ -2,6 +2,7 @@ import createClient from "openapi-fetch";
 import { accessToken, hasAccount, mayRenew } from "../state/account";
 import { followClock } from "../state/clock";
 import { apiKey, refuseKey } from "../state/session";
+import { noteWarning } from "../state/warnings";
 import type { Problem, paths } from "./types";
 
 /** The REST interface is one level above the console, whatever prefix a proxy adds. */
@@ -22,6 +23,14 @@ export const isPermanent = (error: unknown) =>
   error instanceof ApiError && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status);
 
 export const rest = createClient<paths>({ baseUrl, fetch: send });
+
+rest.use({
+  async onResponse({ request, response, schemaPath }) {
+    const isChange = request.method !== "GET" && !schemaPath.endsWith("/preview");
+    const isJson = response.headers.get("Content-Type")?.startsWith("application/json");
+    if (isChange && isJson && response.ok) noteWarning(await response.clone().json());
+  },
+});
 
 /** Returns the body of a successful response, and throws an ApiError for any other. */
 export async function ok<T>(call: Promise<{ data?: T; error?: unknown; response: Response }>): Promise<T> {
@@ -73,6 +82,8 @@ async function sendWith(key: string, request: Request): Promise<Response> {
   // With this header, a node refuses the request if a proxy has decoded the path into that of another job.
   const path = request.url.slice(baseUrl.length).replace(/\?.*/, "");
   if (/%(2F|5C|25)/.test(path)) request.headers.set("Time-Machine-Path", path);
+  // Without this header, a job whose lane names no limits would reset those of the whole lane.
+  if (request.method !== "GET" && path.startsWith("/job/")) request.headers.set("Time-Machine-Keep-Limits", "true");
   const patience = new AbortController();
   const timer = setTimeout(() => patience.abort(), request.method === "GET" ? readWaitMs : changeWaitMs);
   try {

@@ -39,6 +39,10 @@ export const readOverdueSchedules = (db: string, signal: AbortSignal) =>
     return { items: page?.schedules ?? [], cursor: page?.cursor };
   });
 
+/** The lanes whose jobs have waited longest come first. Returns null below feature level 4. */
+export const readLanes = (db: string, limit: number, signal: AbortSignal) =>
+  okIfSupported(rest.GET("/count/{db}/lanes", { params: { path: { db }, query: { limit } }, signal }));
+
 export const readActivity = (db: string, signal: AbortSignal) =>
   ok(rest.GET("/activity/{db}", { params: { path: { db } }, signal }));
 

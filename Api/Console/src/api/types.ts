@@ -19,6 +19,7 @@ export type JobEvent = Schemas["JobEvent"];
 export type JobState = Schemas["JobState"];
 export type Key = Schemas["Key"];
 export type Lane = Schemas["Lane"];
+export type LaneSpec = Schemas["LaneSpec"];
 export type LaneSummary = Schemas["LaneSummary"];
 export type OpenReplica = Schemas["OpenReplica"];
 export type Operation = Schemas["Operation"];

@@ -83,7 +83,8 @@ export function OperationPage({ db, params: { id = "" } }: PageProps) {
   );
 }
 
-const keptConditions = { id_prefix: "id prefix", collection: "collection", route: "route", tags: "tags" };
+const keptConditions =
+  { id_prefix: "id prefix", lane_id: "id", collection: "collection", route: "route", tags: "tags" };
 
 /** The action has changed the states and times of its jobs, so only the other conditions still find them. */
 function RelatedJobs({ operation }: { operation: Operation }) {
@@ -114,6 +115,7 @@ function Progress({ operation }: { operation: Operation }) {
           matched, or were left out. Check the jobs that match the filter now.
         </Note>
       )}
+      {operation.warning && <Note tone="warn">{operation.warning}</Note>}
       {state === "incomplete" && <Incomplete db={db} id={id!} />}
       {operation.action === "move" && (state === "incomplete" || (isPartial && changed > 0)) && (
         <Note tone="warn">{movedAgain}</Note>
@@ -129,6 +131,7 @@ function Progress({ operation }: { operation: Operation }) {
           <p class="muted">
             {state === "running" && "The operation runs in the cluster, so you can close this page. "}
             {skipped > 0 && "A job is skipped if it has changed since the start, or if its route is gone. "}
+            {skipped > 0 && operation.action === "run" && "A scheduled job of a lane is skipped too."}
           </p>
           <Facts facts={{
             Started: <Time at={created_at} withDate />,

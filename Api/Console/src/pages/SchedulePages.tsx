@@ -239,6 +239,7 @@ const Settings = ({ schedule }: { schedule: Schedule }) => (
       <>
         after {duration(schedule.alert.after_ms)} without a success, to{" "}
         <a href={routeLink(schedule.alert.route)}>{schedule.alert.route}</a>
+        {schedule.alert.on_recovery && ", and again after the recovery"}
       </>
     ),
     Starts: schedule.start_at && absolute(schedule.start_at),

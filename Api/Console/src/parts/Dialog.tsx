@@ -4,6 +4,7 @@ import { address } from "../state/address";
 import { clearCache } from "../state/cache";
 import { refresh } from "../state/live";
 import { Store, useStore } from "../state/store";
+import { warnings } from "../state/warnings";
 import { hiddenCodes } from "../text/visible";
 import { announce } from "./Announcements";
 import { Failure, type Parent } from "./basics";
@@ -16,6 +17,7 @@ address.subscribe(() => current.set(null));
 export function open(dialog: ComponentChildren) {
   // The result of an earlier action could be taken for that of this one.
   announce("");
+  warnings.set([]);
   current.set(dialog);
 }
 

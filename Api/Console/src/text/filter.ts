@@ -4,7 +4,8 @@ import type { Params } from "../state/address";
 import { absolute, isRelative, parseTime } from "./times";
 
 export const timeNames = ["due_from", "due_to", "finished_from", "finished_to"] as const;
-export const filterNames = ["id_prefix", "collection", "route", "tags", "reason", "state", ...timeNames] as const;
+export const filterNames =
+  ["id_prefix", "lane_id", "collection", "route", "tags", "reason", "state", ...timeNames] as const;
 
 export type Filter = Partial<Record<(typeof filterNames)[number], string>>;
 
@@ -66,6 +67,7 @@ export function timeValue(text: string): string {
 
 export const filterLabels: Record<keyof Filter, string> = {
   id_prefix: "Id begins with",
+  lane_id: "Id in any lane",
   collection: "Collection",
   route: "Route",
   tags: "Tags",

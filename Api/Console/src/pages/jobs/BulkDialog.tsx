@@ -72,6 +72,7 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
       <p>{effect} {action !== "move" && <strong>This cannot be undone.</strong>}</p>
       {action === "move" && <MoveByField />}
       {action === "replay" && <ReplayLimits db={db} filter={filterOfBody(spec.filter!)} keptCount={expected} />}
+      {dryRun.value?.warning && <Note tone="warn">{dryRun.value.warning}</Note>}
       {dryRun.error && <Failure error={dryRun.error} />}
       {!dryRun.value ? !dryRun.error && <p class="muted">Counting the jobs…</p>
         : expected === 0 ? <Note tone="plain">No {action === "replay" && "kept "}job matches.</Note>

@@ -9,6 +9,7 @@ import { useStore } from "../../state/store";
 import { type Filter, queryOf, timeNames } from "../../text/filter";
 import { plural } from "../../text/numbers";
 import { precise } from "../../text/times";
+import { keyOfId } from "../lanes/lanes";
 
 const shownCountMax = 10;
 
@@ -18,7 +19,8 @@ export function Changes({ db, filter }: { db: string; filter: Filter }) {
   const { tags } = queryOf({ tags: filter.tags });
   const seen = useRef({ newest: [] as (JobEvent & { number: number })[], count: 0, hasGap: false }).current;
   const error = useEvents(db, { collection, route, state, id_prefix, tags }, (events, hasGap) => {
-    const numbered = events.map((event) => ({ ...event, number: seen.count++ }));
+    const matching = events.filter(({ id }) => !filter.lane_id || id === `{${keyOfId(id)}}${filter.lane_id}`);
+    const numbered = matching.map((event) => ({ ...event, number: seen.count++ }));
     seen.newest = [...numbered.slice(-shownCountMax).reverse(), ...seen.newest].slice(0, shownCountMax);
     seen.hasGap ||= hasGap;
   });

@@ -8,7 +8,7 @@ import { parseTags, tagsText } from "../../text/filter";
 import { checkedMeta, withRawMeta } from "../../text/json";
 import { absolute, parseTime } from "../../text/times";
 import { LaneFields } from "../lanes/LaneFields";
-import { keyOfId, laneOf, laneTextsOf } from "../lanes/lanes";
+import { editedLaneOf, keyOfId, laneTextsOf } from "../lanes/lanes";
 
 /** The ids of a schedule's jobs are reserved, so these jobs cannot be replaced. */
 export const isEditable = (job: Job) => (job.state === "scheduled" || job.state === "retrying") && !job.nominal_time;
@@ -28,7 +28,7 @@ export function EditJobDialog({ job, meta }: { job: Job; meta?: string }) {
       route,
       trigger_time: time === shown.time ? job.trigger_time : parseTime(time),
       tags: tags === shown.tags ? job.tags : tags ? parseTags(tags) : undefined,
-      lane: laneOf(values),
+      lane: editedLaneOf(values, job.lane),
       meta: undefined,
     };
     const text = withRawMeta(body, checkedMeta(meta));

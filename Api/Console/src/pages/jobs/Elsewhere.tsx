@@ -4,6 +4,7 @@ import { useOtherDatabases } from "../../parts/Databases";
 import { link } from "../../state/address";
 import { useLive } from "../../state/live";
 import { type Filter, queryOf } from "../../text/filter";
+import { findInLanes } from "../lanes/FoundInLanes";
 
 /** Repeats a search with all its conditions in other databases. Users often do not know the database of a job. */
 export function Elsewhere({ db, filter }: { db: string; filter: Filter }) {
@@ -12,7 +13,9 @@ export function Elsewhere({ db, filter }: { db: string; filter: Filter }) {
     const pages = [];
     for (const other of others) {
       const params = { path: { db: other }, query: { ...queryOf(filter), limit: 1 } };
-      pages.push({ db: other, ...(await ok(rest.GET("/job/{db}", { params, signal }))) });
+      const { jobs, cursor } = await ok(rest.GET("/job/{db}", { params, signal }));
+      const inLanes = await findInLanes(other, filter, signal);
+      pages.push({ db: other, jobs: [...jobs, ...inLanes.items], cursor: cursor ?? inLanes.cursor });
     }
     return pages;
   }, [others, filter], Infinity);

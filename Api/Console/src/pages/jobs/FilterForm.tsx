@@ -68,6 +68,7 @@ export function FilterForm({ db, filter, edits, setEdits }: Props) {
         {field("collection", { list: "collections" })}
         {field("route", { list: "routes" })}
         {field("tags", { placeholder: "name=value" })}
+        {filter.lane_id && field("lane_id")}
         {filter.reason && field("reason")}
       </div>
       <details open={timeNames.some((name) => filter[name])}>

@@ -24,6 +24,8 @@ interface Props<T> {
   db: string;
   cursor?: string;
   read: (signal: AbortSignal) => Promise<T>;
+  /** Whether the page shows jobs that have the searched id behind the key of a lane. */
+  isFoundInLanes: boolean;
   /** Shown above the list while no job is selected. */
   summary: (hasFailed: boolean) => ComponentChildren;
   footer: (page: T) => ComponentChildren;
@@ -35,7 +37,7 @@ interface Selection {
   chosen: Job[];
 }
 
-export function JobList<T extends Page<Row>>({ db, cursor, read, summary, footer }: Props<T>) {
+export function JobList<T extends Page<Row>>({ db, cursor, read, isFoundInLanes, summary, footer }: Props<T>) {
   const page = useLive<T>(read, [], listPaceMs);
   const [selection, setSelection] = useState<Selection>();
   const rows = selection?.rows ?? page.value?.items ?? [];
@@ -64,6 +66,7 @@ export function JobList<T extends Page<Row>>({ db, cursor, read, summary, footer
             <Table label="Jobs" columns={[may("write", db) && check, ...columns]} rows={rows}
               keyOf={(job) => `${job.collection}\n${job.id}`} />
           ) : value.cursor ? <Empty>No job was found so far. The search continues on the next page.</Empty>
+            : isFoundInLanes ? <Empty>No other job was found.</Empty>
             : <NoJob db={db} />}
           <Pager current={cursor} next={value.cursor} />
           {footer(value)}
@@ -77,7 +80,8 @@ function NoJob({ db }: { db: string }) {
   const { id_prefix, tags } = address.value.params;
   return (
     <div class="empty">
-      <p>No job was found in the database {db}.{id_prefix && " The search matches only the start of an id."}</p>
+      <p>No job was found in the database {db}.</p>
+      {id_prefix && <p>The search matches the start of an id, or a whole id behind the key of a lane.</p>}
       {(id_prefix || tags) && <Elsewhere db={db} filter={filterOf(address.value.params)} />}
       <p>By default, finished jobs are kept for a day, and dead ones for a week.</p>
     </div>

@@ -12,6 +12,7 @@ import { curl } from "../../text/curl";
 import { type Filter, filterOf, queryOf, statesOf } from "../../text/filter";
 import { rawField, rawObjects } from "../../text/json";
 import { atLeast, sum } from "../../text/numbers";
+import { findInLanes, FoundInLanes } from "../lanes/FoundInLanes";
 import { FoundSchedules } from "../schedules/FoundSchedules";
 import { actions, rules } from "./actions";
 import { BulkDialog, statesFor } from "./BulkDialog";
@@ -35,6 +36,7 @@ export function JobsPage({ db, params }: PageProps) {
   const hasCounters = Object.keys(filter).every((name) => ["collection", "route", "state"].includes(name));
   const counted = hasCounters ? { ...filter, state: undefined } : filter;
   const counts = useLive((signal) => countJobs(db, queryOf(counted), signal), [db, counted]);
+  const inLanes = useLive((signal) => findInLanes(db, filter, signal), [db, filter], Infinity);
   const read = (signal: AbortSignal) => {
     const query = queryOf(filter);
     return readPages(pageSize, params.cursor, async (limit, cursor) => {
@@ -55,10 +57,12 @@ export function JobsPage({ db, params }: PageProps) {
       </Heading>
       {filter.id_prefix && <FoundSchedules db={db} text={filter.id_prefix} />}
       <FilterForm db={db} filter={filter} edits={edits} setEdits={setEdits} />
+      <FoundInLanes id={filter.id_prefix} found={inLanes} />
       <StateButtons filter={filter} counted={counted} counts={counts.value} />
       {hasFailureGroups(filter) && <FailureGroups db={db} filter={filter} isEdited={isEdited} />}
       {params.watch && <Changes key={JSON.stringify(filter)} db={db} filter={filter} />}
       <JobList key={JSON.stringify([filter, params.cursor])} db={db} cursor={params.cursor} read={read}
+        isFoundInLanes={Boolean(inLanes.value?.items.length)}
         summary={(hasFailed) => counts.value
           ? <Matches db={db} filter={filter} counts={counts.value} isEdited={isEdited} />
           : counts.error && !hasFailed ? <Failure error={counts.error}> The jobs were not counted.</Failure>

@@ -1,7 +1,7 @@
-import { okIfSupported, rest } from "../../api/client";
+import { readLanes } from "../../api/reads";
 import type { LaneSummary } from "../../api/types";
 import type { PageProps } from "../../App";
-import { Empty, Heading, Loaded, Name, StateBadge, Time } from "../../parts/basics";
+import { Badge, Empty, Heading, Loaded, Name, StateBadge, Time } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
 import { type Column, Table } from "../../parts/Table";
 import { jobLink } from "../../state/address";
@@ -10,24 +10,29 @@ import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
 import { GiveUpDialog } from "./GiveUpDialog";
 import { laneLink, limitsText } from "./lanes";
+import { LimitsDialog } from "./LimitsDialog";
 
 const rowCountMax = 100;
 
 export function LanesPage({ db }: PageProps) {
-  const params = { path: { db }, query: { limit: rowCountMax } };
-  const live = useLive((signal) => okIfSupported(rest.GET("/count/{db}/lanes", { params, signal })), [db], 5_000);
+  const live = useLive((signal) => readLanes(db, rowCountMax, signal), [db], 5_000);
+  const limits: Column<LaneSummary> = { title: "Limits", cell: (lane) => <Limits db={db} lane={lane} /> };
   const remedy: Column<LaneSummary> = { title: "To free it", cell: (lane) => <Remedy db={db} lane={lane} /> };
   return (
     <>
-      <Heading title="Lanes" />
+      <Heading title="Lanes">
+        {may("write", db) && <button onClick={() => open(<LimitsDialog db={db} />)}>Set limits</button>}
+      </Heading>
       <Loaded live={live}>{(value) => {
         if (!value) return <Empty>Lanes are available when all nodes support feature level 4.</Empty>;
         if (value.lanes.length === 0) return <Empty>No job waits in a lane.</Empty>;
         return (
           <>
-            <Table label="Lanes" rows={value.lanes} columns={[...columns, remedy]}
+            <Table label="Lanes" rows={value.lanes} columns={[...columns, remedy, limits]}
               keyOf={({ collection, key }) => `${collection}\n${key}`} />
-            <p class="muted">The longest lanes come first, up to {rowCountMax}. Waiting jobs may not be due yet.</p>
+            <p class="muted">
+              Blocked lanes come first, and then the longest, up to {rowCountMax}. Waiting jobs may not be due yet.
+            </p>
           </>
         );
       }}</Loaded>
@@ -47,7 +52,7 @@ const columns: Column<LaneSummary>[] = [
     ),
   },
   { title: "Waiting", kind: "number", cell: (lane) => count(lane.waiting_count) },
-  { title: "Limit", kind: "minor", cell: limitsText },
+  { title: "Blocked since", cell: ({ waiting_since }) => waiting_since && <Time at={waiting_since} /> },
   {
     title: "Blocked by",
     cell: ({ collection, blocker }) => blocker && (
@@ -63,7 +68,18 @@ const columns: Column<LaneSummary>[] = [
   { title: "State", kind: "state", cell: ({ blocker }) => blocker && <StateBadge state={blocker.state} /> },
 ];
 
-function Remedy({ db, lane: { collection, blocker } }: { db: string; lane: LaneSummary }) {
+const Limits = ({ db, lane }: { db: string; lane: LaneSummary }) => (
+  <>
+    {limitsText(lane)} {lane.fixed_limits && <Badge tone="plain">fixed</Badge>}{" "}
+    {may("write", db) && (
+      <button aria-label={`Change the limits of ${lane.key}`}
+        onClick={() => open(<LimitsDialog db={db} lane={lane} />)}>Change</button>
+    )}
+  </>
+);
+
+function Remedy({ db, lane: { collection, blocker, waiting_count } }: { db: string; lane: LaneSummary }) {
+  if (waiting_count === 0) return <>No job waits.</>;
   if (!blocker) return <>The next job is about to begin.</>;
   if (blocker.state === "claimed") return <>Wait for the attempt to end. To prevent another one, cancel the job.</>;
   if (blocker.state !== "retrying") return <>The job is unsent. Open it to see why, and to run or cancel it.</>;

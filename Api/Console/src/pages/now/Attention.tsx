@@ -1,10 +1,12 @@
 import { ok, rest } from "../../api/client";
 import {
-  countByRoute, countJobs, readCluster, readHealth, readOverdueSchedules, readPages, readRoutes, readSchedules,
+  countByRoute, countJobs, readCluster, readHealth, readLanes, readOverdueSchedules, readPages, readRoutes,
+  readSchedules,
 } from "../../api/reads";
 import type { Activity, States } from "../../api/types";
 import { Card, Excerpt, Failure, Note } from "../../parts/basics";
 import { link } from "../../state/address";
+import { now } from "../../state/clock";
 import { type Live, useLive } from "../../state/live";
 import { hasScope } from "../../state/session";
 import { queryOf } from "../../text/filter";
@@ -14,11 +16,12 @@ import { routeRows } from "../routes/health";
 import { checkSchedules } from "../schedules/failures";
 import { withoutReminders } from "../schedules/reminders";
 import {
-  clusterConcerns, type Concern, limitConcerns, routeConcerns, scheduleConcerns, stateConcerns,
+  clusterConcerns, type Concern, laneConcerns, limitConcerns, routeConcerns, scheduleConcerns, stateConcerns,
 } from "./concerns";
 import { closedRoutesOf, countLate, overdueFilter } from "./late";
 
 const namedCountMax = 5;
+const laneCountMax = 100;
 const scheduleCountMax = 1_000;
 
 const expiredFilter = { state: "expired", finished_from: "-1h" };
@@ -43,6 +46,7 @@ export function Attention({ db, activity, states }: Props) {
     return { items, isPartial: isPartial || Boolean(page.cursor) };
   }, [db], 60_000);
   const missed = useLive((signal) => readOverdueSchedules(db, signal), [db], 10_000);
+  const lanes = useLive((signal) => readLanes(db, laneCountMax, signal), [db], 10_000);
 
   const rows = routeRows(routes.value?.routes, activity.value?.routes, byRoute.value);
   const closed = routes.value && byRoute.value && closedRoutesOf(rows);
@@ -59,21 +63,24 @@ export function Attention({ db, activity, states }: Props) {
     })));
     return pages.flatMap(({ items }) => items);
   }, [db, queries], 10_000);
+  const blocked = laneConcerns(lanes.value?.lanes ?? [], now());
   const concerns: Concern[] = [
     ...(health.value ? clusterConcerns(health.value, cluster.value) : []),
+    ...firstOf(blocked, "lane"),
     ...firstOf(routeConcerns(rows, Boolean(overdue.value?.total), failedJobs.value), "route"),
     ...firstOf(scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? []), "schedule"),
     ...(states.value ? stateConcerns(states.value.states) : []),
-    ...(overdue.value?.total ? [lateJobs(overdue.value)] : []),
+    ...(overdue.value?.total ? [lateJobs(overdue.value, blocked.length > 0)] : []),
     ...(overdue.value === null ? [uncounted()] : []),
-    ...(expired.value?.total ? [expiredJobs(expired.value)] : []),
+    ...expiredJobs(activity.value, expired.value),
     ...(limits.value ? limitConcerns(limits.value) : []),
     ...(activity.value?.complete === false ? [incomplete()] : []),
   ].sort((a, b) => a.tone.localeCompare(b.tone));
 
   // The absence of concerns is good news only if every check has a result.
-  const checks: Live<unknown>[] =
-    [activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, missed, failedJobs];
+  const checks: Live<unknown>[] = [
+    activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, missed, lanes, failedJobs,
+  ];
   const error = checks.find((check) => check.error)?.error;
   return (
     <>
@@ -108,17 +115,23 @@ export const Concerns = ({ concerns }: { concerns: Concern[] }) => (
   </ul>
 );
 
-export function firstOf(concerns: Concern[], noun: "route" | "schedule"): Concern[] {
+export function firstOf(concerns: Concern[], noun: "route" | "schedule" | "lane"): Concern[] {
   if (concerns.length <= namedCountMax) return concerns;
   const title = `${plural(concerns.length - namedCountMax, `more ${noun}`)} with problems`;
   return [...concerns.slice(0, namedCountMax), { tone: "warn", title, href: link(`${noun}s`) }];
 }
 
-const lateJobs = ({ total, exact }: { total: number; exact: boolean }): Concern => ({
+interface Count {
+  total: number;
+  exact: boolean;
+}
+
+const lateJobs = ({ total, exact }: Count, hasBlockedLanes: boolean): Concern => ({
   tone: "warn",
   title: `${exact ? "" : "At least "}${plural(total, "late job")}`,
-  detail: `Due for more than ${duration(lateMs)}. The route may be paused, held, at its limit or without a worker, `
-    + "or the jobs may wait in a lane.",
+  detail: `Due for more than ${duration(lateMs)}. ` + (hasBlockedLanes
+    ? "They include the due jobs of the blocked lanes."
+    : "The route may be paused, held, at its limit or without a worker."),
   href: link("jobs", overdueFilter),
 });
 
@@ -129,12 +142,19 @@ const uncounted = (): Concern => ({
   href: link("jobs", overdueFilter),
 });
 
-const expiredJobs = ({ total, exact }: { total: number; exact: boolean }): Concern => ({
-  tone: "warn",
-  title: `${exact ? "" : "At least "}${plural(total, "job")} expired in the last hour`,
-  detail: "They were not delivered in time.",
-  href: link("jobs", expiredFilter),
-});
+/** Each figure can be too low: a schedule keeps only its last jobs, and a node forgets its count when it restarts. */
+function expiredJobs(activity?: Activity, stored: Count = { total: 0, exact: true }): Concern[] {
+  const counted = activity?.expired ?? 0;
+  const total = Math.max(counted, stored.total);
+  const isExact = counted >= stored.total;
+  const kept = stored.exact && stored.total < total ? " Some of them are no longer stored." : "";
+  return total === 0 ? [] : [{
+    tone: "warn",
+    title: `${isExact ? "" : "At least "}${plural(total, "job")} expired in the last hour`,
+    detail: `They were not delivered in time.${kept}`,
+    href: link("jobs", expiredFilter),
+  }];
+}
 
 const incomplete = (): Concern => ({
   tone: "warn",

@@ -1,9 +1,11 @@
 // Decides what needs attention. The thresholds are those of deploy/monitoring/alerts.yml.
-import type { Cluster, ClusterHealth, ClusterNode, Database, Job, Schedule, States } from "../../api/types";
+import type {
+  Cluster, ClusterHealth, ClusterNode, Database, Job, LaneSummary, Schedule, States,
+} from "../../api/types";
 import { jobLink, link, routeLink, scheduleLink } from "../../state/address";
 import { bytes, count, plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
-import { duration } from "../../text/times";
+import { absolute, duration, lateMs } from "../../text/times";
 import { shortened } from "../../text/visible";
 import { healthOf, lacksWorker, type RouteRow } from "../routes/health";
 import { overdueText } from "../schedules/alert";
@@ -49,6 +51,21 @@ export function routeConcerns(rows: RouteRow[], hasLateJobs: boolean, failedJobs
       : when(failed, { ...shared, tone: states?.dead ? "bad" : "warn", title: `${name} has ${failed}`, detail });
   });
 }
+
+/** A due job that waits for a place is normal. It is a concern behind a failing job, or once it is late. */
+export const laneConcerns = (lanes: LaneSummary[], nowMs: number): Concern[] =>
+  lanes.flatMap(({ collection, key, blocker, waiting_count, waiting_since }): Concern[] => {
+    const isFailing = blocker?.state === "retrying";
+    if (waiting_since == null || (!isFailing && nowMs - waiting_since < lateMs)) return [];
+    const cause = isFailing ? ` The job in front has failed ${plural(blocker.attempt_count, "attempt")}.` : "";
+    return [{
+      tone: isFailing ? "bad" : "warn",
+      title: `Lane ${shortened(key)} is blocked, ${plural(waiting_count, "job")} wait${waiting_count === 1 ? "s" : ""}`,
+      detail: `Its next job in ${shortened(collection)} has been due since ${absolute(waiting_since)}.${cause}`,
+      href: link("lanes"),
+      jobHref: isFailing ? jobLink({ collection, id: blocker.id }) : undefined,
+    }];
+  });
 
 /** Overdue schedules come first. One that is also failing is listed once, with its failure. */
 export function scheduleConcerns(schedules: CheckedSchedule[], overdue: Schedule[]): Concern[] {

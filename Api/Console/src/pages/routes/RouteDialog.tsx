@@ -39,11 +39,11 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
     const webhook = isPull ? {} : webhookOf(values, route);
     const body = { ...settingsOf(values, isPull), ...hoursChangeOf(values, route?.hours), ...webhook };
     const type = isPull ? "pull" : "REST";
-    const { id, warning } = await ok(route
+    const { id } = await ok(route
       ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: route.id }, header: ifMatch(route.version) }, body })
       : rest.POST("/route/{db}", { params: { path: { db } }, body: { ...body, id: values.id, type } }));
     if (!route) go(link("route", { db, id }));
-    return warning ? `The route is saved. ${warning}` : "The route is saved. All nodes use it now.";
+    return "The route is saved. All nodes use it now.";
   };
   return (
     <Dialog title={route ? `Edit the route ${route.id}` : "New route"} confirm="Save" onSubmit={submit}>
