@@ -27,7 +27,7 @@ internal sealed partial class JobReader(Entry entry, WrittenTimes times, string?
 
         if (entry.Get("successor", static text => text.Length > 0))
         {
-            throw entry.Refuse("successor", "has newer content than this line. List the job again after its attempt.");
+            throw entry.Refuse("successor", "has newer content than this line. List the job again when it has none.");
         }
 
         var id = entry.Get("id", IdOf);

@@ -65,7 +65,7 @@ public sealed record JobView : IListItem
     /// </summary>
     public JobKey Blocker { get; init; }
 
-    /// <summary>The debounced version that replaces the job after its attempt; null if there is none.</summary>
+    /// <summary>The debounced version that follows this one; null if there is none.</summary>
     public (CommandNumber Version, UnixMs TriggerTime)? Successor { get; init; }
 
     public int PayloadBytes => Content.Meta.Length + AttemptRecord.MessageBytesOf(Attempts);
